@@ -149,12 +149,13 @@ static int settle_secrets(json_object *document, const memories_config *config, 
     return settled ? 0 : MEMORIES_INVALID;
 }
 
-static json_object *topology_request(const char *deployment, json_object *config, json_object *membership)
+static json_object *topology_request(const char *deployment, json_object *config, json_object *membership, bool revokes)
 {
     AUTO_JSON json_object *request = json_object_new_object();
     AUTO_JSON json_object *resolved = config ? config_resolve(config) : json_object_new_object();
     return !resolved || json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment) ||
-                   json_set(request, "config", json_ref(resolved)) || add_membership(request, membership)
+                   json_set(request, "config", json_ref(resolved)) || add_membership(request, membership) ||
+                   (revokes && json_set_bool(request, "revokes", true))
                ? NULL
                : STEAL(request);
 }
@@ -172,7 +173,8 @@ int blueprint_plan(const struct plugin *topology, const struct plugin *provider,
     if (failed)
         return failed;
     blueprint->notes = json_object_new_array();
-    blueprint->request = topology_request(environment->deployment, config->config, membership);
+    bool revokes = blueprint->revokes || (environment->secrets && secrets_revocations_number(environment->secrets));
+    blueprint->request = topology_request(environment->deployment, config->config, membership, revokes);
     if (!blueprint->notes || !blueprint->request)
         return error_no_memory(error);
     failed = settle_secrets(schema, config, blueprint, error);
@@ -268,7 +270,8 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
 int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error)
 {
     blueprint->request = topology_request(json_get_string(record, "id"), json_get(record, "config"),
-                                          json_get_object(record, "membership"));
+                                          json_get_object(record, "membership"),
+                                          secrets_revocations_are_read(json_get_object(record, "spec")));
     blueprint->secrets = json_ref(json_get_object(record, "secrets"));
     blueprint->spec = json_ref(json_get_object(record, "spec"));
     blueprint->choices = json_ref(json_get_object(record, "choices"));

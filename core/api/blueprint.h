@@ -16,6 +16,7 @@ struct blueprint {
                              those that are needed now */
     json_object *earlier; /* the caller sets the spec that the deployment has now; NULL: it is new */
     const char *reason;   /* the caller sets why the design is made: "update", "scale", …; NULL: for the first time */
+    bool revokes;         /* the caller sets whether nodes leave now whose certificates can be revoked */
     json_object *request; /* the request of the topology's `plan`: {"config", …} */
     json_object *spec;    /* the topology's answer, with the specifiers of addresses replaced */
     json_object *choices; /* what the provider's `prepare` has chosen */

@@ -14,6 +14,7 @@
 #define DATE "valid_until"
 #define AUTHORITY "secret:ca/certificate"
 #define AUTHORITIES "authorities"
+#define LIST_NUMBER "number"
 
 /* ---- Files that hold a certificate ---- */
 
@@ -44,6 +45,7 @@ struct dating {
     struct secrets *secrets;
     json_object
         *known; /* {reference: date}, because many nodes may share one; null for a certificate that has replaced none */
+    int64_t list_number; /* of the revocation list */
     bool changed;
 };
 
@@ -61,9 +63,19 @@ static int count_authorities(struct dating *dating, json_object *file, const cha
     return 0;
 }
 
+static int number_list(struct dating *dating, json_object *file)
+{
+    if (json_get_int(file, LIST_NUMBER, 0) == dating->list_number)
+        return 0;
+    dating->changed = true;
+    return json_set_int(file, LIST_NUMBER, dating->list_number);
+}
+
 static int date_file(json_object *file, const char *reference, void *user_data)
 {
     struct dating *dating = user_data;
+    if (!strcmp(reference, SECRET_REVOCATIONS))
+        return number_list(dating, file);
     if (count_authorities(dating, file, reference))
         return MEMORIES_NO_MEMORY;
     struct validity validity;
@@ -89,7 +101,7 @@ int certificates_date(const struct plugin *provider, struct secrets *secrets, js
                       memories_error **error)
 {
     AUTO_JSON json_object *known = json_object_new_object();
-    struct dating dating = { secrets, known, false };
+    struct dating dating = { secrets, known, secrets_revocations_number(secrets), false };
     json_object *types = json_get_object(provider->description, "resource_types");
     int failed = known ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; !failed && provider->ops.provider.update && i < json_count(resources); i++) {
@@ -105,6 +117,29 @@ int certificates_date(const struct plugin *provider, struct secrets *secrets, js
     }
     *changed = dating.changed;
     return failed ? error_no_memory(error) : 0;
+}
+
+static int raise_number(json_object *file, const char *reference, void *user_data)
+{
+    (void)user_data;
+    bool is_list = !strcmp(reference, SECRET_REVOCATIONS);
+    return is_list ? json_set_int(file, LIST_NUMBER, json_get_int(file, LIST_NUMBER, 0) + 1) : 0;
+}
+
+int certificates_expect_revocation(json_object *resources, memories_error **error)
+{
+    return each_certificate(resources, raise_number, NULL) ? error_no_memory(error) : 0;
+}
+
+int certificates_tell_authority(const struct secrets *secrets, json_object *request)
+{
+    enum rotation step = secrets_rotation(secrets);
+    struct validity validity;
+    if ((step != ROTATION_LEAVE && step != ROTATION_AT_ONCE) || !secrets_validity(secrets, AUTHORITY, &validity))
+        return 0;
+    char date[CLOCK_TEXT_BYTES];
+    clock_format(validity.until_ms, 0, date);
+    return json_set_string(request, "new_authority", date);
 }
 
 static int refuse_any(json_object *file, const char *reference, void *user_data)

@@ -4,8 +4,8 @@
  * A node gets its certificates with the files of its bootstrap. In the inputs of the node's resource they are
  * references. When a certificate is renewed, its reference gets a date, "valid_until". So the input has changed, and
  * the engine updates the node like after any other change, in turns. While one certificate authority replaces another,
- * "authorities" beside the reference says how many there are. Which certificates a node has is known from the inputs on
- * record.
+ * "authorities" beside the reference says how many there are. The reference to the revocation list has the list's
+ * "number". Which certificates a node has is known from the inputs on record.
  */
 #ifndef CORE_API_CERTIFICATES_H
 #define CORE_API_CERTIFICATES_H
@@ -21,6 +21,14 @@
  * input would replace the node, the input stays as it is. */
 int certificates_date(const struct plugin *provider, struct secrets *secrets, json_object *resources, bool *changed,
                       memories_error **error);
+
+/* For a plan in which nodes leave: changes `resources` as their revocation will, so that the plan shows the updates of
+ * the other nodes. */
+int certificates_expect_revocation(json_object *resources, memories_error **error);
+
+/* In the last round of replacing the certificate authority, puts "new_authority" into a request of `converge`: a
+ * topology whose engine has an authority of its own replaces that too. */
+int certificates_tell_authority(const struct secrets *secrets, json_object *request);
 
 /* Whether all nodes of `resources` (wanted ones) can get other certificates without being replaced. */
 bool certificates_are_changeable(const struct plugin *provider, json_object *resources);

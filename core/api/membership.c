@@ -145,6 +145,11 @@ json_object *membership_after(struct session *session, const struct update *upda
     return STEAL(membership);
 }
 
+bool membership_has_leaving(json_object *membership)
+{
+    return json_get_object(membership, "going") || json_count(json_get_array(membership, "replacing"));
+}
+
 bool membership_has_same_joined(json_object *membership, json_object *other)
 {
     json_object *one = json_get_object(membership, "joined"), *two = json_get_object(other, "joined");

@@ -31,6 +31,9 @@ json_object *membership_choices(struct session *session, memories_error **error)
 json_object *membership_after(struct session *session, const struct update *update, json_object *earlier,
                               json_object *wanted);
 
+/* Whether nodes are removed or replaced. */
+bool membership_has_leaving(json_object *membership);
+
 /* Whether the same nodes have joined, each beside the same others. */
 bool membership_has_same_joined(json_object *membership, json_object *other);
 

@@ -8,6 +8,7 @@
 #include "core/api/certificates.h"
 #include "core/api/former.h"
 #include "core/api/membership.h"
+#include "core/api/old_keys.h"
 #include "core/api/plan_details.h"
 #include "core/api/plan_text.h"
 #include "core/api/realize.h"
@@ -57,6 +58,7 @@ struct redesign {
     struct blueprint blueprint;
     json_object *membership; /* of the record, afterwards */
     json_object *lost;       /* names of nodes that are replaced and lose their data, or NULL */
+    bool revokes;            /* nodes leave, and their certificates can be revoked */
 };
 
 static void redesign_clear(struct redesign *redesign)
@@ -76,6 +78,7 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->secrets =
         json_ref(update->former_secrets ? update->former_secrets : json_get_object(session->record, "secrets"));
     blueprint->reason = update->event;
+    blueprint->revokes = redesign->revokes;
     blueprint->earlier = json_ref(update->former_spec ? update->former_spec : json_get_object(session->record, "spec"));
     return blueprint_plan(session->topology, session->provider, &session->environment, &config, membership, blueprint,
                           error);
@@ -122,6 +125,7 @@ static int design_with_members(struct redesign *redesign, memories_error **error
     AUTO_JSON json_object *expected = choices ? expect_membership(redesign, choices, error) : NULL;
     if (!expected)
         return MEMORIES_FAILED;
+    redesign->revokes = membership_has_leaving(expected) && old_keys_can_be_revoked(session);
     /* As long as no node has joined, the topology is asked as for the first deployment. */
     json_object *designed_with = membership_has_same_joined(expected, before) ? before : expected;
     int failed = design(redesign, choices, designed_with, error);
@@ -164,6 +168,7 @@ static int design_abandoned(struct redesign *redesign, memories_error **error)
     if (json_set(redesign->membership, "replacing", json_ref(redesign->lost)) ||
         json_set_bool(redesign->membership, "abandoned", true))
         return error_no_memory(error);
+    redesign->revokes = old_keys_can_be_revoked(redesign->session);
     return design(redesign, json_get_object(redesign->session->record, "choices"), NULL, error);
 }
 
@@ -299,6 +304,8 @@ char *redesign_plan_text(struct session *session, const struct update *update, m
     struct redesign redesign = { .session = session, .update = *update };
     AUTO_JSON json_object *present = session_refresh(session, error);
     int failed = present ? design_with_members(&redesign, error) : MEMORIES_FAILED;
+    if (!failed && redesign.revokes)
+        failed = certificates_expect_revocation(redesign.blueprint.resources, error);
     char *text = failed ? NULL : session_plan_text(session, &redesign.blueprint, present, error);
     redesign_clear(&redesign);
     return text;

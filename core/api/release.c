@@ -9,14 +9,14 @@
 
 #include <string.h>
 
-#include "core/api/topology_request.h"
+#include "core/api/old_keys.h"
 #include "core/api/run.h"
 #include "core/api/steps.h"
+#include "core/api/topology_request.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define REUNION_MS 60000 /* how long members may take to find each other after all were restarted */
 #define REUNION_LOOK_MS 500
@@ -161,11 +161,25 @@ static int note_released(json_object *answer, json_object *leaving, size_t *coun
     return 0;
 }
 
+/* {name: true} of the nodes that can be deleted now. New reference. */
+static json_object *find_going_now(json_object *recorded, json_object *leaving)
+{
+    AUTO_JSON json_object *going = json_object_new_object();
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        if (goes_now(resource, leaving) && add_to_set(going, json_get_string(resource, "node")))
+            return NULL;
+    }
+    return STEAL(going);
+}
+
 static int destroy_released(struct session *session, json_object *recorded, json_object *leaving,
                             memories_error **error)
 {
+    AUTO_JSON json_object *going = find_going_now(recorded, leaving);
     AUTO_JSON json_object *target = session_remaining(recorded, leaving);
-    return target ? session_run_engine(session, target, false, error) : error_no_memory(error);
+    int failed = going && target ? old_keys_revoke(session, going, error) : error_no_memory(error);
+    return failed ? failed : session_run_engine(session, target, false, error);
 }
 
 struct letting_go {
@@ -271,36 +285,6 @@ static int destroy_unasked(struct session *session, json_object *recorded, json_
     return destroy_released(session, recorded, leaving, error);
 }
 
-/* Whether the node has a key of its own. Some nodes share one. */
-static bool has_key(struct session *session, const char *node)
-{
-    static const char *const holders[] = { "node", "server" };
-    bool has = false;
-    for (size_t i = 0; i < ARRAY_COUNT(holders) && !has; i++) {
-        AUTO_FREE char *key = text_format("secret:%s/%s/key", holders[i], node);
-        has = key && secrets_get(session->secrets, key, NULL, NULL);
-    }
-    return has;
-}
-
-/* A certificate can't be revoked, so the key of a removed node stays valid. There is no warning for replaced nodes:
- * whoever replaces a node knows that it was lost. */
-static void warn_of_old_keys(struct session *session, json_object *leaving)
-{
-    AUTO_JSON json_object *replaced = set_of(replaced_nodes(session));
-    bool has_old = false;
-    json_object_object_foreach(leaving, name, unused) {
-        (void)unused;
-        has_old = has_old || (!json_get(replaced, name) && has_key(session, name));
-    }
-    AUTO_FREE char *text =
-        has_old ? text_format("whoever has a copy of a removed node's key can use it until: memories rotate %s --ca",
-                              session->id)
-                : NULL;
-    if (text)
-        session_say(session, MEMORIES_EVENT_WARNING, "note", text);
-}
-
 int session_release(struct session *session, memories_error **error)
 {
     json_object *replaced = replaced_nodes(session);
@@ -318,7 +302,7 @@ int session_release(struct session *session, memories_error **error)
         failed = asks_topology(session) ? let_go(session, recorded, leaving, error)
                                         : destroy_unasked(session, recorded, leaving, error);
         if (!failed)
-            warn_of_old_keys(session, leaving);
+            failed = old_keys_settle(session, leaving, replaced, error);
     }
     return !failed && json_count(replaced) ? forget_replaced(session, error) : failed;
 }

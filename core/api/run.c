@@ -1,6 +1,7 @@
 /* run.c - runs the engine for a session, and waits until the topology works as a whole */
 #include "core/api/run.h"
 
+#include "core/api/certificates.h"
 #include "core/api/new_keys.h"
 #include "core/api/replacement.h"
 #include "core/api/service_restart.h"
@@ -38,6 +39,8 @@ static int converge(struct session *session, bool releases_data, json_object **a
     if (!request)
         return MEMORIES_NO_MEMORY;
     if (releases_data ? json_set_bool(request, "release_data", true) : service_restart_ask(session, request))
+        return error_no_memory(error);
+    if (certificates_tell_authority(session->secrets, request))
         return error_no_memory(error);
     AUTO_WATCH struct watch watch = { session, resources, .look_ms = clock_monotonic_ms() + FIRST_LOOK_MS };
     const struct session_steps steps = { .slot_name = "converge",

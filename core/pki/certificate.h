@@ -19,7 +19,8 @@ struct profile {
     const char *extended_usage;    /* NULL: none */
     const char *alternative_names; /* NULL: none */
     int days;
-    int renewal_days; /* it is renewed from this many days before its end on */
+    int renewal_days;  /* it is renewed from this many days before its end on */
+    bool is_revocable; /* it belongs to one node, and can be revoked when this node leaves */
 };
 
 /* Signed by `issuer`, or by itself when that is NULL. first_until_ms: when the first certificate ends in the row of

@@ -25,7 +25,7 @@ static int add_holder(json_object *holders, const char *kind, const char *name, 
     return holder ? json_set_string(holders, holder, addresses) : MEMORIES_NO_MEMORY;
 }
 
-/* Of "secret:group/worker/key" it is "worker"; NULL: another secret. Allocated. */
+/* Returns "worker" for "secret:group/worker/key", as a new string; NULL for other kinds of secrets. */
 static char *group_of(const char *reference)
 {
     static const char prefix[] = "secret:group/";
@@ -68,6 +68,20 @@ static json_object *holders_of(json_object *spec, json_object *choices)
     return failed ? NULL : STEAL(holders);
 }
 
+bool secrets_revocations_are_read(json_object *spec)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *files = json_get_array(json_get_object(json_object_array_get_idx(nodes, i), "bootstrap"), "files");
+        for (size_t k = 0; k < json_count(files); k++) {
+            const char *reference = json_get_string(json_object_array_get_idx(files, k), "secret");
+            if (reference && !strcmp(reference, SECRET_REVOCATIONS))
+                return true;
+        }
+    }
+    return false;
+}
+
 int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object *choices, enum secrets_renewal renewal,
                         memories_error **error)
 {
@@ -81,5 +95,6 @@ int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object 
         names[at] = name;
         addresses[at++] = json_object_get_string(value);
     }
-    return secrets_renew(secrets, names, addresses, count, renewal, error);
+    int failed = secrets_renew(secrets, names, addresses, count, renewal, error);
+    return !failed && secrets_revocations_are_read(spec) ? secrets_prepare_revocations(secrets, error) : failed;
 }

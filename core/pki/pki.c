@@ -3,7 +3,7 @@
  *
  *     DIRECTORY/ca.crt ca.key client.crt client.key nodes/NAME.crt nodes/NAME.key groups/NAME.crt groups/NAME.key
  *
- * and those of rotation.c.
+ * and those of rotation.c and revocation.c.
  *
  * Certificates are X.509v3 (RFC 5280) with EC P-256 keys. A node's certificate serves both sides of TLS: etcd's JSON
  * gateway dials its own port with it, and peers dial each other. Where nodes are clients of nobody, it is a server's
@@ -32,6 +32,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/pki/certificate.h"
+#include "core/pki/revocation.h"
 
 /* The authority has to outlive what it signs: it is renewed, with its key, before the remaining time is too short. */
 #define CA_DAYS 3650
@@ -99,8 +100,10 @@ struct secrets *secrets_open(const char *directory, const char *deployment, memo
     return NULL;
 }
 
+/* Empties the cache of secrets_get. */
 static void forget(struct secrets *secrets)
 {
+    pthread_mutex_lock(&secrets->lock);
     while (secrets->known) {
         struct secret *secret = secrets->known;
         secrets->known = secret->next;
@@ -109,6 +112,7 @@ static void forget(struct secrets *secrets)
         free(secret->reference);
         free(secret);
     }
+    pthread_mutex_unlock(&secrets->lock);
 }
 
 void secrets_free(struct secrets *secrets)
@@ -124,9 +128,7 @@ void secrets_free(struct secrets *secrets)
 
 int secrets_remove(struct secrets *secrets, memories_error **error)
 {
-    pthread_mutex_lock(&secrets->lock);
     forget(secrets);
-    pthread_mutex_unlock(&secrets->lock);
     return directory_remove(secrets->directory, error);
 }
 
@@ -275,7 +277,8 @@ static int obtain_pair(const struct secrets *secrets, const char *name, const st
     enum fitness fitness =
         pair->key ? certificate_fitness(pair->certificate, pair->key, profile, issuer) : CERTIFICATE_UNFIT;
     bool renews =
-        can_sign && (is_to_renew(pair->certificate, profile, renewal) || is_foreign(pair->certificate, issuer));
+        can_sign && (is_to_renew(pair->certificate, profile, renewal) || is_foreign(pair->certificate, issuer) ||
+                     revocation_has(secrets->directory, pair->certificate));
     if (!renews && (fitness == CERTIFICATE_FIT || (fitness == CERTIFICATE_DUE && !can_sign)))
         return 0;
     if (!can_sign)
@@ -284,7 +287,9 @@ static int obtain_pair(const struct secrets *secrets, const char *name, const st
         EVP_PKEY_free(pair->key);
         pair->key = NULL;
     }
-    return make_pair(secrets, name, profile, issuer, pair, error);
+    bool is_remembered = profile->is_revocable && pair->certificate;
+    int failed = is_remembered ? revocation_remember(secrets->directory, name, pair->certificate, error) : 0;
+    return failed ? failed : make_pair(secrets, name, profile, issuer, pair, error);
 }
 
 /* ---- Who gets one ---- */
@@ -343,15 +348,16 @@ static int obtain_holder(const struct secrets *secrets, const char *holder, cons
     AUTO_FREE char *file = text_format("%s/%s", kind->directory, name);
     if (!names || !file)
         return error_no_memory(error);
+    bool is_shared = !strcmp(kind->directory, "groups");
     const struct profile profile = { .common_name = name,
                                      .constraints = "critical,CA:FALSE",
                                      .key_usage = "critical,digitalSignature",
                                      .extended_usage = kind->extended_usage,
                                      .alternative_names = names,
                                      .days = LEAF_DAYS,
-                                     .renewal_days = LEAF_RENEWAL_DAYS };
+                                     .renewal_days = LEAF_RENEWAL_DAYS,
+                                     .is_revocable = !is_shared };
     struct pair pair = { 0 };
-    bool is_shared = !strcmp(kind->directory, "groups");
     int failed = obtain_pair(secrets, file, &profile, ca, is_shared ? shared_renewal(renewal) : renewal, &pair, error);
     pair_clear(&pair);
     return failed;
@@ -457,9 +463,7 @@ int secrets_renew(struct secrets *secrets, const char *const *holders, const cha
     if (!failed)
         failed = obtain_all(secrets, holders, addresses, count, renewal, &ca, error);
     pair_clear(&ca);
-    pthread_mutex_lock(&secrets->lock);
     forget(secrets); /* cached files may be renewed now */
-    pthread_mutex_unlock(&secrets->lock);
     return failed;
 }
 
@@ -509,6 +513,44 @@ size_t secrets_authorities(struct secrets *secrets)
     return count;
 }
 
+/* ---- Revocation ---- */
+
+int secrets_prepare_revocations(struct secrets *secrets, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    bool is_only = secrets_authorities(secrets) == 1;
+    /* Without the authority's key the list stays as it is. */
+    int failed = ca.key && ca.certificate ? revocation_prepare(secrets->directory, &ca, is_only, error) : 0;
+    pair_clear(&ca);
+    forget(secrets);
+    return failed;
+}
+
+int secrets_revoke(struct secrets *secrets, const char *node, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    AUTO_FREE char *name = text_format("nodes/%s", node);
+    if (!name)
+        return error_no_memory(error);
+    X509 *certificate = is_node_name(node) ? read_certificate(secrets, name) : NULL;
+    if (!certificate)
+        return 0;
+    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    int failed = ca.key && ca.certificate ? revocation_add(secrets->directory, name, certificate, &ca, error)
+                                          : openssl_error("read the key", "ca", error);
+    X509_free(certificate);
+    pair_clear(&ca);
+    forget(secrets);
+    return failed;
+}
+
+int64_t secrets_revocations_number(const struct secrets *secrets)
+{
+    KEEP_OPENSSL_ERRORS;
+    return revocation_number(secrets->directory);
+}
+
 /* ---- References ---- */
 
 /* "secret:node/node1/key" -> "nodes/node1.key"; NULL when it is none. */
@@ -517,6 +559,7 @@ static char *file_of(const char *reference)
     static const struct {
         const char *reference, *file;
     } fixed[] = { { "secret:ca/certificate", "ca.crt" },
+                  { SECRET_REVOCATIONS, REVOCATION_FILE },
                   { "secret:client/certificate", "client.crt" },
                   { "secret:client/key", "client.key" } };
     for (size_t i = 0; i < ARRAY_COUNT(fixed); i++)
@@ -576,6 +619,7 @@ static struct secret *load(const struct secrets *secrets, const char *reference,
 
 bool secrets_validity(const struct secrets *secrets, const char *reference, struct validity *validity)
 {
+    KEEP_OPENSSL_ERRORS;
     AUTO_FREE char *file = file_of(reference);
     char *suffix = file ? strstr(file, ".crt") : NULL;
     if (!suffix || strcmp(suffix, ".crt"))
@@ -586,7 +630,8 @@ bool secrets_validity(const struct secrets *secrets, const char *reference, stru
         *validity = (struct validity){ .from_ms = certificate_from_ms(certificate),
                                        .until_ms = certificate_until_ms(certificate),
                                        .first_until_ms = certificate_first_until_ms(certificate),
-                                       .is_client = X509_check_purpose(certificate, X509_PURPOSE_SSL_CLIENT, 0) == 1 };
+                                       .is_client = X509_check_purpose(certificate, X509_PURPOSE_SSL_CLIENT, 0) == 1,
+                                       .is_revoked = revocation_has(secrets->directory, certificate) };
     X509_free(certificate);
     return certificate != NULL;
 }

@@ -15,6 +15,9 @@
 
 #include "core/pki/rotation.h"
 
+/* The reference to the list of revoked certificates. */
+#define SECRET_REVOCATIONS "secret:ca/revocations"
+
 struct secrets;
 
 /* Opens (does not create) the secrets kept in `directory`. */
@@ -57,12 +60,24 @@ struct validity {
     int64_t until_ms;
     int64_t first_until_ms; /* end of the first certificate that was replaced; 0: this is the first */
     bool is_client;         /* nodes accept its holder as a client */
+    bool is_revoked;
 };
 /* false: there is none. */
 bool secrets_validity(const struct secrets *secrets, const char *reference, struct validity *validity);
 
 /* Keeps a secret that recovery has found on a node. One that is kept already does not change. */
 int secrets_put(struct secrets *secrets, const char *reference, const char *text, memories_error **error);
+
+/* Whether the files of a spec's nodes name SECRET_REVOCATIONS. */
+bool secrets_revocations_are_read(json_object *spec);
+/* Makes the list of revoked certificates if it is missing, and empties it after its authority was replaced.
+ * secrets_prepare_for does this for a spec that names the list. */
+int secrets_prepare_revocations(struct secrets *secrets, memories_error **error);
+/* Revokes the certificates of a node, if it has any of its own. The next secrets_prepare for its name makes a new key.
+ * This needs the CA's key. MEMORIES_QUOTA: the list is full. */
+int secrets_revoke(struct secrets *secrets, const char *node, memories_error **error);
+/* A number that grows with each change of the list; 0: there is no list; -1: it can't be read. */
+int64_t secrets_revocations_number(const struct secrets *secrets);
 
 /* The number of trusted authorities: two while one replaces the other. */
 size_t secrets_authorities(struct secrets *secrets);

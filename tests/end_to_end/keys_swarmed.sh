@@ -66,7 +66,12 @@ equal "$(served)" "$(cat "$manager.crt")"
 if cmp -s "$manager.key" "$test_dir/old/nodes/manager-1.key"; then fail "the manager has its old key"; fi
 if cmp -s "$secrets/groups/worker.key" "$test_dir/old/groups/worker.key"; then fail "the workers have their old key"; fi
 opens worker-1 "$test_dir/old/client.crt" "$test_dir/old/client.key" || fail "the client's old key is refused too early"
+of_swarm() { pick "$1" "$(engine manager-1 /swarm)"; }
+root=$(of_swarm 'd["TLSInfo"]["TrustRoot"]')
 expect 0 memories rotate "$id" --ca
+# The swarm's own authority is a new one too: each manager has had the old one's key.
+[ "$(of_swarm 'd["TLSInfo"]["TrustRoot"]')" != "$root" ] || fail "the swarm has its old authority"
+equal "$(of_swarm 'd["Spec"]["CAConfig"]["ForceRotate"], d["RootRotationInProgress"]')" "(1, False)"
 equal "$(served)" "$(cat "$manager.crt")"
 for each in manager-1 worker-1; do
     opens "$each" "$secrets/client.crt" "$secrets/client.key" || fail "$each refuses the deployment's client"
@@ -74,3 +79,9 @@ for each in manager-1 worker-1; do
     if opens "$each" "$test_dir/wide.crt" "$test_dir/wide.key"; then fail "a manager's old key opens $each"; fi
 done
 wait_until 60 holds 'd["message"] == "2 of 2 nodes are healthy"' status
+
+# A node that leaves knows no join token that works. The swarm's settings stay as they are.
+tokens=$(of_swarm 'set(d["JoinTokens"].values())') settings=$(of_swarm 'd["Spec"]')
+expect 0 memories heal "$id" --node worker-1
+equal "$(of_swarm "len($tokens | set(d['JoinTokens'].values()))")" 4
+equal "$(of_swarm 'd["Spec"]')" "$settings"

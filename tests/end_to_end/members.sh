@@ -20,9 +20,23 @@ print(next(r['outputs']['address'] for r in ast.literal_eval(sys.stdin.read()) i
     curl -sS --max-time 60 --cacert "$secrets/ca.crt" --cert "$secrets/client.crt" --key "$secrets/client.key" \
         --connect-to "$1:2379:$address:2379" "https://$1:2379$2" -d "$3"
 }
+# keep_key NODE COPY - what somebody could take from a node's disk
+keep_key() { cp -r "$MEMORIES_STATE_DIR/local/$id/nodes/$1/config/tls" "$test_dir/$2"; }
+# ports_open_to COPY - how many client and peer ports of the members answer whoever has this key
+ports_open_to() {
+    expect 0 memories status members --json
+    for address in $(printf '%s' "$out" | grep -o '"address":"https://[0-9.]*' | sed 's,.*/,,'); do
+        for port in 2379 2380; do
+            curl -s --http1.1 -m 60 --cacert "$test_dir/$1/ca.crt" --cert "$test_dir/$1/node.crt" --key "$test_dir/$1/node.key" \
+                "https://$address:$port/version"
+            echo
+        done
+    done | grep -c etcdserver
+}
 
 config '{id: node1}, {id: node2}, {id: node3}' >"$test_dir/config.yaml"
-expect 0 memories deploy "$test_dir/config.yaml" --name members
+expect 0 memories deploy "$test_dir/config.yaml" --name members --json
+id=$(field '["deployment_id"]')
 contains "$(ask node1 /v3/kv/put "$key")" revision
 
 # two more come, one after the other
@@ -31,24 +45,27 @@ expect 0 memories update members "$test_dir/config.yaml"
 equal "$(names)" "node1 node2 node3 node4 node5"
 contains "$(ask node5 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
 
+for node in node1 node2 node3 node4 node5; do keep_key $node first-$node; done
+equal "$(ports_open_to first-node1)" 10
+
 # two go, a founder among them; nothing of them is left
 # cut off before that, the cluster stops with all its members, and starts with them to let the two go
 config '{id: node2}, {id: node3}, {id: node4}' >"$test_dir/config.yaml"
 expect 1 memories update members "$test_dir/config.yaml" --fault consensus:release:2:failed
 expect 0 memories stop members
 expect 0 memories start members
-contains "$err" "whoever has a copy of a removed node's key can use it until: memories rotate"
+case $err in *"memories rotate"*) fail "a revoked key is said to be valid: $err" ;; esac
+equal "$(ports_open_to first-node1) $(ports_open_to first-node5) $(ports_open_to first-node3)" "0 0 6"
 equal "$(names)" "node2 node3 node4"
 contains "$(ask node4 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
 if pgrep -f "$test_dir.*nodes/(node1|node5)(/|$)" >/dev/null; then fail "a removed node still runs"; fi
 
 # one is replaced: another member under the same name, with the data of the others
-# with another key, and nobody else is restarted for that
+# with another key; the old one is refused, by etcd's gRPC service too
 before=$(id_of node3)
 expect 0 memories show members --json
 secrets=$MEMORIES_STATE_DIR/secrets/$(field '["id"]')
 key_before=$(cat "$secrets/nodes/node3.key")
-others=$(pgrep -f "etcd --name node[24] .*$test_dir")
 expect 0 memories heal members --node node3
 [ "$(id_of node3)" != "$before" ] || fail "node3 is the member that it was"
 [ "$(cat "$secrets/nodes/node3.key")" != "$key_before" ] || fail "node3 has its old key"
@@ -56,7 +73,21 @@ equal "$(cat "$MEMORIES_STATE_DIR/local/${secrets##*/}/nodes/node3/config/tls/no
 all=$(pgrep -f "etcd --name node. .*$test_dir")
 expect 0 memories resume members
 equal "$(pgrep -f "etcd --name node. .*$test_dir")" "$all"
-equal "$(pgrep -f "etcd --name node[24] .*$test_dir")" "$others"
+keep_key node3 second-node3
+equal "$(ports_open_to first-node3) $(ports_open_to second-node3)" "0 6"
+if command -v etcdctl >/dev/null; then
+    get_with() (
+        eval "$(memories env members)"
+        ETCDCTL_CERT=$test_dir/$1/node.crt ETCDCTL_KEY=$test_dir/$1/node.key etcdctl --command-timeout "$2" get colour
+    )
+    expect 0 get_with second-node3 60s
+    expect 1 get_with first-node3 2s
+fi
+
+# a plan says that the others restart when one goes, and nothing else is left to be done
+expect 0 memories plan --deployment members "$test_dir/config.yaml" --detailed-exitcode
+expect 0 memories plan --deployment members --set 'node_specs=[{id: node2}, {id: node4}]' --json
+equal "$(field '["restarts"][0]["node"]') $(field '["restarts"][1]["node"]')" "node2 node4"
 contains "$(ask node3 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
 
 # one whose machine is lost does not come back empty by itself, but by heal
@@ -71,6 +102,7 @@ contains "$err" "memories heal"
 expect 0 memories heal members
 equal "$(names)" "node2 node3 node4"
 contains "$(ask node4 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
+equal "$(ports_open_to first-node1) $(ports_open_to first-node4) $(ports_open_to first-node2)" "0 0 6"
 
 # a majority is not given away
 expect 0 memories show members --json

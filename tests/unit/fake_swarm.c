@@ -563,6 +563,7 @@ void fake_swarm_pass(void)
         fake_swarm.demotions_take -= fake_swarm.demotions_take > 0;
         watch_nodes();
         run_tasks();
+        json_object_object_del(fake_swarm.cluster, "RootRotationInProgress");
     }
     elect();
 }
@@ -608,6 +609,8 @@ static struct fake_response answer_info(struct fake_engine *engine)
     ck_assert(!json_set_string(swarm, "LocalNodeState", engine->state));
     ck_assert(!json_set_bool(swarm, "ControlAvailable", engine->is_manager && !strcmp(engine->state, "active")));
     ck_assert(!json_set_string(swarm, "Error", complaint ? complaint : ""));
+    if (engine->is_manager && has_leader())
+        ck_assert(!json_set(swarm, "Cluster", json_ref(fake_swarm.cluster)));
     return answer_json(engine, 200, info);
 }
 
@@ -799,6 +802,19 @@ static bool names_thing(struct asked *asked, const char *method, const char *kin
     return true;
 }
 
+static bool rotates_authority(const struct asked *asked)
+{
+    return json_get_int(json_get_object(asked->body, "CAConfig"), "ForceRotate", 0) !=
+           json_get_int(json_get_object(spec_of(fake_swarm.cluster), "CAConfig"), "ForceRotate", 0);
+}
+
+static const char *name_cluster_change(const struct asked *asked)
+{
+    if (strstr(asked->path, "&rotateWorkerToken=true") && strstr(asked->path, "&rotateManagerToken=true"))
+        return "new tokens";
+    return rotates_authority(asked) ? "new authority" : "update swarm";
+}
+
 static void name_change(struct asked *asked)
 {
     const char *name = asked->engine->name;
@@ -810,6 +826,8 @@ static void name_change(struct asked *asked)
         snprintf(asked->what, sizeof asked->what, "join %s", name);
     else if (is_asked(asked, "POST", "/swarm/leave"))
         snprintf(asked->what, sizeof asked->what, "leave %s", name);
+    else if (is_asked(asked, "POST", "/swarm/update"))
+        snprintf(asked->what, sizeof asked->what, "%s", name_cluster_change(asked));
     else if (is_asked(asked, "POST", "/images/load"))
         snprintf(asked->what, sizeof asked->what, "load %s", name);
     else if (is_asked(asked, "POST", "/networks/create"))
@@ -886,12 +904,27 @@ static struct fake_response ask_network(struct asked *asked)
     return refuse(engine, 404, "network not found");
 }
 
+static struct fake_response update_cluster(struct asked *asked)
+{
+    json_object *version = json_get_object(fake_swarm.cluster, "Version");
+    long long given = 0;
+    if (sscanf(asked->path, "/swarm/update?version=%lld", &given) != 1 || given != json_get_int(version, "Index", 0))
+        return refuse(asked->engine, 500, "update out of sequence");
+    if (rotates_authority(asked))
+        ck_assert(!json_set_bool(fake_swarm.cluster, "RootRotationInProgress", true));
+    ck_assert(!json_set_int(version, "Index", given + 1) &&
+              !json_set(fake_swarm.cluster, "Spec", json_ref(asked->body)));
+    return accept_with(asked->engine, NULL);
+}
+
 /* Those that need a manager, and a leader. */
 static struct fake_response ask_manager(struct asked *asked)
 {
     struct fake_engine *engine = asked->engine;
     if (is_asked(asked, "GET", "/swarm"))
         return answer_tokens(engine);
+    if (is_asked(asked, "POST", "/swarm/update"))
+        return update_cluster(asked);
     if (is_asked(asked, "GET", "/nodes"))
         return answer_json(engine, 200, json_ref(fake_swarm.nodes));
     if (is_asked(asked, "GET", "/services"))
@@ -934,7 +967,7 @@ static struct fake_response serve(struct asked *asked)
     int status = fake_volumes_serve(engine, asked->request, asked->path, asked->body, &told);
     if (status)
         return status >= 400 ? refuse(engine, status, "refused") : answer_json(engine, status, told);
-    if (is_engines_own(asked->path))
+    if (is_engines_own(asked->path) && !is_asked(asked, "POST", "/swarm/update"))
         return ask_engine(asked);
     if (!engine->is_manager)
         return refuse(engine, 503, "This node is not a swarm manager.");
@@ -991,7 +1024,9 @@ void fake_swarm_open(size_t managers, size_t workers)
                                       .nodes = json_object_new_array(),
                                       .services = json_object_new_array(),
                                       .tasks = json_object_new_array(),
-                                      .networks = json_object_new_array() };
+                                      .networks = json_object_new_array(),
+                                      .cluster = json_tokener_parse(
+                                          "{\"Version\":{\"Index\":7},\"Spec\":{\"Name\":\"default\"}}") };
     fake_swarm.engines = calloc(fake_swarm.count, sizeof *fake_swarm.engines);
     ck_assert_ptr_nonnull(fake_swarm.engines);
     for (size_t i = 0; i < fake_swarm.count; i++) {
@@ -1019,6 +1054,7 @@ void fake_swarm_close(void)
     json_object_put(fake_swarm.services);
     json_object_put(fake_swarm.tasks);
     json_object_put(fake_swarm.networks);
+    json_object_put(fake_swarm.cluster);
     json_object_put(backstage.answer);
     free(backstage.log);
     free(backstage.shown);

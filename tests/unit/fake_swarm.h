@@ -46,6 +46,7 @@ struct fake_swarm {
     size_t count;
     json_object *nodes, *services, *tasks; /* as managers list them */
     json_object *networks;                 /* the same */
+    json_object *cluster;                  /* the swarm itself, as managers tell it in /info */
     int joins_take;                        /* steps that an engine stays pending */
     int tasks_take;                        /* steps that a task is being prepared; 0: one */
     int demotions_take;                    /* steps until a manager that was demoted is none any more; 0: one */

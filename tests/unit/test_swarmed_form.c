@@ -1175,6 +1175,27 @@ START_TEST(a_thousand_nodes_are_one_batch)
 }
 END_TEST
 
+START_TEST(the_swarm_s_own_authority_is_replaced_once_with_the_deployment_s)
+{
+    swarmed_open_formed(1, 1, "'services':[]");
+    swarmed_set_request("{'new_authority':'first'}");
+    ck_assert_str_eq(swarmed_waits(swarmed->converge), "replacing the swarm's own certificate authority");
+    ck_assert_str_eq(swarmed_waits(swarmed->converge),
+                     "waiting until all nodes have certificates of the swarm's new authority");
+    fake_swarm_pass();
+    json_object *worker = json_get_object(fake_listed("worker-1"), "Description");
+    ck_assert(!json_set_string(json_set_new_object(worker, "TLSInfo"), "TrustRoot", "the old one"));
+    ck_assert_str_eq(swarmed_waits(swarmed->converge), "waiting until worker-1 trusts the swarm's new authority only");
+    json_object_object_del(worker, "TLSInfo");
+    swarmed_until_done(swarmed->converge, 1);
+    expect_log("new authority\n");
+
+    swarmed_set_request("{'new_authority':'second'}");
+    swarmed_until_done(swarmed->converge, 3);
+    expect_log("new authority\n");
+}
+END_TEST
+
 int main(void)
 {
     TCase *test_case = tcase_create("form");
@@ -1245,6 +1266,7 @@ int main(void)
     tcase_add_loop_test(test_case, memory_that_runs_out_is_reported, 0, 6);
     tcase_add_test(test_case, memory_that_runs_out_while_scheduling_anew_is_reported);
     tcase_add_test(test_case, a_thousand_nodes_are_one_batch);
+    tcase_add_test(test_case, the_swarm_s_own_authority_is_replaced_once_with_the_deployment_s);
     Suite *suite = suite_create("swarmed_form");
     suite_add_tcase(suite, test_case);
     SRunner *runner = srunner_create(suite);

@@ -84,10 +84,24 @@ START_TEST(others_take_over_before_a_node_is_emptied)
     ck_assert_uint_eq(fake_running("web"), 4);
     fake_swarm_pass();
     /* Emptied, they leave all at once, and what was raised for them goes down again. */
-    expect_done("worker-2 worker-3", "update web\nleave worker-2, leave worker-3\nforget worker-2, forget worker-3\n");
+    expect_done("worker-2 worker-3",
+                "update web\nnew tokens\nleave worker-2, leave worker-3\nforget worker-2, forget worker-3\n");
     ck_assert_uint_eq(fake_listed_count("worker-2"), 0);
     fake_swarm_pass();
     ck_assert_uint_eq(fake_running("web"), 4);
+}
+END_TEST
+
+START_TEST(no_node_goes_with_a_join_token_that_works)
+{
+    swarmed_open_formed(1, 2, NO_SERVICES);
+    swarmed_plan(1, 1, NO_SERVICES);
+    swarmed_set_request("{'leaving':['worker-2']}");
+    swarmed_set_state("worker-2", "lost");
+    fake_swarm_refuse("new tokens", 500, "update out of sequence");
+    expect_step("replacing the join tokens: HTTP 500: update out of sequence", "new tokens\n");
+    ck_assert_uint_eq(fake_listed_count("worker-2"), 1);
+    expect_done("worker-2", "new tokens\nforget worker-2\n");
 }
 END_TEST
 
@@ -147,7 +161,7 @@ START_TEST(somebody_elses_service_is_moved_and_not_changed)
     swarmed_plan(1, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['worker-2']}");
     release_all(NULL, 0);
-    expect_log("change worker-2 pause marked\nchange worker-2 drain\nleave worker-2\nforget worker-2\n");
+    expect_log("change worker-2 pause marked\nchange worker-2 drain\nnew tokens\nleave worker-2\nforget worker-2\n");
     fake_swarm_pass();
     fake_swarm_pass();
     ck_assert_uint_eq(fake_running("web"), 3);
@@ -186,7 +200,7 @@ START_TEST(a_manager_whose_joining_broke_off_goes)
     }
     swarmed_set_request("{'leaving':['manager-3']}");
     if (_i)
-        expect_done("manager-3", "forget manager-3\n");
+        expect_done("manager-3", "new tokens\nforget manager-3\n");
     else
         release_all(NULL, 0);
     ck_assert_uint_eq(fake_listed_count("manager-3"), 0);
@@ -207,7 +221,7 @@ START_TEST(an_engine_without_containers_is_empty)
     }
     fake_engine("worker-2")->containers = 0;
     fake_swarm_log();
-    expect_done("worker-2", "leave worker-2\nforget worker-2\n");
+    expect_done("worker-2", "new tokens\nleave worker-2\nforget worker-2\n");
 }
 END_TEST
 
@@ -236,7 +250,7 @@ START_TEST(a_node_that_does_not_get_empty_goes_in_the_end)
     swarmed_waiting_ms = _i ? 59999 : 359999;
     expect_step("worker-2 ends its tasks", "");
     swarmed_waiting_ms++;
-    expect_done("worker-2", _i ? "forget worker-2\n" : "leave worker-2\nforget worker-2\n");
+    expect_done("worker-2", _i ? "new tokens\nforget worker-2\n" : "new tokens\nleave worker-2\nforget worker-2\n");
     ck_assert(!_i || fake_running("web") == 3);
 }
 END_TEST
@@ -252,8 +266,8 @@ START_TEST(what_is_refused_is_tried_again)
     expect_step("0 of 1 nodes are empty and gone", "change worker-2 drain\n");
     fake_swarm_refuse("forget worker-2", 500, "context deadline exceeded");
     expect_step("removing worker-2 from the swarm: HTTP status 500: context deadline exceeded",
-                "leave worker-2\nforget worker-2\n");
-    expect_done("worker-2", "forget worker-2\n");
+                "new tokens\nleave worker-2\nforget worker-2\n");
+    expect_done("worker-2", "new tokens\nforget worker-2\n");
 }
 END_TEST
 
@@ -280,7 +294,7 @@ START_TEST(a_dead_worker_is_forgotten_at_once)
     swarmed_set_state("worker-2", dead_states[_i]);
     swarmed_plan(1, 1, WEB(3));
     swarmed_set_request("{'leaving':['worker-2']}");
-    expect_done("worker-2", "forget worker-2\n");
+    expect_done("worker-2", "new tokens\nforget worker-2\n");
 }
 END_TEST
 
@@ -293,7 +307,7 @@ START_TEST(a_dead_manager_is_taken_out_first)
     swarmed_plan(2, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['manager-3']}");
     expect_step("0 of 1 nodes are empty and gone", "change manager-3 worker pause marked\n");
-    expect_done("manager-3", "forget manager-3\n");
+    expect_done("manager-3", "new tokens\nforget manager-3\n");
 }
 END_TEST
 
@@ -344,7 +358,8 @@ START_TEST(a_manager_that_was_demoted_still_holds_up_the_next)
                 "change manager-4 worker pause marked, change manager-5 pause marked\n");
     expect_step("0 of 2 nodes are empty and gone", "change manager-4 drain, change manager-5 drain\n");
     expect_step("0 of 2 nodes are empty and gone", "");
-    expect_step("1 of 2 nodes are empty and gone", "change manager-5 worker\nleave manager-4\nforget manager-4\n");
+    expect_step("1 of 2 nodes are empty and gone",
+                "change manager-5 worker\nnew tokens\nleave manager-4\nforget manager-4\n");
     release_all(NULL, 0);
 }
 END_TEST
@@ -543,7 +558,7 @@ START_TEST(one_manager_begins_anew)
     lose_majority();
     expect_step("the swarm is formed again on manager-1", "init manager-1 anew\n");
     fake_swarm_pass();
-    expect_done("manager-2 manager-3", "forget manager-2, forget manager-3\n");
+    expect_done("manager-2 manager-3", "new tokens\nforget manager-2, forget manager-3\n");
     for (int step = 0; step < 3; step++)
         fake_swarm_pass();
     ck_assert_uint_eq(fake_running("web"), 2); /* what it knew is what it goes on with */
@@ -557,7 +572,7 @@ START_TEST(one_manager_begins_anew_though_it_leads_still)
     fake_swarm.leads_still = true;
     expect_step("the swarm is formed again on manager-1", "init manager-1 anew\n");
     fake_swarm_pass();
-    expect_done("manager-2 manager-3", "forget manager-2, forget manager-3\n");
+    expect_done("manager-2 manager-3", "new tokens\nforget manager-2, forget manager-3\n");
 }
 END_TEST
 
@@ -658,6 +673,7 @@ int main(void)
     tcase_add_test(test_case, managers_go_one_at_a_time);
     tcase_add_test(test_case, a_manager_that_was_demoted_still_holds_up_the_next);
     tcase_add_test(test_case, the_leader_may_go);
+    tcase_add_test(test_case, no_node_goes_with_a_join_token_that_works);
     tcase_add_test(test_case, an_election_is_waited_for);
     tcase_add_loop_test(test_case, where_no_swarm_is_nodes_just_go, 0, 2);
     tcase_add_test(test_case, an_engine_that_does_not_answer_is_waited_for);

@@ -140,6 +140,11 @@ tests_unit_test_pki_SOURCES = tests/unit/test_pki.c
 tests_unit_test_pki_CFLAGS = $(unit_cflags)
 tests_unit_test_pki_LDADD = $(unit_libs)
 
+check_PROGRAMS += tests/unit/test_revocation
+tests_unit_test_revocation_SOURCES = tests/unit/test_revocation.c
+tests_unit_test_revocation_CFLAGS = $(unit_cflags)
+tests_unit_test_revocation_LDADD = $(unit_libs)
+
 check_PROGRAMS += tests/unit/test_http
 tests_unit_test_http_SOURCES = tests/unit/test_http.c tests/unit/http_server.c tests/unit/http_server.h
 tests_unit_test_http_CFLAGS = $(unit_cflags) $(OPENSSL_CFLAGS)

@@ -24,6 +24,9 @@
  * does no harm to etcd's log. */
 #define STOP_TIMEOUT_MS 2000
 
+#define REVOCATIONS_PEM "%c/tls/revoked.crl"
+#define REVOCATIONS_DER "%d/revoked.der"
+
 struct wish {
     struct spec *spec;
     json_object *consensus;  /* config.consensus */
@@ -36,6 +39,7 @@ struct wish {
     const char *names[NODES_MAX];
     json_object *founders; /* names of the members that the cluster was formed of; NULL: all */
     json_object *joined;   /* {name: names of the members at that time} of members that were added later; NULL: none */
+    bool revokes;          /* members have left, and the others are to refuse their certificates */
 };
 
 static int majority(int count)
@@ -226,6 +230,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         .max_nodes = max_nodes,
         .founders = json_get_array(spec->request, "founders"),
         .joined = json_get_object(spec->request, "joined"),
+        .revokes = json_get_bool(spec->request, "revokes", false),
         .client_port = (int)json_get_int(consensus, "client_port", CLIENT_PORT),
         .peer_port = (int)json_get_int(consensus, "peer_port", PEER_PORT),
         .count = node_specs ? (int)json_count(node_specs) : min_nodes,
@@ -284,6 +289,17 @@ static void add_option(struct wish *wish, json_object *command, const char *name
     wish->spec->failed |= json_add_string(command, value);
 }
 
+/* Files of a bootstrap are text, but etcd reads revocation lists only in DER from 3.6 on. So a shell converts the list
+ * and then becomes etcd. */
+static void add_conversion(struct wish *wish, json_object *command)
+{
+    static const char script[] =
+        "grep -v ^- \"$1\" | base64 -d >\"$2.new\" && mv -f \"$2.new\" \"$2\" && shift 2 && exec \"$@\"";
+    static const char *const words[] = { "sh", "-c", script, "sh", REVOCATIONS_PEM, REVOCATIONS_DER };
+    for (size_t i = 0; i < ARRAY_COUNT(words); i++)
+        wish->spec->failed |= json_add_string(command, words[i]);
+}
+
 static void add_command(struct wish *wish, json_object *service, int index)
 {
     struct memories_call *call = wish->spec->call;
@@ -314,11 +330,17 @@ static void add_command(struct wish *wish, json_object *service, int index)
         { "--log-level", log_level(wish) },
     };
     json_object *command = json_set_new_array(service, "command");
+    if (wish->revokes)
+        add_conversion(wish, command);
     wish->spec->failed |= json_add_string(command, "etcd");
     for (size_t i = 0; i < ARRAY_COUNT(options); i++)
         add_option(wish, command, options[i].name, options[i].value);
     wish->spec->failed |= json_add_string(command, "--client-cert-auth");
     wish->spec->failed |= json_add_string(command, "--peer-client-cert-auth");
+    if (wish->revokes) {
+        add_option(wish, command, "--client-crl-file", REVOCATIONS_DER);
+        add_option(wish, command, "--peer-crl-file", REVOCATIONS_DER);
+    }
 }
 
 static void add_file(struct wish *wish, json_object *files, const char *path, const char *secret)
@@ -343,6 +365,8 @@ static void add_node(struct wish *wish, int index)
     add_file(wish, files, "%c/tls/ca.crt", "secret:ca/certificate");
     add_file(wish, files, "%c/tls/node.crt", plugin_format(spec->call, "secret:node/%s/certificate", name));
     add_file(wish, files, "%c/tls/node.key", plugin_format(spec->call, "secret:node/%s/key", name));
+    if (wish->revokes)
+        add_file(wish, files, REVOCATIONS_PEM, "secret:ca/revocations");
 
     json_object *service = json_add_new_object(json_set_new_array(bootstrap, "services"));
     spec->failed |= json_set_string(service, "name", "etcd");

@@ -542,8 +542,9 @@ static int32_t set_services(struct swarm *swarm)
 
 int32_t swarmed_converge(struct memories_call *call, const char *request)
 {
-    static int32_t (*const steps[])(struct swarm *
-                                    swarm) = { await_engines, form, join, read_lists, tidy, set_services };
+    static int32_t (*const steps[])(struct swarm * swarm) = {
+        await_engines, form, join, read_lists, tidy, credentials_rotate_authority, set_services,
+    };
     AUTO_SWARM struct swarm swarm;
     int32_t code = swarm_open(&swarm, call, request);
     for (size_t i = 0; !code && !swarm.waiting && i < ARRAY_COUNT(steps); i++)

@@ -329,7 +329,11 @@ static int32_t let_go(struct release *release)
             change_count += next_change(release, &swarm->nodes[i], &changes[change_count]);
     }
     int32_t code = swarm_update_nodes(swarm, changes, change_count);
-    return !code && count ? forget(release, goers, count) : code;
+    /* The tokens come first: once a node is off the list, no later call would know that they are due. */
+    bool rotated = false;
+    if (!code && count)
+        code = credentials_rotate_tokens(swarm, &rotated);
+    return rotated ? forget(release, goers, count) : code;
 }
 
 /* ---- can it be at all? ---- */

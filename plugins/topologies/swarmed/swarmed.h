@@ -32,7 +32,8 @@
 /* The role of workers, the beginning of their names ("worker-1"), and the name in the certificate that they share. */
 #define WORKERS "worker"
 
-/* Of services and nodes, in Docker's words. */
+/* The labels that memories gives to the swarm, its services and its nodes. */
+#define LABEL_AUTHORITY "memories.authority"
 #define LABEL_DEPLOYMENT "memories.deployment"
 #define LABEL_DEFINITION "memories.definition"
 #define LABEL_LEAVING "memories.leaving"
@@ -166,6 +167,11 @@ const char *listed_availability(json_object *listed);
 bool listed_is_member(json_object *listed); /* whether it is a manager that votes; its role is what it should become */
 bool listed_is_leader(json_object *listed);
 bool listed_is_leaving(json_object *listed);
+
+/* credentials.c: replaces both join tokens. If *rotated stays false, swarm->waiting says why. */
+int32_t credentials_rotate_tokens(struct swarm *swarm, bool *rotated);
+/* A step of converge: replaces the swarm's own certificate authority when the deployment has got a new one. */
+int32_t credentials_rotate_authority(struct swarm *swarm);
 
 /* image.c: makes sure that every node in `nodes` has the images that come as archives. Archives are read at most once a
  * call. */

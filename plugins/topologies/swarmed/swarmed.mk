@@ -3,6 +3,7 @@ noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la
 plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/backup.c \
 	plugins/topologies/swarmed/contents.c \
+	plugins/topologies/swarmed/credentials.c \
 	plugins/topologies/swarmed/form.c \
 	plugins/topologies/swarmed/image.c \
 	plugins/topologies/swarmed/logs.c \

@@ -1,0 +1,103 @@
+/*
+ * credentials.c - replaces what Docker lets nodes into a swarm with: its join tokens, and its own certificate authority
+ *
+ * The managers refuse the certificate of a node that was removed from their list. But the node has seen a join token,
+ * with which it would get another one; and a manager has had the key of the swarm's authority on its disk.
+ */
+#include <string.h>
+
+#include "plugins/common/cleanup.h"
+#include "plugins/common/http.h"
+#include "plugins/common/json.h"
+#include "plugins/topologies/swarmed/swarmed.h"
+
+/* The swarm's settings and their version, as the manager has told them. Without them the slot waits. */
+static json_object *find_cluster(struct swarm *swarm)
+{
+    json_object *cluster = json_get_object(json_get_object(swarm->manager->info, "Swarm"), "Cluster");
+    if (json_get_string(json_get_object(cluster, "Spec"), "Name"))
+        return cluster;
+    swarm_wait(swarm, "waiting for %s to tell the swarm's settings", swarm->manager->name);
+    return NULL;
+}
+
+/* Docker refuses the update if the swarm has changed since it told `cluster`. *problem: why it refused, or NULL. */
+static int32_t update_cluster(struct swarm *swarm, json_object *cluster, const char *query, const char **problem)
+{
+    long long version = json_get_int(json_get_object(cluster, "Version"), "Index", 0);
+    const char *path = plugin_format(swarm->call, "/swarm/update?version=%lld%s", version, query);
+    if (!path)
+        return plugin_no_memory(swarm->call);
+    const struct memories_http_request request = swarm_post(swarm, swarm->manager, path, json_get(cluster, "Spec"));
+    const struct memories_http_response *response;
+    int32_t code = swarm_send(swarm, &request, &response);
+    *problem = code || swarm_accepted(response) ? NULL : swarm_keep(swarm, http_problem(swarm->call, response));
+    return code;
+}
+
+int32_t credentials_rotate_tokens(struct swarm *swarm, bool *rotated)
+{
+    json_object *cluster = find_cluster(swarm);
+    const char *problem = NULL;
+    int32_t code = cluster ? update_cluster(swarm, cluster, "&rotateWorkerToken=true&rotateManagerToken=true", &problem)
+                           : MEMORIES_OK;
+    if (problem)
+        swarm_wait(swarm, "replacing the join tokens: %s", problem);
+    *rotated = cluster && !code && !problem;
+    return code;
+}
+
+static json_object *member_object(json_object *object, const char *key)
+{
+    json_object *member = json_get_object(object, key);
+    return member ? member : json_set_new_object(object, key);
+}
+
+/* Docker makes a new authority when the counter ForceRotate changes. The label goes with the same request, so that a
+ * later call knows that it was sent. */
+static int32_t begin_rotation(struct swarm *swarm, json_object *cluster, const char *authority)
+{
+    json_object *spec = json_get_object(cluster, "Spec"), *settings = member_object(spec, "CAConfig");
+    if (json_set_int(settings, "ForceRotate", json_get_int(settings, "ForceRotate", 0) + 1) ||
+        json_set_string(member_object(spec, "Labels"), LABEL_AUTHORITY, authority))
+        return plugin_no_memory(swarm->call);
+    const char *problem = NULL;
+    int32_t code = update_cluster(swarm, cluster, "", &problem);
+    swarm_wait(swarm, "replacing the swarm's own certificate authority%s%s", problem ? ": " : "",
+               problem ? problem : "");
+    return code;
+}
+
+static const char *trust_root(json_object *holder)
+{
+    const char *root = json_get_string(json_get_object(holder, "TLSInfo"), "TrustRoot");
+    return root ? root : "";
+}
+
+/* The managers call the rotation finished when all nodes have new certificates. The nodes forget the old authority
+ * after that. */
+static void await_rotation(struct swarm *swarm, json_object *cluster)
+{
+    if (json_get_bool(cluster, "RootRotationInProgress", false)) {
+        swarm_wait(swarm, "waiting until all nodes have certificates of the swarm's new authority");
+        return;
+    }
+    for (size_t i = 0; !swarm->waiting && i < swarm->count; i++) {
+        const struct swarm_node *node = &swarm->nodes[i];
+        if (node->listed && strcmp(trust_root(json_get_object(node->listed, "Description")), trust_root(cluster)))
+            swarm_wait(swarm, "waiting until %s trusts the swarm's new authority only", node->name);
+    }
+}
+
+int32_t credentials_rotate_authority(struct swarm *swarm)
+{
+    const char *wanted = json_get_string(swarm->request, "new_authority");
+    json_object *cluster = wanted ? find_cluster(swarm) : NULL;
+    if (!cluster)
+        return MEMORIES_OK;
+    const char *present = json_get_string(json_get_object(json_get_object(cluster, "Spec"), "Labels"), LABEL_AUTHORITY);
+    if (!present || strcmp(present, wanted))
+        return begin_rotation(swarm, cluster, wanted);
+    await_rotation(swarm, cluster);
+    return MEMORIES_OK;
+}
