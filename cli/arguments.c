@@ -326,15 +326,11 @@ static int check_combinations(const struct program *program)
     static const struct {
         enum option_id one, other;
     } exclusive[] = {
-        { OPTION_PLOT, OPTION_JSON },
-        { OPTION_SPEC, OPTION_RESOURCES },
-        { OPTION_SPEC, OPTION_CALLS },
-        { OPTION_RESOURCES, OPTION_CALLS },
-        { OPTION_QUIET, OPTION_EVENTS },
-        { OPTION_TIMEOUT, OPTION_NO_WAIT },
-        { OPTION_ROLLBACK, OPTION_NO_WAIT },
-        { OPTION_FOLLOW, OPTION_UNTIL },
-        { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },
+        { OPTION_PLOT, OPTION_JSON },        { OPTION_SPEC, OPTION_RESOURCES },
+        { OPTION_SPEC, OPTION_CALLS },       { OPTION_RESOURCES, OPTION_CALLS },
+        { OPTION_QUIET, OPTION_EVENTS },     { OPTION_TIMEOUT, OPTION_NO_WAIT },
+        { OPTION_ROLLBACK, OPTION_NO_WAIT }, { OPTION_ROLLBACK, OPTION_NO_ROLLBACK },
+        { OPTION_FOLLOW, OPTION_UNTIL },     { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },
         { OPTION_JSON, OPTION_JSON_LINES },
     };
     for (size_t i = 0; i < ARRAY_COUNT(exclusive); i++)

@@ -154,8 +154,9 @@ int run_update(struct program *program)
     if (code != EXIT_OK)
         return code;
     work_begin(program);
-    memories_deployment *deployment =
-        memories_update(program->context, settings->arguments[0], config, work_flags(program), &error);
+    uint32_t flags =
+        work_flags(program) | (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
+    memories_deployment *deployment = memories_update(program->context, settings->arguments[0], config, flags, &error);
     memories_config_free(config);
     return finish(program, deployment, NULL, error);
 }

@@ -16,7 +16,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                                  WORDS_NONE, 'k' },
     [OPTION_ALLOW_DATA_LOSS] = { "allow-data-loss", NULL, "also replace nodes that hold data; their data are lost", WORDS_NONE,
                                  0 },
-    [OPTION_ROLLBACK] = { "rollback", NULL, "when it does not work, go back to the last configuration that did", WORDS_NONE, 0 },
+    [OPTION_ROLLBACK] = { "rollback", NULL, "go back after any failure; without a change, go back now", WORDS_NONE, 0 },
+    [OPTION_NO_ROLLBACK] = { "no-rollback", NULL, "keep the new configuration even if it fails", WORDS_NONE, 0 },
     [OPTION_YES] = { "yes", NULL, "do not ask", WORDS_NONE, 'y' },
     [OPTION_TIMEOUT] = { "timeout", "SECONDS", "give up waiting after this time, also like 5m; resume goes on", WORDS_NONE, 0 },
     [OPTION_WAIT] = { "wait", NULL, "return when the work is done (the default)", WORDS_NONE, 0 },
@@ -259,8 +260,9 @@ const struct command commands[] = {
         .arguments = "ID [FILE]",
         .summary = "Change a deployment to what a configuration file describes",
         .details = "Without FILE, --set and --secret change the configuration on record. Nodes that the change does not "
-                   "concern go on undisturbed.",
-        .options = (CONFIG_OPTIONS & ~OPTION(NAME)) | CHANGE_OPTIONS | OPTION(ROLLBACK),
+                   "concern go on undisturbed. A deployment that does not become healthy goes back to its former "
+                   "configuration.",
+        .options = (CONFIG_OPTIONS & ~OPTION(NAME)) | CHANGE_OPTIONS | OPTION(ROLLBACK) | OPTION(NO_ROLLBACK),
         .arguments_min = 1,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },

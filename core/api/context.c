@@ -186,7 +186,9 @@ void context_begin(memories_context *context)
 
 /* The flags of all calls that change a deployment. Each call accepts also those that mean nothing to it, as it always
  * did. */
-#define CHANGE_FLAGS (MEMORIES_KEEP_ON_FAILURE | MEMORIES_NO_WAIT | MEMORIES_ALLOW_DATA_LOSS | MEMORIES_ROLL_BACK)
+#define CHANGE_FLAGS                                                                               \
+    (MEMORIES_KEEP_ON_FAILURE | MEMORIES_NO_WAIT | MEMORIES_ALLOW_DATA_LOSS | MEMORIES_ROLL_BACK | \
+     MEMORIES_ROLL_BACK_UNHEALTHY)
 
 int context_begin_change(memories_context *context, uint32_t flags, memories_error **error)
 {

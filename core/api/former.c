@@ -9,20 +9,67 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 
-int former_keep(struct session *session, json_object *config, memories_error **error)
+static bool is_running(const struct session *session)
 {
     const char *status = json_get_string(session->record, "status");
-    json_object *recorded = json_get_object(session->record, "config");
-    json_object *secrets = json_get_object(session->record, "secrets");
-    if (!status || strcmp(status, "running") != 0 || json_equal(recorded, config))
+    return status && !strcmp(status, "running");
+}
+
+/* A missing object is the same as an empty one. */
+static bool is_same(json_object *one, json_object *other)
+{
+    bool is_empty = !one || !json_object_object_length(one);
+    return is_empty ? !other || !json_object_object_length(other) : json_equal(one, other);
+}
+
+static bool is_recorded(const struct session *session, json_object *config, json_object *secrets)
+{
+    return is_same(json_get_object(session->record, "config"), config) &&
+           is_same(json_get_object(session->record, "secrets"), secrets);
+}
+
+int former_keep(struct session *session, json_object *config, json_object *secrets, memories_error **error)
+{
+    /* The spec is kept so that the services run under the same accounts as when they worked. */
+    static const char *const members[] = { "spec", "config", "secrets" };
+    if (!is_running(session) || is_recorded(session, config, secrets))
         return 0;
     AUTO_JSON json_object *working = json_object_new_object();
-    /* its services run under the same accounts as when it worked */
-    if (json_set(working, "spec", json_ref(json_get_object(session->record, "spec"))) ||
-        json_set(working, "config", recorded ? json_ref(recorded) : json_object_new_object()) ||
-        json_set(working, "secrets", secrets ? json_ref(secrets) : json_object_new_object()))
-        return error_no_memory(error);
+    for (size_t i = 0; i < ARRAY_COUNT(members); i++) {
+        json_object *value = json_get_object(session->record, members[i]);
+        if (json_set(working, members[i], value ? json_ref(value) : json_object_new_object()))
+            return error_no_memory(error);
+    }
     return store_working_keep(session->store, session->id, session->lease->fence, working, error);
+}
+
+struct former former_note(const struct session *session)
+{
+    return (struct former){ .generation = json_get_int(session->record, "generation", 1),
+                            .was_running = is_running(session),
+                            .config = json_ref(json_get_object(session->record, "config")),
+                            .secrets = json_ref(json_get_object(session->record, "secrets")) };
+}
+
+void former_clear(struct former *former)
+{
+    json_object_put(former->config);
+    json_object_put(former->secrets);
+}
+
+bool former_is_due(const struct session *session, const struct former *former, uint32_t flags,
+                   const memories_error *problem)
+{
+    int code = memories_error_code(problem);
+    /* Whoever has stopped the update, or works on the deployment now, goes on from here. */
+    if (!session->lease || code == MEMORIES_CANCELLED || code == MEMORIES_BUSY)
+        return false;
+    bool was_refused = json_get_int(session->record, "generation", 1) == former->generation;
+    /* If nothing has changed, the configuration that is kept is older than the last one that worked. */
+    if (was_refused || (former->was_running && is_recorded(session, former->config, former->secrets)))
+        return false;
+    return flags & MEMORIES_ROLL_BACK ||
+           (flags & MEMORIES_ROLL_BACK_UNHEALTHY && former->was_running && problem->is_unhealthy);
 }
 
 /* The deployment works again, so the advice on how to finish the update is removed. */

@@ -246,7 +246,7 @@ static int put_on_record(struct redesign *redesign, memories_error **error)
     session_say_new_notes(session, redesign->blueprint.notes);
     if (!strcmp(redesign->update.event, "update"))
         plan_details_say(session, &redesign->blueprint);
-    int failed = former_keep(session, redesign->update.config, error);
+    int failed = former_keep(session, redesign->update.config, redesign->blueprint.secrets, error);
     return failed ? failed : session_update(session, STEAL(changes), error);
 }
 

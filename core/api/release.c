@@ -319,8 +319,7 @@ static int ask_whether(struct session *session, json_object *request, memories_e
             return error_no_memory(error);
         int failed = call_document(session->topology, &session->environment, "release",
                                    session->topology->ops.topology.release, request, &answer, &problem);
-        bool is_late = session->patience_ms && now_ms >= session->began_ms + session->patience_ms;
-        if (failed != MEMORIES_CONFLICT || now_ms >= until_ms || is_late)
+        if (failed != MEMORIES_CONFLICT || now_ms >= until_ms || session_is_out_of_time(session))
             return failed ? error_move(error, STEAL(problem)) : 0;
         session_wait(session, REUNION_LOOK_MS);
         if (atomic_load(&session->context->cancel))

@@ -20,6 +20,11 @@ void session_wait(struct session *session, int64_t ms)
     backoff_wait(ms, &session->context->cancel);
 }
 
+bool session_is_out_of_time(const struct session *session)
+{
+    return session->patience_ms && clock_monotonic_ms() >= session->began_ms + session->patience_ms;
+}
+
 /* How long the nodes may take to work together or to leave, if the caller has set no limit. */
 static int64_t default_limit_ms(struct session *session)
 {

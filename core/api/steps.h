@@ -23,5 +23,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
                    memories_error **error);
 /* The error of work that was stopped: on request, or because another process has the lease. */
 int session_cancelled(struct session *session, memories_error **error);
+/* Whether the time limit that the caller has set for the whole call is over. */
+bool session_is_out_of_time(const struct session *session);
 
 #endif

@@ -102,15 +102,6 @@ static int check_fixed(json_object *record, const memories_config *config, memor
     return 0;
 }
 
-/* Whether the failed update got as far as the record, whose generation was `generation` before. Whoever stopped the
- * update, or works on the deployment now, goes on from here, so that nothing is rolled back. */
-static bool can_go_back(const struct session *session, int64_t generation, const memories_error *problem)
-{
-    int code = memories_error_code(problem);
-    return session->lease && code != MEMORIES_CANCELLED && code != MEMORIES_BUSY &&
-           json_get_int(session->record, "generation", 1) > generation;
-}
-
 /* opened: the configuration that the session began with. If `config` consists of changes to the recorded one, they are
  * applied to what is on record now. */
 static memories_deployment *update_locked(struct session *session, const memories_config *config, json_object *opened,
@@ -123,10 +114,10 @@ static memories_deployment *update_locked(struct session *session, const memorie
     const struct update update = {
         .event = "update", .status = "updating", .config = wanted, .secrets = config->secrets, .file = config->file
     };
-    int64_t generation = json_get_int(session->record, "generation", 1);
+    AUTO_FORMER struct former former = former_note(session);
     AUTO_ERROR memories_error *problem = NULL;
     memories_deployment *deployment = update_carry_out(session, &update, flags, &problem);
-    if (!deployment && flags & MEMORIES_ROLL_BACK && can_go_back(session, generation, problem))
+    if (problem && former_is_due(session, &former, flags, problem))
         former_restore(session, &problem);
     error_move(error, STEAL(problem));
     return deployment;

@@ -119,6 +119,12 @@ void error_deployment(memories_error **error, const char *id)
         (*error)->deployment_id = strdup(id);
 }
 
+void error_unhealthy(memories_error **error)
+{
+    if (error && *error && *error != &out_of_memory)
+        (*error)->is_unhealthy = true;
+}
+
 void error_needs_heal(memories_error **error)
 {
     if (error && *error && *error != &out_of_memory)
@@ -212,6 +218,7 @@ memories_error *error_copy(const memories_error *error)
     copy->hint = copy_or_null(error->hint);
     copy->hint_needs_deployment = error->hint_needs_deployment;
     copy->needs_heal = error->needs_heal;
+    copy->is_unhealthy = error->is_unhealthy;
     copy->output = copy_or_null(error->output);
     copy->deployment_id = copy_or_null(error->deployment_id);
     copy->holder = error->holder ? json_copy(error->holder) : NULL;

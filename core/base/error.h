@@ -27,6 +27,7 @@ struct memories_error {
     char *hint;
     bool hint_needs_deployment; /* the hint makes no sense any more when the deployment is deleted */
     bool needs_heal;            /* the work was refused because only heal may replace a lost or broken node */
+    bool is_unhealthy;          /* the nodes have what they should have, and the deployment does not work with it */
     /* The last lines that programs have written, for the caller only: they are in no record, trace or event. */
     char *output;
     char *deployment_id;
@@ -50,6 +51,8 @@ void error_output(memories_error **error, const char *format, ...) PRINTF_LIKE(2
 void error_deployment(memories_error **error, const char *id);
 /* Marks an error of work that was refused because only heal may replace a lost or broken node. */
 void error_needs_heal(memories_error **error);
+/* Marks an error which says that the deployment did not become healthy. */
+void error_unhealthy(memories_error **error);
 /* Adds who has the lease. Takes `holder` over. */
 void error_holder(memories_error **error, json_object *holder);
 

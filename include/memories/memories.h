@@ -295,6 +295,10 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
  * that hold data, or if the update was cancelled. With MEMORIES_NO_WAIT only failures before the call returns count.
  * Without this flag the new configuration stays on record, to be corrected or resumed. Since 1.2. */
 #define MEMORIES_ROLL_BACK 8u
+/* update: the same, but only if the deployment was running before, and does not become healthy with the new
+ * configuration. After a failure of the provider, or when the context's time limit is over, the new configuration
+ * stays, so that memories_resume can finish the update. `memories update` uses this flag by default. Since 1.2. */
+#define MEMORIES_ROLL_BACK_UNHEALTHY 16u
 
 /* Deploys, and waits until the topology says that the deployment works. If this fails, everything that was created is
  * deleted again, unless MEMORIES_KEEP_ON_FAILURE is set. If the deletion fails too, the error says what is left. */

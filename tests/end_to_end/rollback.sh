@@ -1,5 +1,5 @@
 #!/bin/sh
-# rollback.sh - update --rollback: a configuration that does not work is taken back, its cause is shown, and no data is lost for it
+# rollback.sh - a configuration that does not work is taken back, its cause is shown, and no data is lost for it
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/machine.sh"
 . "$srcdir/tests/end_to_end/swarm.sh"
@@ -39,7 +39,7 @@ before=$(memories export work)
 
 # ---- back, with secrets and data; the cause is shown ----
 
-expect 1 memories update work "$test_dir/broken.yaml" --secret "token=$test_dir/new" --rollback
+expect 1 memories update work "$test_dir/broken.yaml" --secret "token=$test_dir/new"
 contains "$err" "(exit 7"
 contains "$err" "fatal: no such table"
 contains "$err" "going back to the configuration that worked"
@@ -61,10 +61,11 @@ print("fatal: no such table" in error["output"], "deployment_id" in error, "othe
 expect 3 memories update work --set workload.restart=sometimes --rollback
 case $err in *"going back"*) fail "it went back from nothing: $err" ;; esac
 expect 2 memories update work "$test_dir/broken.yaml" --rollback --no-wait
+expect 2 memories update work "$test_dir/broken.yaml" --rollback --no-rollback
 
-# ---- without it the new configuration stays, as it always did; the last one that worked is still known then ----
+# ---- with --no-rollback the new configuration stays; the last one that worked is still known then ----
 
-expect 1 memories --quiet update work "$test_dir/broken.yaml"
+expect 1 memories --quiet update work "$test_dir/broken.yaml" --no-rollback
 expect 0 memories export work --json
 equal "$(pick 'd["config"]["workload"]["restart"]' "$out")" never
 [ "$(memories export work)" != "$before" ] || fail "it went back unasked"
@@ -75,7 +76,7 @@ equal "$(memories export work)" "$before"
 expect 0 memories status work --exit-code
 
 # It can be asked for later, by itself, and after an update that worked too.
-expect 1 memories --quiet update work "$test_dir/broken.yaml"
+expect 1 memories --quiet update work "$test_dir/broken.yaml" --no-rollback
 contains "$err" "or go back to the one that worked with: memories update $id --rollback"
 expect 0 memories --quiet update work --rollback
 equal "$(memories export work)" "$before"
@@ -85,6 +86,23 @@ expect 0 memories --quiet update work --rollback
 equal "$(memories export work)" "$before"
 expect 0 memories --quiet update work --rollback
 equal "$(memories export work)" "$after"
+
+# A secret alone is taken back too, and the configuration stays the latest one.
+expect 1 memories --quiet update work --secret "token=$test_dir/new" --fault standalone:converge:1:failed
+equal "$(memories show work --reveal token)" old-token
+equal "$(memories export work)" "$after"
+
+# An update that changes nothing has nothing to go back from.
+expect 0 memories --quiet update work --set workload.environment.PASSWORD=fourth
+after=$(memories export work)
+expect 1 memories --quiet update work --fault standalone:converge:1:failed
+equal "$(memories export work)" "$after"
+expect 0 memories --quiet resume work
+
+# A failure of the provider says nothing about the configuration: it stays, to be resumed.
+expect 1 memories --quiet update work --set workload.environment.PASSWORD=fifth --fault local:update:1:failed
+expect 0 memories --quiet resume work
+wait_until 10 grep -qx "fifth old-token" "$began"
 
 # A deployment that has never worked has nothing to go back to.
 expect 1 memories --quiet deploy "$test_dir/broken.yaml" --name never --keep-on-failure
@@ -119,7 +137,7 @@ config:
     - {name: web, image: memories-server, replicas: 2, ports: [{published: 8000}]}
 END
 expect 0 memories --quiet deploy "$test_dir/swarm.yaml"
-expect 1 memories update swarm --set 'services[0].command=[/none]' --rollback
+expect 1 memories update swarm --set 'services[0].command=[/none]'
 contains "$err" "the update of service web has stopped at its first failure"
 contains "$err" "is back at the configuration that worked before, and works"
 expect 0 memories services swarm --json

@@ -167,7 +167,7 @@ contains "$out" "Last lines of workload on node1:
 case $out in *Programs:*) fail "told twice: $out" ;; esac
 expect 0 memories list
 contains "$out" degraded
-expect 1 memories update later "$test_dir/crash.yaml"
+expect 1 memories update later "$test_dir/crash.yaml" --no-rollback
 contains "$err" "go back to the one that worked with: memories update standalone-local-"
 
 # What hangs is restarted by heal, and keeps its data. That a port is open says nothing: the kernel answers.

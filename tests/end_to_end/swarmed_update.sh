@@ -42,7 +42,7 @@ contains "$err" "it has: web, worker"
 # Docker may have replaced the next task before it learns that the first has failed, so one try proves little.
 for try in 1 2 3; do
     sed "s/replicas: 3/replicas: 3, command: [\/none-$try]/" "$test_dir/swarm.yaml" >"$test_dir/broken.yaml"
-    expect 1 memories --quiet update update "$test_dir/broken.yaml"
+    expect 1 memories --quiet update update "$test_dir/broken.yaml" --no-rollback
     contains "$err" "the update of service web has stopped at its first failure"
     expect 0 memories services update --json
     equal "$(pick "[(s['running'], s['status']) for s in d[:1]]" "$out")" "[(2, 'degraded (2 of 3)')]"

@@ -11,7 +11,7 @@ from .errors import LibraryNotFound
 SONAME = "libmemories-core.so.0"
 
 # Flags of memories.h
-KEEP_ON_FAILURE, NO_WAIT, ALLOW_DATA_LOSS, ROLL_BACK = 1, 2, 4, 8
+KEEP_ON_FAILURE, NO_WAIT, ALLOW_DATA_LOSS, ROLL_BACK, ROLL_BACK_UNHEALTHY = 1, 2, 4, 8, 16
 ROTATE_AUTHORITY = 1
 TRIAL_DRY_RUN = 1
 EXEC_INPUT = 1

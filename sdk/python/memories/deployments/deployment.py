@@ -66,7 +66,7 @@ class Deployment:
         *,
         secrets: Optional[Secrets] = None,
         allow_data_loss: bool = False,
-        roll_back: bool = False,
+        roll_back: Optional[bool] = None,
         wait: bool = True,
     ) -> Document:
         """Changes the deployment to a new configuration, or to self.config as it is now, see

@@ -13,6 +13,7 @@ from ._library import (
     LOG_FOLLOW,
     NO_WAIT,
     ROLL_BACK,
+    ROLL_BACK_UNHEALTHY,
     ROTATE_AUTHORITY,
     TRIAL_DRY_RUN,
     EXEC_INPUT,
@@ -395,13 +396,14 @@ class DeploymentManager:
         changes: Optional[Config] = None,
         secrets: Optional[Secrets] = None,
         allow_data_loss: bool = False,
-        roll_back: bool = False,
+        roll_back: Optional[bool] = None,
         wait: bool = True,
     ) -> Document:
         """Changes a deployment to a new configuration; without one, to the one that it has. changes: single values,
-        {"network.cidr": "10.1.0.0/16"}. allow_data_loss: nodes that hold data may be replaced. roll_back:
-        when it does not work, the last configuration that did counts again; the error stays that of the update."""
-        flags = _loss(allow_data_loss) | (ROLL_BACK if roll_back else 0)
+        {"network.cidr": "10.1.0.0/16"}. allow_data_loss: nodes that hold data may be replaced.
+        A deployment that does not become healthy goes back to its former configuration; the error stays that of the
+        update. roll_back=True goes back after any failure, False never."""
+        flags = _loss(allow_data_loss) | (ROLL_BACK_UNHEALTHY if roll_back is None else ROLL_BACK if roll_back else 0)
 
         def work(call: Call, wait_flag: int) -> Optional[int]:
             with _config(call, config, secrets=secrets, changes=changes or {}) as made:
