@@ -258,13 +258,16 @@ static bool has_items(json_object *plan, const char *member)
 
 int run_plan(struct program *program)
 {
-    const char *id = program->settings.deployment;
+    const struct settings *settings = &program->settings;
+    const char *id = settings->argument_count == 2 ? settings->arguments[0] : settings->deployment;
+    const char *file = settings->argument_count ? settings->arguments[settings->argument_count - 1] : NULL;
     memories_error *error = NULL;
     memories_config *config;
-    if (!program->settings.argument_count && !id)
+    if (!file && !id)
         return report_usage(program, "plan needs a FILE, or --deployment");
-    int code = program->settings.argument_count ? configuration_open(program, program->settings.arguments[0], &config)
-                                                : configuration_recorded(program, &config);
+    if (settings->argument_count == 2 && settings->deployment)
+        return report_usage(program, "plan takes an ID or --deployment, not both");
+    int code = file ? configuration_open(program, file, &config) : configuration_recorded(program, &config);
     if (code != EXIT_OK)
         return code;
     char *text = id ? memories_plan_update(program->context, id, config, &error)

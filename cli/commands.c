@@ -117,13 +117,14 @@ const struct command commands[] = {
     },
     {
         .name = "plan",
-        .arguments = "[FILE]",
+        .arguments = "[ID] [FILE]",
         .summary = "Show what deploy or update would do, and change nothing",
-        .details = "With --deployment, FILE may be left out: it is the configuration on record then, with what --set changes.",
+        .details = "FILE alone plans a new deployment, ID FILE an update. With --deployment ID, FILE may be left out: "
+                   "the configuration on record counts then, with what --set changes.",
         .options = CONFIG_OPTIONS | OPTION(CALLS) | OPTION(DEPLOYMENT) | OPTION(SPEC) | OPTION(RESOURCES) |
                    OPTION(DETAILED_EXITCODE),
-        .arguments_max = 1,
-        .words = { WORDS_FILE },
+        .arguments_max = 2,
+        .words = { WORDS_FILE, WORDS_FILE },
         .reads_config = true,
         .run = run_plan,
     },

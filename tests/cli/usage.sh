@@ -27,6 +27,7 @@ wrong 'option --p may mean --provider or --plugin-path' deploy --p local x
 wrong 'deploy needs FILE' deploy
 wrong 'update needs ID [FILE]' update
 wrong 'plan needs a FILE, or --deployment' plan
+wrong 'plan takes an ID or --deployment, not both' plan --deployment one two file
 wrong 'recover x needs FILE, the configuration' recover x
 wrong 'list: unexpected argument "x"' list x
 wrong 'deploy: unexpected argument "y"' deploy x y

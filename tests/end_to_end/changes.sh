@@ -25,6 +25,8 @@ id=$(memories show work --json | python3 -c 'import json, sys; print(json.load(s
 
 expect 0 memories plan --deployment work --detailed-exitcode
 equal "$out" "Plan for $id: 0 operations"
+expect 0 memories plan work "$test_dir/work.yaml" --detailed-exitcode
+equal "$out" "Plan for $id: 0 operations"
 set -- --deployment work --set 'workload.services[0].restart=never' --set 'workload.services[0].environment.PASSWORD=hunter3' \
     --set 'workload.services[0].environment.MORE=hunter4' --secret token --set 'workload.ports=[8123]'
 expect 2 memories plan "$@" --detailed-exitcode
