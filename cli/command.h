@@ -134,6 +134,7 @@ struct option_set {
 };
 
 #define OPTION(id) (UINT64_C(1) << (OPTION_##id % OPTION_JSON))
+_Static_assert(OPTION_JSON <= 64, "the own options of all commands have to fit into option_set.own");
 
 static inline bool option_set_has(struct option_set set, int id)
 {

@@ -209,7 +209,7 @@ int run_logs(struct program *program)
     int failed = memories_logs(context, settings->arguments[0], settings->node, settings->lines, printer.follow, on_log,
                                &printer, &error);
     bool wanted = printer.failed ||
-                  (printer.follow && interrupt_signal()); /* whether the end was asked for here, and is no error */
+                  (printer.follow && interrupt_signal()); /* whether the end was asked for here, and is not an error */
     printer_finish(&printer, !failed || wanted);
     if (failed && !wanted)
         return report_error(program, error);

@@ -299,7 +299,7 @@ static void print_programs(json_object *programs)
     }
 }
 
-/* Of a thousand nodes, a few are enough. */
+/* Prints only the first alerts: a thousand nodes may raise the same one. */
 static void print_alerts(json_object *alerts)
 {
     static const size_t shown_max = 10;

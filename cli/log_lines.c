@@ -115,8 +115,8 @@ int log_lines_print(struct program *program, memories_context *context)
         interrupt_catch(context, NULL, NULL);
     memories_error *error = NULL;
     int failed = memories_log_lines(context, settings->arguments[0], &options, on_line, &printer, &error);
-    bool wanted =
-        printer.failed || (is_followed && interrupt_signal()); /* whether the end was asked for here, and is no error */
+    bool wanted = printer.failed ||
+                  (is_followed && interrupt_signal()); /* whether the end was asked for here, and is not an error */
     if (program_has(program, OPTION_JSON) && !printer.lines_of_json && (printer.has_begun || !failed || wanted))
         puts(printer.has_begun ? "\n]" : "[]");
     if (failed && !wanted)

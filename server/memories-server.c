@@ -208,7 +208,7 @@ static void block_signals(sigset_t *signals)
     pthread_sigmask(SIG_BLOCK, signals, NULL);
 }
 
-/* Until one comes; meanwhile no request gets more than its time. */
+/* Waits for one of the signals, and meanwhile ends requests that take too long. */
 static int await_signal(const sigset_t *signals, int64_t timeout_ms)
 {
     for (;;) {

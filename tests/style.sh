@@ -24,6 +24,7 @@ unsafe='strcpy|stpcpy|sprintf|vsprintf|gets|strtok|system|popen|tmpnam|mktemp|al
     done)"
     rule "no end of line at the end of the file" "$(for file in $texts; do [ -z "$(tail -c 1 "$file")" ] || echo "$file"; done)"
     rule "tabs" "$(grep -nP '\t' $sources)"
+    rule "words that HACKING.md has others for" "$(grep -niE 'anew|remake|let[ _]go\b|to be had|\bsight|ticket' $product)"
     rule "white space at the end of a line" "$(grep -nE '[[:space:]]$' $texts)"
     rule "calls that have a safer kind" "$(grep -nE "\\b($unsafe)\\(" $product)"
     rule "set-id programs must not obey their caller's environment: secure_getenv" \

@@ -2,9 +2,9 @@
  * admit.c - an update lets this machine in before all else
  *
  * Who moves to another address is left without an answer by a cloud's nodes (choices.operators, docs/documents.md). To
- * let nodes go, or to replace lost ones, others have to be spoken with: so the firewall is changed first, and nothing
- * else. One resource may hold all of its rules, so these are made of the recorded spec: what the update changes in them
- * waits until it is accepted.
+ * release nodes, or to replace lost ones, the other nodes have to be reached: so the firewall is changed first, and
+ * nothing else. One resource may hold all of its rules, so these are made of the recorded spec: what the update changes
+ * in them waits until it is accepted.
  */
 #include "core/api/admit.h"
 

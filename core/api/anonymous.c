@@ -77,7 +77,7 @@ static size_t email_address(const char *text)
     if (!name || text[name] != '@')
         return 0;
     size_t host = span(text + name + 1, is_name);
-    while (host && !is_word(text[name + host])) /* a full stop that ends a sentence is no part of the name */
+    while (host && !is_word(text[name + host])) /* a full stop that ends a sentence is not a part of the name */
         host--;
     return host ? name + 1 + host : 0;
 }

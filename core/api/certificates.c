@@ -223,7 +223,8 @@ static char *advice(const struct secrets *secrets, const char *deployment)
     return text_format("`memories start %s` renews them, and keeps all data", deployment);
 }
 
-/* Not all nodes may have those of the new authority, and nothing else is to be said of them until they do. */
+/* While all nodes get certificates of a new authority at once, this is the only thing that the status says about
+ * certificates. */
 static int report_exchange(const char *deployment, json_object *status, memories_error **error)
 {
     const char *word = json_get_string(status, "status");

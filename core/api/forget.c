@@ -18,10 +18,9 @@ static bool can_forget(const struct session *session, json_object *resource, boo
            json_get_bool(json_get_object(resource, "outputs"), "holds_secrets", false);
 }
 
-/* Those nodes on record that are in this state. known: {node: inputs}, the only ones that count, or NULL: a node that
- * has been told something else since has not taken that yet. New reference; NULL: there are none, or they can't be read
- * now.
- */
+/* The recorded nodes that are in this state. If `known` ({node: inputs}) is not NULL, only nodes that still have these
+ * inputs count: the others have not stored their new files yet. New reference; NULL: there are none, or the store can't
+ * be read now. */
 static json_object *find_nodes(struct session *session, bool stopped, const char *state, json_object *known)
 {
     AUTO_JSON json_object *recorded = store_resource_list(session->store, session->id, NULL);

@@ -18,7 +18,7 @@
 void forget_learn(struct session *session, bool stopped);
 
 /* Has the provider forget the secrets of these nodes, which run, or (stopped) are switched off. What fails is told, and
- * is no failure of the work. */
+ * is not a failure of the work. */
 void forget_secrets(struct session *session, bool stopped);
 
 #endif

@@ -182,8 +182,8 @@ static int on_services(const char *node, const char *bytes, size_t count, void *
 
 /* ---- Both at once ---- */
 
-/* What was written before a round began has been read at its end, and goes out; lines of the round before too, even if
- * their node's clock is ahead of this machine's. */
+/* At the end of a round, the lines that were written before it began are complete and are handed out. So are the lines
+ * of the round before, even if their node's clock is ahead of this machine's. */
 static void end_round(void *user_data, int64_t began_ms)
 {
     struct reader *reader = user_data;

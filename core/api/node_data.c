@@ -35,7 +35,7 @@ bool node_data_can(const struct plugin *provider)
 static const struct {
     const char *step, *doing;
 } steps[] = {
-    { "look", "be used: it is no node that memories has set up" },
+    { "look", "be used: it is not a node that memories has set up" },
     { "await", "finish its setup" },
     { "hold", "stop its services" },
     { "start", "start its services" },
@@ -104,7 +104,7 @@ static int take_step(struct session *session, json_object *node, const struct st
     AUTO_FREE const char **arguments = words ? exec_words(words) : NULL;
     if (!arguments)
         return error_no_memory(error);
-    /* Of machines that this deployment has just created nobody can know the keys. */
+    /* The ssh host keys of machines that were just created can't be known yet. */
     const struct node_command command = { .node = json_get_string(node, "name"),
                                           .words = arguments,
                                           .trust =

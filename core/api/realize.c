@@ -174,7 +174,7 @@ static int switch_with_others(struct session *session, json_object *wanted, json
 }
 
 /* Makes the record's resources and switches them. Nodes that are not wanted any more are switched too: only those that
- * the topology has let go may be deleted, or the others could lose their majority. */
+ * the topology has released may be deleted, or the others could lose their majority. */
 static int switch_all(struct session *session, json_object *lost, bool stopped, memories_error **error)
 {
     json_object *wanted = json_get_array(session->record, "resources");
@@ -223,7 +223,7 @@ static json_object *given_up(const struct session *session)
     return failed ? NULL : STEAL(names);
 }
 
-/* The nodes may have been switched off since it was decided that some go: all have to run to let them go. */
+/* The nodes may have been switched off since it was decided that some leave. All have to run to release them. */
 static int switch_on_members(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *left_off = given_up(session);
@@ -244,7 +244,7 @@ static int switch_on_members(struct session *session, memories_error **error)
     return failed ? failed : await_reunion(session, error);
 }
 
-/* Nodes that are let go are spoken with. */
+/* The topology has to reach the nodes to release some: they need valid certificates, and have to be switched on. */
 static int release(struct session *session, memories_error **error)
 {
     bool goes = false, all;

@@ -377,7 +377,7 @@ static json_object *ask_about_adopted(struct recovery *recovery)
                              recovery->error);
 }
 
-/* Certificates that were found may have replaced others: that is known only now, and is no difference. */
+/* Certificates that were found may have replaced others: that is known only now, and is not a difference. */
 static int date_certificates(struct recovery *recovery, bool *dated)
 {
     struct session *session = recovery->session;

@@ -182,7 +182,7 @@ static int destroy_released(struct session *session, json_object *recorded, json
     return failed ? failed : session_run_engine(session, target, false, error);
 }
 
-struct letting_go {
+struct departure {
     struct session *session;
     json_object *recorded;
     json_object *leaving;
@@ -190,7 +190,7 @@ struct letting_go {
 };
 
 /* Updates the nodes in the request to their present state. */
-static int renew_request(const struct letting_go *going, memories_error **error)
+static int renew_request(const struct departure *going, memories_error **error)
 {
     static const char *const members[] = { "nodes", "leaving" };
     AUTO_JSON json_object *fresh = request_of(going->session, going->recorded, going->leaving, error);
@@ -202,7 +202,7 @@ static int renew_request(const struct letting_go *going, memories_error **error)
 
 static int take_answer(json_object *answer, void *user_data, memories_error **error)
 {
-    struct letting_go *going = user_data;
+    struct departure *going = user_data;
     size_t count = 0;
     int failed = note_released(answer, going->leaving, &count, error);
     if (!failed && count)
@@ -212,11 +212,11 @@ static int take_answer(json_object *answer, void *user_data, memories_error **er
 
 /* Calls `release` until the answer is "done". Each node is deleted as soon as it is released, and does not wait for the
  * others. */
-static int let_go(struct session *session, json_object *recorded, json_object *leaving, memories_error **error)
+static int release_all(struct session *session, json_object *recorded, json_object *leaving, memories_error **error)
 {
     AUTO_JSON json_object *request = request_of(session, recorded, leaving, error);
     AUTO_JSON json_object *answer = NULL;
-    struct letting_go going = { session, recorded, leaving, request };
+    struct departure going = { session, recorded, leaving, request };
     const struct session_steps steps = { .slot_name = "release",
                                          .slot = session->topology->ops.topology.release,
                                          .request = request,
@@ -299,7 +299,7 @@ int session_release(struct session *session, memories_error **error)
         AUTO_JSON json_object *recorded = session_refresh(session, error);
         if (!recorded)
             return MEMORIES_FAILED;
-        failed = asks_topology(session) ? let_go(session, recorded, leaving, error)
+        failed = asks_topology(session) ? release_all(session, recorded, leaving, error)
                                         : destroy_unasked(session, recorded, leaving, error);
         if (!failed)
             failed = old_keys_settle(session, leaving, replaced, error);

@@ -82,11 +82,11 @@ static int refuse_others(struct session *session, memories_error **error)
     error_set(error, MEMORIES_CONFLICT, "%s has %zu nodes, and its configuration on record names %zu", session->id,
               named + more, named);
     error_cause(error, "the others would get no certificates of the new authority");
-    /* Without any certificates nobody can let nodes go. */
+    /* Without any certificates no node can be released. */
     bool can_go = !session_refuse_lost_secrets(session, NULL);
     error_hint(error,
                "recover it again, with a FILE that names all %zu and MEMORIES_STATE_DIR set to an empty directory%s%s",
-               named + more, can_go ? "; or let the others go first: memories start " : "", can_go ? session->id : "");
+               named + more, can_go ? "; or remove the others first: memories start " : "", can_go ? session->id : "");
     return MEMORIES_CONFLICT;
 }
 
@@ -120,8 +120,8 @@ static void say_at_once(struct session *session)
         session_say(session, MEMORIES_EVENT_WARNING, "note", text);
 }
 
-/* What is to be done is on disk before anything is; memories_resume goes on with it, and memories_start where the nodes
- * are switched off. */
+/* Writes the first step to disk before anything changes. memories_resume goes on from there, or memories_start if the
+ * nodes are switched off. */
 static int begin(struct session *session, bool authority, memories_error **error)
 {
     json_object *detail = json_object_new_object();
@@ -158,7 +158,7 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
         failed = update_refuse_deleted(session, error) || restore_refuse_pending(session, error) ||
                  check(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error) ||
                  begin(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error);
-    /* Each step waits until all works: who doesn't leaves it to memories_resume. */
+    /* Each step has to wait until the deployment works, so MEMORIES_NO_WAIT leaves all steps to memories_resume. */
     if (!failed && is_to_run(session) && !(flags & MEMORIES_NO_WAIT))
         failed = session_realize(session, true, error);
     memories_deployment *deployment = failed ? NULL : record_outcome(session->record, error);

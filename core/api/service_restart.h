@@ -17,7 +17,7 @@ int service_restart_record(struct session *session, const char *service, memorie
 bool service_restart_is_on_nodes(const struct session *session);
 /* Then does it on the nodes that are left. */
 int service_restart_on_nodes(struct session *session, memories_error **error);
-/* Of the first kind: adds what is on record to a request of converge. */
+/* If the restart of a topology's service is on record, adds it to a request of converge. */
 int service_restart_ask(const struct session *session, json_object *request);
 /* Converge is done: adds to the changes of the record that the topology is asked for nothing any more. */
 int service_restart_end(const struct session *session, json_object *changes);

@@ -31,7 +31,7 @@ struct session {
     bool reunites;           /* the nodes were just switched on, and may need a while to work together */
     bool certificates_ended; /* those that the nodes have, or they are of an authority that is replaced at once */
     int64_t seen_ms; /* when the records were last refreshed, if nothing was done since; 0: they may be out of date */
-    /* {node: inputs} of those that have taken their bootstrap for sure (forget.h); NULL: unknown */
+    /* {node: inputs} of the nodes that are known to have stored their bootstrap (forget.h); NULL: unknown */
     json_object *bootstrapped;
     const char *reason; /* why the topology is asked: "deploy", "start", …; has to be set before the work begins */
     int64_t began_ms;

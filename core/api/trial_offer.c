@@ -108,7 +108,7 @@ memories_config *trial_config(memories_context *context, const memories_config *
     return STEAL(config);
 }
 
-/* ---- What comes of it ---- */
+/* ---- The result ---- */
 
 /* Adds one to the count of a type. */
 static int count_type(json_object *resources, json_object *types, const char *type)

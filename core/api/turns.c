@@ -24,7 +24,7 @@ static json_object *find_sick(struct session *session)
     return STEAL(sick);
 }
 
-/* Of these names those that are sick, or the others. */
+/* Adds either the names that are in `sick`, or the other ones. */
 static int add_names(json_object *ordered, json_object *names, json_object *sick, bool are_sick)
 {
     int failed = 0;

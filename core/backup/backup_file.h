@@ -39,8 +39,8 @@ struct backup_file {
     char digest[65];
 };
 
-/* Reads the header. Refuses a file that is no backup, has a later format or is incomplete. After success the caller has
- * to call backup_file_close. */
+/* Reads the header. Refuses a file that is not a backup, has a later format or is incomplete. After success the caller
+ * has to call backup_file_close. */
 int backup_file_open(struct backup_file *file, const char *path, memories_error **error);
 /* Copies the data to a new file; NULL: to none. Refuses a file whose digest is wrong; then no copy is left. */
 int backup_file_extract(const struct backup_file *file, const char *target, memories_error **error);

@@ -37,7 +37,7 @@ end_former() {
         kill -s $signal $(holders) 2>/dev/null || : # some may just have ended
         ! flock -w "$patience_s" 9 || return 0
     done
-    fail "an earlier step does not let go of $here: processes" $(holders)
+    fail "an earlier step still uses $here: processes" $(holders)
 }
 exec 9<.
 flock -w "$patience_s" 9 || end_former

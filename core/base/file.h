@@ -17,7 +17,7 @@ int file_write(const char *path, const void *content, size_t bytes, mode_t mode,
  * able to write to it. */
 int directory_make(const char *path, mode_t mode, memories_error **error);
 /* Removes a directory and its content, without following links or entering other file systems. If it does not exist,
- * that is no error. */
+ * that is not an error. */
 int directory_remove(const char *path, memories_error **error);
 
 #endif

@@ -4,8 +4,8 @@
 
 #include <stdbool.h>
 
-/* The secret's name in such a text; NULL if the text is no reference. References with a slash mean the deployment's own
- * certificates and keys (core/pki). */
+/* The secret's name in such a text; NULL if the text is not a reference. References with a slash mean the deployment's
+ * own certificates and keys (core/pki). */
 const char *secret_name(const char *text);
 /* Whether the text begins like a reference. */
 bool secret_looks_like_one(const char *text);

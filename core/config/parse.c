@@ -185,7 +185,7 @@ static int next_event(struct reader *reader, yaml_event_t *event)
 /* ---- Lines ------------------------------------------------------------------------------------------------------- */
 
 /* Whether a line number can be attached to the value. json-c uses the place for itself in numbers with a fraction, and
- * a null is no object. */
+ * a null is not an object. */
 static bool has_room_for_line(json_object *value)
 {
     return value && !json_object_is_type(value, json_type_double);

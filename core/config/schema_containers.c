@@ -156,7 +156,7 @@ static void check_member(struct checker *checker, const struct node *node, json_
         check_other(checker, node, node->unevaluated, key, value);
     if (node->names) {
         AUTO_JSON json_object *name = json_object_new_string(key);
-        checker->is_secret = false; /* a key is no secret: it is a part of every path */
+        checker->is_secret = false; /* a key is not a secret: it is a part of every path */
         if (name)
             schema_apply(checker, node->names, name);
         checker->no_memory |= !name;

@@ -321,17 +321,17 @@ bool executor_retry(struct executor *executor, struct task *task, const memories
                     struct moment moment)
 {
     bool late = moment.now_ms > task->deadline_ms;
-    bool anew =
+    bool needs_new_token =
         task->operation && (memories_error_code(error) == MEMORIES_CAPACITY || error->effect == MEMORIES_EFFECT_HIDDEN);
-    uint32_t tries = anew ? ++task->begun_anew : task->attempt;
+    uint32_t tries = needs_new_token ? ++task->new_groups : task->attempt;
     if (!job_may_repeat(error) || executor->failing || (poll && late) ||
         (tries >= attempts_of(executor, error) && (late || !error->retry_after_ms)))
         return false;
-    if (anew) {
+    if (needs_new_token) {
         task->group++;
         task->attempt = 0;
     }
-    task->state = poll && !anew ? TASK_POLLING : TASK_READY;
+    task->state = poll && !needs_new_token ? TASK_POLLING : TASK_READY;
     uint32_t pause_ms = backoff_ms(tries, memories_error_code(error), error->retry_after_ms, moment.chance);
     task->due_ms = moment.now_ms + pause_ms;
     /* While the provider refuses all requests, it can't say that the operation has ended. */

@@ -22,15 +22,15 @@ struct task {
     const char *key;
     const char *type;
     enum task_state state;
-    uint32_t attempt; /* how often the present call was tried */
-    uint32_t group;   /* part of the token: each time that a creation begins again, it gets the next number */
-    uint32_t begun_anew;
-    size_t waits_for; /* how many operations have to be done before */
-    bool held;        /* it belongs to a node whose turn has not come */
-    bool awaited;     /* refresh: the resource is read until it is not pending any more */
-    bool power_on;    /* refresh: the power state in which the present operation ends */
-    bool begun;       /* its start was reported to the operator */
-    int64_t due_ms;   /* the task does not continue before this time (after an error, or to be read again) */
+    uint32_t attempt;    /* how often the present call was tried */
+    uint32_t group;      /* part of the token: each time that a creation begins again, it gets the next number */
+    uint32_t new_groups; /* how often the creation has begun again in this run */
+    size_t waits_for;    /* how many operations have to be done before */
+    bool held;           /* it belongs to a node whose turn has not come */
+    bool awaited;        /* refresh: the resource is read until it is not pending any more */
+    bool power_on;       /* refresh: the power state in which the present operation ends */
+    bool begun;          /* its start was reported to the operator */
+    int64_t due_ms;      /* the task does not continue before this time (after an error, or to be read again) */
     int64_t deadline_ms;
     int64_t sequence;     /* the number of its line in the journal */
     json_object *inputs;  /* with outputs in place of references; owned */

@@ -77,7 +77,7 @@ static void remember_secret(const char *text)
     pthread_mutex_unlock(&lock);
 }
 
-/* A reference ("secret:node/node1/key") is no secret. */
+/* A reference ("secret:node/node1/key") is not a secret. */
 static json_object *redact_string(const char *name, json_object *string)
 {
     const char *text = json_object_get_string(string);

@@ -19,7 +19,7 @@ enum rotation {
     ROTATION_AT_ONCE /* the former one's key is lost: nodes refuse each other until all have certificates of the next */
 };
 
-/* Of the secrets in `directory`. */
+/* The present step of the secrets in `directory`. */
 enum rotation rotation_read(const char *directory);
 /* On disk when it returns. */
 int rotation_write(const char *directory, enum rotation step, memories_error **error);

@@ -602,7 +602,8 @@ MEMORIES_API char *memories_audit_last(memories_context *context, const char *id
 typedef int memories_audit_fn(const char *entry, void *user_data);
 /* Sends what was done to a deployment to on_entry, entry by entry. last: only this many of the last entries; 0: all.
  * follow: goes on with everything that any process does, until the deployment is deleted or memories_cancel is called,
- * which is no error. An operation comes when it begins, and again when "state" in its "detail" changes. Since 1.2. */
+ * which is not an error. An operation comes when it begins, and again when "state" in its "detail" changes. Since 1.2.
+ */
 MEMORIES_API int memories_events(memories_context *context, const char *id, uint32_t last, int follow,
                                  memories_audit_fn *on_entry, void *user_data, memories_error **error);
 
@@ -647,8 +648,8 @@ MEMORIES_API char *memories_exec_command(memories_context *context, const char *
 
 /* ---- Looking inside ---------------------------------------------------------------------------------------------- */
 
-/* The present state of the cluster, from its members. It is no error if the cluster is stopped or can't be reached: the
- * status says so. */
+/* The present state of the cluster, from its members. It is not an error if the cluster is stopped or can't be reached:
+ * the status says so. */
 MEMORIES_API memories_cluster_status *memories_status(memories_context *context, const char *id, memories_error **error);
 /* The deployment's id. */
 MEMORIES_API const char *memories_cluster_status_deployment_id(const memories_cluster_status *status);
@@ -721,9 +722,9 @@ static inline struct memories_autoscale_options memories_autoscale_options_init(
 }
 
 /* Keeps the load of a deployment's nodes near config.scaling.target_cpu_utilization with memories_scale, until it is
- * cancelled (which is no error). It changes nothing while other work is done on the deployment, during the cooldowns,
- * or if the load is within a tenth of the target. The audit trail has the decisions with their numbers. options may be
- * NULL. Since 1.1. */
+ * cancelled (which is not an error). It changes nothing while other work is done on the deployment, during the
+ * cooldowns, or if the load is within a tenth of the target. The audit trail has the decisions with their numbers.
+ * options may be NULL. Since 1.1. */
 MEMORIES_API int memories_autoscale(memories_context *context, const char *id,
                                     const struct memories_autoscale_options *options, memories_error **error);
 

@@ -13,7 +13,7 @@
 
 #define OWN "own"
 #define PREFIX "memories-"
-/* Of the service's name, where that can't be an account's as it is. */
+/* If a service's name is not a valid account name, the account's name keeps this many bytes of it. */
 #define KEPT_BYTES 13
 
 /* ---- Which ---- */
@@ -120,7 +120,7 @@ static const char own_logs[] =
     "chgrp " CLOUD_ACCOUNTS_GROUP " " CLOUD_LOG_DIRECTORY "\n"
     "chmod 1775 " CLOUD_LOG_DIRECTORY "\n";
 
-/* In the configuration directory alone: elsewhere a file may be another program's, such as sudo's. */
+/* Only files in the configuration directory count. A file elsewhere may belong to another program, such as sudo. */
 static bool is_closed_configuration(const char *path, json_object *file)
 {
     const char *mode = json_get_string(file, "mode");

@@ -13,7 +13,8 @@
 #include "plugins/common/quote.h"
 
 #define SCRIPT "/usr/local/lib/memories/bootstrap"
-/* Not with the data: these belong to the services, and may come out of another node's backup. */
+/* This file is not in the data directory, which belongs to the services and may be restored from another node's
+ * backup. */
 #define COMMANDS_MARK "/usr/local/lib/memories/commands-done"
 #define SCRIPT_UNIT "memories-bootstrap.service"
 #define KEEP_SCRIPT "/usr/local/lib/memories/keep-files"
@@ -97,7 +98,7 @@ static void append_packages(struct plugin_text *script, json_object *packages)
                            name_list, command_list, install_part);
 }
 
-/* Once in the life of the node: what a command began is not begun again at the next boot. */
+/* The commands run until all have succeeded once, and at no later boot. */
 static void append_commands(struct plugin_text *script, json_object *commands)
 {
     if (!json_count(commands))
@@ -130,7 +131,8 @@ static void append_ownership(struct plugin_text *text, json_object *services, co
         plugin_text_printf(text, "%ssh " CLOUD_ACCOUNTS_SCRIPT "\n", indent);
 }
 
-/* Those that run go on. Not waited for: one may need another node's. */
+/* Running services are not restarted. The script does not wait for services to start, because one may need another
+ * node. */
 static void append_services(struct plugin_text *script, json_object *services)
 {
     plugin_text_append(script, "units=\"");
@@ -340,7 +342,7 @@ static const char *unit_path(struct memories_call *call, json_object *service)
     return plugin_format(call, UNIT_DIRECTORY "/memories-%s.service", name_of(service));
 }
 
-/* Keeps a copy of the files that the machine may not be told again: each boot writes them anew, whatever has become of
+/* Keeps a copy of the files that the machine may not be told again: each boot writes them again, whatever has become of
  * them. Certificates are among them, although they are told again: they have to fit the keys. An older copy must not
  * come back when there is no room for another one: then the files stay as they are. On the disk when it returns, for
  * the secrets may leave the user data as soon as the services work. */

@@ -50,7 +50,8 @@ struct cloud_config {
     size_t file_count;
 };
 
-/* In the call's memory, which is wiped: secrets have been put in. A missing secret is reported. */
+/* Renders the user data. *text contains secrets, and is in the call's memory, which is wiped. A missing secret is
+ * reported. */
 int32_t cloud_config_render(struct memories_call *call, const struct cloud_config *config, const char **text);
 
 /* Puts the secrets that a rendered text holds for this bootstrap into {reference: text}. Another text has none. 0, or

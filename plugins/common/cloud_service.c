@@ -95,7 +95,7 @@ static void append_fences(struct plugin_text *text, json_object *bootstrap, cons
                        name, name, account);
 }
 
-/* Without the disk for its data a service must not begin anew on another one. */
+/* Without the disk for its data a service must not start empty on another one. */
 const char *cloud_service_unit(struct memories_call *call, json_object *bootstrap, json_object *service,
                                bool has_data_disk)
 {

@@ -16,7 +16,7 @@ struct doctor {
     int failed; /* memory ran out */
 };
 
-/* doctor_clear is due in any case. */
+/* Call doctor_clear afterwards, also after a failure. */
 int32_t doctor_begin(struct doctor *doctor, struct memories_call *call);
 void doctor_clear(struct doctor *doctor);
 

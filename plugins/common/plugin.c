@@ -11,12 +11,12 @@
 
 const struct memories_host *plugin_host;
 
-/* In the block that a thread has from its beginning: one that is made at the first use may be gone when LeakSanitizer
- * reads it, while the thread ends. */
+/* These variables are in the static TLS block. A block that is allocated at its first use may be freed by an ending
+ * thread while LeakSanitizer reads it. */
 #define OF_THREAD static _Thread_local __attribute__((tls_model("initial-exec")))
 OF_THREAD bool lacks_memory;
 
-/* What goes along with the next requests; request NULL: nothing does. */
+/* A request that is sent together with the next batch; `request` is NULL if there is none. */
 OF_THREAD struct {
     const struct memories_http_request *request;
     const struct memories_http_response **response;
@@ -148,7 +148,7 @@ static struct memories_error_detail make_errno_detail(int number, const char *wh
                    : number == EACCES || number == EPERM ? MEMORIES_DENIED
                                                          : MEMORIES_FAILED;
     struct memories_error_detail detail = make_detail(code, where, hint);
-    /* Not strerror: its buffer is shared by all threads. */
+    /* strerror would use a buffer that all threads share. */
     detail.cause = strerrordesc_np(number);
     return detail;
 }

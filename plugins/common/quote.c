@@ -8,7 +8,8 @@
 
 /* ---- Characters ---- */
 
-/* The character that begins at `at`, and its bytes; a byte that is no UTF-8 counts as U+FFFF, which is no character. */
+/* The character that begins at `at`, and its bytes; a byte that is not UTF-8 counts as U+FFFF, which is not a
+ * character. */
 static uint32_t character_at(const char *at, size_t *bytes)
 {
     unsigned char first = (unsigned char)*at;

@@ -7,7 +7,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 
-/* What a configuration says about a machine, each cloud in its own words; providers know which are theirs. */
+/* The keys that describe a machine, in the words of all clouds. Each provider reads those that it knows. */
 static const char *const machine_keys[] = {
     "instance_type", "machine_type", "vm_size", "region", "location", "zone", "storage", "storage_size",
 };
@@ -72,7 +72,8 @@ void spec_limit_certificate(struct spec *spec)
     spec->failed |= json_set_string(json_at(spec->nodes, json_count(spec->nodes) - 1), "certificate_use", "server");
 }
 
-/* What nobody has chosen is left open: services that run as root since an earlier version stay so. */
+/* Without a configured user the spec names only a default, so that services which an earlier version has deployed as
+ * root stay root. */
 void spec_set_user(struct spec *spec, json_object *service, json_object *from)
 {
     const char *user = json_get_string(from, "user");

@@ -26,7 +26,7 @@ struct spec {
     int failed;
 };
 
-/* Parses the request of `plan` and begins the document. spec_release is due in any case. */
+/* Parses the request of `plan` and begins the document. Call spec_release afterwards, also after a failure. */
 int32_t spec_begin(struct spec *spec, struct memories_call *call, const char *request, const char *topology);
 void spec_release(struct spec *spec);
 #define AUTO_SPEC __attribute__((cleanup(spec_release)))
@@ -41,8 +41,8 @@ struct spec_opening {
     size_t port_count;
 };
 #define SPEC_ANYWHERE "0.0.0.0/0"
-/* Those who manage the nodes: config.network.operators. Where it says nothing the rule is open to everybody, and
- * spec.operators names it, so that a provider can close it to all but the machine that deploys. */
+/* The source of a rule for those who manage the nodes: config.network.operators. Without this key the rule is open to
+ * everybody, and spec.operators names it, so that a provider can restrict it to the deploying machine. */
 #define SPEC_OPERATORS "operators"
 
 /* config.network (may be missing) to spec.network. */

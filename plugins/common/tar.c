@@ -139,7 +139,7 @@ static int take_records(struct tar_reader *reader, char *records, struct tar_mem
         else if (is_link)
             member->link = record.value;
         else if (!read_decimal(record.value, record.value_bytes, &member->bytes))
-            return refuse(reader, "a size in it is no number");
+            return refuse(reader, "a size in it is not a number");
     }
     return 0;
 }
@@ -202,7 +202,7 @@ static int send_blocks(struct tar_reader *reader, const char *bytes, size_t coun
                                                : 0;
 }
 
-/* The member that the header, and the pax header in front of it, tell of. */
+/* Begins the member that this header and the pax header before it describe. */
 static int begin_member(struct tar_reader *reader, char kind, uint64_t bytes)
 {
     struct tar_member member = { .name = reader->name, .link = "", .kind = (enum tar_kind)kind, .bytes = bytes };
@@ -252,9 +252,9 @@ static int take_header(struct tar_reader *reader)
                "00",
                8) ||
         !memcmp(block + 508, "tar", 4) || !is_checked(block))
-        return refuse(reader, "it is no tar archive, or a damaged one");
+        return refuse(reader, "it is not a tar archive, or a damaged one");
     if (!read_octal(block + 124, 12, &bytes))
-        return refuse(reader, "a size in it is no number");
+        return refuse(reader, "a size in it is not a number");
     char kind = block[156];
     if (kind == 'x')
         return begin_extended(reader, bytes);

@@ -38,7 +38,7 @@ struct tar_member {
 struct tar_listener {
     /* A member begins. Non-zero ends the reading. */
     int (*on_member)(void *user_data, const struct tar_member *member);
-    /* Its blocks as they are in the archive, headers and padding too; may be NULL. */
+    /* Gets the member's blocks as they are in the archive, with headers and padding; may be NULL. */
     int (*on_blocks)(void *user_data, const char *bytes, size_t count);
     void *user_data;
 };
@@ -49,7 +49,7 @@ struct tar_reader;
 struct tar_reader *tar_reader_new(const struct tar_listener *listener);
 void tar_reader_free(struct tar_reader *reader);
 
-/* The next bytes, as many as there are. Non-zero: it is no archive as above, or the listener has ended it. */
+/* The next bytes, as many as there are. Non-zero: it is not an archive as above, or the listener has ended it. */
 int tar_reader_add(struct tar_reader *reader, const char *bytes, size_t count);
 /* Whether the archive has come to its end. */
 bool tar_reader_is_whole(const struct tar_reader *reader);

@@ -35,8 +35,9 @@ char *plugin_text_take(struct plugin_text *text);
 /* Two texts that are there, and the same. */
 bool plugin_text_equals(const char *one, const char *other);
 
-/* What a plugin keeps from one call to the next, and may be secret: a copy, NULL for NULL, in place of what was not
- * kept yet (false: no memory); and wiped, freed and NULL again. */
+/* For text that a plugin keeps between calls, and that may be secret. plugin_keep stores a copy in *kept, which must be
+ * empty; NULL stays NULL, and false means no memory. plugin_wipe overwrites and frees the copy, and sets *kept to
+ * NULL. */
 bool plugin_keep(char **kept, const char *text);
 void plugin_wipe(char **kept);
 

@@ -276,7 +276,7 @@ void case_pure(struct check *check)
         scene_end(&scene);
         return;
     }
-    probe_count_anew();
+    probe_reset_counts();
     AUTO_JSON json_object *first = ask_pure(check, &scene);
     if (probe_counts().clock_reads)
         check_fail(check, NULL, "leave the time to prepare and create", "a pure slot asked the host for the time");
@@ -349,7 +349,7 @@ static void cancel_slot(struct check *check, struct scene *scene, const struct c
         AUTO_ERROR memories_error *error = NULL;
         atomic_store(&check->cancel, question == 1);
         probe.cancel_at = question;
-        probe_count_anew();
+        probe_reset_counts();
         AUTO_JSON json_object *result = check_call(check, slot, scene->rehearsal.instance, request, &error);
         atomic_store(&check->cancel, 0);
         probe.cancel_at = 0;

@@ -29,7 +29,7 @@ struct probe_counts probe_counts(void)
     return (struct probe_counts){ counts.allocations, counts.questions, counts.clock_reads, counts.http_requests };
 }
 
-void probe_count_anew(void)
+void probe_reset_counts(void)
 {
     counts.allocations = counts.questions = counts.clock_reads = counts.http_requests = 0;
 }

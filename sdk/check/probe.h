@@ -35,7 +35,7 @@ struct probe {
 };
 extern struct probe probe;
 
-/* What the plugin has done since probe_count_anew. */
+/* What the plugin has done since probe_reset_counts. */
 struct probe_counts {
     size_t allocations; /* in the last call */
     size_t questions;   /* how often it has asked whether it has to stop */
@@ -43,7 +43,7 @@ struct probe_counts {
     size_t http_requests;
 };
 struct probe_counts probe_counts(void);
-void probe_count_anew(void);
+void probe_reset_counts(void);
 
 /* To be called once, before the plugin is loaded. */
 int probe_install(memories_error **error);

@@ -620,7 +620,7 @@ static void check_logs(struct check *check, struct scene *scene, const char *nod
         check_fail(check, "logs", "return when host->stream gives non-zero",
                    "nobody listened after the first piece, and %zu more were sent", check->streamed - 1);
     check->stream_end = 0;
-    probe_count_anew();
+    probe_reset_counts();
     probe.cancel = &check->cancel;
     probe.cancel_at = 2;
     AUTO_JSON json_object *followed = left ? ask_logs(check, scene, node, true) : NULL;

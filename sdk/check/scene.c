@@ -313,7 +313,7 @@ static bool starving(struct check *check, size_t number, bool begin)
 static bool cancelling(struct check *check, size_t number, bool begin)
 {
     if (begin)
-        probe_count_anew();
+        probe_reset_counts();
     bool met = number <= 2 && probe_counts().questions >= number - 1;
     atomic_store(&check->cancel, begin && number == 1);
     probe.cancel_at = begin ? number : 0;

@@ -259,7 +259,7 @@ void case_http(struct check *check)
                                             PROBE_HTTP_ERROR };
     struct scene scene;
     bool begun = scene_begin(&scene, check, "http");
-    probe_count_anew();
+    probe_reset_counts();
     for (size_t i = 0; begun && i < ARRAY_COUNT(ways); i++) {
         probe.http = ways[i];
         if (check->plugin->ops.topology.converge)

@@ -19,7 +19,7 @@ struct dump {
     const char *path;
     json_object *metadata;
     json_object *description; /* NULL: the file has no description in it */
-    struct elf *elf;          /* NULL: it is made for another machine, or is no shared object */
+    struct elf *elf;          /* NULL: it is made for another machine, or is not a shared object */
     memories_error *unfit;    /* why this core can't run it; NULL: it can, according to the version numbers */
 };
 

@@ -134,7 +134,7 @@ for start in start_aws start_gcp start_azure; do
     config swarmed ""
     for _ in first second; do
         expect 1 "$program" update --no-wait swarm "$test_dir/swarmed.yaml"
-        contains "$err" "nobody can let nodes go"
+        contains "$err" "no node can be released"
         cloud_is '[text in json.dumps(state) for text in ("8443", "8022", "198.51.100.7/32", "198.51.100.8/32")]' "[True, True, True, True]"
     done
     expect 0 "$program" delete swarm

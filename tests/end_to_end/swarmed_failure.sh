@@ -164,7 +164,7 @@ now=$document
 contains "$now" "1 of 3 managers answer and 2 are needed: nothing can be changed"
 contains "$now" "memories heal $id --force-new-cluster MANAGER"
 expect 1 memories heal swarm
-contains "$err" "1 of 3 managers answer and 2 are needed: nobody can let nodes go"
+contains "$err" "1 of 3 managers answer and 2 are needed: no node can be released"
 contains "$err" "memories heal $id --force-new-cluster MANAGER"
 expect 1 memories scale swarm --worker-nodes 2
 contains "$err" "replace it with: memories heal $id"

@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/areas.h"
 #include "plugins/common/cloud/disks.h"
 #include "plugins/common/cloud/machine.h"
 #include "plugins/common/cloud/places.h"
+#include "plugins/common/cloud/ranges.h"
 #include "plugins/common/cloud/resources.h"
 #include "plugins/common/cloud/subnets.h"
 #include "plugins/common/json.h"
@@ -115,7 +115,7 @@ static int32_t place(void)
         code = subnets_place_node(&preparation, &preparation.demands[i], taken, choice);
     }
     ck_assert_int_eq(preparation.failed, 0);
-    return code ? code : areas_check_room(&preparation);
+    return code ? code : ranges_check_room(&preparation);
 }
 
 /* "KEY CIDR; …" of all subnets. */

@@ -99,7 +99,7 @@ START_TEST(no_node_goes_with_a_join_token_that_works)
     swarmed_set_request("{'leaving':['worker-2']}");
     swarmed_set_state("worker-2", "lost");
     fake_swarm_refuse("new tokens", 500, "update out of sequence");
-    expect_step("replacing the join tokens: HTTP 500: update out of sequence", "new tokens\n");
+    expect_step("replacing the join tokens: HTTP status 500: update out of sequence", "new tokens\n");
     ck_assert_uint_eq(fake_listed_count("worker-2"), 1);
     expect_done("worker-2", "new tokens\nforget worker-2\n");
 }
@@ -448,7 +448,7 @@ START_TEST(managers_that_stay_need_a_majority)
     swarmed_plan(2, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['manager-3'],'check':true}");
     expect_error(MEMORIES_CONFLICT, "config.swarm.manager_nodes",
-                 "of the 2 managers that would stay only 1 are healthy, which is no majority",
+                 "of the 2 managers that would stay only 1 are healthy, which is not a majority",
                  "bring the managers that are down back first (memories status)");
     /* The dead one may go. */
     swarmed_set_request("{'leaving':['manager-2'],'check':true}");
@@ -519,7 +519,7 @@ START_TEST(without_a_majority_nobody_can_let_nodes_go)
     swarmed_set_state("manager-3", "lost");
     swarmed_set_request(_i ? "{'leaving':['worker-2'],'check':true}"
                            : "{'leaving':['manager-2','manager-3'],'check':true}");
-    expect_error(MEMORIES_CONFLICT, NULL, "1 of 3 managers answer and 2 are needed: nobody can let nodes go",
+    expect_error(MEMORIES_CONFLICT, NULL, "1 of 3 managers answer and 2 are needed: no node can be released",
                  LOST_HINT);
 }
 END_TEST

@@ -216,9 +216,9 @@ static const struct {
     void (*make)(void);
     const char *problem;
 } refused[] = {
-    { no_checksum, "it is no tar archive, or a damaged one" },
-    { other_magic, "it is no tar archive, or a damaged one" },
-    { no_size, "a size in it is no number" },
+    { no_checksum, "it is not a tar archive, or a damaged one" },
+    { other_magic, "it is not a tar archive, or a damaged one" },
+    { no_size, "a size in it is not a number" },
     { device_with_content, "it has content where none can be" },
     { contiguous, "it has a member of an unknown kind" },
     { long_name_of_gnu, "it has a member of an unknown kind" },
@@ -230,7 +230,7 @@ static const struct {
     { record_without_end, "a pax header of it is damaged" },
     { empty_path, "a pax header of it is damaged" },
     { path_with_nul, "a pax header of it is damaged" },
-    { huge_size, "a size in it is no number" },
+    { huge_size, "a size in it is not a number" },
     { holes, "it has a file with holes, which are not known here" },
     { no_name, "a member of it has no name" },
     { more_behind_one_empty_block, "it goes on behind an empty block" },

@@ -14,7 +14,7 @@ int calls_add(json_object *calls, const char *step, const char *action, size_t c
 /* Planned operations, as a request of `estimate` has them. */
 bool operation_is(json_object *operation, const char *name);
 size_t operations_count(json_object *operations, const char *name);
-/* Those on resources of one type. New; NULL: no memory. */
+/* The operations on resources of one type, as a new array; NULL: no memory. */
 json_object *operations_of_type(json_object *operations, const char *type);
 
 /* The slot `estimate`. The calls of the last preflight count, since the deployment makes them again, and `add`

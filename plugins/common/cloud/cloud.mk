@@ -1,8 +1,8 @@
 # What the providers of clouds share. Apart from libcommon, since nothing else needs OpenSSL and zlib.
 noinst_LTLIBRARIES += plugins/common/cloud/libcloud.la
 plugins_common_cloud_libcloud_la_SOURCES = \
-	plugins/common/cloud/areas.c \
-	plugins/common/cloud/areas.h \
+	plugins/common/cloud/ranges.c \
+	plugins/common/cloud/ranges.h \
 	plugins/common/cloud/aws_sign.c \
 	plugins/common/cloud/aws_sign.h \
 	plugins/common/cloud/calls.c \

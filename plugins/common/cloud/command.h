@@ -15,8 +15,9 @@ struct command {
     uint32_t timeout_ms;
 };
 
-/* What it printed, in the call's memory. Its input, standard error and terminal are the user's. A command that fails,
- * prints more than COMMAND_OUTPUT_BYTES_MAX or takes too long is reported, and nothing of it runs on. */
+/* Runs the command with the user's input, standard error and terminal. *output is what it printed, in the call's
+ * memory. If it fails, prints more than COMMAND_OUTPUT_BYTES_MAX or takes too long, this is reported and its processes
+ * are ended. */
 int32_t command_run(struct memories_call *call, const struct command *command, const char **output);
 
 /* The program in a command line, for messages: what follows may be a password. NULL: no memory. */

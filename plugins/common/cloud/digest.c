@@ -67,7 +67,7 @@ unsigned char *digest_base64_decode(struct memories_call *call, const char *text
     int decoded = bytes ? EVP_DecodeBlock(bytes, (const unsigned char *)text, (int)length) : -1;
     if (decoded < 0)
         return NULL;
-    /* It counts the padding too. */
+    /* OpenSSL counts the padding as decoded bytes. */
     while (length && text[--length] == '=' && decoded > 0)
         decoded--;
     bytes[decoded] = '\0';

@@ -17,9 +17,9 @@ bool digest_sha1_hex(const void *bytes, size_t count, char hex[SHA1_HEX]);
 bool digest_hmac(const void *key, size_t key_bytes, const char *text, unsigned char digest[SHA256_BYTES]);
 void digest_hex(const unsigned char *bytes, size_t count, char *hex);
 
-/* In the call's memory; NULL when there is none. */
+/* Encodes bytes as Base64. The text is in the call's memory; NULL: no memory. */
 char *digest_base64(struct memories_call *call, const void *bytes, size_t count);
-/* With the alphabet for URLs, and without padding (RFC 7515, 2). */
+/* The same with the alphabet for URLs, and without padding (RFC 7515, 2). */
 char *digest_base64url(struct memories_call *call, const void *bytes, size_t count);
 
 /* Back again, with a NUL behind it. NULL: it is not base64, or there is no memory. */

@@ -27,7 +27,7 @@ const struct disk_type *disk_type_find(const struct disk_types *types, const cha
  * no memory. */
 json_object *disks_of(const struct disk_types *types, json_object *node, int64_t least_root_gb);
 
-/* The preflight: whether the disks that are asked for can be had. */
+/* A part of the preflight: checks that the cloud offers the configured disks. */
 int32_t disks_check_types(struct preparation *preparation, const struct disk_types *types);
 
 #endif

@@ -19,7 +19,7 @@
 
 /* "NODE/LOG" */
 #define LOG_BYTES 512
-/* Of a long time, what is asked for at once is to have about so many events. */
+/* A long period is read in parts, each of which should have about this many events. */
 #define EVENTS_MOST 20000
 #define EVENTS_LEAST 5000
 #define SEEN_FOR_MS 60000
@@ -55,7 +55,7 @@ bool follow_try_again(struct memories_call *call, struct follow_patience *patien
     return !plugin_host->cancelled(call);
 }
 
-/* false: the event is nobody's, or of another time. */
+/* Returns false if the event belongs to no wanted node, or is outside of the wanted time. */
 static bool read_event(const struct reading *reading, json_object *event, struct follow_line *line, char log[LOG_BYTES])
 {
     *line = (struct follow_line){ 0 };
@@ -66,7 +66,7 @@ static bool read_event(const struct reading *reading, json_object *event, struct
     return true;
 }
 
-/* Without memory for it a line may come twice. */
+/* If memory runs out here, a line may be printed twice. */
 static void note_seen(struct reading *reading, const struct follow_line *line)
 {
     if (line->id)
@@ -117,7 +117,7 @@ static void send_events(struct reading *reading, json_object *events)
             send_line(reading, &line, log);
 }
 
-/* Those of the last hour, or of a longer time when there are fewer than `lines` in it. NULL: reported. */
+/* The events of the last hour, or of a longer time if that hour has fewer than `lines`. NULL: an error was reported. */
 static json_object *last_events(struct reading *reading, size_t lines)
 {
     static const int64_t hours[] = { 1, 24, 30 * 24 };

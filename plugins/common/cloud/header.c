@@ -9,7 +9,7 @@
 
 /* Services accept what is dated some minutes off. */
 #define SKEW_MS (4 * 60 * 1000)
-/* A day: whoever names more does not mean it. */
+/* A Retry-After of more than a day is taken for a mistake. */
 #define RETRY_AFTER_MAX_MS (24 * 60 * 60 * 1000)
 
 const char *header_find(const struct memories_http_response *response, const char *name)

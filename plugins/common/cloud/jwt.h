@@ -17,8 +17,8 @@ enum jwt_algorithm {
 const char *jwt_sign(struct memories_call *call, EVP_PKEY *key, enum jwt_algorithm algorithm, const char *key_member,
                      const char *key_name, json_object *claims);
 
-/* What a token says, without a look at its signature: good enough to tell people whose it is. A new object; NULL: it is
- * no such token. */
+/* The claims of a token, as a new object; NULL if it is not a JWT. The signature is not checked, so use them only to
+ * tell people whose token it is. */
 json_object *jwt_read(struct memories_call *call, const char *token);
 
 #endif

@@ -33,7 +33,7 @@ struct cloud {
 };
 
 /* `request`: of the slot open. consistent_after_s: for how long the cloud may hide what it has made, unless the request
- * says otherwise. cloud_close is due in any case. 0, or MEMORIES_NO_MEMORY. */
+ * says otherwise. Call cloud_close afterwards, also after a failure. 0, or MEMORIES_NO_MEMORY. */
 int cloud_open(struct cloud *cloud, const char *name, const struct cloud_steps *steps, json_object *request,
                int64_t consistent_after_s);
 void cloud_close(struct cloud *cloud);
@@ -73,7 +73,8 @@ struct observed {
 
 /* ---- Batches ---- */
 
-/* Parses the operations; kind_of: NULL for a type that the provider does not have. objects_clear is due in any case. */
+/* Parses the operations; kind_of: NULL for a type that the provider does not have. Call objects_clear afterwards, also
+ * after a failure. */
 int32_t objects_parse(struct objects *objects, struct cloud *cloud, struct memories_call *call,
                       const struct memories_operation *const *operations, size_t count,
                       const struct kind *(*kind_of)(const char *type));

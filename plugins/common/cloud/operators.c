@@ -154,7 +154,7 @@ static void append_rule(struct plugin_text *text, json_object *rule)
     plugin_text_printf(text, " (%s)", name ? name : "a rule without a name");
 }
 
-/* Of a new deployment: whoever made it may not know what the whole world can reach. */
+/* Adds a note for each port of a new deployment that is open to the whole internet. */
 static void note_openings(struct preparation *preparation)
 {
     json_object *firewall = json_get_object(json_get_object(preparation->spec, "network"), "firewall");

@@ -7,7 +7,7 @@
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
 
-/* Of {"ZONE TYPE": true, NODE: true}: no name has a space in it. */
+/* The key of a refused zone and type. The same object has node names as keys, and these contain no space. */
 static char *place(const char *zone, const char *type)
 {
     char *text = NULL;

@@ -158,12 +158,12 @@ static void read_demand(struct preparation *preparation, struct demand *demand, 
     demand->node = node;
     demand->hardware = hardware;
     demand->earlier = json_get_object(json_get_object(preparation->earlier, "nodes"), demand->name);
-    /* What was chosen stays; what is asked for may change. */
+    /* An earlier choice stays, unless the configuration asks for something else. */
     demand->type = type ? type : json_get_string(demand->earlier, terms->type_key);
     if (!demand->type && !sized)
         demand->type = terms->default_type;
     demand->zone = zone ? zone : json_get_string(demand->earlier, "zone");
-    /* Of a node that was found without a record only that it has an address is known. */
+    /* If a node was found without a record, its address does not tell whether the address has to be a fixed one. */
     demand->has_address = demand->earlier && !json_get_string(demand->earlier, "present")
                               ? json_get_string(demand->earlier, "address") != NULL
                               : json_get(preparation->addressed, demand->name) != NULL;
@@ -172,8 +172,8 @@ static void read_demand(struct preparation *preparation, struct demand *demand, 
         note_foreign_type(preparation, demand, machine);
 }
 
-/* Of nodes whose addresses are known to others, a whole subnet moves to another zone, and takes the addresses along:
- * all of its nodes or none. An existing subnet does not move. */
+/* Nodes with fixed addresses move to another zone only together with their whole subnet, so that they keep the
+ * addresses. A subnet that existed before the deployment does not move. */
 static bool can_move(const struct preparation *preparation, const struct demand *demand)
 {
     const char *subnet = json_get_string(demand->earlier, "subnet");

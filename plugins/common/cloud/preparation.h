@@ -45,7 +45,7 @@ struct preparation_terms {
     int32_t (*check_region)(struct memories_call *call, const char *region);
     /* The one that the environment names; NULL: none. Failures are reported. */
     int32_t (*usual_region)(struct preparation *preparation, const char **region);
-    /* Whether it is the vendor's own cloud that is spoken with, and no emulator of it or other endpoint. */
+    /* Whether requests go to the vendor's own cloud, and not to an emulator or another endpoint. */
     bool (*is_in_internet)(struct preparation *preparation);
     /* Whether the type that was chosen for a node is sold in a zone. */
     bool (*is_offered)(const struct preparation *preparation, const struct demand *demand, const char *zone);
@@ -74,8 +74,8 @@ struct preparation {
     int failed;                                   /* memory ran out */
 };
 
-/* The parts of the request of `prepare`; choices and notes become members of the result. preparation_clear is due in
- * any case. 0, or MEMORIES_NO_MEMORY. */
+/* The parts of the request of `prepare`; choices and notes become members of the result. Call preparation_clear
+ * afterwards, also after a failure. 0, or MEMORIES_NO_MEMORY. */
 int preparation_begin(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
                       struct memories_call *call, json_object *request, json_object *result);
 void preparation_clear(struct preparation *preparation);

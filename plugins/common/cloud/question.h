@@ -28,7 +28,7 @@ int32_t preparation_ask_ahead(struct preparation *preparation, questions_of_step
 
 /* Answers the questions: those that were not asked ahead are sent at the same time, by the cloud's `send_questions`. A
  * code is returned, and the reason reported, when nothing could be asked; the error of a single question is left to the
- * caller. answers_clear is due in any case. */
+ * caller. Call answers_clear afterwards, also after a failure. */
 int32_t preparation_ask(struct preparation *preparation, struct question *questions, size_t count);
 void answers_clear(struct question *questions, size_t count);
 

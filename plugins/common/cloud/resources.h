@@ -26,7 +26,8 @@ int32_t resources_begin(struct resources *resources, struct memories_call *call,
 json_object *resources_add(struct resources *resources, const char *key, const char *type);
 /* The inputs of the resource with the key PREFIX + NAME, borrowed; NULL: there is none. */
 json_object *resources_find(const struct resources *resources, const char *prefix, const char *name);
-/* Of the resource that was added last: the node that it is, and what it needs besides what its inputs refer to. */
+/* These two change the resource that was added last: they name its node, and add a dependency that its inputs do not
+ * show. */
 void resources_name_node(struct resources *resources, const char *node);
 void resources_depend(struct resources *resources, const char *key);
 
@@ -36,7 +37,7 @@ void resources_set_text(struct resources *resources, json_object *inputs, const 
 void resources_set_reference(struct resources *resources, json_object *inputs, const char *name, const char *key,
                              const char *output);
 
-/* The same for where it is no input by itself. New; NULL: no memory, or an argument is NULL. */
+/* A reference to an output, for use inside of an input. New reference; NULL: no memory, or an argument is NULL. */
 json_object *resource_reference(const char *key, const char *output);
 
 /*

@@ -43,7 +43,8 @@ struct rest_message {
 /* line: in the call's memory, or static; NULL: no memory. */
 void rest_add_header(struct rest_message *message, const char *line);
 
-/* What a cloud has of its own. `setting` is that of rest_exchange: who asks. */
+/* The parts of a REST exchange that differ between clouds. `setting` is the argument of rest_exchange, with the
+ * caller's credentials. */
 struct rest_api {
     /* The whole URL; NULL: the reply has the error of a request that can't be sent, or the code was reported. */
     int32_t (*locate)(struct memories_call *call, const void *setting, const struct rest_request *request,
@@ -66,7 +67,7 @@ struct rest_api {
 json_object *rest_parse(const struct memories_http_response *response);
 
 /* Sends all, and returns when each reply has its document or its error. A code is returned, and the reason reported,
- * only when nothing could be sent. rest_replies_clear is due in any case. */
+ * only when nothing could be sent. Call rest_replies_clear afterwards, also after a failure. */
 int32_t rest_exchange(struct memories_call *call, const struct rest_api *api, const void *setting,
                       const struct rest_request *requests, size_t count, struct rest_reply *replies);
 /* Reads what came for one request, for providers that send several in one. */

@@ -10,7 +10,7 @@
 int64_t rfc3339_parse(const char *text);
 /* The same with its fraction; the first one is in whole seconds. */
 int64_t rfc3339_parse_ms(const char *text);
-/* In the call's memory; NULL when there is none. */
+/* The time as text, in the call's memory; NULL: no memory. */
 const char *rfc3339_format(struct memories_call *call, int64_t time_ms);
 
 #endif

@@ -20,7 +20,7 @@ struct series {
     int failed;                         /* memory ran out */
 };
 
-/* Reads the request; a period or a time that can't be is reported. series_clear is due in any case. */
+/* Reads the request, and reports an invalid period or time. Call series_clear afterwards, also after a failure. */
 int32_t series_begin(struct series *series, struct memories_call *call, json_object *request);
 void series_clear(struct series *series);
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "plugins/common/cloud/areas.h"
+#include "plugins/common/cloud/ranges.h"
 #include "plugins/common/json.h"
 
 static size_t hosts_kept(const struct preparation *preparation)
@@ -16,12 +16,12 @@ static json_object *chosen_subnets(const struct preparation *preparation)
     return json_get_array(preparation->choices, "subnets");
 }
 
-static const char *piece_key(struct preparation *preparation, const char *name, bool pool)
+static const char *subnet_key(struct preparation *preparation, const char *name, bool pool)
 {
     return plugin_format(preparation->call, "subnet/%s%s", name, pool ? "/pool" : "");
 }
 
-static json_object *find_piece(json_object *subnets, const char *member, const char *text)
+static json_object *find_subnet(json_object *subnets, const char *member, const char *text)
 {
     for (size_t i = 0; text && i < json_count(subnets); i++) {
         const char *known = json_get_string(json_at(subnets, i), member);
@@ -31,32 +31,32 @@ static json_object *find_piece(json_object *subnets, const char *member, const c
     return NULL;
 }
 
-static bool is_in(const struct demand *demand, const struct area *area)
+static bool is_in(const struct demand *demand, const struct range *range)
 {
     const char *subnet = json_get_string(demand->node, "subnet");
-    return subnet && !strcmp(subnet, area->name);
+    return subnet && !strcmp(subnet, range->name);
 }
 
-/* Those that are to be in it, and have no place yet. */
-static size_t count_nodes(const struct preparation *preparation, const struct area *area, bool pool)
+/* The number of nodes that belong into this subnet and are not placed yet. */
+static size_t count_nodes(const struct preparation *preparation, const struct range *range, bool pool)
 {
     size_t count = 0;
     for (size_t i = 0; i < preparation->count; i++) {
         const struct demand *demand = &preparation->demands[i];
         const char *earlier = json_get_string(demand->earlier, "subnet");
-        count += is_in(demand, area) && demand->has_address != pool &&
-                 !find_piece(chosen_subnets(preparation), "key", earlier);
+        count += is_in(demand, range) && demand->has_address != pool &&
+                 !find_subnet(chosen_subnets(preparation), "key", earlier);
     }
     return count;
 }
 
-/* What is there keeps its addresses, as long as the network is the same. */
-static void take_earlier(struct preparation *preparation, const struct areas *areas)
+/* Existing subnets keep their CIDRs, as long as the network is the same. */
+static void take_earlier(struct preparation *preparation, const struct ranges *ranges)
 {
     json_object *earlier = json_get_array(preparation->earlier, "subnets");
     for (size_t i = 0; i < json_count(earlier); i++) {
         struct block block;
-        if (block_parse(json_get_string(json_at(earlier, i), "cidr"), &block) && block_holds(areas->network, block))
+        if (block_parse(json_get_string(json_at(earlier, i), "cidr"), &block) && block_holds(ranges->network, block))
             preparation->failed |= json_add(chosen_subnets(preparation), json_ref(json_at(earlier, i)));
     }
 }
@@ -65,8 +65,8 @@ static bool is_taken(const struct preparation *preparation, struct block block)
 {
     json_object *subnets = chosen_subnets(preparation);
     for (size_t i = 0; i < json_count(subnets); i++) {
-        struct block piece;
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &piece) && block_overlaps(piece, block))
+        struct block subnet;
+        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &subnet) && block_overlaps(subnet, block))
             return true;
     }
     return false;
@@ -85,96 +85,98 @@ static bool find_part(const struct preparation *preparation, struct block whole,
     return false;
 }
 
-/* In the subnet's own block, or else, for a kind of nodes that came later, in what is free of the network's. */
-static int32_t add_piece(struct preparation *preparation, const struct areas *areas, const struct area *area, bool pool,
-                         unsigned prefix)
+/* Takes a CIDR out of the configured subnet's. For a kind of nodes that was added later it may be a free one of the
+ * network. */
+static int32_t add_subnet(struct preparation *preparation, const struct ranges *ranges, const struct range *range,
+                          bool pool, unsigned prefix)
 {
-    const char *key = piece_key(preparation, area->name, pool), *name = area->name;
-    size_t nodes = count_nodes(preparation, area, pool);
+    const char *key = subnet_key(preparation, range->name, pool), *name = range->name;
+    size_t nodes = count_nodes(preparation, range, pool);
     char text[BLOCK_TEXT_BYTES];
     struct block block;
-    if (find_piece(chosen_subnets(preparation), "key", key))
+    if (find_subnet(chosen_subnets(preparation), "key", key))
         return MEMORIES_OK;
-    bool found = find_part(preparation, area->block, prefix, nodes, &block);
+    bool found = find_part(preparation, range->block, prefix, nodes, &block);
     if (!found)
-        found = find_part(preparation, areas->network, area->block.prefix, nodes, &block);
+        found = find_part(preparation, ranges->network, range->block.prefix, nodes, &block);
     if (!found)
         return plugin_fail(preparation->call, MEMORIES_INVALID,
-                           area->is_fixed ? "config.network.subnets" : "config.network.cidr", "give it a larger block",
-                           "the block of the subnet %s has no room for %zu nodes", area->name, nodes);
-    if (find_piece(chosen_subnets(preparation), "name", name))
-        name = plugin_format(preparation->call, "%.55s-%s", area->name, pool ? "pool" : "fixed");
+                           range->is_fixed ? "config.network.subnets" : "config.network.cidr", "give it a larger block",
+                           "the block of the subnet %s has no room for %zu nodes", range->name, nodes);
+    if (find_subnet(chosen_subnets(preparation), "name", name))
+        name = plugin_format(preparation->call, "%.55s-%s", range->name, pool ? "pool" : "fixed");
     block_format(block, text);
-    json_object *piece = json_add_new_object(chosen_subnets(preparation));
-    preparation->failed |= key && name ? json_set_string(piece, "key", key) | json_set_string(piece, "name", name) |
-                                             json_set_string(piece, "cidr", text)
+    json_object *subnet = json_add_new_object(chosen_subnets(preparation));
+    preparation->failed |= key && name ? json_set_string(subnet, "key", key) | json_set_string(subnet, "name", name) |
+                                             json_set_string(subnet, "cidr", text)
                                        : MEMORIES_NO_MEMORY;
     return MEMORIES_OK;
 }
 
-static bool has_piece(const struct preparation *preparation, const struct area *area)
+static bool has_subnet(const struct preparation *preparation, const struct range *range)
 {
     json_object *subnets = chosen_subnets(preparation);
-    struct block piece;
+    struct block subnet;
     for (size_t i = 0; i < json_count(subnets); i++)
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &piece) && block_holds(area->block, piece))
+        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &subnet) && block_holds(range->block, subnet))
             return true;
     return false;
 }
 
-/* A subnet that was asked for is there, whoever is in it. */
-static int32_t cut_area(struct preparation *preparation, const struct areas *areas, const struct area *area)
+/* A configured subnet is created even if no node is in it. */
+static int32_t cut_range(struct preparation *preparation, const struct ranges *ranges, const struct range *range)
 {
-    bool fixed = count_nodes(preparation, area, false), pool = count_nodes(preparation, area, true);
-    unsigned prefix = area->block.prefix + (fixed && pool);
+    bool fixed = count_nodes(preparation, range, false), pool = count_nodes(preparation, range, true);
+    unsigned prefix = range->block.prefix + (fixed && pool);
     int32_t code = MEMORIES_OK;
-    if (fixed || (!pool && !has_piece(preparation, area)))
-        code = add_piece(preparation, areas, area, false, prefix);
-    return code || !pool ? code : add_piece(preparation, areas, area, true, prefix);
+    if (fixed || (!pool && !has_subnet(preparation, range)))
+        code = add_subnet(preparation, ranges, range, false, prefix);
+    return code || !pool ? code : add_subnet(preparation, ranges, range, true, prefix);
 }
 
 int32_t subnets_choose(struct preparation *preparation)
 {
-    struct areas areas = { 0 };
+    struct ranges ranges = { 0 };
     if (!json_set_new_array(preparation->choices, "subnets"))
         return plugin_no_memory(preparation->call);
-    int32_t code = areas_choose(preparation, &areas);
+    int32_t code = ranges_choose(preparation, &ranges);
     if (!code)
-        take_earlier(preparation, &areas);
-    for (size_t i = 0; !code && i < areas.count; i++)
-        code = cut_area(preparation, &areas, &areas.items[i]);
+        take_earlier(preparation, &ranges);
+    for (size_t i = 0; !code && i < ranges.count; i++)
+        code = cut_range(preparation, &ranges, &ranges.items[i]);
     return code;
 }
 
 /* ---- Nodes ---- */
 
-/* Its own as before, when that is there still; an existing subnet is for all. */
-static json_object *piece_of(struct preparation *preparation, const struct demand *demand)
+/* The subnet of a node: the same as before, if that still exists. A subnet that existed before the deployment takes all
+ * nodes. */
+static json_object *subnet_of(struct preparation *preparation, const struct demand *demand)
 {
     json_object *subnets = chosen_subnets(preparation);
-    json_object *piece = find_piece(subnets, "key", json_get_string(demand->earlier, "subnet"));
-    if (!piece && json_get(json_at(subnets, 0), "id"))
-        piece = json_at(subnets, 0);
-    return piece ? piece
-                 : find_piece(subnets, "key",
-                              piece_key(preparation, json_get_string(demand->node, "subnet"), !demand->has_address));
+    json_object *subnet = find_subnet(subnets, "key", json_get_string(demand->earlier, "subnet"));
+    if (!subnet && json_get(json_at(subnets, 0), "id"))
+        subnet = json_at(subnets, 0);
+    return subnet ? subnet
+                  : find_subnet(subnets, "key",
+                                subnet_key(preparation, json_get_string(demand->node, "subnet"), !demand->has_address));
 }
 
 int32_t subnets_place_node(struct preparation *preparation, const struct demand *demand, json_object *taken,
                            json_object *choice)
 {
-    json_object *piece = piece_of(preparation, demand);
-    const char *address = address_of_earlier(demand), *cidr = json_get_string(piece, "cidr");
+    json_object *subnet = subnet_of(preparation, demand);
+    const char *address = address_of_earlier(demand), *cidr = json_get_string(subnet, "cidr");
     uint32_t number;
     struct block block;
-    if (!piece)
+    if (!subnet)
         return plugin_fail(preparation->call, MEMORIES_INTERNAL, preparation_where(preparation, demand), NULL,
                            "there is no subnet for the node %s", demand->name);
     /* The network may be another one now. */
     if (address && block_parse(cidr, &block) && block_address_parse(address, &number) && !block_contains(block, number))
         address = NULL;
     if (!address && demand->has_address)
-        address = address_take_free(preparation, cidr, taken, json_get(piece, "id"));
+        address = address_take_free(preparation, cidr, taken, json_get(subnet, "id"));
     if (!address && demand->has_address)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
                            "give the subnet a larger block", "the addresses in %s are not enough for the nodes", cidr);
@@ -182,7 +184,7 @@ int32_t subnets_place_node(struct preparation *preparation, const struct demand 
     preparation->failed |= json_set_string(choice, "address", address); /* null: the cloud gives one */
     if (address)
         preparation->failed |= json_add_string(addresses, address);
-    preparation->failed |= json_set_string(choice, "subnet", json_get_string(piece, "key")) |
+    preparation->failed |= json_set_string(choice, "subnet", json_get_string(subnet, "key")) |
                            json_set_string(choice, preparation->terms->type_key, demand->chosen_type) |
                            json_set_string(choice, "architecture", demand->architecture);
     return MEMORIES_OK;

@@ -9,12 +9,12 @@
 
 #include "plugins/common/cloud/preparation.h"
 
-/* Of a network of the deployment's own: the choices "network" and "subnets", [{"key", "name", "cidr"}]. Failures are
- * reported. */
+/* For a network that the deployment creates, makes the choices "network" and "subnets": [{"key", "name", "cidr"}].
+ * Failures are reported. */
 int32_t subnets_choose(struct preparation *preparation);
 
 /* The subnet and, where it must be known, the address of a node; an existing subnet, which has an "id", is for all.
- * taken: of addresses_taken (areas.h). choice: the node's, which gets "subnet", "address", "addresses", the type and
+ * taken: of addresses_taken (ranges.h). choice: the node's, which gets "subnet", "address", "addresses", the type and
  * "architecture". */
 int32_t subnets_place_node(struct preparation *preparation, const struct demand *demand, json_object *taken,
                            json_object *choice);

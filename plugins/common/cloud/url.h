@@ -21,7 +21,7 @@ struct url_place {
  * with escapes or other characters than a host has. */
 struct url_place url_read(const char *url);
 
-/* Without regard to case. */
+/* Compares the URL's host with `host`, ignoring case. */
 bool url_host_is(const struct url_place *place, const char *host);
 
 /* Whether it is a place on this machine, which no network can pretend to be. */

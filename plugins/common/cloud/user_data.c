@@ -11,7 +11,7 @@
 
 /* More than any text that a cloud takes when it is compressed. */
 #define TEXT_MAX (1024 * 1024)
-/* Of the least that PEM of an EC P-256 pair holds. */
+/* The PEM of an EC P-256 key, and of its certificate, encodes at least this many bytes. */
 #define KEY_BYTES 138
 #define CERTIFICATE_BYTES 500
 

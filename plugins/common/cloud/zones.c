@@ -71,8 +71,8 @@ static size_t alike_in(const struct placing *placing, const struct demand *deman
     return count;
 }
 
-/* The one of the first few that can be had which has the fewest nodes of the same role: so no zone has a majority of a
- * group where there are three zones. */
+/* Among the first few available zones, the one with the fewest nodes of the same role. So with three zones, none has a
+ * majority of a role. */
 static const char *emptiest_zone(struct placing *placing, const struct demand *demand)
 {
     const char *best = NULL;

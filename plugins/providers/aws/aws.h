@@ -50,7 +50,7 @@ const char *aws_noted_region(struct aws *aws, struct memories_call *call);
 /* The account that the credentials belong to, once AWS has told. */
 void aws_note_account(struct aws *aws, const char *account);
 
-/* launch_repeat.c: reads what an earlier process has left; launches_close is due in any case. 0, or
+/* launch_repeat.c: reads what an earlier process has left. Call launches_close afterwards, also after a failure. 0, or
  * MEMORIES_NO_MEMORY. */
 int launches_open(struct aws *aws, const char *state_dir);
 void launches_close(struct aws *aws);

@@ -91,23 +91,23 @@ static int32_t have_credentials(struct aws_client *client, struct memories_call 
 
 /* ---- What a call takes with it ---- */
 
-struct ticket {
+struct signer {
     struct aws_setting setting;
     struct aws_identity identity;
 };
 
 /* A copy, so that another thread may renew what the client has. */
-static int32_t take_ticket(struct aws_client *client, struct memories_call *call, const char *region,
-                           struct ticket *ticket)
+static int32_t copy_signer(struct aws_client *client, struct memories_call *call, const char *region,
+                           struct signer *signer)
 {
     pthread_mutex_lock(&client->lock);
     int32_t code = have_credentials(client, call, region);
-    ticket->identity =
+    signer->identity =
         (struct aws_identity){ plugin_copy(call, client->access_key_id), plugin_copy(call, client->secret_access_key),
                                plugin_copy(call, client->session_token) };
-    ticket->setting = (struct aws_setting){ &client->settings, region, client->clock_offset_ms, &ticket->identity };
+    signer->setting = (struct aws_setting){ &client->settings, region, client->clock_offset_ms, &signer->identity };
     pthread_mutex_unlock(&client->lock);
-    if (!code && (!ticket->identity.access_key_id || !ticket->identity.secret_access_key))
+    if (!code && (!signer->identity.access_key_id || !signer->identity.secret_access_key))
         return plugin_no_memory(call);
     return code;
 }
@@ -134,13 +134,13 @@ const char *aws_client_source(struct aws_client *client, struct memories_call *c
 /* ---- Putting right ---- */
 
 /* Sets our clock by the service's; false when it is right, or was set by another thread already to what it is. */
-static bool correct_clock(struct aws_client *client, struct memories_call *call, const struct ticket *ticket,
+static bool correct_clock(struct aws_client *client, struct memories_call *call, const struct signer *signer,
                           const struct aws_reply *reply)
 {
     if (!failure_is_clock(reply->code) || !reply->date_ms)
         return false;
     int64_t offset_ms = reply->date_ms - plugin_host->now_ms(call);
-    int64_t change_ms = offset_ms - ticket->setting.clock_offset_ms;
+    int64_t change_ms = offset_ms - signer->setting.clock_offset_ms;
     if (change_ms > -SKEW_MS && change_ms < SKEW_MS)
         return false;
     pthread_mutex_lock(&client->lock);
@@ -152,18 +152,18 @@ static bool correct_clock(struct aws_client *client, struct memories_call *call,
 }
 
 /* Gets new credentials in place of those that AWS refused, if they may be others. A failure is reported. */
-static int32_t renew_credentials(struct aws_client *client, struct memories_call *call, const struct ticket *ticket,
+static int32_t renew_credentials(struct aws_client *client, struct memories_call *call, const struct signer *signer,
                                  const struct aws_reply *reply, bool *renewed)
 {
     if (!failure_is_credentials(reply->code))
         return MEMORIES_OK;
     pthread_mutex_lock(&client->lock);
-    bool same = client->access_key_id && !strcmp(client->access_key_id, ticket->identity.access_key_id);
+    bool same = client->access_key_id && !strcmp(client->access_key_id, signer->identity.access_key_id);
     int32_t code = MEMORIES_OK;
     *renewed = !same || client->expires_ms;
     if (same && client->expires_ms) {
         forget_credentials(client);
-        code = find_credentials(client, call, ticket->setting.region);
+        code = find_credentials(client, call, signer->setting.region);
     }
     pthread_mutex_unlock(&client->lock);
     return code;
@@ -176,7 +176,7 @@ static int32_t send_refused_again(struct aws_client *client, struct memories_cal
     struct aws_request *again = plugin_host->allocate(call, count * sizeof *again);
     struct aws_reply *answers = plugin_host->allocate(call, count * sizeof *answers);
     size_t *positions = plugin_host->allocate(call, count * sizeof *positions);
-    struct ticket ticket;
+    struct signer signer;
     size_t chosen = 0;
     if (!again || !answers || !positions)
         return plugin_no_memory(call);
@@ -186,9 +186,9 @@ static int32_t send_refused_again(struct aws_client *client, struct memories_cal
         again[chosen] = requests[i];
         positions[chosen++] = i;
     }
-    int32_t code = take_ticket(client, call, region, &ticket);
+    int32_t code = copy_signer(client, call, region, &signer);
     if (!code)
-        code = aws_exchange(call, &ticket.setting, again, chosen, answers);
+        code = aws_exchange(call, &signer.setting, again, chosen, answers);
     for (size_t i = 0; !code && i < chosen; i++)
         replies[positions[i]] = answers[i];
     return code;
@@ -197,16 +197,16 @@ static int32_t send_refused_again(struct aws_client *client, struct memories_cal
 int32_t aws_send(struct aws_client *client, struct memories_call *call, const char *region,
                  const struct aws_request *requests, size_t count, struct aws_reply *replies)
 {
-    struct ticket ticket;
+    struct signer signer;
     memset(replies, 0, count * sizeof *replies);
-    int32_t code = take_ticket(client, call, region, &ticket);
+    int32_t code = copy_signer(client, call, region, &signer);
     if (!code)
-        code = aws_exchange(call, &ticket.setting, requests, count, replies);
+        code = aws_exchange(call, &signer.setting, requests, count, replies);
     bool corrected = false;
     for (size_t i = 0; !code && !corrected && i < count; i++) {
-        corrected = correct_clock(client, call, &ticket, &replies[i]);
+        corrected = correct_clock(client, call, &signer, &replies[i]);
         if (!corrected)
-            code = renew_credentials(client, call, &ticket, &replies[i], &corrected);
+            code = renew_credentials(client, call, &signer, &replies[i], &corrected);
     }
     return corrected && !code ? send_refused_again(client, call, region, requests, count, replies) : code;
 }

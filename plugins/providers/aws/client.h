@@ -51,7 +51,7 @@ struct aws_list {
     struct memories_error_detail error;
 };
 
-/* Reads all lists, each round of pages at once. aws_lists_clear is due in any case. */
+/* Reads all lists, each round of pages at once. Call aws_lists_clear afterwards, also after a failure. */
 int32_t aws_collect(struct aws_client *client, struct memories_call *call, const char *region, struct aws_list *lists,
                     size_t count);
 void aws_lists_clear(struct aws_list *lists, size_t count);

@@ -52,7 +52,7 @@ static int32_t no_answer(struct memories_call *call, const char *who, const char
 
 /* ---- Container (ECS, EKS Pod Identity) ---- */
 
-/* Without TLS only to places that no network can pretend to be. */
+/* Plain HTTP is allowed only to local addresses, which no other machine can pose as. */
 static bool is_trusted(const char *url)
 {
     static const char *const hosts[] = { "localhost", "169.254.170.2", "169.254.170.23", "[fd00:ec2::23]", "[::1]" };
@@ -146,7 +146,7 @@ static bool is_disabled(void)
     return value && !strcasecmp(value, "true");
 }
 
-/* Not on an instance, or one without a role: that is no failure of the chain. */
+/* Whether this machine is not an instance, or has no role. The search for credentials does not fail for that. */
 static bool is_nothing(const struct memories_http_response *response)
 {
     return response->status == 0 || response->status == 404 || response->status == 403 || response->status == 405;

@@ -11,7 +11,7 @@
 
 #include "plugins/providers/aws/request.h"
 
-/* In the call's memory. */
+/* The strings are in the call's memory. */
 struct credentials {
     struct aws_identity identity; /* access_key_id NULL: none found */
     int64_t expires_ms;           /* 0: never, as far as is known */

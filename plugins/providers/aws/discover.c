@@ -103,7 +103,7 @@ static void add_resource(struct discovery *discovery, const struct kind *kind, j
         discovery->failed |= json_set_string(resource, "node", identity.node);
 }
 
-/* Without one of the lists the answer would look whole and not be. */
+/* Fails if any list fails, because an incomplete answer would look complete. */
 static int32_t take_snapshot(struct discovery *discovery, const char *deployment)
 {
     struct snapshot *snapshot = discovery->snapshot;

@@ -47,12 +47,12 @@ static int add_subnet(struct memories_call *call, json_object *subnets, json_obj
         return 0;
     const char *name = key + strlen(SUBNET_PREFIX), *end = strchr(name, '/');
     const char *cut = end ? plugin_format(call, "%.*s", (int)(end - name), name) : NULL;
-    json_object *piece = json_add_new_object(subnets);
-    return (cut ? json_set_string(piece, "name", cut) : MEMORIES_NO_MEMORY) | json_set_string(piece, "key", key) |
-           json_set_string(piece, "zone", zone) | json_set_string(piece, "cidr", json_get_string(item, "cidrBlock"));
+    json_object *subnet = json_add_new_object(subnets);
+    return (cut ? json_set_string(subnet, "name", cut) : MEMORIES_NO_MEMORY) | json_set_string(subnet, "key", key) |
+           json_set_string(subnet, "zone", zone) | json_set_string(subnet, "cidr", json_get_string(item, "cidrBlock"));
 }
 
-/* In the order in which they were cut. */
+/* Adds the subnets in the order in which their CIDRs were assigned. */
 static int add_subnets(struct memories_call *call, const struct snapshot *snapshot, const char *deployment,
                        json_object *choices)
 {
@@ -68,7 +68,7 @@ static int add_subnets(struct memories_call *call, const struct snapshot *snapsh
 
 /* ---- Nodes ---- */
 
-/* Its key; an existing one's is its id. */
+/* The key of a subnet. For one that existed before the deployment it is the id. */
 static const char *subnet_key(struct memories_call *call, const struct snapshot *snapshot, const char *id)
 {
     json_object *subnet = snapshot_find(snapshot, LIST_SUBNETS, "subnetId", id);

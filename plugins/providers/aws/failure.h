@@ -11,8 +11,8 @@
  * with a status that elsewhere means "try again". `code` NULL: the service named none. */
 int32_t failure_code(const char *code, int32_t status);
 
-/* The same for the reason of an instance's state ("Server.InsufficientInstanceCapacity"), of one that has ended before
- * it ran. What may pass is CAPACITY: the launch is over, and another one needs a token of its own. */
+/* The code for the state reason of an instance that ended before it ran ("Server.InsufficientInstanceCapacity").
+ * Temporary reasons become CAPACITY, because this launch is over and the next one needs a new token. */
 int32_t failure_of_reason(const char *reason);
 
 /* Whether asking again may go better: THROTTLED or TRANSIENT. */

@@ -14,7 +14,7 @@
 /* What the firewall of a spec comes to, each rule once, in the network that `choices` have. NULL: no memory. */
 json_object *firewall_rules(json_object *spec, json_object *choices);
 
-/* Those of `from` that are not among `others`, a new array; NULL: no memory. */
+/* The rules of `from` that are not in `others`, as a new array; NULL: no memory. */
 json_object *firewall_rules_without(json_object *from, json_object *others);
 bool firewall_rules_differ(json_object *one, json_object *other);
 

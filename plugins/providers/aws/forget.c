@@ -25,7 +25,7 @@ static int32_t compose(const struct objects *objects, const struct object *objec
     return code;
 }
 
-/* Instances without the mark are done again, which is as well. */
+/* Tags the instances that are done. If this fails, the work is repeated later, which does no harm. */
 static int32_t mark(struct objects *objects, struct object *const *done, size_t count)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();

@@ -29,17 +29,18 @@ static inline const char *object_node(const struct object *object)
 const char *instance_node(struct memories_call *call, json_object *instance, const char **token);
 /* Whether it is terminated, or is being terminated. */
 bool instance_is_gone(json_object *instance);
-/* What goes on record of an instance, out of a list or the reply to its launch. NULL: no memory. */
+/* The outputs of an instance, from a list or from the reply to its launch. NULL: no memory. */
 json_object *instance_outputs(json_object *instance);
 
-/* The listed instance that an object is, or NULL; and whether AWS can't tell of it now. */
+/* instance_find: the listed instance of an object, or NULL. instance_is_unseen: whether AWS can't report its state
+ * now. */
 json_object *instance_find(const struct snapshot *snapshot, const struct object *object);
 bool instance_is_unseen(const struct snapshot *snapshot, const struct object *object);
 void instance_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed);
 
 /* launches.c */
 int32_t instances_create(struct objects *objects);
-/* By how many requests nodes with these inputs (as lowered) are launched; 0: no memory. */
+/* The number of requests that launch nodes with these lowered inputs; 0: no memory. */
 size_t instances_launch_count(struct memories_call *call, json_object *const *inputs, size_t count);
 
 #endif

@@ -11,8 +11,8 @@
 #include "plugins/providers/aws/instance.h"
 #include "plugins/providers/aws/user_data.h"
 
-/* While a node starts, the pauses between looks grow with the time it has taken; when one stops, nobody says since
- * when. */
+/* While a node starts, the pause between polls grows with the time since its launch. AWS does not say when a stop
+ * began, so that pause is fixed. */
 #define POLL_LEAST_MS 250
 #define POLL_MOST_MS 5000
 #define STOP_POLL_MS 2000
@@ -115,7 +115,8 @@ bool instance_is_gone(json_object *instance)
     return !strcmp(state_of(instance), "terminated") || !strcmp(state_of(instance), "shutting-down");
 }
 
-/* By its id, or by its marks: then those that are gone don't count, they keep their marks for an hour. */
+/* Finds the instance by its id, or else by its tags. Terminated instances keep their tags for an hour, and are ignored
+ * in the second case. */
 json_object *instance_find(const struct snapshot *snapshot, const struct object *object)
 {
     const char *id = json_get_string(object->outputs, "instance_id");
@@ -174,7 +175,7 @@ static uint32_t poll_ms(struct memories_call *call, json_object *instance)
     return pause_ms < POLL_LEAST_MS ? POLL_LEAST_MS : pause_ms > POLL_MOST_MS ? POLL_MOST_MS : (uint32_t)pause_ms;
 }
 
-/* Whether AWS can't tell of it now. */
+/* Whether AWS can't report the instance's state now. */
 bool instance_is_unseen(const struct snapshot *snapshot, const struct object *object)
 {
     const char *id = json_get_string(object->outputs, "instance_id");

@@ -160,7 +160,8 @@ static bool is_as_wanted(const struct object *object, const char *wanted, json_o
     return runs && !strcmp(wanted, runs) && type && has_type && !strcmp(type, has_type);
 }
 
-/* AWS changes one attribute a request. The mark comes last: without it all of this is done again, which is as well. */
+/* AWS changes one attribute in each request. The tag is set last: as long as it is missing all steps are repeated,
+ * which does no harm. */
 static int32_t tell_stopped(struct objects *objects, const struct object *object, struct aws_reply *reply)
 {
     const char *id = json_get_string(object->outputs, "instance_id"), *node = object_node(object), *data = NULL;
@@ -249,7 +250,7 @@ static bool has_other_monitoring(const struct object *object, bool on)
            (!known || json_object_get_boolean(known) != on);
 }
 
-/* The look that follows tells of it. */
+/* Nothing has to be done: the refresh that follows reports the loss. */
 static void take_lost(struct objects *objects, struct object *object)
 {
     (void)objects;
@@ -294,7 +295,7 @@ static int32_t switch_monitoring(struct objects *objects, bool on)
     return code;
 }
 
-/* It begins with a look, like each of its later steps. */
+/* An update begins with a refresh, as each of its later steps does. */
 static int32_t instance_update(struct objects *objects)
 {
     int32_t code = switch_monitoring(objects, true);

@@ -195,7 +195,7 @@ static bool rules_are_unseen(struct objects *objects, const struct object *objec
     return is_unseen_group(objects, object_text(object, "group"), error);
 }
 
-/* What is new is let in before what is old is kept out. */
+/* New rules are added before old ones are removed. */
 static int32_t set_rules(struct objects *objects, json_object *present)
 {
     struct object *object = &objects->items[0]; /* a deployment has one set of rules */
@@ -308,7 +308,7 @@ static void role_look(const struct snapshot *snapshot, const struct object *obje
     observed->outputs = object->outputs ? NULL : role_made(object, NULL);
 }
 
-/* The names hold the deployment's id: what is there already is ours. */
+/* The names contain the deployment's id, so an existing object with such a name is ours. */
 const struct kind kind_role = {
     .type = "aws.iam_role",
     .list = LIST_ROLE,

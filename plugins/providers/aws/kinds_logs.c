@@ -86,9 +86,9 @@ static json_object *without_user(const struct objects *objects, const struct obj
 
 /* ---- Create ---- */
 
-/* What it is that stands there already. */
+/* The deployments that have created and that use an existing log group. */
 struct owners {
-    const char *creator; /* a deployment's id; NULL: it is nobody's of ours */
+    const char *creator; /* a deployment's id; NULL: no deployment has created it */
     bool is_used;        /* by this deployment */
 };
 
@@ -110,7 +110,7 @@ static int32_t join(struct objects *objects, const struct object *object, struct
                     struct aws_reply *reply)
 {
     int32_t code = ask_whose(objects, object, owners, reply);
-    /* It exists, as AWS has just said, and is not known everywhere yet. */
+    /* AWS has just said that the group exists, so "not found" is due to eventual consistency. */
     if (!code && reply->error.code && failure_is_not_found(reply->code)) {
         reply->error.code = MEMORIES_TRANSIENT;
         reply->error.retry_after_ms = 1000;
@@ -219,7 +219,7 @@ static int32_t log_group_destroy(struct objects *objects)
 
 /* ---- Look ---- */
 
-/* Without outputs only one that carries our mark was made: another one is somebody else's, so far. */
+/* If no outputs are recorded, a group counts as created only if it has our tag. */
 static void log_group_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
 {
     json_object *tags = json_get_object(json_at(snapshot->lists[LIST_LOG_TAGS].items, 0), "tags");

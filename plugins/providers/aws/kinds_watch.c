@@ -65,8 +65,8 @@ static json_object *subscription_made(const struct object *object, json_object *
     return kind_tie(object, members, ARRAY_COUNT(members));
 }
 
-/* It counts as there when it was asked for: whether its owner has confirmed it is up to them. One that was never
- * confirmed goes by itself after some days, the others with the topic. */
+/* A subscription is ready once it was requested, whether or not the recipient has confirmed it. AWS deletes an
+ * unconfirmed one after some days, and the others with their topic. */
 static void subscription_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
 {
     if (!object->outputs && !snapshot_find(snapshot, LIST_SUBSCRIPTIONS, "Endpoint", object_text(object, "address")))
@@ -159,7 +159,7 @@ static void alarm_look(const struct snapshot *snapshot, const struct object *obj
     observed->outputs = object->outputs ? NULL : alarm_made(object, NULL);
 }
 
-/* One that is there is replaced by the new definition. */
+/* PutMetricAlarm replaces the definition of an existing alarm. */
 static int32_t alarm_update(struct objects *objects)
 {
     return objects_change(objects, &aws_cloudwatch, "PutMetricAlarm", alarm_fill);

@@ -46,7 +46,7 @@ int launches_open(struct aws *aws, const char *state_dir)
         aws->launches_file = NULL;
         return MEMORIES_NO_MEMORY;
     }
-    /* What can't be read was not left by us: then nothing is known, as of launches from another machine. */
+    /* A file that can't be read is ignored. The launches are unknown then, like those from another machine. */
     if (file_read(aws->launches_file, &text))
         return 0;
     AUTO_JSON json_object *launches = json_tokener_parse(text);
@@ -139,7 +139,7 @@ void launches_settle(struct objects *objects, bool removed)
             launches_forget(aws_of(objects), object_node(&objects->items[i]));
 }
 
-/* That of this very try to create the node; NULL: none. *index: of the node in it. */
+/* The recorded launch of this attempt to create the node, or NULL. *index: the node's position in it. */
 static json_object *launch_of(const struct aws *aws, const struct object *object, size_t *index)
 {
     json_object *launch = json_get_object(aws->launches, object_node(object));

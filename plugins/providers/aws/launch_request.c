@@ -52,7 +52,7 @@ static int add_interface(json_object *parameters, const struct launch *launch)
     return address ? failed | json_set_string(interface, "PrivateIpAddress", address) : failed;
 }
 
-/* Tokens are required of whoever asks the instance's metadata service; containers are one hop away. */
+/* The metadata service requires session tokens (IMDSv2). The hop limit keeps containers from getting one. */
 static int add_metadata_options(json_object *parameters)
 {
     json_object *options = json_set_new_object(parameters, "MetadataOptions");

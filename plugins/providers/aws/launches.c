@@ -185,7 +185,7 @@ static void take_launch(struct objects *objects, const struct launch *launch, co
             object_fail_with(objects, launch->members[i], MEMORIES_TRANSIENT, NULL, "RunInstances did not name it");
 }
 
-/* What was surely not made needs no second request like the first. */
+/* Forgets launches that have certainly created nothing: they need not be repeated exactly. */
 static void forget_refused(struct objects *objects, const struct launch *launch)
 {
     for (size_t i = 0; i < launch->count; i++) {
@@ -225,7 +225,8 @@ static int32_t send_launches(struct objects *objects, struct launch *launches, s
     return code;
 }
 
-/* What was launched by a request that is not known keeps to itself: most likely it is the same request again. */
+/* Nodes in doubt whose first request is unknown are not grouped with new ones. So their request is most likely the same
+ * as before. */
 static char *likeness_now(const struct objects *objects, const struct object *object)
 {
     char *likeness = likeness_of(object);

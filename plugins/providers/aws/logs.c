@@ -65,7 +65,7 @@ static json_object *events_between(void *context, int64_t since_ms, int64_t unti
     return events;
 }
 
-/* Of a stream NODE/LOG. */
+/* Reads an event of a stream, whose name is NODE/LOG. */
 static bool read_event(void *context, json_object *event, struct follow_line *line)
 {
     struct reading *reading = context;

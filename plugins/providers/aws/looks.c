@@ -54,7 +54,7 @@ int32_t objects_snapshot(struct objects *objects, struct snapshot *snapshot)
     return code ? code : add_recorded(objects, snapshot);
 }
 
-/* Fails the object for the error of a list that would tell of it. */
+/* Fails the object if a list in which it would be has failed. */
 static bool list_failed(const struct objects *objects, const struct snapshot *snapshot, struct object *object)
 {
     const struct memories_error_detail *error = &snapshot->lists[object->kind->list].error;

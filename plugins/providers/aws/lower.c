@@ -30,7 +30,7 @@ struct lowering {
     struct resources resources;
     bool existing;       /* subnets that are there */
     bool nodes_public;   /* the nodes' subnets have a way out through the internet gateway */
-    const char *area;    /* the spec's subnet that the nodes are in */
+    const char *range;   /* the spec's subnet that the nodes are in */
     const char *profile; /* the instance profile's name; NULL: none is needed */
     const char *log_group;
     bool memory; /* the agent measures it */
@@ -54,13 +54,13 @@ static const char *key_of(json_object *chosen)
 
 /* ---- Network ---- */
 
-static bool is_nodes_area(const struct lowering *lowering, json_object *chosen)
+static bool is_nodes_range(const struct lowering *lowering, json_object *chosen)
 {
     const char *name = json_get_string(chosen, "name");
-    return name && lowering->area && !strcmp(name, lowering->area);
+    return name && lowering->range && !strcmp(name, lowering->range);
 }
 
-static bool has_public_piece(const struct lowering *lowering)
+static bool has_public_subnet(const struct lowering *lowering)
 {
     for (size_t i = 0; i < json_count(lowering->subnets); i++)
         if (json_get_bool(json_at(lowering->subnets, i), "public", false))
@@ -74,7 +74,7 @@ static void lower_vpc(struct lowering *lowering)
     resources_set_text(&lowering->resources, vpc, "cidr",
                        json_get_string(json_get_object(lowering->choices, "network"), "cidr"));
     resources_set_text(&lowering->resources, vpc, "name", network_name(lowering));
-    if (!has_public_piece(lowering))
+    if (!has_public_subnet(lowering))
         return;
     json_object *gateway = resources_add(&lowering->resources, "gateway", "aws.internet_gateway");
     resources_set_text(&lowering->resources, gateway, "name", network_name(lowering));
@@ -114,7 +114,7 @@ static void lower_route(struct lowering *lowering, const char *table, bool to_in
     }
 }
 
-static const char *first_public_piece(const struct lowering *lowering)
+static const char *first_public_subnet(const struct lowering *lowering)
 {
     for (size_t i = 0; i < json_count(lowering->subnets); i++)
         if (json_get_bool(json_at(lowering->subnets, i), "public", false))
@@ -129,7 +129,7 @@ static void lower_nat(struct lowering *lowering, const char *public_route)
     json_object *address = resources_add(&lowering->resources, "nat/address", "aws.elastic_ip");
     resources_set_text(&lowering->resources, address, "name", network_name(lowering));
     json_object *nat = resources_add(&lowering->resources, "nat", "aws.nat_gateway");
-    resources_set_reference(&lowering->resources, nat, "subnet", first_public_piece(lowering), "id");
+    resources_set_reference(&lowering->resources, nat, "subnet", first_public_subnet(lowering), "id");
     resources_set_reference(&lowering->resources, nat, "allocation", "nat/address", "id");
     if (private_address)
         resources_set_text(&lowering->resources, nat, "address", private_address);
@@ -160,7 +160,7 @@ static void lower_other_table(struct lowering *lowering, const char *key)
 /* The nodes' subnets use the VPC's main table, which is there and needs no ties; the other kind has one of its own. */
 static void lower_routes(struct lowering *lowering)
 {
-    bool nat = json_get_bool(lowering->network, "nat", false) && has_public_piece(lowering), others = false;
+    bool nat = json_get_bool(lowering->network, "nat", false) && has_public_subnet(lowering), others = false;
     bool any_private = false;
     for (size_t i = 0; i < json_count(lowering->subnets); i++) {
         bool is_public = json_get_bool(json_at(lowering->subnets, i), "public", false);
@@ -464,7 +464,7 @@ static int32_t lower_node(struct lowering *lowering, json_object *node)
         lowering->resources.failed |= json_set(inputs, "swap_gb", json_ref(swap));
     add_agent(lowering, inputs);
     /* A gateway can't be taken off a network that has public addresses. */
-    if (!lowering->existing && has_public_piece(lowering))
+    if (!lowering->existing && has_public_subnet(lowering))
         resources_depend(&lowering->resources, "gateway/attachment");
     /* The group goes last: an agent that has something left to tell makes it again. */
     if (lowering->log_group)
@@ -514,9 +514,9 @@ int32_t aws_lower(void *instance, struct memories_call *call, const char *reques
     lowering.network = json_get_object(lowering.spec, "network");
     lowering.subnets = json_get_array(lowering.choices, "subnets");
     lowering.existing = json_get_bool(json_get_object(lowering.choices, "network"), "existing", false);
-    lowering.area = json_get_string(json_at(json_get_array(lowering.spec, "nodes"), 0), "subnet");
+    lowering.range = json_get_string(json_at(json_get_array(lowering.spec, "nodes"), 0), "subnet");
     for (size_t i = 0; i < json_count(lowering.subnets); i++)
-        if (is_nodes_area(&lowering, json_at(lowering.subnets, i)))
+        if (is_nodes_range(&lowering, json_at(lowering.subnets, i)))
             lowering.nodes_public = json_get_bool(json_at(lowering.subnets, i), "public", false);
     int32_t code = resources_begin(&lowering.resources, call, document, result);
     if (!code)

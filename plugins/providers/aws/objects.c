@@ -10,7 +10,7 @@
 #include "plugins/providers/aws/holders.h"
 #include "plugins/providers/aws/kinds.h"
 
-/* After how long something that was still in use is deleted again. */
+/* The pause before the deletion of an object that was still in use is tried again. */
 #define IN_USE_POLL_MS 3000
 
 /* ---- Batches ---- */
@@ -20,7 +20,7 @@ const char *aws_region_of(json_object *document)
     return json_get_string(json_get_object(document, "home"), "region");
 }
 
-/* Of objects that are known by key and token alone. */
+/* Finds the region for objects that are known by key and token only. */
 static int32_t guess_region(struct objects *objects)
 {
     const char *asked = json_get_string(objects->cloud->config, "region");
@@ -180,8 +180,8 @@ static int32_t creation_done(struct objects *objects, struct object *object, voi
     return MEMORIES_OK;
 }
 
-/* Those that may have been made by an earlier try are adopted when they are seen; while AWS may still hide them they
- * are not tried again. */
+/* Objects that an earlier attempt may have created are adopted when they are listed. They are not created again while
+ * AWS may still hide them. */
 static int32_t create_each(struct objects *objects)
 {
     static const struct errand creation = { compose_creation, creation_done };
@@ -239,7 +239,7 @@ static void find_one(struct objects *objects, struct object *object, struct obse
     object->is_found = observed->outputs;
     if (object->is_found)
         object_note_seen(objects, object);
-    /* Without inputs nothing was ever asked for. */
+    /* If there are no inputs, no creating request was ever sent. */
     if (!object->outputs && (!object->inputs || !object_waits_for_doubt(objects, object)))
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
 }

@@ -71,7 +71,7 @@ struct kind {
 
 /* ---- Batches ---- */
 
-/* Parses the operations, and finds the region that they are in. objects_clear is due in any case. */
+/* Parses the operations, and finds the region that they are in. Call objects_clear afterwards, also after a failure. */
 int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
                      const struct memories_operation *const *operations, size_t count);
 
@@ -116,7 +116,7 @@ int32_t objects_change(struct objects *objects, const struct aws_service *servic
 /* Answers what a look has shown; an object that is gone may tell why. */
 void object_answer_look(const struct objects *objects, struct object *object, struct observed *observed);
 
-/* Sees what is there of all of them. */
+/* Lists the present state of all objects of the batch. */
 int32_t objects_snapshot(struct objects *objects, struct snapshot *snapshot);
 
 #endif

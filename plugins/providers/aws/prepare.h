@@ -75,7 +75,7 @@ int32_t images_choose(struct preparation *preparation);
 int32_t images_check(struct preparation *preparation);
 int32_t images_keep(struct preparation *preparation);
 
-/* volumes.c: whether the disks that are asked for can be had; the second once their images are chosen. */
+/* volumes.c: these check that AWS offers the configured disks. The second one needs the images to be chosen. */
 int32_t volumes_check(struct preparation *preparation);
 int32_t volumes_check_speed(struct preparation *preparation);
 

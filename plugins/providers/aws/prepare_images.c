@@ -174,8 +174,7 @@ static void read_parameters(struct preparation *preparation, json_object *images
 
 /* ---- Choosing ---- */
 
-/* Of a deployment that was found without a record: its instances' images, of which newer ones may be published since.
- */
+/* A recovered deployment keeps the images of its instances, even if newer ones were published since. */
 static void keep_present_images(struct preparation *preparation, json_object *images)
 {
     json_object *present = json_get_object(preparation->earlier, "images_present");
@@ -188,8 +187,8 @@ static void keep_present_images(struct preparation *preparation, json_object *im
     }
 }
 
-/* Puts what was found into `images`, which has what is on record: another image of Canonical's only where the recorded
- * one can't be had. */
+/* Merges what was found into the recorded `images`. An image of Canonical is replaced only if the recorded one is not
+ * available any more. */
 static void renew(struct preparation *preparation, json_object *images, json_object *found)
 {
     json_object_object_foreach(found, architecture, choice) {

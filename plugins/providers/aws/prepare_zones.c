@@ -13,7 +13,7 @@ static bool has_zone(const char *const *zones, size_t count, const char *zone)
     return false;
 }
 
-/* Those that the deployment is in, of the region, or of the subnets that are to be used. */
+/* Chooses the zones: those that the deployment is in, those of the region, or those of the configured subnets. */
 int32_t zones_choose(struct preparation *preparation)
 {
     bool existing = json_get_array(preparation->cloud->config, "subnet_ids");

@@ -32,7 +32,7 @@ struct questions {
 int questions_add(struct questions *questions, enum aws_question question, json_object *parameters);
 /* Filters: {"Filter": [{"Name", "Value": [values]}]}; `values` is taken over. */
 int questions_filter(json_object *parameters, const char *name, json_object *values);
-/* Once a code, and as many as there is room for. */
+/* Adds a question for a quota, unless it is there already or the list is full. */
 int questions_add_quota(struct questions *questions, const char *service, const char *code);
 
 /* Asks what was added and has not been asked. A code is returned, and the reason reported, when nothing could be asked.

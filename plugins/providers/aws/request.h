@@ -25,7 +25,7 @@ struct aws_reply {
     struct memories_error_detail error; /* code 0: none */
 };
 
-/* Who asks. */
+/* The credentials with which requests are signed. */
 struct aws_identity {
     const char *access_key_id;
     const char *secret_access_key;
@@ -40,7 +40,7 @@ struct aws_setting {
 };
 
 /* Sends all, and returns when each reply has its document or its error. A code is returned, and the reason reported,
- * only when nothing could be sent. aws_replies_clear is due in any case. */
+ * only when nothing could be sent. Call aws_replies_clear afterwards, also after a failure. */
 int32_t aws_exchange(struct memories_call *call, const struct aws_setting *setting, const struct aws_request *requests,
                      size_t count, struct aws_reply *replies);
 void aws_replies_clear(struct aws_reply *replies, size_t count);

@@ -41,7 +41,7 @@ struct aws_partition {
     bool has_fips_prefix; /* hosts that meet FIPS 140 have "-fips" in their names */
 };
 
-/* By the beginning of the region's name; "aws" for one that begins like no other. */
+/* Finds the partition by the beginning of the region's name. The default is "aws". */
 const struct aws_partition *aws_partition_of(const char *region);
 
 struct aws_endpoint {

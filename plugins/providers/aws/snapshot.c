@@ -46,7 +46,7 @@ static int add_filter(json_object *parameters, const char *list, const char *nam
     return json_set_string(filter, "Name", name) | json_add_string(json_set_new_array(filter, "Value"), value);
 }
 
-/* By the marks that everything of the deployment carries; of its route tables, the main one has none. */
+/* Filters by the deployment's tags, which all its objects have except the main route table. */
 static int fill_ec2(enum snapshot_list list, const struct snapshot_scope *scope, json_object *parameters)
 {
     int failed = 0;
@@ -121,7 +121,7 @@ struct aws_list snapshot_question(enum snapshot_list list, json_object *paramete
     };
 }
 
-/* For those who want to know beforehand what a look costs. Without memory for it that is not known. */
+/* Remembers how many calls a refresh took, for estimates. If memory runs out, the number stays unknown. */
 static void note_calls(struct aws *aws, const struct aws_list *asked, size_t count)
 {
     AUTO_JSON json_object *looked = json_object_new_object();

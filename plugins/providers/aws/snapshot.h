@@ -42,13 +42,13 @@ struct snapshot {
 /* What the lists are asked for. */
 struct snapshot_scope {
     const char *deployment; /* whose tagged objects; NULL: those of all deployments */
-    /* Of a list that does not go by tags: the name, ARN or beginning of a name of what it is about; NULL: there is
-     * none. Of LIST_TABLES: the VPC, whose main route table has no tags. */
+    /* For a list that is not filtered by tags: the name, ARN or name prefix to ask for, or NULL. For LIST_TABLES it is
+     * the VPC, whose main route table has no tags. */
     const char *names[LIST_COUNT];
 };
 
 /* Takes all lists that are wanted. A list that failed holds its error; a code is returned, and the reason reported,
- * only when nothing could be asked. snapshot_clear is due in any case. */
+ * only when nothing could be asked. Call snapshot_clear afterwards, also after a failure. */
 int32_t snapshot_take(struct snapshot *snapshot, struct aws *aws, struct memories_call *call, const char *region,
                       const struct snapshot_scope *scope);
 /* Adds those of `wanted` ({id: its zone, or ""}) that the list lacks, for marks can be taken off. What is there no more

@@ -14,7 +14,7 @@
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/failure.h"
 
-/* Of what is marked: the member and the filter of its id. */
+/* For each list of tagged objects: the member that has the id, and the filter for it. */
 static const struct {
     const char *member, *filter;
 } ids[LIST_COUNT] = {
@@ -51,7 +51,7 @@ static json_object *known_ids(const struct snapshot *snapshot, enum snapshot_lis
     return STEAL(known);
 }
 
-/* Those that the list lacks: of each zone by themselves, and VALUES_MAX at most. NULL: no memory. */
+/* The wanted ids that the list lacks, in groups of one zone and at most VALUES_MAX ids. NULL: no memory. */
 static json_object *group_missing(const struct snapshot *snapshot, enum snapshot_list list, json_object *wanted)
 {
     AUTO_JSON json_object *groups = json_object_new_array(), *known = known_ids(snapshot, list);
@@ -157,7 +157,7 @@ static int32_t ask(struct search *search, struct aws *aws, const char *region)
     return !code && failed ? plugin_no_memory(call) : code;
 }
 
-/* Once for each time that it begins. */
+/* Logs a disturbance once, when it begins. */
 static void tell_disturbance(const struct snapshot *snapshot, struct aws *aws)
 {
     size_t count = snapshot->unseen ? (size_t)json_object_object_length(snapshot->unseen) : 0;

@@ -46,7 +46,7 @@ static const char find_place[] = "find_place() { cloud-init query ds.meta_data.a
 
 /* ---- The CloudWatch agent: memory, and logs ---- */
 
-/* In the agent's configuration, where the node's name is to be: several nodes are told the same. */
+/* The placeholder for the node's name in the agent's configuration, which several nodes share. */
 #define NAME_HERE "@node@"
 
 /* InstanceId alone, so that metrics can be asked for by it. */
@@ -98,7 +98,7 @@ static const char *agent_configuration(struct memories_call *call, json_object *
     return kept;
 }
 
-/* Of the key that Amazon signs the agent's packages with, as the manual of CloudWatch has it. */
+/* The fingerprint of the key that Amazon signs the agent's packages with, from the manual of CloudWatch. */
 #define AGENT_KEY "937616F3450B7D806CBD9725D58167303B789C72"
 
 /* Each region has the agent in a bucket of its own, which is there in all partitions. At the first boot of Ubuntu its

@@ -6,7 +6,7 @@
 
 #include "plugins/common/cloud/user_data.h"
 
-/* Under which name a second volume is attached. What the machine itself calls it depends on the machine. */
+/* The device name under which the data volume is attached. The name inside of the machine depends on its type. */
 #define USER_DATA_DEVICE "/dev/sdf"
 
 /* The bootstrap of a node's inputs with its secrets, as RunInstances takes it: base64 of at most 16,384 bytes,
@@ -15,7 +15,7 @@
 int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes, size_t count,
                          const char **data);
 
-/* What is left to tell a node that has taken all that: no secrets. */
+/* The user data for a node that has stored its files: the same without secrets. */
 int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **data);
 
 /* Whether it will be small enough, before there are secrets. Failures are reported. */

@@ -72,7 +72,7 @@ static json_object *volume(json_object *asked, int64_t size, int64_t least)
     int failed =
         json_set_int(made, "size", at_least(at_least(json_get_int(asked, "size", size), least), type->size_least));
     failed |= json_set_string(made, "type", type->name);
-    /* io1 and io2 must be told; for the others what they have by themselves is no wish. */
+    /* io1 and io2 require iops. For other types the request has them only if they are configured. */
     bool must = !strcmp(type->name, "io1") || !strcmp(type->name, "io2");
     if (type->iops_most && (iops || must))
         failed |= json_set_int(made, "iops", at_least(iops, type->iops_least));
@@ -132,7 +132,7 @@ int32_t volumes_check(struct preparation *preparation)
     return code;
 }
 
-/* What a disk is to do against how large it is, which follows from the image, too. */
+/* Checks iops and throughput against the disk's size, which also depends on the image. */
 static int32_t check_speed(struct preparation *preparation, const char *where, json_object *made)
 {
     const struct volume_type *type = type_of(made);

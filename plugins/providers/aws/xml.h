@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Once in the process, before other threads use libxml2. */
+/* Call this once in a process, before other threads use libxml2. */
 void xml_init(void);
 
 /*

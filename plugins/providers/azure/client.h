@@ -61,7 +61,7 @@ struct azure_list {
     struct memories_error_detail error;
 };
 
-/* Reads all lists, each round of pages at once. azure_lists_clear is due in any case. */
+/* Reads all lists, each round of pages at once. Call azure_lists_clear afterwards, also after a failure. */
 int32_t azure_collect(struct azure_client *client, struct memories_call *call, struct azure_list *lists, size_t count);
 void azure_lists_clear(struct azure_list *lists, size_t count);
 

@@ -15,7 +15,7 @@
 
 #include "plugins/providers/azure/service.h"
 
-/* In the call's memory. */
+/* The strings are in the call's memory. */
 struct azure_token {
     const char *text;      /* NULL: none was found */
     int64_t expires_ms;    /* 0: not known */

@@ -205,7 +205,7 @@ static int worth(const char *name, const struct reason *reason)
     return !name ? 0 : !reason ? 2 : reason->is_general ? 1 : 3;
 }
 
-/* Of names that tell as much, the first one counts; of general ones, the innermost. */
+/* Among equally specific error codes the first one counts; among general ones, the innermost. */
 static void consider(struct complaint *complaint, json_object *error, int depth)
 {
     const char *name = json_get_string(error, "code"), *message = json_get_string(error, "message");

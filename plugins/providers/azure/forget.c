@@ -53,7 +53,7 @@ static bool compose(struct objects *objects, struct object *object, void *user_d
     return true;
 }
 
-/* Until the change has ended the machine is shown as being updated, and takes no other. */
+/* Until this change has ended, Azure shows the machine as updating and refuses other changes. */
 static void take(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
 {
     (void)user_data;

@@ -85,7 +85,7 @@ static json_object *body_of(struct inquiry *inquiry, const char *names, const ch
     return failed || !span || !names || !filter ? NULL : STEAL(body);
 }
 
-/* Of up to NODES_MAX nodes from *next on; "": there are no more. NULL: no memory. */
+/* The filter for up to NODES_MAX nodes from *next on. "": there are no more nodes; NULL: no memory. */
 static const char *next_filter(struct inquiry *inquiry, size_t *next)
 {
     struct plugin_text filter = PLUGIN_TEXT(inquiry->call);

@@ -66,7 +66,7 @@ struct kind {
 
 /* ---- Batches ---- */
 
-/* Parses the operations. objects_clear is due in any case. */
+/* Parses the operations. Call objects_clear afterwards, also after a failure. */
 int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
                      const struct memories_operation *const *operations, size_t count);
 

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/areas.h"
+#include "plugins/common/cloud/ranges.h"
 #include "plugins/common/cloud/subnets.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
@@ -77,5 +77,5 @@ int32_t network_choose(struct preparation *preparation)
         preparation->failed |= json_set_string(choice, "zone", demand->chosen_zone);
         code = subnets_place_node(preparation, demand, taken, choice);
     }
-    return code || preparation->failed ? code : areas_check_room(preparation);
+    return code || preparation->failed ? code : ranges_check_room(preparation);
 }

@@ -12,7 +12,8 @@
 #define BYTES_MAX 49152
 #define BYTES_PER_GB 1000000000.0
 
-/* By azure-vm-utils, by the older rules of Azure's agent: an image has one or the other. */
+/* The first link is made by azure-vm-utils, the second by the older udev rules of Azure's agent. An image has one of
+ * them. */
 static const char find_data_disk[] = "find_data_disk() {\n"
                                      "    for disk in /dev/disk/azure/data/by-lun/0 /dev/disk/azure/scsi1/lun0; do\n"
                                      "        if [ -b \"$disk\" ]; then readlink -f \"$disk\"; return; fi\n"

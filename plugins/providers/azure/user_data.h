@@ -9,7 +9,7 @@
 
 #include "plugins/common/plugin.h"
 
-/* Of whom Azure makes an account on the machine. */
+/* The name of the administrator's account, which Azure creates on each machine. */
 #define LOGIN_NAME "memories"
 /* Where the data disk is attached, by which it is found. */
 #define DATA_DISK_LUN 0
@@ -17,7 +17,7 @@
 /* For a node with these inputs, in base64. Secrets are put in. In the call's memory; failures are reported. */
 int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *node, const char **data);
 
-/* What is left to tell a node that has taken all that: no secrets. */
+/* The user data for a node that has stored its files: the same without secrets. */
 int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **data);
 
 /* The preflight: whether Azure takes so much, with something as long in place of the secrets. */

@@ -15,7 +15,7 @@ enum view_use {
     VIEW_COMPARE     /* all members, and no other kinds: nothing is told */
 };
 
-/* asked[i]: whether kinds[i] is wanted. Failures are reported. view_clear is due in any case. */
+/* asked[i]: whether kinds[i] is wanted. Failures are reported. Call view_clear afterwards, also after a failure. */
 int32_t view_open(struct view *view, struct azure *azure, struct memories_call *call, json_object *home,
                   const bool asked[KINDS_COUNT], enum view_use use);
 void view_clear(struct view *view);

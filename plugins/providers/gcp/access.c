@@ -45,7 +45,7 @@ static void add_error(struct doctor *doctor, const char *name, const char *statu
 
 /* ---- Services ---- */
 
-/* When Google does not tell of one, it does not of the others either. */
+/* If Google does not report the state of one service, it will not for the others either. */
 static bool check_service(const struct access *access, const struct area *area, const struct rest_reply *reply)
 {
     struct memories_call *call = access->doctor->call;

@@ -8,8 +8,8 @@
 #include "plugins/common/json.h"
 #include "plugins/providers/gcp/marks.h"
 
-/* It comes with a configuration of its own, so that ours takes its place afterwards. At the first boot of Ubuntu its
- * own updates hold dpkg's lock for minutes. */
+/* The agent's package brings a configuration, so ours is copied after the installation. At the first boot Ubuntu's own
+ * updates hold dpkg's lock for minutes. */
 const char agent_installation[] = "if ! dpkg -s google-cloud-ops-agent >/dev/null 2>&1; then\n"
                                   "    script=$(mktemp)\n"
                                   "    curl -sSf --retry 20 --retry-all-errors --retry-delay 5 -o \"$script\" "
@@ -44,7 +44,7 @@ static int add_log(struct memories_call *call, json_object *logging, json_object
            json_add_string(json_set_new_array(pipeline, "processors"), id);
 }
 
-/* By itself it would send the system's log, too. */
+/* By default the agent would send the system log too. */
 static int add_logs(struct memories_call *call, json_object *document, json_object *inputs)
 {
     json_object *agent = json_get_object(inputs, "agent"), *logging = json_set_new_object(document, "logging");
@@ -60,7 +60,7 @@ static int add_logs(struct memories_call *call, json_object *document, json_obje
     return failed;
 }
 
-/* By itself it measures much that nobody asked for, and that is billed. */
+/* By default the agent sends many metrics that nobody has asked for, and they are billed. */
 static int add_metrics(json_object *document, bool memory)
 {
     static const char *const others[] = {

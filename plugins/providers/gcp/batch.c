@@ -104,7 +104,7 @@ static bool next_part(const struct memories_http_response *whole, const char *de
     return next;
 }
 
-/* What no part answers had no answer. */
+/* A request for which the reply has no part counts as unanswered. */
 static void read_parts(struct memories_call *call, const struct memories_http_response *whole,
                        struct memories_http_response *responses, size_t count)
 {

@@ -29,7 +29,7 @@ void gcp_client_clear(struct gcp_client *client);
 /* The settings, read at the first call. NULL: reported. They stay the same for the life of the client. */
 const struct gcp_settings *gcp_client_settings(struct gcp_client *client, struct memories_call *call);
 
-/* Who we are: `text` is left out. Failures are reported. */
+/* Tells whose credentials are used, without the token's `text`. Failures are reported. */
 int32_t gcp_client_identity(struct gcp_client *client, struct memories_call *call, struct gcp_token *identity);
 
 /* The id of the project to work in: the configuration's, the environment's, that of the credentials, gcloud's. In the
@@ -43,7 +43,7 @@ int32_t gcp_send(struct gcp_client *client, struct memories_call *call, const st
 /* A list that is read to its end, page by page. */
 struct gcp_list {
     struct rest_request request; /* a GET, or a POST whose body takes the pageToken (logging's entries:list) */
-    const char *member; /* of each page, that holds the list: "items", "timeSeries"; NULL: the reply is no list, and
+    const char *member; /* of each page, that holds the list: "items", "timeSeries"; NULL: the reply is not a list, and
                            becomes the only item */
     json_object *items; /* out, owned: all of them; NULL when there was an error */
     json_object *unreachable; /* out, owned: ["zones/us-central1-b"], places that did not answer: their objects are
@@ -54,7 +54,7 @@ struct gcp_list {
 };
 
 /* Reads all lists, each round of pages at once. Aggregated ones (…/aggregated/instances) become one array of the
- * objects of all places. gcp_lists_clear is due in any case. */
+ * objects of all places. Call gcp_lists_clear afterwards, also after a failure. */
 int32_t gcp_collect(struct gcp_client *client, struct memories_call *call, struct gcp_list *lists, size_t count);
 void gcp_lists_clear(struct gcp_list *lists, size_t count);
 

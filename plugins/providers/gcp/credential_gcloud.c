@@ -6,7 +6,7 @@
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credential_sources.h"
 
-/* It asks Google for a new token, and starts slowly. */
+/* gcloud starts slowly, and asks Google for a new token. */
 #define TIMEOUT_MS 60000
 
 /* gcloud's own files are for gcloud alone; this command is for other programs. An account that nobody chose is that of

@@ -16,7 +16,7 @@
 
 /* ---- JWT ---- */
 
-/* NULL: it is no key. */
+/* NULL: it is not a key. */
 static EVP_PKEY *read_key(const char *pem)
 {
     BIO *memory = BIO_new_mem_buf(pem, -1);

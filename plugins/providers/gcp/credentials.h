@@ -15,7 +15,7 @@
 
 #include "plugins/providers/gcp/settings.h"
 
-/* In the call's memory. */
+/* The strings are in the call's memory. */
 struct gcp_token {
     const char *text;          /* NULL: none was found */
     int64_t expires_ms;        /* 0: not known */

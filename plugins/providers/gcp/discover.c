@@ -50,7 +50,7 @@ static bool is_sought(const struct discovery *discovery, json_object *seen, cons
            (!discovery->deployment || plugin_text_equals(*deployment, discovery->deployment));
 }
 
-/* Of what is global, or belongs to the project, the marks tell it. */
+/* The region of an object. Global objects, and those of the project, have it in their marks. */
 static const char *region_of_seen(struct memories_call *call, json_object *seen)
 {
     const char *region = region_of(call, json_get_string(seen, "selfLink"));
@@ -132,13 +132,13 @@ static size_t position_of(const struct kind *kind)
     return i;
 }
 
-/* Without one of the lists the answer would look whole and not be. */
+/* Fails if a list fails, because an incomplete answer would look complete. */
 static int32_t take_lists(struct discovery *discovery, struct gcp_list lists[KINDS_LISTED])
 {
     int32_t code = kinds_list(discovery->gcp, discovery->call, discovery->project, discovery->deployment, kinds,
                               KINDS_LISTED, lists);
     for (size_t i = 0; !code && i < KINDS_LISTED; i++) {
-        /* Who may not look there has made nothing there. */
+        /* An account that may not list a service's objects has not created any either. */
         bool unused = lists[i].error.code == MEMORIES_DENIED && kinds[i]->service != GCP_COMPUTE;
         if (lists[i].error.code && !unused)
             code = plugin_host->fail(discovery->call, &lists[i].error);

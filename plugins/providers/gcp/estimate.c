@@ -20,7 +20,7 @@ static int add_requests(struct memories_call *call, const struct kind *kind, siz
            calls_add(calls, "wait", "instances.aggregatedList", count && kind == &kind_instance);
 }
 
-/* By how many requests instances are created; 0: no memory. */
+/* The number of requests that create these instances; 0: no memory. */
 static size_t count_instances(struct memories_call *call, json_object *operations)
 {
     size_t count = json_count(operations);

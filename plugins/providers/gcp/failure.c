@@ -10,10 +10,10 @@
 #include "plugins/common/plugin.h"
 
 #define MINUTE_MS 60000
-/* Those that were refused in the same minute do not all come back in the same moment. */
+/* Retries are spread over this time, so that requests which were refused together are not repeated together. */
 #define SPREAD_MS 5000
 
-/* What is said besides the code: for hints, and for when to come again. */
+/* What an error means beyond its code. It decides the hint, and when to try again. */
 enum kind {
     KIND_NONE,
     KIND_NOT_FOUND,
@@ -206,7 +206,7 @@ static void read_violations(struct complaint *complaint, json_object *detail)
     keep(&complaint->message, json_get_string(first, "description"));
 }
 
-/* Of an operation's error, or among the details of a reply's. */
+/* Reads a quota from an operation's error, or from the details of a reply's error. */
 static void read_quota(struct complaint *complaint, json_object *quota)
 {
     json_object *limit = json_get(quota, "limit");

@@ -24,7 +24,7 @@ struct gcp {
     struct gcp_client client;
 };
 
-/* Of the network that the deployment makes. In the call's memory; NULL: no memory. */
+/* The name of the network that the deployment creates, in the call's memory; NULL: no memory. */
 const char *gcp_network_name(struct memories_call *call, json_object *spec, const char *deployment);
 
 /* Slots, each in the file of its name. */

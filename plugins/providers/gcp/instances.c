@@ -20,7 +20,7 @@
 #include "plugins/providers/gcp/user_data.h"
 
 #define CREATED_AT_ONCE 100
-/* While a node starts or stops. */
+/* The pause between polls while a node starts or stops. */
 #define POLL_MS 2000
 
 /* ---- Who is created together ---- */
@@ -239,7 +239,8 @@ static int fill_group(const struct objects *objects, const struct group *group, 
     return failed | !*instance;
 }
 
-/* Of a node alone that may be in several: one with room, as far as is known, and not the same for all. */
+/* Chooses among the possible zones of a single node: one that is not known to lack capacity, and not the same one for
+ * all nodes. */
 static const char *choose_zone(const struct objects *objects, json_object *inputs)
 {
     const char *zone = json_get_string(inputs, "zone"), *name = json_get_string(inputs, "name");

@@ -31,7 +31,7 @@ static int account_tell(json_object *seen, json_object *outputs)
     return json_set_string(outputs, "email", json_get_string(seen, "email"));
 }
 
-/* Its e-mail address. A project may belong to a domain: "example.com:project". */
+/* The e-mail address of a service account. A project may belong to a domain: "example.com:project". */
 static const char *account_email(struct memories_call *call, const char *project, const char *name)
 {
     const char *colon = strchr(project, ':');
@@ -213,7 +213,7 @@ static int32_t roles_destroy(struct objects *objects)
     return settle_roles(objects, false);
 }
 
-/* Of an account that is removed the policy says "deleted:serviceAccount:…?uid=…". */
+/* The policy names a deleted account as "deleted:serviceAccount:…?uid=…". */
 static int refer_to_account(const struct objects *objects, const struct object *object, json_object *referred)
 {
     const char *path = plugin_format(objects->call, "projects/%s/serviceAccounts/%s",

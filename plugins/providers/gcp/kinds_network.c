@@ -7,7 +7,7 @@
 
 /* ---- Network ---- */
 
-/* Without this member it would be a network of the old kind, which has no subnets. */
+/* Without autoCreateSubnetworks Google would create a legacy network, which has no subnets. */
 static int network_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
     (void)objects;

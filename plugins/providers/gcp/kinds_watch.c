@@ -101,7 +101,7 @@ static int policy_fill_change(const struct objects *objects, const struct object
     return failed;
 }
 
-/* It has no description, but a text for those who are told: the marks stand there. */
+/* An alert policy has no description, so the marks are in its documentation for the recipients. */
 static int policy_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
     json_object *documentation = json_set_new_object(body, "documentation");

@@ -52,7 +52,8 @@ static json_object *find_seen(const struct objects *objects, const struct object
     return NULL;
 }
 
-/* What is on record counts by its name, whatever has become of its description, and whichever zone did not answer. */
+/* A recorded object is asked for by its name. So it is found even if its description was changed, or if a zone did not
+ * answer the list. */
 static bool compose_get(struct objects *objects, struct object *object, void *user_data, struct rest_request *request)
 {
     const struct looking *looking = user_data;
@@ -114,7 +115,7 @@ json_object *seen_outputs(const struct kind *kind, json_object *seen)
     return failed ? NULL : STEAL(outputs);
 }
 
-/* What is there, as the core is told. */
+/* Turns what Google has shown into the observed state for the core. */
 static void observe(const struct object *object, const struct look *look, struct observed *observed)
 {
     *observed = (struct observed){ .state = MEMORIES_STATE_ABSENT };
@@ -141,7 +142,7 @@ static int32_t answer_look(struct objects *objects, struct object *object, const
     return MEMORIES_OK;
 }
 
-/* What has just been made and tells nothing else need not be looked at. */
+/* An object whose operation has just ended need not be read, unless that would give more outputs. */
 static void answer_ended(struct objects *objects, const struct look *looks)
 {
     for (size_t i = 0; i < objects->count; i++) {

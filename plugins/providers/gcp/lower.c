@@ -98,7 +98,7 @@ static int add_network(const struct lowering *lowering, json_object *sources)
     return failed;
 }
 
-/* Of one family; NULL: no memory. */
+/* The rule's source ranges of one address family; NULL: no memory. */
 static json_object *sources_of(const struct lowering *lowering, json_object *rule, bool ipv6)
 {
     AUTO_JSON json_object *sources = json_object_new_array();

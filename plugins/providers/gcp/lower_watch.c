@@ -11,7 +11,7 @@
 #define ACCOUNT "account"
 #define ROLES "account/roles"
 #define LOGS "logs"
-/* Of names of service accounts. */
+/* The greatest length of a service account's name. */
 #define ACCOUNT_NAME_MAX 30
 #define RETENTION_DAYS 30
 #define ALERT_DURATION_S 300

@@ -21,7 +21,7 @@
 /* The longest description that Google accepts. */
 #define MARKS_BYTES_MAX 2048
 
-/* In the call's memory, as all of these; NULL: no memory. */
+/* The marks of an object. All texts here are in the call's memory; NULL: no memory. */
 const char *marks_of(const struct objects *objects, const struct object *object);
 
 /* The filter of a list for objects of one deployment; NULL: of all deployments. */

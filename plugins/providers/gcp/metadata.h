@@ -18,7 +18,7 @@ int metadata_set(json_object *items, const char *key, const char *value);
  * put there stays. NULL: no memory. */
 json_object *metadata_copy(json_object *seen, json_object **items);
 
-/* Of an instance as Google shows it; NULL: it has none. Borrowed. */
+/* The value of a key in the metadata of a listed instance, borrowed; NULL: there is no such key. */
 const char *metadata_of(json_object *seen, const char *key);
 
 #endif

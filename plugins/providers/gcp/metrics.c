@@ -131,7 +131,7 @@ static void take_series(struct inquiry *inquiry, const struct part *part, json_o
     }
 }
 
-/* Of a metric that nothing has ever sent to the project, Google says that there is no such metric. */
+/* Google answers "not found" for a metric that was never sent to the project. */
 static int32_t take_list(struct inquiry *inquiry, const struct part *part, const struct gcp_list *list)
 {
     if (list->error.code && !gcp_failure_is_not_found(list->reason))

@@ -21,7 +21,7 @@ static bool was_shown(const struct object *object)
            !json_get(object->outputs, "operation");
 }
 
-/* Of objects that are known by key and token alone. */
+/* Finds the project for objects that are known by key and token only. */
 static int32_t guess_home(struct objects *objects)
 {
     AUTO_JSON json_object *home = json_object_new_object();
@@ -125,7 +125,7 @@ static bool compose_creation(struct objects *objects, struct object *object, voi
     return true;
 }
 
-/* What is there as soon as its service answers. */
+/* Answers for an object that is ready at once, without an operation. */
 static void answer_made(const struct objects *objects, struct object *object, json_object *seen)
 {
     json_object *outputs = seen_outputs(object->kind, seen);

@@ -43,13 +43,13 @@ struct kind {
     const char *(*last_part)(struct memories_call *call, const char *project, const char *name);
     /* The body of the creating request. Compute Engine's get name and marks besides. */
     int (*fill)(const struct objects *objects, const struct object *object, json_object *body);
-    /* What can be changed in place, for PATCH; NULL: nothing. */
+    /* Fills the body of a PATCH request; NULL: nothing can be updated in place. */
     int (*fill_change)(const struct objects *objects, const struct object *object, json_object *body);
     /* Outputs of its own; NULL: none. */
     int (*tell)(json_object *seen, json_object *outputs);
-    /* What is there; NULL: it is ready. */
+    /* Derives the observed state from the object; NULL: an existing object is ready. */
     void (*judge)(json_object *seen, struct observed *observed);
-    /* Adds the names of inputs that say something else than what is there. NULL: there is nothing to compare. */
+    /* Adds the names of the inputs that differ from the existing object. NULL: there is nothing to compare. */
     int (*compare)(const struct object *object, json_object *seen, json_object *names);
     /* Adds the calls that create objects of this kind; NULL: one request each, and one that waits for it. */
     int (*count_calls)(struct memories_call *call, json_object *operations, json_object *calls);
@@ -76,7 +76,7 @@ struct kind {
 
 /* ---- Batches ---- */
 
-/* Parses the operations. objects_clear is due in any case. */
+/* Parses the operations. Call objects_clear afterwards, also after a failure. */
 int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
                      const struct memories_operation *const *operations, size_t count);
 
@@ -98,9 +98,9 @@ const char *kind_collection(struct memories_call *call, const struct kind *kind,
 const char *object_collection(const struct objects *objects, const struct object *object, const char *zone);
 /* "projects/P/global/networks/NAME" out of a link; NULL: it is none. Borrowed. */
 const char *link_path(const char *link);
-/* Of what a service has shown: "projects/P/alertPolicies/123". Borrowed. */
+/* The path of an object in a reply: "projects/P/alertPolicies/123". Borrowed. */
 const char *seen_path(json_object *seen);
-/* Its last part. Borrowed. */
+/* The last part of a link. Borrowed. */
 const char *link_name(const char *link);
 
 /* ---- For kinds with ways of their own ---- */
@@ -117,7 +117,7 @@ void object_answer_operation(const struct objects *objects, struct object *objec
 /* ---- Lists ---- */
 
 /* All objects of these kinds that bear marks: of the deployment, or (NULL) of all. A list that failed has its error.
- * gcp_lists_clear is due in any case. */
+ * Call gcp_lists_clear afterwards, also after a failure. */
 int32_t kinds_list(struct gcp *gcp, struct memories_call *call, const char *project, const char *deployment,
                    const struct kind *const *wanted, size_t count, struct gcp_list *lists);
 

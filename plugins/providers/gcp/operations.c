@@ -7,9 +7,9 @@
 #include "plugins/providers/gcp/failure.h"
 #include "plugins/providers/gcp/looks.h"
 
-/* After how long something that was still in use is deleted again. */
+/* The pause before the deletion of an object that was still in use is tried again. */
 #define IN_USE_POLL_MS 3000
-/* `wait` answers when the operation has ended, so that asking again at once is no haste. */
+/* `wait` blocks until the operation has ended, so no pause is needed between two calls. */
 #define OPERATION_POLL_MS 1
 
 void object_answer_operation(const struct objects *objects, struct object *object, const char *path,
@@ -99,10 +99,10 @@ static void judge_operation(const struct objects *objects, struct object *object
         gcp_operation_error(objects->call, first->ending, object->operation->key, &reason);
     if (error.code || !makes(first->ending)) /* what was just made may be hidden yet */
         object_note_seen(objects, object);
-    /* Who only looks, without a run that goes on with this operation, wants to know what is there. */
+    /* The operation's error matters only to a run that waits for it. A plain refresh reports the object's state. */
     bool under_way = object->inputs && object->operation->generation;
     bool may_pass = error.code == MEMORIES_TRANSIENT || error.code == MEMORIES_THROTTLED;
-    /* What has ended stays as it is, also for the same request id: only another request can do better. */
+    /* The same request id would return the same failed operation, so the next attempt needs a new one. */
     if (may_pass)
         error.effect = MEMORIES_EFFECT_HIDDEN;
     if (may_pass && removes(first->ending))

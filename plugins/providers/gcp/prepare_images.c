@@ -77,8 +77,8 @@ static bool is_chosen(const struct preparation *preparation, size_t which)
                        !image_is_needed(preparation, name, true));
 }
 
-/* Whether it can still be had. */
-static struct question ask_again(const struct preparation *preparation, size_t which)
+/* Asks whether the recorded image is still available. */
+static struct question ask_recorded(const struct preparation *preparation, size_t which)
 {
     return (struct question){
         .action = "images.get",
@@ -86,7 +86,7 @@ static struct question ask_again(const struct preparation *preparation, size_t w
     };
 }
 
-static struct question ask_anew(const struct preparation *preparation, size_t which)
+static struct question ask_configured(const struct preparation *preparation, size_t which)
 {
     const char *image = asked_image(preparation, which);
     return (struct question){ .action = strstr(image, "/family/") ? "images.getFromFamily" : "images.get",
@@ -99,7 +99,7 @@ size_t images_ask_ahead(struct preparation *preparation, struct question *questi
     for (size_t i = 0; i < ARCHITECTURE_COUNT; i++) {
         bool chosen = is_chosen(preparation, i);
         if (image_is_needed(preparation, architectures[i].name, chosen))
-            questions[count++] = chosen ? ask_again(preparation, i) : ask_anew(preparation, i);
+            questions[count++] = chosen ? ask_recorded(preparation, i) : ask_configured(preparation, i);
     }
     return count;
 }
@@ -118,7 +118,7 @@ static int32_t choose_again(struct preparation *preparation, bool chosen[ARCHITE
         if (!image_is_needed(preparation, name, true))
             continue;
         which[count] = i;
-        questions[count++] = ask_again(preparation, i);
+        questions[count++] = ask_recorded(preparation, i);
     }
     int32_t code = count ? preparation_ask(preparation, questions, count) : MEMORIES_OK;
     for (size_t i = 0; !code && i < count; i++) {
@@ -146,7 +146,7 @@ int32_t images_choose(struct preparation *preparation)
         if (chosen[i] || !image_is_needed(preparation, architectures[i].name, false))
             continue;
         which[count] = i;
-        questions[count++] = ask_anew(preparation, i);
+        questions[count++] = ask_configured(preparation, i);
     }
     if (!code && count)
         code = preparation_ask(preparation, questions, count);

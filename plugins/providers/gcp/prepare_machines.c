@@ -115,7 +115,7 @@ static int64_t least_processors(json_object *hardware)
     return processors > for_memory ? processors : for_memory;
 }
 
-/* Of nodes without a type; NULL: all have one. */
+/* A filter for machine types with enough processors for the nodes without a type; NULL: all have one. */
 static const char *processors_wanted(struct preparation *preparation)
 {
     int64_t least = 0, most = 0;
@@ -142,7 +142,7 @@ static bool wants_gpu(const struct preparation *preparation)
     return false;
 }
 
-/* What is in the region, of a list of all places. */
+/* Keeps those items of an aggregated list that are in the deployment's region. */
 static int keep_own(const struct preparation *preparation, json_object *kept, json_object *items)
 {
     int failed = 0;
@@ -167,7 +167,7 @@ static int32_t take_answers(struct preparation *preparation, const struct questi
     return MEMORIES_OK;
 }
 
-/* Until Google has told what the types are like. */
+/* The guess is used until Google has described the machine types. */
 static void guess_architectures(struct preparation *preparation)
 {
     for (size_t i = 0; i < preparation->count; i++) {

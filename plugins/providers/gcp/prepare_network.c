@@ -3,8 +3,8 @@
 
 #include "plugins/common/block.h"
 #include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/areas.h"
 #include "plugins/common/cloud/places.h"
+#include "plugins/common/cloud/ranges.h"
 #include "plugins/common/cloud/subnets.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
@@ -151,8 +151,8 @@ static const char *find_taker(const struct preparation *preparation, struct bloc
     return NULL;
 }
 
-/* With no block given for the network or a subnet, the first /16 that is free, as if it had been asked for. From
- * 10.128.0.0 on Google makes subnets by itself in networks that have one in each region. */
+/* If neither the network nor a subnet has a configured CIDR, takes the first free /16 as if it was configured. Networks
+ * in auto mode have Google's own subnets from 10.128.0.0 on. */
 static void ask_for_free_block(struct preparation *preparation)
 {
     json_object *network = json_get_object(preparation->spec, "network");
@@ -283,5 +283,5 @@ int32_t network_choose(struct preparation *preparation)
     preparation->failed |= take_neighbours(preparation, taken);
     for (size_t i = 0; !code && !preparation->failed && i < preparation->count; i++)
         code = add_node(preparation, nodes, &preparation->demands[i], taken);
-    return code || preparation->failed ? code : areas_check_room(preparation);
+    return code || preparation->failed ? code : ranges_check_room(preparation);
 }

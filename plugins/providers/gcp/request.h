@@ -13,7 +13,7 @@
 /* The same UUID for the same token of an operation, for the query parameter requestId of compute's changes. */
 const char *gcp_request_id(struct memories_call *call, const char *token);
 
-/* Who asks. */
+/* The settings and credentials with which requests are sent. */
 struct gcp_setting {
     const struct gcp_settings *settings;
     const char *token;         /* access token */

@@ -25,7 +25,8 @@ void gcp_settings_clear(struct gcp_settings *settings);
 /* A property of gcloud's: CLOUDSDK_SECTION_NAME, else that of the configuration in force; NULL. */
 const char *gcp_setting(const struct gcp_settings *settings, const char *section, const char *name);
 
-/* Of the environment alone: the project that credentials belong to comes before that of gcloud's configuration. */
+/* The project that the environment names. gcloud's configuration is not read here, because the project of the
+ * credentials comes before it. */
 struct setting gcp_settings_project(void);
 struct setting gcp_settings_region(const struct gcp_settings *settings);
 struct setting gcp_settings_zone(const struct gcp_settings *settings);

@@ -10,7 +10,7 @@
 /* As Google's agent on the node reads them. */
 #define KEYS_KEY "ssh-keys"
 #define LOGIN_KEY "enable-oslogin"
-/* Those of the keys that memories has set: all others are left alone. */
+/* This metadata item lists the keys that memories has set. All other keys are left alone. */
 #define OWN_KEYS_KEY "memories-ssh-keys"
 
 static bool has_line(const char *text, const char *line, size_t length)
@@ -23,7 +23,7 @@ static bool has_line(const char *text, const char *line, size_t length)
     return false;
 }
 
-/* Those that are wanted, and those that others have set; NULL: no memory. */
+/* The wanted keys, together with those that others have set; NULL: no memory. */
 static const char *keys_for(struct memories_call *call, json_object *items, const char *wanted)
 {
     struct plugin_text text = PLUGIN_TEXT(call);

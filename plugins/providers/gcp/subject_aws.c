@@ -11,7 +11,7 @@
 
 #define TIMEOUT_MS 3000
 
-/* Who one is to AWS, in the call's memory. */
+/* The caller's credentials for AWS, in the call's memory. */
 struct aws_caller {
     const char *access_key_id, *secret_access_key, *session_token, *region;
 };

@@ -96,8 +96,8 @@ static int32_t from_url(const struct credential_search *search, json_object *sou
 
 /* ---- Program ---- */
 
-/* What a program, or the file where it keeps its last answer, says (https://google.aip.dev/auth/4117). NULL in
- * *subject: it has expired. */
+/* Reads the answer of a credential program, or of its cache file (https://google.aip.dev/auth/4117). *subject is NULL
+ * if the token has expired. */
 static int32_t take_answer(const struct credential_search *search, const char *text, bool is_kept, const char *where,
                            const char **subject)
 {

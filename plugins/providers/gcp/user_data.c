@@ -10,7 +10,7 @@
 #include "plugins/providers/gcp/agent.h"
 #include "plugins/providers/gcp/marks.h"
 
-/* Of one value in an instance's metadata (cloud.google.com/compute/docs/metadata/setting-custom-metadata). */
+/* The greatest size of one metadata value (cloud.google.com/compute/docs/metadata/setting-custom-metadata). */
 #define BYTES_MAX 262144
 #define BYTES_PER_GB 1000000000.0
 #define ACCOUNT_NAME_MAX 30 /* as in lower_watch.c */
@@ -67,7 +67,7 @@ static int32_t render(struct memories_call *call, json_object *inputs, const cha
         .may_forget = true,
         .is_taken = is_taken,
         .swap_bytes = swap ? (int64_t)(json_object_get_double(swap) * BYTES_PER_GB) : 0,
-        /* Not its other ports, which answer questions for names and for the time. Google's agents are all root's. */
+        /* DNS and NTP at the same address stay open. Google's agents all run as root. */
         .closed = has_account_for_all(call, inputs) ? NULL : "169.254.169.254:80 169.254.169.254:443",
         .find_data_disk = json_get(json_get_object(inputs, "disks"), "data") ? find_data_disk : NULL,
     };

@@ -11,7 +11,7 @@
 #define USER_DATA_KEY "user-data"
 /* A fingerprint of what the instance was last told to run. */
 #define RUNS_KEY "memories-runs"
-/* By which the data disk is found: /dev/disk/by-id/google-memories-data */
+/* The device name by which a node finds its data disk: /dev/disk/by-id/google-memories-data. */
 #define DATA_DEVICE "memories-data"
 
 /* For nodes of these names, all with these inputs; `names` are those of their instances, in the same order. Secrets are
@@ -19,7 +19,7 @@
 int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes,
                          const char *const *names, size_t count, const char **text);
 
-/* What is left to tell a node that has taken all that: no secrets. */
+/* The user data for a node that has stored its files: the same without secrets. */
 int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **text);
 
 /* The preflight: whether Google takes so much, with something as long in place of the secrets. */

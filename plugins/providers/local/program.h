@@ -10,7 +10,7 @@ char *local_program_find(const char *name, const char *search_path);
 
 /* The path of one of memories' own programs, the caller's (free). */
 char *local_helper(const char *name, struct problem *problem);
-/* That of memories-node. */
+/* The path of memories-node. */
 char *local_supervisor(struct problem *problem);
 
 #endif

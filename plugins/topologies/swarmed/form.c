@@ -237,8 +237,8 @@ static json_object *join_request(struct swarm *swarm, const struct swarm_node *n
     return failed ? NULL : STEAL(body);
 }
 
-/* Who joins now: all workers that are in no swarm, and one manager unless another one is joining: each new manager
- * changes how many make a majority. */
+/* Chooses the nodes that join now: all workers that are in no swarm, and one manager unless another one is joining.
+ * Each new manager changes the size of the majority. */
 static size_t choose_joiners(struct swarm *swarm, const struct swarm_node **joiners)
 {
     size_t count = 0;
@@ -529,7 +529,7 @@ static int32_t answer(struct swarm *swarm)
     return plugin_result(swarm->call, failed ? NULL : STEAL(document));
 }
 
-/* What is done with services depends on whether their data are wanted without them. */
+/* Starts and updates the services, or removes those with volumes if a backup or a restoration needs their data. */
 static int32_t set_services(struct swarm *swarm)
 {
     if (json_get_bool(swarm->request, "release_data", false))

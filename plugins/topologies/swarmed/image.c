@@ -1,8 +1,8 @@
 /*
  * image.c - images that come as archives: into the nodes' engines, and what they are called there
  *
- * Such an image is named by its id, the digest of its content: no registry is asked, a name can't stand for something else,
- * and an archive that was built anew is another image.
+ * Such an image is named by its id, the digest of its content: no registry is asked, a name can't stand for something
+ * else, and an archive that was built again is another image.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -51,7 +51,7 @@ static bool read_at(int file, void *bytes, size_t count, off_t offset)
     return pread(file, bytes, count, offset) == (ssize_t)count;
 }
 
-/* Octal digits, and a space or NUL behind them; -1: it is no size, or not written so. */
+/* Octal digits, and a space or NUL behind them; -1: it is not a size, or not written so. */
 static off_t parse_size(const char field[12])
 {
     off_t size = 0;

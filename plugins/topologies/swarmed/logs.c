@@ -16,7 +16,7 @@
 #include "plugins/topologies/swarmed/swarmed.h"
 
 #define TIMEOUT_MS 10000
-/* Of one container, where the core can't give an answer piece by piece. */
+/* The limit for one container's log, if the core can't stream answers. */
 #define LOG_BYTES_MAX (16u << 20)
 #define POLL_AFTER_MS 1000
 #define FRAME_HEAD_BYTES 8

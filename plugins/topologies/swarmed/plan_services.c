@@ -28,7 +28,7 @@ static void copy(struct services *services, json_object *from, json_object *to, 
         services->spec->failed |= json_set(to, key, json_ref(value));
 }
 
-/* ---- what is there without config.services ---- */
+/* ---- the default services ---- */
 
 static json_object *add_server(struct services *services, const char *name, const char *role)
 {

@@ -1,5 +1,5 @@
 /*
- * release.c - `release`: letting nodes go before they are destroyed
+ * release.c - `release`: takes nodes out of the swarm before they are deleted
  *
  * A node that goes gets no new tasks; other nodes take over what it runs; only then is it emptied, leaves, and is
  * forgotten. Each node goes at its own pace. Like converge, this looks at what is there and does the next thing.
@@ -237,7 +237,7 @@ static bool next_change(const struct release *release, const struct swarm_node *
     return demotes || change->availability || !listed_is_leaving(node->listed);
 }
 
-/* Of all services: for how long their tasks may take to end. */
+/* The longest time that any service gives its tasks to end. */
 static int64_t longest_grace_ms(const struct swarm *swarm)
 {
     int64_t longest_ns = 0;
@@ -266,7 +266,7 @@ static bool is_empty(struct release *release, size_t at)
     return true;
 }
 
-/* It may leave: it is no manager, and nothing runs there any more. */
+/* A node may leave when it is not a manager and runs no more tasks. */
 static bool may_leave(struct release *release, size_t at)
 {
     const struct swarm_node *node = &release->swarm.nodes[at];
@@ -309,7 +309,7 @@ static int32_t forget(struct release *release, const size_t *goers, size_t count
     return code;
 }
 
-static int32_t let_go(struct release *release)
+static int32_t release_nodes(struct release *release)
 {
     struct swarm *swarm = &release->swarm;
     size_t *goers = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *goers), count = 0;
@@ -383,7 +383,7 @@ static int32_t check_majority(struct release *release)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, "config.swarm.manager_nodes",
                        "bring the managers that are down back first (memories status)",
-                       "of the %zu managers that would stay only %zu are healthy, which is no majority", staying,
+                       "of the %zu managers that would stay only %zu are healthy, which is not a majority", staying,
                        reachable);
 }
 
@@ -400,7 +400,7 @@ static int32_t check_managers(struct release *release)
                                      "bring them back with `memories start %s`, or, when a majority is lost for ever, "
                                      "`memories heal %s --force-new-cluster MANAGER`",
                                      id, id),
-                       "%zu of %zu managers answer and %zu are needed: nobody can let nodes go", managers.answering,
+                       "%zu of %zu managers answer and %zu are needed: no node can be released", managers.answering,
                        managers.count, managers.needed);
 }
 
@@ -542,7 +542,7 @@ static int32_t go_on(struct release *release)
         return MEMORIES_OK;
     }
     code = settle(release);
-    return code ? code : let_go(release);
+    return code ? code : release_nodes(release);
 }
 
 static int32_t go_without_manager(struct release *release)

@@ -140,8 +140,9 @@ static int32_t read_request(struct restoration *restoration, const char *text, c
 
 /* ---- Volumes that have to stay as they are ---- */
 
-/* What is restored, or only asked about, fails for a volume whose content its engine does not keep. What is undone has
- * left such volumes alone, and they lose their member "to". Engines that do not answer are passed over. */
+/* A restoration, and the check before it, fail for a volume whose content is kept outside of its engine. When a
+ * restoration is undone, such volumes were not changed, so their member "to" is removed. Engines that do not answer are
+ * skipped. */
 static int32_t judge_volumes(struct swarm *swarm, const struct restoration *restoration, bool is_undone)
 {
     json_object *copies = restoration->contents.copies;
@@ -176,7 +177,7 @@ static const char *place_of(struct swarm *swarm, json_object *copy)
     return to ? plugin_format(swarm->call, "%s/%s", to, json_get_string(copy, "volume")) : "";
 }
 
-/* Of the former data only those come back in whose place others have come. */
+/* Former data come back only into the volumes that the restoration has changed. */
 static int32_t leave_others(struct swarm *swarm, const struct restoration *former, const struct restoration *undone)
 {
     AUTO_JSON json_object *touched = json_object_new_object();
@@ -266,7 +267,7 @@ static int32_t fill(struct swarm *swarm, const struct restoration *restoration, 
     return code;
 }
 
-/* By node. */
+/* Groups the volumes by node. */
 static int32_t list_access(struct swarm *swarm, const struct restoration *restoration, struct volume_access *list)
 {
     json_object *copies = restoration->contents.copies;

@@ -208,7 +208,7 @@ static int32_t make_spec(struct swarm *swarm, json_object *service, json_object 
     return MEMORIES_OK;
 }
 
-/* ---- what is there ---- */
+/* ---- existing services ---- */
 
 json_object *service_listed_spec(json_object *listed)
 {
@@ -270,7 +270,7 @@ static int count_restarts(struct swarm *swarm, json_object *listed, json_object 
     return failed;
 }
 
-/* Replicas are compared too: letting nodes go raises them for a while, and may have been called off. */
+/* Replicas are compared too: a release of nodes raises them for a while, and may have been called off. */
 static bool is_as_wanted(json_object *listed, json_object *wanted)
 {
     const char *present = label_of(service_listed_spec(listed), LABEL_DEFINITION);

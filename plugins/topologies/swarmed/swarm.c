@@ -333,7 +333,7 @@ static bool is_entry_of(const struct swarm_node *node, json_object *listed)
     return !node->listed || strcmp(listed_state(listed), "down") != 0;
 }
 
-/* One that has just joined has no name in the list yet, but its id. */
+/* A node that has just joined is listed with its id, but not yet with its name. */
 static json_object *positions_of(const struct swarm *swarm)
 {
     AUTO_JSON json_object *positions = json_object_new_object();

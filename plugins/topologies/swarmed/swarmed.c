@@ -26,6 +26,6 @@ static const struct memories_topology_ops swarmed_ops = {
     .restore = swarmed_restore,
 };
 
-/* 1.1 is the first ABI that lets go of nodes before they are destroyed. */
+/* 1.1 is the first ABI that releases nodes before they are destroyed. */
 MEMORIES_PLUGIN(topology, swarmed, MEMORIES_VERSION, "Apache-2.0", "https://github.com/memories-dev/memories",
                 MEMORIES_THREADS_CONCURRENT, 1, &swarmed_ops, sizeof swarmed_ops)

@@ -3,8 +3,8 @@
  *
  * The engine is Docker Swarm. plan.c and plan_services.c turn a configuration into a spec; swarm.c asks the nodes'
  * Docker Engines over their API; form.c is `converge`, with image.c, service.c and tasks.c for what runs in the swarm;
- * release.c lets nodes go; status.c judges; logs.c reads what containers print. backup.c and restore.c save the volumes
- * of services and bring them back, with volumes.c, volume_access.c, volume_empty.c and contents.c.
+ * release.c releases nodes; status.c judges; logs.c reads what containers print. backup.c and restore.c save the
+ * volumes of services and bring them back, with volumes.c, volume_access.c, volume_empty.c and contents.c.
  * docs/topologies/swarmed.md tells the whole.
  *
  * Docker's API is at docs.docker.com/engine/api: 1.41 is the oldest that is used here.
@@ -103,7 +103,8 @@ struct swarm {
 /* The text itself, or "" for NULL, which counts as out of memory: the slot then fails at its end. */
 const char *swarm_keep(struct swarm *swarm, const char *text);
 
-/* Parses a request of converge, release or status and asks every engine what it is. swarm_close is always due. */
+/* Parses a request of converge, release or status and asks every engine what it is. Call swarm_close afterwards, also
+ * after a failure. */
 int32_t swarm_open(struct swarm *swarm, struct memories_call *call, const char *request);
 void swarm_close(struct swarm *swarm);
 #define AUTO_SWARM __attribute__((cleanup(swarm_close)))
@@ -187,9 +188,10 @@ int32_t services_leave_network(struct swarm *swarm);
 const char *service_restart_at(const struct swarm *swarm, const char *name);
 /* How many times Docker was told to replace the tasks, out of what a task is made by. */
 int64_t service_restarts(json_object *task_spec);
-/* Of a service in the spec's words. */
+/* Whether a service of the spec runs on every node. */
 bool service_is_global(json_object *service);
-/* Of a service in Docker's list: what it was told, in Docker's words, and its replicas; -1: it has no such number. */
+/* For a service in Docker's list: its definition in Docker's format, and the replicas in that; -1: it has no fixed
+ * number. */
 json_object *service_listed_spec(json_object *listed);
 int64_t service_replicas(json_object *spec);
 /* Whether a listed service is of this deployment, and not of a stranger. */
@@ -228,7 +230,7 @@ struct volume_access {
 /* A list that has an entry for each of swarm->nodes: those that have volumes get their node and move to its beginning.
  * Their number. */
 size_t volume_access_pack(struct swarm *swarm, struct volume_access *list);
-/* empties: what is in the volumes is removed before. close is due also after a failure. */
+/* empties: the content of the volumes is removed first. Call volume_access_close afterwards, also after a failure. */
 int32_t volume_access_open(struct swarm *swarm, const struct volume_access *list, size_t count, bool empties);
 int32_t volume_access_close(struct swarm *swarm, const struct volume_access *list, size_t count);
 /* A step of converge: removes the containers and images of a backup or a restoration that was cut off. */
@@ -238,7 +240,7 @@ int32_t volume_access_sweep(struct swarm *swarm);
 int32_t volume_send(struct swarm *swarm, const struct memories_http_request *requests,
                     const struct swarm_node *const *nodes, size_t count, const char *what, bool may_lack);
 
-/* volume_empty.c: volumes as their engines tell of them. */
+/* volume_empty.c: asks the engines for their volumes. */
 struct volume_place {
     const struct swarm_node *node;
     const char *volume;

@@ -213,7 +213,7 @@ static const char *update_state(json_object *listed)
     return state ? state : "";
 }
 
-/* By this converge, or by what has come of it. */
+/* Whether the service was updated since this converge began. */
 static bool was_updated_now(struct swarm *swarm, const struct tally *tally)
 {
     int64_t began_ms = plugin_host->now_ms(swarm->call) - swarm->elapsed_ms;
@@ -231,7 +231,8 @@ static const char *advice(struct swarm *swarm, const struct tally *tally, const 
                          tally->at, swarm->deployment, tally->at);
 }
 
-/* Who asks for it, or sees all tasks run, lets a paused update go on: each try may cost one more task. */
+/* A paused update continues only if the user asks for that, or if all tasks run: each attempt may cost one more
+ * task. */
 static bool may_go_on(const struct swarm *swarm, const struct tally *tally)
 {
     const char *reason = swarm->reason ? swarm->reason : "";
@@ -297,7 +298,7 @@ static int64_t complete_for_ms(struct swarm *swarm)
     return now_ms - since_ms;
 }
 
-/* An engine that has just been restarted looks for containers that it no longer has. That is no fault of the service's.
+/* An engine that has just been restarted looks for containers that it no longer has. That is not the service's fault.
  */
 static bool lost_its_container(const struct tally *tally)
 {

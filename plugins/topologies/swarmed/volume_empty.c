@@ -105,7 +105,7 @@ static struct memories_http_request removal(struct swarm *swarm, const struct sw
     return swarm_request(swarm, node, "DELETE", swarm_keep(swarm, path), NULL);
 }
 
-/* Those that are there stay as they are. */
+/* Volumes that exist stay as they are. */
 static int32_t create_again(struct swarm *swarm, const struct kept *kept, size_t count)
 {
     struct batch creations, removals;

@@ -1,4 +1,4 @@
-/* volumes.c - on which nodes the services have their volumes, and making the services let go of them */
+/* volumes.c - on which nodes the services have their volumes, and how the services are made to release them */
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
@@ -104,7 +104,7 @@ int32_t volumes_find(struct memories_call *call, const char *deployment, json_ob
     return MEMORIES_OK;
 }
 
-/* ---- Letting go of them ---- */
+/* ---- Releasing them ---- */
 
 static bool has_volumes(json_object *listed)
 {
@@ -153,7 +153,7 @@ static const char *containers_path(struct swarm *swarm, json_object *places)
     return text ? plugin_text_take(&path) : NULL;
 }
 
-/* Not on nodes that are about to go: their volumes are in no backup, and their engines may be gone already. */
+/* Nodes that are about to leave are skipped: their volumes are in no backup, and their engines may be gone already. */
 static int32_t await_containers(struct swarm *swarm, json_object *places)
 {
     size_t asked = 0;

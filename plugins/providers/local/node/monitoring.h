@@ -43,7 +43,7 @@ void monitoring_close(struct monitoring *monitoring);
 void monitoring_refresh(struct monitoring *monitoring, int directory, struct log_file *log);
 /* Compares a new sample, and writes into `log` what begins and what ends. */
 void monitoring_judge(struct monitoring *monitoring, const struct node_sample *sample, struct log_file *log);
-/* Those that are raised, for the supervisor's status. NULL: no memory. */
+/* The raised alerts, for the supervisor's status. NULL: no memory. */
 json_object *monitoring_describe(const struct monitoring *monitoring);
 
 #endif

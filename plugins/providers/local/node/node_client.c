@@ -255,7 +255,7 @@ char *node_status(const char *directory, uint32_t timeout_ms, struct node_error 
 
 /* --- restart ---------------------------------------------------------------------------------------------------- */
 
-/* How often it has been started again; -1: the status can't be had now. */
+/* How often the service was restarted; -1: the supervisor does not answer now. */
 static int64_t count_restarts(const char *directory, const char *service)
 {
     AUTO_FREE char *text = node_status(directory, ANSWER_TIMEOUT_MS, NULL);

@@ -112,7 +112,7 @@ static int64_t value_of(const char *text, const char *key)
 
 static int64_t memory_of(pid_t pid)
 {
-    /* Of shared memory, each process counts its part. To read that needs rights on the process. */
+    /* The proportional set size divides shared memory among its processes. Reading it needs rights on the process. */
     AUTO_FREE char *rollup = read_of(pid, "smaps_rollup");
     int64_t kib = rollup ? value_of(rollup, "Pss:") : -1;
     if (kib >= 0)

@@ -111,7 +111,7 @@ int32_t service_start(struct service *service, const struct child_setup *setup, 
 }
 
 /* What it did before says nothing about its next runs. */
-static void start_anew(struct service *service)
+static void start_afresh(struct service *service)
 {
     service->is_restarting = false;
     service->short_runs = 0;
@@ -131,7 +131,7 @@ void service_ended(struct service *service, int status, bool stopping)
         return;
     }
     if (service->is_restarting) {
-        start_anew(service);
+        start_afresh(service);
         return;
     }
     service->short_runs++;
@@ -159,7 +159,7 @@ void service_restart(struct service *service)
     if (service->is_restarting)
         service_stop(service);
     else
-        start_anew(service);
+        start_afresh(service);
 }
 
 void service_kill(struct service *service)

@@ -1,5 +1,5 @@
-/* areas.c - the addresses of a deployment's own network, see areas.h */
-#include "plugins/common/cloud/areas.h"
+/* ranges.c - the addresses of a deployment's own network, see ranges.h */
+#include "plugins/common/cloud/ranges.h"
 
 #include <string.h>
 
@@ -12,7 +12,7 @@
 /* The prefix of a network whose CIDR follows from one of its subnets. */
 #define BITS_ROUND_SUBNET 16
 
-int32_t areas_refuse(struct preparation *preparation, const char *where, const char *hint, const char *what)
+int32_t ranges_refuse(struct preparation *preparation, const char *where, const char *hint, const char *what)
 {
     return plugin_fail(preparation->call, MEMORIES_INVALID, where, hint, "%s", what);
 }
@@ -41,13 +41,13 @@ static int32_t choose_block(struct preparation *preparation, struct block *block
     if (!asked && earlier)
         asked = earlier;
     if (asked && !block_parse(asked, block))
-        return areas_refuse(
+        return ranges_refuse(
             preparation, where, "give a block such as 10.0.0.0/16",
             plugin_format(preparation->call, "%s needs an IPv4 block for a network", preparation->cloud->name));
     if (!asked && !block_round(json_get_array(network, "subnets"), block))
         block_parse(DEFAULT_CIDR, block);
     if (block->prefix < terms->block_bits_least || block->prefix > terms->block_bits_most)
-        return areas_refuse(
+        return ranges_refuse(
             preparation, where,
             plugin_format(preparation->call, "choose one between /%u and /%u", terms->block_bits_least,
                           terms->block_bits_most),
@@ -63,56 +63,57 @@ static const char *subnet_path(struct preparation *preparation, json_object *sub
                          json_get_bool(subnet, "public", false) ? "public" : "private");
 }
 
-static int32_t choose_area(struct preparation *preparation, struct block network, json_object *subnet, size_t index,
-                           struct area *area)
+static int32_t choose_range(struct preparation *preparation, struct block network, json_object *subnet, size_t index,
+                            struct range *range)
 {
     const char *asked = json_get_string(subnet, "cidr");
-    *area = (struct area){ .name = json_get_string(subnet, "name"),
-                           .is_public = json_get_bool(subnet, "public", false),
-                           .is_fixed = asked != NULL };
-    if (asked && !block_parse(asked, &area->block))
-        return areas_refuse(
+    *range = (struct range){ .name = json_get_string(subnet, "name"),
+                             .is_public = json_get_bool(subnet, "public", false),
+                             .is_fixed = asked != NULL };
+    if (asked && !block_parse(asked, &range->block))
+        return ranges_refuse(
             preparation, subnet_path(preparation, subnet), "give a block such as 10.0.1.0/24",
             plugin_format(preparation->call, "%s needs an IPv4 block for a subnet", preparation->cloud->name));
-    if (!asked && !block_part(network, network.prefix + SUBNET_BITS, (uint32_t)index, &area->block))
-        return areas_refuse(preparation, "config.network.cidr", "choose a larger one",
-                            "the network's block is too small");
-    if (!block_holds(network, area->block))
-        return areas_refuse(preparation, subnet_path(preparation, subnet),
-                            "choose a block within the network's, or give config.network.cidr",
-                            plugin_format(preparation->call, "%s is not within the network's block", asked));
+    if (!asked && !block_part(network, network.prefix + SUBNET_BITS, (uint32_t)index, &range->block))
+        return ranges_refuse(preparation, "config.network.cidr", "choose a larger one",
+                             "the network's block is too small");
+    if (!block_holds(network, range->block))
+        return ranges_refuse(preparation, subnet_path(preparation, subnet),
+                             "choose a block within the network's, or give config.network.cidr",
+                             plugin_format(preparation->call, "%s is not within the network's block", asked));
     return MEMORIES_OK;
 }
 
-static bool overlaps(const struct areas *areas, size_t count, struct block block)
+static bool overlaps(const struct ranges *ranges, size_t count, struct block block)
 {
     for (size_t i = 0; i < count; i++)
-        if (block_overlaps(areas->items[i].block, block))
+        if (block_overlaps(ranges->items[i].block, block))
             return true;
     return false;
 }
 
-int32_t areas_choose(struct preparation *preparation, struct areas *areas)
+int32_t ranges_choose(struct preparation *preparation, struct ranges *ranges)
 {
     json_object *subnets = json_get_array(json_get_object(preparation->spec, "network"), "subnets");
-    int32_t code = choose_block(preparation, &areas->network);
-    areas->count = json_count(subnets);
-    areas->items = plugin_allocate(preparation->call, (areas->count + 2) * sizeof *areas->items);
-    if (!areas->items)
+    int32_t code = choose_block(preparation, &ranges->network);
+    ranges->count = json_count(subnets);
+    ranges->items = plugin_allocate(preparation->call, (ranges->count + 2) * sizeof *ranges->items);
+    if (!ranges->items)
         return plugin_no_memory(preparation->call);
-    for (size_t i = 0; !code && i < areas->count; i++)
-        code = choose_area(preparation, areas->network, json_at(subnets, i), i, &areas->items[i]);
-    for (size_t i = 0; !code && i < areas->count; i++)
-        if (overlaps(areas, i, areas->items[i].block))
-            code = areas_refuse(preparation, "config.network.subnets", "give blocks that don't overlap",
-                                "the blocks of the subnets overlap");
+    for (size_t i = 0; !code && i < ranges->count; i++)
+        code = choose_range(preparation, ranges->network, json_at(subnets, i), i, &ranges->items[i]);
+    for (size_t i = 0; !code && i < ranges->count; i++)
+        if (overlaps(ranges, i, ranges->items[i].block))
+            code = ranges_refuse(preparation, "config.network.subnets", "give blocks that don't overlap",
+                                 "the blocks of the subnets overlap");
     return code;
 }
 
-bool areas_find_free(const struct areas *areas, struct block *block)
+bool ranges_find_free(const struct ranges *ranges, struct block *block)
 {
-    for (uint32_t number = 0; block_part(areas->network, areas->network.prefix + SUBNET_BITS, number, block); number++)
-        if (!overlaps(areas, areas->count, *block))
+    for (uint32_t number = 0; block_part(ranges->network, ranges->network.prefix + SUBNET_BITS, number, block);
+         number++)
+        if (!overlaps(ranges, ranges->count, *block))
             return true;
     return false;
 }
@@ -155,27 +156,27 @@ const char *address_take_free(struct preparation *preparation, const char *cidr,
     return NULL;
 }
 
-int32_t areas_check_room(struct preparation *preparation)
+int32_t ranges_check_room(struct preparation *preparation)
 {
     json_object *subnets = json_get_array(preparation->choices, "subnets");
     json_object *nodes = json_get_object(preparation->choices, "nodes");
     uint32_t kept = preparation->terms->hosts_kept_first + preparation->terms->hosts_kept_last;
     for (size_t i = 0; i < json_count(subnets); i++) {
-        json_object *piece = json_at(subnets, i);
-        const char *key = json_get_string(piece, "key"), *zone = json_get_string(piece, "zone");
+        json_object *subnet = json_at(subnets, i);
+        const char *key = json_get_string(subnet, "key"), *zone = json_get_string(subnet, "zone");
         struct block block;
         uint32_t count = 0;
         json_object_object_foreach(nodes, name, node) {
             (void)name;
             count += !strcmp(json_get_string(node, "subnet"), key);
         }
-        if (!block_parse(json_get_string(piece, "cidr"), &block) || count + kept <= block_size(block))
+        if (!block_parse(json_get_string(subnet, "cidr"), &block) || count + kept <= block_size(block))
             continue;
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
                            zone ? "give the subnet a larger block, or spread the nodes over more zones"
                                 : "give the subnet a larger block",
                            "%u nodes are to be in %s (%s), which has room for %u", count, zone ? zone : key,
-                           json_get_string(piece, "cidr"), block_size(block) - kept);
+                           json_get_string(subnet, "cidr"), block_size(block) - kept);
     }
     return MEMORIES_OK;
 }
