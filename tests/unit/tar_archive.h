@@ -35,7 +35,7 @@ static inline char *archive_add(const char *name, char kind, const char *link, c
 {
     char *block = archive.bytes + archive.length;
     ck_assert_uint_lt(archive.length + length + 4 * TAR_BLOCK_BYTES, ARCHIVE_BYTES_MAX);
-    memcpy(block, name, strnlen(name, 100));
+    memcpy(block, name, strlen(name) < 100 ? strlen(name) : 100);
     memcpy(block + 157, link, strlen(link));
     snprintf(block + 124, 12, "%011o", (unsigned)length);
     block[156] = kind;
