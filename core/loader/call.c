@@ -98,6 +98,13 @@ static bool is_stopping(const struct call_environment *environment)
     return environment->cancel && atomic_load(environment->cancel);
 }
 
+/* The host reports this failure itself when it cuts a request short. A slot may well have gone on without the answer.
+ */
+static bool was_stopped(const struct memories_call *call)
+{
+    return memories_error_code(call->failure) == MEMORIES_CANCELLED && is_stopping(call->environment);
+}
+
 /* Checks that the slot's return code fits the errors that it has reported. */
 static void check_code(struct memories_call *call, int32_t code)
 {
@@ -105,7 +112,7 @@ static void check_code(struct memories_call *call, int32_t code)
         call_defect(call, "returned %d, expected 0 or a negative code", code);
     else if (code < MEMORIES_INTERNAL)
         call_defect(call, "returned %d, which is not a code of memories/plugin.h", code);
-    else if (!code && call->failure)
+    else if (!code && call->failure && !was_stopped(call))
         call_defect(call, "returned 0 after it reported a failure: %s", memories_error_message(call->failure));
     else if (code && !call->failure && code != MEMORIES_NO_MEMORY &&
              !(code == MEMORIES_CANCELLED && is_stopping(call->environment)))

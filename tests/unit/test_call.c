@@ -316,6 +316,23 @@ START_TEST(questions_are_asked_again)
 }
 END_TEST
 
+/* Like a slot whose optional request is cut short, and whose later ones are answered in time. */
+static int32_t finishes_although_stopped(struct memories_call *call, const char *request)
+{
+    fail_with(call, MEMORIES_CANCELLED, "stopped on request");
+    return 0;
+}
+
+START_TEST(finishing_after_a_cancelled_request_is_not_a_defect)
+{
+    atomic_int cancel = _i;
+    const struct call_environment environment = { .cancel = &cancel };
+    AUTO_ERROR memories_error *error = NULL;
+    ck_assert_int_eq(run_plan(&environment, finishes_although_stopped, NULL, &error),
+                     _i ? MEMORIES_CANCELLED : MEMORIES_INTERNAL);
+}
+END_TEST
+
 START_TEST(cancelling)
 {
     AUTO_ERROR memories_error *error = NULL;
@@ -694,6 +711,7 @@ int main(void)
     tcase_add_test(tests, documents);
     tcase_add_loop_test(tests, questions_are_asked_again, 0, ARRAY_COUNT(patience));
     tcase_add_test(tests, cancelling);
+    tcase_add_loop_test(tests, finishing_after_a_cancelled_request_is_not_a_defect, 0, 2);
     tcase_add_test(tests, services);
     tcase_add_test(tests, the_table_is_complete);
     tcase_add_loop_test(tests, batch_answers, 0, (int)ARRAY_COUNT(batches));
