@@ -49,13 +49,13 @@ build_sanitizers() {
     done
 }
 
-# check_in DIRECTORY - builds and runs the tests, and shows the logs of those that failed
+# check_in DIRECTORY TARGET - builds and runs the tests of this target, and shows the logs of those that failed
 check_in() {
     run make -s -C "$1" -j "$jobs"
     say "Built after $(($(date +%s) - began)) s"
     status=0
     # Most tests wait for most of their time.
-    run make -C "$1" -j $((jobs * 2)) check >"$1/check.log" 2>&1 || status=$?
+    run make -C "$1" -j $((jobs * 2)) "$2" >"$1/check.log" 2>&1 || status=$?
     grep -E '^(PASS|FAIL|SKIP|ERROR|XFAIL|XPASS):' "$1/check.log" || true
     grep -h -E '^(SKIP|skipped)[: ]' "$1"/tests/*/*.log 2>/dev/null | sort -u || true
     if [ -f "$1/test-suite.log" ]; then count "$1/test-suite.log"; fi
@@ -123,17 +123,19 @@ cat "$build/lint.log"
 if [ -z "$quick" ]; then
     build_sanitizers >"$build/asan.log" 2>&1 &
     beside=$!
+    check_in "$build/test" check-beside-sanitizers
+else
+    check_in "$build/test" check
 fi
-check_in "$build/test"
 wait
 beside=
 
 make -s -C "$build/test" install installcheck >"$build/test/installcheck.log" 2>&1 &
 beside=$!
 if [ -z "$quick" ]; then
-    say "The same tests with AddressSanitizer and UndefinedBehaviorSanitizer, in $build/asan"
+    say "The tests with AddressSanitizer and UndefinedBehaviorSanitizer, in $build/asan"
     configure_sanitizers
-    check_in "$build/asan"
+    check_in "$build/asan" check
 fi
 
 say "The installed package: make install, installcheck"

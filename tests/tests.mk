@@ -45,3 +45,21 @@ AM_TESTS_ENVIRONMENT = srcdir='$(srcdir)' builddir='$(builddir)'; export srcdir 
 	CK_TIMEOUT_MULTIPLIER=$${CK_TIMEOUT_MULTIPLIER:-5}; export CK_TIMEOUT_MULTIPLIER; \
 	CC='$(CC)' CXX='$(CXX)' NM='$(NM)' SANITIZE='$(SANITIZE)'; export CC CXX NM SANITIZE;
 TESTS += $(check_PROGRAMS)
+
+# Long tests that a build with sanitizers runs completely. run-tests.sh makes both builds, and runs these in that one only.
+long_sanitized_tests = \
+	tests/end_to_end/aws_capacity.sh tests/end_to_end/aws_fault.sh tests/end_to_end/aws_killed.sh \
+	tests/end_to_end/aws_kit.sh tests/end_to_end/aws_recover.sh tests/end_to_end/azure_capacity.sh \
+	tests/end_to_end/azure_kit.sh tests/end_to_end/azure_life.sh tests/end_to_end/backup.sh \
+	tests/end_to_end/backup_hooks.sh tests/end_to_end/certificates.sh tests/end_to_end/cloud_operators.sh \
+	tests/end_to_end/gcp_capacity.sh tests/end_to_end/gcp_kit.sh tests/end_to_end/gcp_life.sh \
+	tests/end_to_end/gcp_recover.sh tests/end_to_end/isolate.sh tests/end_to_end/join.sh tests/end_to_end/members.sh \
+	tests/end_to_end/node_data.sh tests/end_to_end/recover.sh tests/end_to_end/rotate.sh tests/kit/check.sh \
+	tests/unit/test_consensus_revision$(EXEEXT) tests/unit/test_crash$(EXEEXT) tests/unit/test_engine$(EXEEXT) \
+	tests/unit/test_local_namespaces$(EXEEXT) tests/unit/test_memories_server$(EXEEXT)
+
+check-beside-sanitizers:
+	@tests=; for test in $(TESTS); do \
+	  case ' $(long_sanitized_tests) ' in *" $$test "*) ;; *) tests="$$tests $$test" ;; esac; \
+	done; $(MAKE) $(AM_MAKEFLAGS) check TESTS="$$tests"
+.PHONY: check-beside-sanitizers
