@@ -57,8 +57,21 @@ void former_clear(struct former *former)
     json_object_put(former->secrets);
 }
 
-bool former_is_due(const struct session *session, const struct former *former, uint32_t flags,
-                   const memories_error *problem)
+/* Whether the provider has failed for good, and has left a node off or broken: for example because its new program
+ * can't be executed. */
+static bool leaves_node_down(struct session *session, const memories_error *problem)
+{
+    AUTO_JSON json_object *resources = memories_error_retryable(problem) ? NULL : session_refresh(session, NULL);
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *state = json_get_string(resource, "state");
+        if (json_get_string(resource, "node") && state && (!strcmp(state, "stopped") || !strcmp(state, "broken")))
+            return true;
+    }
+    return false;
+}
+
+bool former_is_due(struct session *session, const struct former *former, uint32_t flags, const memories_error *problem)
 {
     int code = memories_error_code(problem);
     /* Whoever has stopped the update, or works on the deployment now, goes on from here. */
@@ -68,20 +81,25 @@ bool former_is_due(const struct session *session, const struct former *former, u
     /* If nothing has changed, the configuration that is kept is older than the last one that worked. */
     if (was_refused || (former->was_running && is_recorded(session, former->config, former->secrets)))
         return false;
-    return flags & MEMORIES_ROLL_BACK ||
-           (flags & MEMORIES_ROLL_BACK_UNHEALTHY && former->was_running && problem->is_unhealthy);
+    if (flags & MEMORIES_ROLL_BACK)
+        return true;
+    return flags & MEMORIES_ROLL_BACK_UNHEALTHY && former->was_running &&
+           (problem->is_unhealthy || leaves_node_down(session, problem));
 }
 
-/* The deployment works again, so the advice on how to finish the update is removed. */
+/* The deployment works again, so the advice on how to finish the update is removed. Advice about the cause stays. */
 static void advise_corrected(const struct session *session, memories_error **error)
 {
-    for (memories_error **one = error; one && *one; one = &(*one)->next) {
-        free(STEAL((*one)->hint));
-        free(STEAL((*one)->deployment_id));
+    for (memories_error *one = *error; one; one = one->next) {
+        if (one->hint_needs_deployment)
+            free(STEAL(one->hint));
+        free(STEAL(one->deployment_id));
     }
-    error_hint(error,
-               "%s is back at the configuration that worked before, and works; correct the new one and update again",
-               session->id);
+    AUTO_FREE char *kept = STEAL((*error)->hint);
+    error_hint(
+        error,
+        "%s%s%s is back at the configuration that worked before, and works; correct the new one and update again",
+        kept ? kept : "", kept ? "; " : "", session->id);
 }
 
 /* Adds that the return has failed as well. Takes `problem` over. */

@@ -23,8 +23,7 @@ void former_clear(struct former *former);
 #define AUTO_FORMER __attribute__((cleanup(former_clear)))
 
 /* Whether an update with these flags, which has failed with `problem`, is to be rolled back. */
-bool former_is_due(const struct session *session, const struct former *former, uint32_t flags,
-                   const memories_error *problem);
+bool former_is_due(struct session *session, const struct former *former, uint32_t flags, const memories_error *problem);
 
 /* After a failed update: brings the deployment back to what it was when it last worked, unless that loses data. *error
  * stays the update's error; what became of the return is added to it. */

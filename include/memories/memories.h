@@ -296,8 +296,9 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
  * Without this flag the new configuration stays on record, to be corrected or resumed. Since 1.2. */
 #define MEMORIES_ROLL_BACK 8u
 /* update: the same, but only if the deployment was running before, and does not become healthy with the new
- * configuration. After a failure of the provider, or when the context's time limit is over, the new configuration
- * stays, so that memories_resume can finish the update. `memories update` uses this flag by default. Since 1.2. */
+ * configuration, or a node does not start with it. After other failures of the provider, or when the context's time
+ * limit is over, the new configuration stays, so that memories_resume can finish the update. `memories update` uses
+ * this flag by default. Since 1.2. */
 #define MEMORIES_ROLL_BACK_UNHEALTHY 16u
 
 /* Deploys, and waits until the topology says that the deployment works. If this fails, everything that was created is

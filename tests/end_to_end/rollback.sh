@@ -57,6 +57,15 @@ equal "$(printf '%s\n' "$err" | tail -n 1 | python3 -c 'import json, sys
 error = json.load(sys.stdin)["error"]
 print("fatal: no such table" in error["output"], "deployment_id" in error, "others" in error)')" "True False False"
 
+# A program that can't even be started is a failure of the provider, which leaves the node off.
+printf '#!/no/such/shell\n' >"$test_dir/script"
+chmod +x "$test_dir/script"
+expect 4 memories update work --set "workload.command=[$test_dir/script]"
+contains "$err" "can't execute $test_dir/script"
+contains "$err" "after #! is not there"
+equal "$(memories export work)" "$before"
+expect 0 memories status work --exit-code
+
 # A configuration that is refused changes nothing, and there is nothing to go back from.
 expect 3 memories update work --set workload.restart=sometimes --rollback
 case $err in *"going back"*) fail "it went back from nothing: $err" ;; esac
@@ -99,7 +108,7 @@ expect 1 memories --quiet update work --fault standalone:converge:1:failed
 equal "$(memories export work)" "$after"
 expect 0 memories --quiet resume work
 
-# A failure of the provider says nothing about the configuration: it stays, to be resumed.
+# A failure that leaves the node running says nothing about the configuration: it stays, to be resumed.
 expect 1 memories --quiet update work --set workload.environment.PASSWORD=fifth --fault local:update:1:failed
 expect 0 memories --quiet resume work
 wait_until 10 grep -qx "fifth old-token" "$began"
