@@ -51,6 +51,18 @@ static memories_deployment *gone(memories_context *context, const char *id, memo
     return NULL;
 }
 
+/* The status "failed" never changes by itself. As long as somebody works on the deployment, it may still be rolled back
+ * or deleted. */
+static int refuse_failed(const memories_deployment *deployment, const char *status, memories_error **error)
+{
+    const char *id = memories_deployment_id(deployment);
+    if (strcmp(memories_deployment_status(deployment), "failed") || memories_deployment_holder(deployment, NULL))
+        return 0;
+    error_set(error, MEMORIES_FAILED, "%s will not be %s: its last change has failed", id, status);
+    error_hint(error, "see why with: memories events %s; try again with: memories resume %s", id, id);
+    return MEMORIES_FAILED;
+}
+
 /* *deployment stays NULL as long as the status is another one. */
 static int look(memories_context *context, char **id, const char *status, memories_deployment **deployment,
                 int64_t *pause_ms, memories_error **error)
@@ -69,13 +81,15 @@ static int look(memories_context *context, char **id, const char *status, memori
         *id = strdup(session->id);
     }
     session_free(session);
-    if (!seen || !*id)
-        return seen ? error_no_memory(error) : MEMORIES_FAILED;
-    if (!strcmp(memories_deployment_status(seen), status))
+    if (!seen)
+        return MEMORIES_FAILED;
+    if (!strcmp(memories_deployment_status(seen), status)) {
         *deployment = seen;
-    else
-        memories_deployment_free(seen);
-    return 0;
+        return 0;
+    }
+    int failed = *id ? refuse_failed(seen, status, error) : error_no_memory(error);
+    memories_deployment_free(seen);
+    return failed;
 }
 
 static void pause_for(const memories_context *context, int64_t ms)

@@ -749,7 +749,8 @@ MEMORIES_API void memories_metrics_free(memories_metrics *metrics);
 
 /* Returns the deployment as soon as memories_show would return this status: running, stopped, degraded, starting,
  * failed, interrupted or deleted. MEMORIES_TIMEOUT: the time of memories_context_set_timeout is over. Without a time
- * limit it waits until it is cancelled. Since 1.2. */
+ * limit it waits until it is cancelled. MEMORIES_FAILED: the last change has failed, and nobody works on the
+ * deployment. Since 1.2. */
 MEMORIES_API memories_deployment *memories_wait(memories_context *context, const char *id, const char *status,
                                                 memories_error **error);
 

@@ -115,6 +115,9 @@ wait_until 10 grep -qx "fifth old-token" "$began"
 
 # A deployment that has never worked has nothing to go back to.
 expect 1 memories --quiet deploy "$test_dir/broken.yaml" --name never --keep-on-failure
+expect 1 memories wait never --timeout 5m
+contains "$err" "will not be running: its last change has failed"
+expect 0 memories wait never --for status=failed
 expect 1 memories --quiet update never "$test_dir/broken.yaml" --rollback
 contains "$err" "did not go back to the configuration that worked: no configuration is known with which"
 expect 1 memories --quiet update never --rollback
