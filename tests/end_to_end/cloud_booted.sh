@@ -30,11 +30,13 @@ fenced() {
         systemctl start $2"
 }
 
-# ask BODY PATH: node1's etcd, as the deployment's client
+# ask BODY PATH [CURL_OPTION…]: node1's etcd, as the deployment's client
 ask() {
+    body=$1 path=$2
+    shift 2
     url=$(pick "$(member_of node1)['address']" "$(status)")
     curl -sS --max-time 60 --cacert "$secrets/ca.crt" --cert "$secrets/client.crt" --key "$secrets/client.key" \
-        --connect-to "node1:2379:${url#https://}" "https://node1:2379$2" -d "$1"
+        --connect-to "node1:2379:${url#https://}" "https://node1:2379$path" -d "$body" "$@"
 }
 is_well() { holds 'd["status"] == "running" and d["leader"] and d["message"].startswith("3 of 3")' status; }
 
@@ -65,6 +67,13 @@ booted_consensus() {
     equal "$(pick 'sorted(m["name"] + m["member_id"] for m in d["members"])' "$(status)")" "$before"
     contains "$(ask "{\"key\":\"$colour\"}" /v3/kv/range)" "$green"
     booted_well node1 node2 node3
+
+    # The key of a member that was replaced is refused.
+    cat "$secrets/nodes/node3.crt" "$secrets/nodes/node3.key" >"$test_dir/old.pem"
+    contains "$(ask '{}' /v3/cluster/member/list --cert "$test_dir/old.pem" --key "$test_dir/old.pem")" node3
+    expect 0 memories heal group --node node3
+    contains "$(ask "{\"key\":\"$colour\"}" /v3/kv/range)" "$green"
+    if ask '{}' /v3/cluster/member/list --cert "$test_dir/old.pem" --key "$test_dir/old.pem"; then fail "the old key works"; fi
     expect 0 memories delete group
     cloud_is state '{}'
     say "it came back from being switched off with what it had"
