@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/command.h"
 #include "cli/configuration.h"
@@ -256,6 +257,17 @@ static bool has_items(json_object *plan, const char *member)
     return items && json_object_array_length(items);
 }
 
+/* Whether a single argument is a deployment. A file of the same name comes first. */
+static bool names_deployment(struct program *program, const char *word)
+{
+    if (!strcmp(word, "-") || strchr(word, '/') || !access(word, F_OK))
+        return false;
+    memories_config *recorded = memories_export(program->context, word, NULL);
+    bool is_recorded = recorded;
+    memories_config_free(recorded);
+    return is_recorded;
+}
+
 int run_plan(struct program *program)
 {
     const struct settings *settings = &program->settings;
@@ -267,6 +279,12 @@ int run_plan(struct program *program)
         return report_usage(program, "plan needs a FILE, or --deployment");
     if (settings->argument_count == 2 && settings->deployment)
         return report_usage(program, "plan takes an ID or --deployment, not both");
+    if (!program_open(program))
+        return EXIT_FAILED;
+    if (!id && names_deployment(program, file)) {
+        id = file;
+        file = NULL;
+    }
     int code = file ? configuration_open(program, file, &config) : configuration_recorded(program, &config);
     if (code != EXIT_OK)
         return code;

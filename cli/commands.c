@@ -119,8 +119,8 @@ const struct command commands[] = {
         .name = "plan",
         .arguments = "[ID] [FILE]",
         .summary = "Show what deploy or update would do, and change nothing",
-        .details = "FILE alone plans a new deployment, ID FILE an update. With --deployment ID, FILE may be left out: "
-                   "the configuration on record counts then, with what --set changes.",
+        .details = "FILE alone plans a new deployment, ID FILE an update. With ID alone, or --deployment ID, "
+                   "the configuration on record counts, with what --set changes.",
         .options = CONFIG_OPTIONS | OPTION(CALLS) | OPTION(DEPLOYMENT) | OPTION(SPEC) | OPTION(RESOURCES) |
                    OPTION(DETAILED_EXITCODE),
         .arguments_max = 2,

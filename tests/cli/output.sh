@@ -167,7 +167,7 @@ contains "$out" '"utilization"'
 expect 0 "$m" autoscale x --once
 equal "$out" "2026-02-25T12:34:56Z  cpu 91.3 % (target 70 %)  worker 5 -> 7  up: the load is above the target"
 
-expect 0 "$m" plan x
+expect 0 "$m" plan ./x
 equal "$out" "Plan for consensus-local-20260225-123456: 5 operations
 ├─ create network (local.network)
 │  └─ create subnet (local.subnet)
@@ -175,7 +175,7 @@ equal "$out" "Plan for consensus-local-20260225-123456: 5 operations
 │     └─ create node/node2 (local.node)
 └─ create key (local.key)"
 equal "$err" "memories: note: config.region: is recorded"
-LC_ALL=C expect 0 "$m" plan x
+LC_ALL=C expect 0 "$m" plan ./x
 contains "$out" "|     \`- create node/node2 (local.node)"
 
 expect 0 "$m" validate x
@@ -287,7 +287,7 @@ Something is left. Remove it with: memories delete consensus-local-20260225-1234
 expect 1 "$m" doctor ill --trial --yes --json
 contains "$out" '"remove_with"'
 
-expect 0 "$m" plan x --calls
+expect 0 "$m" plan ./x --calls
 equal "$out" "STEP    ACTION        CALLS
 create  CreateSubnet  3
 
@@ -358,11 +358,11 @@ scale x --worker-nodes 8 --no-wait
 heal x
 rotate x --ca
 autoscale x --once
-plan x
-plan x --spec
-plan x --resources
+plan ./x
+plan ./x --spec
+plan ./x --resources
 plan x --deployment x
-plan x --calls
+plan ./x --calls
 recover --provider local
 recover x x
 doctor local

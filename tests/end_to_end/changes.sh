@@ -27,7 +27,7 @@ expect 0 memories plan --deployment work --detailed-exitcode
 equal "$out" "Plan for $id: 0 operations"
 expect 0 memories plan work "$test_dir/work.yaml" --detailed-exitcode
 equal "$out" "Plan for $id: 0 operations"
-set -- --deployment work --set 'workload.services[0].restart=never' --set 'workload.services[0].environment.PASSWORD=hunter3' \
+set -- work --set 'workload.services[0].restart=never' --set 'workload.services[0].environment.PASSWORD=hunter3' \
     --set 'workload.services[0].environment.MORE=hunter4' --secret token --set 'workload.ports=[8123]'
 expect 2 memories plan "$@" --detailed-exitcode
 contains "$out" "update node/node1 (local.node)"
