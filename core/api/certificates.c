@@ -119,6 +119,20 @@ int certificates_date(const struct plugin *provider, struct secrets *secrets, js
     return failed ? error_no_memory(error) : 0;
 }
 
+static int read_number(json_object *file, const char *reference, void *user_data)
+{
+    if (!strcmp(reference, SECRET_REVOCATIONS))
+        *(int64_t *)user_data = json_get_int(file, LIST_NUMBER, 0);
+    return 0;
+}
+
+int64_t certificates_list_number(json_object *resource)
+{
+    int64_t number = 0;
+    each_certificate(json_get(resource, "inputs"), read_number, &number);
+    return number;
+}
+
 static int raise_number(json_object *file, const char *reference, void *user_data)
 {
     (void)user_data;

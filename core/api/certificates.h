@@ -22,6 +22,9 @@
 int certificates_date(const struct plugin *provider, struct secrets *secrets, json_object *resources, bool *changed,
                       memories_error **error);
 
+/* The number of the revocation list in the inputs of a resource; 0: they have no list. */
+int64_t certificates_list_number(json_object *resource);
+
 /* For a plan in which nodes leave: changes `resources` as their revocation will, so that the plan shows the updates of
  * the other nodes. */
 int certificates_expect_revocation(json_object *resources, memories_error **error);

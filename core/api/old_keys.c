@@ -1,6 +1,8 @@
 /* old_keys.c - ends the keys of nodes that leave, see old_keys.h */
 #include "core/api/old_keys.h"
 
+#include <string.h>
+
 #include "core/api/certificates.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
@@ -67,6 +69,26 @@ int old_keys_settle(struct session *session, json_object *left, json_object *rep
     if (!revokes(session))
         return 0;
     session_say(session, MEMORIES_EVENT_PHASE, "revoke",
-                "the other nodes restart in turns, to refuse the keys of those that left");
+                "the other nodes will restart in turns, to refuse the keys of those that left");
     return session_prepare_secrets(session, error);
+}
+
+json_object *old_keys_unaware_nodes(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = NULL;
+    if (revokes(session) && !(recorded = session_refresh(session, error)))
+        return NULL;
+    AUTO_JSON json_object *wanted = json_index(json_get_array(session->record, "resources"), "key");
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    int failed = !wanted || !nodes;
+    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
+        json_object *present = json_object_array_get_idx(recorded, i);
+        const char *node = json_get_string(present, "node"), *state = json_get_string(present, "state");
+        int64_t number = certificates_list_number(json_get(wanted, json_get_string(present, "key")));
+        if (node && state && !strcmp(state, "ready") && certificates_list_number(present) != number)
+            failed = json_set_bool(nodes, node, true);
+    }
+    if (failed)
+        error_no_memory(error);
+    return failed ? NULL : STEAL(nodes);
 }

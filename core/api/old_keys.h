@@ -20,4 +20,7 @@ int old_keys_revoke(struct session *session, json_object *nodes, memories_error 
  * of keys that are still valid. replaced: the names of those that are replaced, or NULL. */
 int old_keys_settle(struct session *session, json_object *left, json_object *replaced, memories_error **error);
 
+/* {name: true} of the running nodes that have yet to get the present list. New reference; NULL with an error. */
+json_object *old_keys_unaware_nodes(struct session *session, memories_error **error);
+
 #endif

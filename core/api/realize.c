@@ -6,6 +6,7 @@
 #include "core/api/blueprint.h"
 #include "core/api/forget.h"
 #include "core/api/hooks.h"
+#include "core/api/old_keys.h"
 #include "core/api/programs.h"
 #include "core/api/record.h"
 #include "core/api/release.h"
@@ -310,17 +311,40 @@ static bool choose_elsewhere(struct session *session)
     return chosen;
 }
 
-static int make_all(struct session *session, memories_error **error)
+/* nodes: {name: true} of those that stay as they are, or NULL. */
+static int make_all_except(struct session *session, json_object *nodes, memories_error **error)
 {
+    const struct engine_exceptions exceptions = { .nodes = nodes };
     for (;;) {
         AUTO_ERROR memories_error *problem = NULL;
-        int failed = session_run_engine(session, json_get_array(session->record, "resources"), false, &problem);
+        int failed = session_run_engine_except(session, json_get_array(session->record, "resources"), false,
+                                               &exceptions, &problem);
         if (failed == MEMORIES_CAPACITY && choose_elsewhere(session)) {
             session_say(session, MEMORIES_EVENT_PHASE, "place", "what found no room is created elsewhere");
             continue;
         }
         return failed ? error_move(error, STEAL(problem)) : 0;
     }
+}
+
+static int make_all(struct session *session, memories_error **error)
+{
+    return make_all_except(session, NULL, error);
+}
+
+/* No working node restarts for a revocation list before the cluster is whole again: it may be needed for the majority.
+ * An update does not wait for that, because its change may be what repairs the cluster. */
+static int repair_before_revoking(struct session *session, memories_error **error)
+{
+    if (!strcmp(session->reason, "update") || session->certificates_ended)
+        return 0;
+    AUTO_JSON json_object *unaware = old_keys_unaware_nodes(session, error);
+    if (!unaware || !json_object_object_length(unaware))
+        return unaware ? 0 : MEMORIES_FAILED;
+    int failed = make_all_except(session, unaware, error);
+    if (!failed && !strcmp(session->reason, "heal"))
+        failed = session_revive(session, error);
+    return failed ? failed : session_converge(session, error);
 }
 
 static const char *describe(enum rotation step)
@@ -353,6 +377,8 @@ static int make_running(struct session *session, bool wait, memories_error **err
     int failed = session_prepare_secrets(session, error);
     if (!failed)
         failed = release(session, error);
+    if (!failed)
+        failed = repair_before_revoking(session, error);
     if (!failed)
         failed = make_all(session, error);
     if (failed) {

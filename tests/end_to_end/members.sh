@@ -48,6 +48,15 @@ contains "$(ask node5 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
 for node in node1 node2 node3 node4 node5; do keep_key $node first-$node; done
 equal "$(ports_open_to first-node1)" 10
 
+# one is replaced while another one hangs
+kill -STOP "$(pgrep -f "etcd --name node2 .*$test_dir")"
+has_leader() { memories status members | grep -q "4 of 5 members are healthy"; }
+wait_until 30 has_leader
+expect 0 memories heal members --node node5
+contains "$err" "restarting what hangs: node2"
+rm -r "$test_dir/first-node5"
+keep_key node5 first-node5
+
 # two go, a founder among them; nothing of them is left
 # cut off before that, the cluster stops with all its members, and starts with them to let the two go
 config '{id: node2}, {id: node3}, {id: node4}' >"$test_dir/config.yaml"
@@ -99,6 +108,11 @@ wait_until 20 is_gone
 rm -rf "$directory"
 expect 1 memories start members
 contains "$err" "memories heal"
+# The other two are the majority: neither restarts for the revocation before the new one has joined.
+others=$(pgrep -f "etcd --name node[23] .*$test_dir")
+expect 1 memories heal members --fault consensus:converge:1:failed
+expect 1 memories resume members --fault consensus:converge:1:failed
+equal "$(pgrep -f "etcd --name node[23] .*$test_dir")" "$others"
 expect 0 memories heal members
 equal "$(names)" "node2 node3 node4"
 contains "$(ask node4 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
