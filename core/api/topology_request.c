@@ -15,21 +15,6 @@ static const char *role_of(json_object *spec_nodes_by_name, const char *name)
     return json_get_string(json_get_object(spec_nodes_by_name, name), "role");
 }
 
-/* {"node1": {…}} by each item's member `key`, so that 1,000 nodes are found without a search for each. */
-static json_object *index_by(json_object *array, const char *key)
-{
-    json_object *index = json_object_new_object();
-    for (size_t i = 0; index && i < json_count(array); i++) {
-        json_object *entry = json_object_array_get_idx(array, i);
-        const char *name = json_get_string(entry, key);
-        if (name && json_set(index, name, json_ref(entry))) {
-            json_object_put(index);
-            return NULL;
-        }
-    }
-    return index;
-}
-
 static json_object *topology_node(json_object *resource, json_object *by_name)
 {
     const char *name = json_get_string(resource, "node");
@@ -56,7 +41,7 @@ static bool is_node_resource(struct session *session, json_object *resource)
 static json_object *topology_nodes(struct session *session, json_object *spec, json_object *resources)
 {
     json_object *spec_nodes = json_get_array(spec, "nodes");
-    AUTO_JSON json_object *by_name = index_by(spec_nodes, "name");
+    AUTO_JSON json_object *by_name = json_index(spec_nodes, "name");
     AUTO_JSON json_object *there = json_object_new_array();
     AUTO_JSON json_object *nodes = json_object_new_array();
     for (size_t i = 0; there && i < json_count(resources); i++) {
@@ -64,7 +49,7 @@ static json_object *topology_nodes(struct session *session, json_object *spec, j
         if (is_node_resource(session, resource) && json_add(there, json_ref(resource)))
             return NULL;
     }
-    AUTO_JSON json_object *by_node = index_by(there, "node");
+    AUTO_JSON json_object *by_node = json_index(there, "node");
     if (!by_name || !there || !nodes || !by_node)
         return NULL;
     for (size_t i = 0; i < json_count(spec_nodes); i++) {
