@@ -20,6 +20,14 @@ print(next(r['outputs']['address'] for r in ast.literal_eval(sys.stdin.read()) i
     curl -sS --max-time 60 --cacert "$secrets/ca.crt" --cert "$secrets/client.crt" --key "$secrets/client.key" \
         --connect-to "$1:2379:$address:2379" "https://$1:2379$2" -d "$3"
 }
+is_gone() { ! pgrep -f "etcd --name .*$1" >/dev/null; }
+# lose NODE - its machine ends, and its disk is gone
+lose() {
+    directory=$MEMORIES_STATE_DIR/local/$id/nodes/$1
+    kill -9 "$(cut -d' ' -f1 "$directory/lock")"
+    wait_until 20 is_gone "$directory"
+    rm -rf "$directory"
+}
 # keep_key NODE COPY - what somebody could take from a node's disk
 keep_key() { cp -r "$MEMORIES_STATE_DIR/local/$id/nodes/$1/config/tls" "$test_dir/$2"; }
 # ports_open_to COPY - how many client and peer ports of the members answer whoever has this key
@@ -45,17 +53,21 @@ expect 0 memories update members "$test_dir/config.yaml"
 equal "$(names)" "node1 node2 node3 node4 node5"
 contains "$(ask node5 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
 
-for node in node1 node2 node3 node4 node5; do keep_key $node first-$node; done
-equal "$(ports_open_to first-node1)" 10
-
 # one is replaced while another one hangs
 kill -STOP "$(pgrep -f "etcd --name node2 .*$test_dir")"
 has_leader() { memories status members | grep -q "4 of 5 members are healthy"; }
 wait_until 30 has_leader
-expect 0 memories heal members --node node5
+expect 0 memories heal members --node node5 --timeout 4m
 contains "$err" "restarting what hangs: node2"
-rm -r "$test_dir/first-node5"
-keep_key node5 first-node5
+
+# two are lost at the same time
+lose node1
+lose node5
+expect 0 memories heal members --timeout 4m
+equal "$(names)" "node1 node2 node3 node4 node5"
+
+for node in node1 node2 node3 node4 node5; do keep_key $node first-$node; done
+equal "$(ports_open_to first-node1)" 10
 
 # two go, a founder among them; nothing of them is left
 # cut off before that, the cluster stops with all its members, and starts with them to let the two go
@@ -100,12 +112,7 @@ equal "$(field '["restarts"][0]["node"]') $(field '["restarts"][1]["node"]')" "n
 contains "$(ask node3 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
 
 # one whose machine is lost does not come back empty by itself, but by heal
-expect 0 memories show members --json
-directory=$MEMORIES_STATE_DIR/local/$(field '["id"]')/nodes/node4
-kill -9 "$(cut -d' ' -f1 "$directory/lock")"
-is_gone() { ! pgrep -f "etcd --name node4 .*$directory" >/dev/null; }
-wait_until 20 is_gone
-rm -rf "$directory"
+lose node4
 expect 1 memories start members
 contains "$err" "memories heal"
 # The other two are the majority: neither restarts for the revocation before the new one has joined.

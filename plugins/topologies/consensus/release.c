@@ -38,8 +38,8 @@ static bool is_leaving(const struct release *release, const char *name)
     return false;
 }
 
-/* The spec has the nodes of the deployment after the change. */
-static bool is_replaced(const struct release *release, const char *name)
+/* The spec has the nodes of the deployment after the change: a leaving node that is in it is replaced. */
+static bool is_in_spec(const struct release *release, const char *name)
 {
     json_object *nodes = json_get_array(json_get_object(release->cluster.request, "spec"), "nodes");
     for (size_t i = 0; i < json_count(nodes); i++)
@@ -117,12 +117,29 @@ static void wait_on(struct release *release, const char *name, const struct memo
         cluster_keep(&release->cluster, plugin_format(call, "%s leaves: %s", name, http_problem(call, response)));
 }
 
-/* For a member that is not in the list, or no longer: adds its successor, if its node is replaced. */
+/* Whether all nodes of the spec but this one are in the list, and all members in it are healthy. */
+static bool is_only_one_missing(const struct release *release, const struct member *member, json_object *list)
+{
+    size_t wanted = json_count(json_get_array(json_get_object(release->cluster.request, "spec"), "nodes"));
+    for (size_t i = 0; i < release->cluster.count; i++) {
+        const struct member *other = &release->cluster.members[i];
+        if (other == member || !cluster_find_listed(list, other))
+            continue;
+        if (!other->healthy)
+            return false;
+        wanted -= is_in_spec(release, other->name);
+    }
+    return wanted == 1;
+}
+
+/* For a member that is not in the list, or no longer: adds its successor, if its node is replaced. This is left to
+ * `converge` if several nodes have to join, which they do in a fixed order; and while another member is down, because
+ * etcd then accepts no new one. */
 static int32_t announce(struct release *release, const struct member *member, json_object *list)
 {
     struct cluster *cluster = &release->cluster;
-    if (!is_replaced(release, member->name) || cluster_has_learner(list))
-        return MEMORIES_OK; /* converge adds the next ones, one after the other */
+    if (!is_in_spec(release, member->name) || cluster_has_learner(list) || !is_only_one_missing(release, member, list))
+        return MEMORIES_OK;
     const struct memories_http_response *response;
     int32_t code = cluster_add_learner(cluster, member, &response);
     if (!code && response->status != 200)
@@ -136,7 +153,7 @@ static int32_t remove_member(struct release *release, const struct member *membe
     json_object *entry = cluster_find_listed(list, member);
     const char *name = json_get_string(entry, "name");
     bool has_started = name && *name; /* else it was added, and its etcd has not started yet */
-    bool is_successor = entry && !has_started && is_replaced(release, member->name);
+    bool is_successor = entry && !has_started && is_in_spec(release, member->name);
     if (!entry || is_successor) {
         int32_t code = entry ? MEMORIES_OK : announce(release, member, list);
         if (!code && !release->waiting && json_add_string(release->released, member->name))
