@@ -60,7 +60,7 @@ print(sorted({action for one in json.load(open(sys.argv[1]))["Statement"]
 # What the manual says may be left out, where nothing needs it.
 aws_steer policy "$(python3 -c 'import json, sys
 document = json.load(open(sys.argv[1]))
-document["Statement"] = [one for one in document["Statement"] if one["Sid"] in ("Look", "Network", "Instances", "Marks", "Own")]
+document["Statement"] = [one for one in document["Statement"] if one["Sid"] in ("Look", "Network", "Routes", "Instances", "Marks", "Own")]
 document["Statement"][0]["Action"] = [action for action in document["Statement"][0]["Action"] if action.startswith("ec2:")]
 print(json.dumps(document))' "$srcdir/docs/providers/aws-policy.json")"
 expect 0 memories deploy --name plain "$srcdir/tests/golden/aws/private.yaml"
@@ -91,3 +91,18 @@ expect 1 memories stop mine
 contains "$err" "not authorized to perform: ec2:StopInstances"
 aws_allow_unmarked
 gone mine
+
+# … and each part of their networks. The denial is not taken for a sign that the object is gone.
+for case in vpc:DetachInternetGateway subnet:DeleteSubnet natGateway:DeleteNatGateway address:ReleaseAddress \
+    routeTable:DisassociateRouteTable; do
+    kind=${case%:*}
+    aws_steer policy "$(cat "$srcdir/docs/providers/aws-policy.json")"
+    expect 0 memories deploy --name mine "$srcdir/tests/golden/aws/private.yaml"
+    ids=$(aws_ask "json.dumps([one['id'] for one in state['$kind']])")
+    aws_steer untag "$ids"
+    expect 1 memories delete mine
+    contains "$err" "not authorized to perform: ec2:${case#*:}"
+    aws_is "json.dumps([one['id'] for one in state['$kind']])" "$ids"
+    aws_allow_unmarked
+    gone mine
+done

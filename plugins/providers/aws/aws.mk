@@ -13,6 +13,8 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/credential_sts.c \
 	plugins/providers/aws/credentials.c \
 	plugins/providers/aws/credentials.h \
+	plugins/providers/aws/denial.c \
+	plugins/providers/aws/denial.h \
 	plugins/providers/aws/discover.c \
 	plugins/providers/aws/discover_choices.c \
 	plugins/providers/aws/discover.h \

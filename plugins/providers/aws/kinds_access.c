@@ -8,6 +8,7 @@
 #include "plugins/common/cloud/calls.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
+#include "plugins/providers/aws/denial.h"
 #include "plugins/providers/aws/failure.h"
 #include "plugins/providers/aws/firewall.h"
 #include "plugins/providers/aws/holders.h"
@@ -38,30 +39,6 @@ static void group_look(const struct snapshot *snapshot, const struct object *obj
     kind_look(snapshot, object, "groupId", observed);
 }
 
-/* A policy that allows requests by an object's tags also denies those about a security group that is deleted, or not
- * visible yet. So AWS is asked for the group. */
-static bool is_unseen_group(struct objects *objects, const char *id, const struct memories_error_detail *error)
-{
-    if (error->code != MEMORIES_DENIED)
-        return false;
-    AUTO_JSON json_object *parameters = json_object_new_object();
-    json_object *filter = json_add_new_object(json_set_new_array(parameters, "Filter"));
-    const struct aws_request request = { &aws_ec2, "DescribeSecurityGroups", parameters };
-    struct aws_reply reply;
-    if (json_set_string(filter, "Name", "group-id") || json_add_string(json_set_new_array(filter, "Value"), id) ||
-        aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, &reply))
-        return false;
-    bool is_unseen = !reply.error.code && !json_count(json_get_array(reply.document, "securityGroupInfo"));
-    aws_replies_clear(&reply, 1);
-    return is_unseen;
-}
-
-static bool group_is_unseen(struct objects *objects, const struct object *object,
-                            const struct memories_error_detail *error)
-{
-    return is_unseen_group(objects, object_text(object, "id"), error);
-}
-
 static const struct holder group_holders[] = {
     { "id", "group-id", HOLDERS_INTERFACES },
     { "id", "ip-permission.group-id", HOLDERS_GROUPS },
@@ -79,7 +56,6 @@ const struct kind kind_security_group = {
     .fill = group_fill,
     .fill_destroy = group_fill_destroy,
     .holders = group_holders,
-    .is_unseen = group_is_unseen,
     .made = group_made,
     .made_state = MEMORIES_STATE_READY,
     .look = group_look,
@@ -177,6 +153,8 @@ static int32_t change_rules(struct objects *objects, struct object *object, cons
     if (!json_count(rules))
         return MEMORIES_OK;
     int32_t code = aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, &reply);
+    if (!code)
+        code = denial_examine(objects, &request, &reply);
     bool nothing_to_do = !code && done(reply.code);
     if (!code && !nothing_to_do)
         *error = reply.error;
@@ -187,12 +165,6 @@ static int32_t change_rules(struct objects *objects, struct object *object, cons
                                                           : change_rules(objects, object, action, one, done, error);
     }
     return code;
-}
-
-static bool rules_are_unseen(struct objects *objects, const struct object *object,
-                             const struct memories_error_detail *error)
-{
-    return is_unseen_group(objects, object_text(object, "group"), error);
 }
 
 /* New rules are added before old ones are removed. */
@@ -206,7 +178,7 @@ static int32_t set_rules(struct objects *objects, json_object *present)
     int32_t code = change_rules(objects, object, "AuthorizeSecurityGroupIngress", added, failure_is_duplicate, &error);
     if (!code && !error.code)
         code = change_rules(objects, object, "RevokeSecurityGroupIngress", removed, failure_is_not_found, &error);
-    if (!code && (error.code == MEMORIES_NOT_FOUND || rules_are_unseen(objects, object, &error)))
+    if (!code && error.code == MEMORIES_NOT_FOUND)
         object_fail_unsettled(objects, object, &error);
     else if (!code && error.code)
         object_fail(objects, object, &error);
@@ -262,7 +234,6 @@ const struct kind kind_security_group_rules = {
     .create = "AuthorizeSecurityGroupIngress", /* as it is counted beforehand */
     .destroy = "RevokeSecurityGroupIngress",
     .fill_destroy = rules_fill_destroy,
-    .is_unseen = rules_are_unseen,
     .made = rules_made,
     .made_state = MEMORIES_STATE_READY,
     .look = rules_look,

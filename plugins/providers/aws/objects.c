@@ -6,6 +6,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
+#include "plugins/providers/aws/denial.h"
 #include "plugins/providers/aws/failure.h"
 #include "plugins/providers/aws/holders.h"
 #include "plugins/providers/aws/kinds.h"
@@ -102,6 +103,8 @@ int32_t objects_ask(struct objects *objects, const struct errand *errand, void *
     if (!code && count)
         code = aws_send(&aws_of(objects)->client, call, objects->region, requests, count, replies);
     for (size_t i = 0; i < count; i++) {
+        if (!code)
+            code = denial_examine(objects, &requests[i], &replies[i]);
         int32_t taken = errand->take(objects, asked[i], user_data, code, &replies[i]);
         code = code ? code : taken;
         json_object_put(requests[i].parameters);
@@ -199,8 +202,7 @@ int32_t objects_create(struct objects *objects)
 
 static void take_removal(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
-    bool is_unseen = failure_is_not_found(reply->code) ||
-                     (object->kind->is_unseen && object->kind->is_unseen(objects, object, &reply->error));
+    bool is_unseen = failure_is_not_found(reply->code);
     if (is_unseen && object_may_be_hidden(objects, object))
         return;
     if (!reply->error.code || is_unseen) {

@@ -45,8 +45,6 @@ struct kind {
     int (*fill)(const struct objects *objects, const struct object *object, json_object *parameters);
     int (*fill_destroy)(const struct object *object, json_object *parameters);
     const struct holder *holders; /* what may still use it when AWS refuses to delete it; NULL: it is not asked */
-    /* Whether a refusal may only mean that the object is deleted, or not visible yet. NULL: it never does. */
-    bool (*is_unseen)(struct objects *objects, const struct object *object, const struct memories_error_detail *error);
     /* The outputs, out of the reply to the creating request (NULL: it has been there already). NULL: no memory. */
     json_object *(*made)(const struct object *object, json_object *reply);
     uint32_t made_state; /* READY, or PENDING: it takes its time */

@@ -53,6 +53,7 @@ FILTERS = {"vpc-id": "vpcId", "subnet-id": "subnetId", "instance-state-name": "i
            "attachment.vpc-id": "attachmentSet.vpcId", "group-name": "groupName", "group-id": "groupSet.groupId",
            "internet-gateway-id": "internetGatewayId", "route-table-id": "routeTableId", "allocation-id": "allocationId",
            "nat-gateway-id": "natGatewayId",
+           "association.route-table-association-id": "associationSet.routeTableAssociationId",
            "ip-permission.group-id": "ipPermissions.groups.groupId",
            "association.main": "associationSet.main", "instance-id": "instanceId", "cidr-block": "cidrBlock",
            "client-token": "clientToken", "private-ip-address": "privateIpAddress", "name": "name",

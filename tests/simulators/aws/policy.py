@@ -22,7 +22,12 @@ CHANGED = {"CreateTags": "ResourceId", "ModifyInstanceAttribute": "InstanceId",
            "MonitorInstances": "InstanceId", "StartInstances": "InstanceId",
            "StopInstances": "InstanceId", "TerminateInstances": "InstanceId", "UnmonitorInstances": "InstanceId",
            "AuthorizeSecurityGroupIngress": "GroupId",
-           "RevokeSecurityGroupIngress": "GroupId", "DeleteSecurityGroup": "GroupId"}
+           "RevokeSecurityGroupIngress": "GroupId", "DeleteSecurityGroup": "GroupId",
+           "AssociateRouteTable": "RouteTableId SubnetId", "DisassociateRouteTable": "AssociationId",
+           "AttachInternetGateway": "InternetGatewayId VpcId", "DetachInternetGateway": "InternetGatewayId VpcId",
+           "CreateRoute": "RouteTableId", "DeleteRoute": "RouteTableId", "DeleteRouteTable": "RouteTableId",
+           "DeleteInternetGateway": "InternetGatewayId", "DeleteNatGateway": "NatGatewayId", "DeleteSubnet": "SubnetId",
+           "DeleteVpc": "VpcId", "ReleaseAddress": "AllocationId"}
 
 
 class Policy:
@@ -56,8 +61,10 @@ def _allows(statement, action, resource, keys):
 
 
 def _marks(world, identity):
-    """The keys by which a policy can tell whose a resource is; none of what is not there, or a group that is not shown yet."""
-    if identity and identity.startswith("sg-") and not world.is_visible(identity):
+    """The keys by which a policy can tell whose a resource is; none of what is not there, or is not shown yet."""
+    if identity and identity.startswith("rtbassoc-"):  # it has the tags of its table
+        identity = next((one["id"] for one in world.kind("routeTable").values() if identity in one["subnets"]), None)
+    if identity and not identity.startswith("i-") and not world.is_visible(identity):
         return {}
     found = next((things[identity] for (region, _), things in world.objects.items()
                   if region == world.region and identity in things), {"tags": {}})
@@ -65,7 +72,7 @@ def _marks(world, identity):
 
 
 def _ec2_needs(world, action, parameters):
-    named = _list(parameters[CHANGED[action]]) if action in CHANGED else [None]
+    named = [one for name in CHANGED.get(action, "").split() for one in _list(parameters.get(name))] or [None]
     for identity in named:
         yield f"ec2:{action}", "*", _marks(world, identity)
     if "TagSpecification" in parameters:
@@ -95,6 +102,17 @@ def _iam_needs(world, action, parameters):
         yield "iam:PassRole", _arn(world, "role", parameters["RoleName"]), {}
 
 
+def _resources(world, service, action, parameters):
+    """The ARNs that a call to CloudWatch or SNS is about."""
+    place = f"{world.region}:{ACCOUNT}"
+    if action in ("PutMetricAlarm", "DeleteAlarms"):
+        names = parameters.get("AlarmNames") or [parameters.get("AlarmName")]
+        return [f"arn:aws:cloudwatch:{place}:alarm:{name}" for name in names]
+    if service == "sns":
+        return [parameters.get("TopicArn") or f"arn:aws:sns:{place}:{parameters.get('Name')}"]
+    return ["*"]
+
+
 def _needs(world, service, action, parameters):
     """(action, resource, keys of the context)"""
     if service == "ec2":
@@ -102,6 +120,7 @@ def _needs(world, service, action, parameters):
     elif service == "iam":
         yield from _iam_needs(world, action, parameters)
     else:
-        yield f"{PREFIXES.get(service, service)}:{action}", "*", {}
-        if parameters.get("tags") or parameters.get("Tags"):
-            yield TAGGING.get(action, f"{service}:TagResource"), "*", {}
+        for resource in _resources(world, service, action, parameters):
+            yield f"{PREFIXES.get(service, service)}:{action}", resource, {}
+            if parameters.get("tags") or parameters.get("Tags"):
+                yield TAGGING.get(action, f"{service}:TagResource"), resource, {}
