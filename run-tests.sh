@@ -9,7 +9,7 @@
 . "$(dirname "$0")/scripts/common.sh"
 # docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
 test_packages='check g++ python3 curl docker.io etcd-client iptables uidmap clang abigail-tools doxygen openssl xz-utils systemd-container
-    golang-go'
+    golang-go python3-yaml'
 lint_packages='clang-format shellcheck flake8 mypy'
 
 quick=
