@@ -246,12 +246,10 @@ static int switch_on_members(struct session *session, memories_error **error)
 }
 
 /* The topology has to reach the nodes to release some: they need valid certificates, and have to be switched on. */
-static int release(struct session *session, memories_error **error)
+static int release(struct session *session, bool goes, memories_error **error)
 {
-    bool goes = false, all;
-    int failed = session_has_leaving(session, &goes, error);
-    if (!failed && goes && session->certificates_ended)
-        failed = renew_staying(session, &all, error);
+    bool all;
+    int failed = goes && session->certificates_ended ? renew_staying(session, &all, error) : 0;
     if (!failed && goes && session->topology->ops.topology.release)
         failed = switch_on_members(session, error);
     return failed ? failed : session_release(session, error);
@@ -311,10 +309,10 @@ static bool choose_elsewhere(struct session *session)
     return chosen;
 }
 
-/* nodes: {name: true} of those that stay as they are, or NULL. */
+/* nodes: {name: true} of running nodes that stay as they are, or NULL. */
 static int make_all_except(struct session *session, json_object *nodes, memories_error **error)
 {
-    const struct engine_exceptions exceptions = { .nodes = nodes };
+    const struct engine_exceptions exceptions = { .nodes = nodes, .are_running = true };
     for (;;) {
         AUTO_ERROR memories_error *problem = NULL;
         int failed = session_run_engine_except(session, json_get_array(session->record, "resources"), false,
@@ -333,10 +331,10 @@ static int make_all(struct session *session, memories_error **error)
 }
 
 /* No working node restarts for a revocation list before the cluster is whole again: it may be needed for the majority.
- * An update does not wait for that, because its change may be what repairs the cluster. */
-static int repair_before_revoking(struct session *session, memories_error **error)
+ * Only an update that removes no node does not wait for that, because its change may be what repairs the cluster. */
+static int repair_before_revoking(struct session *session, bool have_left, memories_error **error)
 {
-    if (!strcmp(session->reason, "update") || session->certificates_ended)
+    if ((!strcmp(session->reason, "update") && !have_left) || session->certificates_ended)
         return 0;
     AUTO_JSON json_object *unaware = old_keys_unaware_nodes(session, error);
     if (!unaware || !json_object_object_length(unaware))
@@ -344,7 +342,12 @@ static int repair_before_revoking(struct session *session, memories_error **erro
     int failed = make_all_except(session, unaware, error);
     if (!failed && !strcmp(session->reason, "heal"))
         failed = session_revive(session, error);
-    return failed ? failed : session_converge(session, error);
+    if (!failed)
+        failed = session_converge(session, error);
+    /* The nodes that stay have not got the new configuration yet, so going back would not help. */
+    if (failed && *error)
+        (*error)->is_unhealthy = false;
+    return failed;
 }
 
 static const char *describe(enum rotation step)
@@ -374,11 +377,14 @@ static int finish_rotation(struct session *session, memories_error **error)
 
 static int make_running(struct session *session, bool wait, memories_error **error)
 {
+    bool goes = false;
     int failed = session_prepare_secrets(session, error);
     if (!failed)
-        failed = release(session, error);
+        failed = session_has_leaving(session, &goes, error);
     if (!failed)
-        failed = repair_before_revoking(session, error);
+        failed = release(session, goes, error);
+    if (!failed)
+        failed = repair_before_revoking(session, goes, error);
     if (!failed)
         failed = make_all(session, error);
     if (failed) {

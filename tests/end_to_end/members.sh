@@ -120,6 +120,13 @@ others=$(pgrep -f "etcd --name node[23] .*$test_dir")
 expect 1 memories heal members --fault consensus:converge:1:failed
 expect 1 memories resume members --fault consensus:converge:1:failed
 equal "$(pgrep -f "etcd --name node[23] .*$test_dir")" "$others"
+# Killed while the first of them restarts, it goes on there.
+first=$(pgrep -f "etcd --name node2 .*$test_dir")
+memories --quiet resume members >"$test_dir/resumed" 2>&1 &
+has_restarted() { pgrep -f "etcd --name node2 .*$test_dir" | grep -qvx "$first"; }
+wait_until 60 has_restarted
+kill -9 $!
+wait $! || true
 expect 0 memories heal members
 equal "$(names)" "node2 node3 node4"
 contains "$(ask node4 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=

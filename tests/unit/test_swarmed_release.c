@@ -278,7 +278,7 @@ START_TEST(who_is_not_listed_may_go)
     fake_swarm_add("worker-1", false);
     swarmed_plan(1, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['worker-2']}");
-    expect_done("worker-2", "");
+    expect_done("worker-2", "new tokens\n");
 }
 END_TEST
 

@@ -314,7 +314,7 @@ static int32_t release_nodes(struct release *release)
     struct swarm *swarm = &release->swarm;
     size_t *goers = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *goers), count = 0;
     struct node_change *changes = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *changes);
-    size_t change_count = 0;
+    size_t change_count = 0, unlisted = 0;
     if (!goers || !changes)
         return plugin_no_memory(swarm->call);
     choose_demoted(release);
@@ -322,18 +322,20 @@ static int32_t release_nodes(struct release *release)
         if (!release->leaving[i])
             continue;
         if (!swarm->nodes[i].listed)
-            release->released[i] = true;
+            unlisted++;
         else if (may_leave(release, i))
             goers[count++] = i;
         else
             change_count += next_change(release, &swarm->nodes[i], &changes[change_count]);
     }
     int32_t code = swarm_update_nodes(swarm, changes, change_count);
-    /* The tokens come first: once a node is off the list, no later call would know that they are due. */
+    /* The tokens come first: once a node is released, no later call would know that they are due. */
     bool rotated = false;
-    if (!code && count)
+    if (!code && (count || unlisted))
         code = credentials_rotate_tokens(swarm, &rotated);
-    return rotated ? forget(release, goers, count) : code;
+    for (size_t i = 0; rotated && i < swarm->count; i++)
+        release->released[i] = release->leaving[i] && !swarm->nodes[i].listed;
+    return rotated && count ? forget(release, goers, count) : code;
 }
 
 /* ---- can it be at all? ---- */
