@@ -80,6 +80,8 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(result["deployment_id"], deployment.id)
         manager = DeploymentManager()
         self.assertEqual([found["id"] for found in manager.list_deployments()], [deployment.id])
+        self.assertEqual(len(manager.list_deployments(name="li*", status="running")), 1)
+        self.assertEqual(manager.list_deployments(name="li*", topology="swarmed"), [])
         self.assertEqual(len(manager.get_deployment("life")["resources"]), 4)
         self.assertEqual(deployment.get_cluster_status()["leader"], "node1")
         self.assertEqual(deployment.get_environment()["variables"]["MEMORIES_DEPLOYMENT"], deployment.id)

@@ -3,6 +3,7 @@
 import ctypes
 import json
 from contextlib import contextmanager
+from fnmatch import fnmatchcase
 from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, Optional, Union
 
 from . import _background
@@ -109,14 +110,18 @@ class DeploymentManager:
 
     # ---- Looking ----
 
-    def list_deployments(self) -> List[Document]:
-        """All deployments, oldest first: id, name, type, provider, status, created_at."""
+    def list_deployments(
+        self, *, topology: str = "*", provider: str = "*", name: str = "*", status: str = "*"
+    ) -> List[Document]:
+        """The deployments, oldest first: id, name, type, provider, status, created_at. The arguments are filters, with
+        the wildcards of a shell."""
+        patterns = {"type": topology, "provider": provider, "name": name, "status": status}
 
         def work(call: Call) -> Any:
             return call.document(call.library.memories_list(call.context, call.error), "deployment_list")
 
         found: List[Document] = make_call(self._settings, work)
-        return found
+        return [one for one in found if all(fnmatchcase(one.get(key) or "", patterns[key]) for key in patterns)]
 
     def get_deployment(self, deployment: str) -> Document:
         """One deployment as it is now, with its resources."""
