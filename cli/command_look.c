@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "cli/command.h"
 #include "cli/report.h"
@@ -282,19 +283,38 @@ static void print_holder(json_object *status)
     printf(" changes it since %s\n", document_string(holder, "since"));
 }
 
-/* Prints the programs that keep failing, with their last lines. */
+/* "Last lines of web on node1:" */
+static void print_program_title(const char *what, json_object *entry)
+{
+    printf("\nLast %s of ", what);
+    text_put(stdout, document_string(entry, "name"));
+    fputs(" on ", stdout);
+    text_put(stdout, document_string(entry, "node"));
+    putchar(':');
+}
+
+static void print_last_start(json_object *entry)
+{
+    time_t started = (time_t)(json_object_get_int64(json_object_object_get(entry, "started_ms")) / 1000);
+    struct tm parts;
+    char text[32];
+    if (!started || !gmtime_r(&started, &parts) || !strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts))
+        return;
+    print_program_title("start", entry);
+    printf(" %s\n", text);
+}
+
+/* Prints the programs that keep failing, with their last start and their last lines. */
 static void print_programs(json_object *programs)
 {
     for (size_t i = 0; programs && i < json_object_array_length(programs); i++) {
         json_object *entry = json_object_array_get_idx(programs, i);
         const char *lines = document_string(entry, "last_lines");
+        print_last_start(entry);
         if (!lines)
             continue;
-        fputs("\nLast lines of ", stdout);
-        text_put(stdout, document_string(entry, "name"));
-        fputs(" on ", stdout);
-        text_put(stdout, document_string(entry, "node"));
-        fputs(":\n", stdout);
+        print_program_title("lines", entry);
+        putchar('\n');
         print_lines(stdout, lines);
     }
 }

@@ -171,6 +171,13 @@ clear_cloud_environment() {
     HOME=$test_dir/home
     mkdir -p "$HOME"
     export HOME AWS_EC2_METADATA_DISABLED=true NO_GCE_CHECK=true MEMORIES_ADDRESS_URL=
+    # Simulators invent addresses. Outside of a network of its own, no test may log in to them.
+    if [ -z "${MEMORIES_TEST_ALONE:-}${MEMORIES_TEST_MACHINES:-}" ]; then
+        mkdir -p "$test_dir/no-ssh"
+        printf '#!/bin/sh\nexit 255\n' >"$test_dir/no-ssh/ssh"
+        chmod +x "$test_dir/no-ssh/ssh"
+        case $(command -v ssh) in "$test_dir"/*) ;; *) PATH=$test_dir/no-ssh:$PATH ;; esac
+    fi
 }
 
 # walk PROGRAM CLOUD [ARGUMENT…]

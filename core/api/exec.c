@@ -174,7 +174,8 @@ static int ask_provider(struct execution *execution, json_object *node, memories
 
 static int execute(struct execution *execution, memories_error **error)
 {
-    execution->resources = session_refresh(execution->session, error);
+    if (!execution->resources)
+        execution->resources = session_refresh(execution->session, error);
     AUTO_JSON json_object *request =
         execution->resources ? session_topology_request(execution->session, "status", execution->resources, error)
                              : NULL;
@@ -203,6 +204,7 @@ json_object *exec_command_on(struct session *session, const struct node_command 
                                    .options = &options,
                                    .words = words,
                                    .result = result,
+                                   .resources = json_ref(command->resources),
                                    .restart = command->restart,
                                    .is_unattended = true,
                                    .trust = command->trust };

@@ -3,6 +3,7 @@
 #define CORE_API_EXEC_H
 
 #include "core/api/session.h"
+#include "core/base/text.h"
 
 /* The exit code of ssh when it can't log in or has lost the connection. */
 #define EXEC_NO_CONNECTION 255
@@ -15,13 +16,15 @@ enum exec_trust {
 
 struct node_command {
     const char *node;         /* NULL: the only node, or else the first one that is ready */
+    json_object *resources;   /* the present ones, if the caller has them; NULL: the provider is asked */
     const char *const *words; /* the last one is NULL; or NULL, with: */
     const char *restart;      /* the service that is to be restarted there: the provider knows the command */
     enum exec_trust trust;
     /* For node_command_run: */
-    const char *doing;  /* what the node can't do when the command fails */
-    int file;           /* what the command reads, or 0 */
-    int64_t timeout_ms; /* 0: none */
+    const char *doing;   /* what the node can't do when the command fails */
+    int file;            /* what the command reads, or 0 */
+    struct text *output; /* gets the first MiB of its standard output, without NULs; NULL: that is for errors only */
+    int64_t timeout_ms;  /* 0: none */
 };
 
 /* The command for programs, which can't answer questions of ssh. New reference to an array of words. */

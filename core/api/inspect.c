@@ -85,7 +85,8 @@ memories_cluster_status *memories_status(memories_context *context, const char *
         return NULL;
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *status = resources ? inspect_status(session, resources, error) : NULL;
-    int failed = !status || certificates_report(session->secrets, session->id, resources, status, error);
+    int failed = !status || programs_judge_units(session, resources, status, error) ||
+                 certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (record_put_holder(status, session->record) ||
                     (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))
         failed = error_no_memory(error);

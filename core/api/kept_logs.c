@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/api/programs.h"
 #include "core/api/service_logs.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -88,11 +89,27 @@ static char *write_kept(const struct session *session, const char *text, size_t 
     return STEAL(path);
 }
 
-/* Only for providers whose logs cost nothing: a cloud's logs come minutes late, and each call is billed. There,
- * --keep-on-failure helps. */
-char *kept_logs_save(struct session *session)
+/* The logs as the nodes themselves have them. */
+static void keep_units(struct session *session, struct keeper *keeper, const memories_error *problem)
 {
-    if (!json_get_bool(session->provider->description, "cheap_read", false))
+    /* The error has such lines only if the nodes could be asked a moment ago. */
+    bool can_ask = memories_error_output(problem);
+    AUTO_JSON json_object *programs = can_ask ? programs_of_failed_units(session, problem, LINES_KEPT) : NULL;
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        const char *lines = json_get_string(program, "last_lines");
+        AUTO_FREE char *text = lines ? text_format("==> %s <==\n%s", json_get_string(program, "name"), lines) : NULL;
+        if (text)
+            keep(json_get_string(program, "node"), text, strlen(text), keeper);
+    }
+}
+
+/* A cloud's log service is not asked: its lines come minutes late, and each call is billed. Its nodes are, if the
+ * deployment got as far as waiting for them. */
+char *kept_logs_save(struct session *session, const memories_error *problem)
+{
+    bool is_cheap = json_get_bool(session->provider->description, "cheap_read", false);
+    if (!is_cheap && !(problem && problem->is_from_converge))
         return NULL;
     struct keeper keeper = { .text = TEXT_INIT };
     struct call_environment environment = session->environment;
@@ -102,7 +119,10 @@ char *kept_logs_save(struct session *session)
     AUTO_ERROR memories_error *ignored = NULL; /* what was read before an error is kept */
     const struct log_request wanted = { .lines = LINES_KEPT };
     keep_services(session, &keeper, &wanted);
-    logs_of_nodes(session, &environment, &wanted, &ignored);
+    if (is_cheap)
+        logs_of_nodes(session, &environment, &wanted, &ignored);
+    else
+        keep_units(session, &keeper, problem);
     size_t bytes = keeper.text.length;
     AUTO_FREE char *text = text_take(&keeper.text);
     free(keeper.node);

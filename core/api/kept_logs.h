@@ -5,7 +5,8 @@
 #include "core/api/session.h"
 
 /* Copies the end of the nodes' logs to STATE_DIR/failed/ID.log before the nodes are removed. Returns the path, a new
- * string, or NULL if there was nothing to keep or it could not be kept. Only the newest of these files stay. */
-char *kept_logs_save(struct session *session);
+ * string, or NULL if there was nothing to keep or it could not be kept. Only the newest of these files stay.
+ * problem: why the deployment has failed. */
+char *kept_logs_save(struct session *session, const memories_error *problem);
 
 #endif

@@ -7,12 +7,24 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 
-/* What ssh itself fails with is none of the node's doing. */
+#define OUTPUT_BYTES_MAX (1u << 20)
+
+static int keep_output(const char *bytes, size_t count, void *user_data)
+{
+    struct text *output = user_data;
+    for (size_t i = 0; i < count && output->length < OUTPUT_BYTES_MAX; i++)
+        if (bytes[i])
+            text_append_bytes(output, bytes + i, 1);
+    return 0;
+}
+
+/* Tells a failure of ssh itself from one of the command on the node. */
 static int explain(struct session *session, const struct node_command *command, struct child_result *result,
                    memories_error **error)
 {
     const char *name = command->node;
-    bool has_come = result->code != EXEC_NO_CONNECTION;
+    bool is_silent = result->end == CHILD_LATE && command->output && !command->output->length;
+    bool has_come = result->code != EXEC_NO_CONNECTION && !is_silent;
     int code = has_come ? MEMORIES_FAILED : MEMORIES_TRANSIENT;
     if (result->end == CHILD_WELL)
         return 0;
@@ -46,6 +58,8 @@ int node_command_run(struct session *session, const struct node_command *command
         return error_no_memory(error);
     const struct child child = { .arguments = arguments,
                                  .input = command->file,
+                                 .on_output = command->output ? keep_output : NULL,
+                                 .user_data = command->output,
                                  .cancel = &session->context->cancel,
                                  .timeout_ms = command->timeout_ms };
     struct child_result result;

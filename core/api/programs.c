@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "core/api/inspect.h"
+#include "core/api/units.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -83,6 +85,8 @@ static json_object *find_troubled(json_object *programs)
 /* Adds the last lines to the first of `programs`. Only their nodes are asked. */
 static int add_last_lines(struct session *session, json_object *resources, json_object *programs)
 {
+    if (units_are_used(session)) /* they have come with their lines */
+        return 0;
     AUTO_JSON json_object *nodes = json_object_new_object();
     AUTO_JSON json_object *asked = json_object_new_array();
     for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++)
@@ -178,7 +182,24 @@ int programs_judge_status(struct session *session, json_object *resources, json_
     return failed ? error_no_memory(error) : 0;
 }
 
+int programs_judge_units(struct session *session, json_object *resources, json_object *status, memories_error **error)
+{
+    if (!units_are_used(session))
+        return 0;
+    AUTO_JSON json_object *programs = units_ask(session, resources, status, LINES_SHOWN);
+    return programs ? programs_judge_status(session, resources, programs, status, error) : error_no_memory(error);
+}
+
 /* ---- In an error ---- */
+
+json_object *programs_of_failed_units(struct session *session, const memories_error *problem, uint32_t lines)
+{
+    if (!problem || !problem->is_from_converge || !units_are_used(session))
+        return NULL;
+    AUTO_JSON json_object *resources = store_resource_list(session->store, session->id, NULL);
+    AUTO_JSON json_object *status = inspect_topology(session, resources, NULL, NULL);
+    return status ? units_ask(session, resources, status, lines) : NULL;
+}
 
 /* message: the error's message, which may have said the same already. */
 static void print_program(struct text *text, json_object *program, const char *message)
@@ -214,10 +235,12 @@ static bool may_be_a_program(int code)
 void programs_explain(struct session *session, memories_error **error)
 {
     int code = memories_error_code(*error);
-    if (!may_be_a_program(code) || !session->provider->ops.provider.programs)
+    if (!may_be_a_program(code))
         return;
     AUTO_JSON json_object *resources = store_resource_list(session->store, session->id, NULL);
-    AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
+    AUTO_JSON json_object *programs = programs_of_failed_units(session, *error, LINES_SHOWN);
+    if (!programs && resources)
+        programs = programs_ask(session, resources, 0, NULL);
     AUTO_JSON json_object *shown = find_troubled(programs);
     /* all programs run, and yet the topology waited too long: the last lines of a few may still help */
     if (shown && !json_count(shown) && code == MEMORIES_TIMEOUT && json_count(programs) <= SHOWN_MAX) {

@@ -1,8 +1,8 @@
 /*
  * programs.h - the state of the programs on the nodes
  *
- * A node can be ready while its program keeps ending. Providers that know the programs have the slot `programs`. With
- * other providers, no program is ever in trouble.
+ * A node can be ready while its program keeps ending. Providers that know the programs have the slot `programs`. Nodes
+ * with a systemd of their own can be asked themselves (units.h). Otherwise no program is ever in trouble.
  */
 #ifndef CORE_API_PROGRAMS_H
 #define CORE_API_PROGRAMS_H
@@ -27,6 +27,12 @@ int programs_add_uptimes(json_object *programs, json_object *request);
  * is degraded. */
 int programs_judge_status(struct session *session, json_object *resources, json_object *programs, json_object *status,
                           memories_error **error);
+
+/* The same with what the nodes' own systemd knows. */
+int programs_judge_units(struct session *session, json_object *resources, json_object *status, memories_error **error);
+/* After work that has failed with `problem`: the programs of the nodes that are not healthy, as their own systemd knows
+ * them. New reference; NULL if they are not the cause, or can't be asked in this way. */
+json_object *programs_of_failed_units(struct session *session, const memories_error *problem, uint32_t lines);
 
 /* To be called when work on the deployment has failed: adds the last lines of the programs that may be the reason. */
 void programs_explain(struct session *session, memories_error **error);

@@ -54,20 +54,12 @@ static int converge(struct session *session, bool releases_data, json_object **a
     return session_repeat(session, &steps, answer, error);
 }
 
-/* Whether a failure of `converge` says something about the deployment. It does not if the caller ended the wait. */
-static bool is_verdict(const struct session *session, int code)
-{
-    if (code == MEMORIES_TIMEOUT)
-        return !session_is_out_of_time(session);
-    return code != MEMORIES_CANCELLED && code != MEMORIES_BUSY && code != MEMORIES_NO_MEMORY;
-}
-
 int session_converge(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *answer = NULL;
     int failed = session->topology->ops.topology.converge ? converge(session, false, &answer, error) : 0;
-    if (failed && is_verdict(session, failed))
-        error_unhealthy(error);
+    if (failed && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY && failed != MEMORIES_NO_MEMORY)
+        error_from_converge(error, failed != MEMORIES_TIMEOUT || !session_is_out_of_time(session));
     return failed ? failed : store_result(session, answer, error);
 }
 

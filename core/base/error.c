@@ -119,10 +119,12 @@ void error_deployment(memories_error **error, const char *id)
         (*error)->deployment_id = strdup(id);
 }
 
-void error_unhealthy(memories_error **error)
+void error_from_converge(memories_error **error, bool is_unhealthy)
 {
-    if (error && *error && *error != &out_of_memory)
-        (*error)->is_unhealthy = true;
+    if (error && *error && *error != &out_of_memory) {
+        (*error)->is_from_converge = true;
+        (*error)->is_unhealthy = is_unhealthy;
+    }
 }
 
 void error_needs_heal(memories_error **error)
@@ -218,6 +220,7 @@ memories_error *error_copy(const memories_error *error)
     copy->hint = copy_or_null(error->hint);
     copy->hint_needs_deployment = error->hint_needs_deployment;
     copy->needs_heal = error->needs_heal;
+    copy->is_from_converge = error->is_from_converge;
     copy->is_unhealthy = error->is_unhealthy;
     copy->output = copy_or_null(error->output);
     copy->deployment_id = copy_or_null(error->deployment_id);

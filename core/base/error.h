@@ -27,6 +27,7 @@ struct memories_error {
     char *hint;
     bool hint_needs_deployment; /* the hint makes no sense any more when the deployment is deleted */
     bool needs_heal;            /* the work was refused because only heal may replace a lost or broken node */
+    bool is_from_converge;      /* the wait for the deployment to work has failed or timed out */
     bool is_unhealthy;          /* the nodes have what they should have, and the deployment does not work with it */
     /* The last lines that programs have written, for the caller only: they are in no record, trace or event. */
     char *output;
@@ -51,8 +52,8 @@ void error_output(memories_error **error, const char *format, ...) PRINTF_LIKE(2
 void error_deployment(memories_error **error, const char *id);
 /* Marks an error of work that was refused because only heal may replace a lost or broken node. */
 void error_needs_heal(memories_error **error);
-/* Marks an error which says that the deployment did not become healthy. */
-void error_unhealthy(memories_error **error);
+/* Marks an error of the wait for a deployment to work. is_unhealthy: false if only the caller's time was over. */
+void error_from_converge(memories_error **error, bool is_unhealthy);
 /* Adds who has the lease. Takes `holder` over. */
 void error_holder(memories_error **error, json_object *holder);
 

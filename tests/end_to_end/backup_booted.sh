@@ -145,3 +145,14 @@ equal "$(data ls -A /var/lib/memories | tr '\n' ' ')" "colour lost+found seen "
 expect 0 memories delete disk
 cloud_is state '{}'
 say "a data disk"
+
+echo "a first deployment that does not work says why, and keeps its logs"
+memories deploy "$test_dir/disk.yaml" --timeout 60 >"$test_dir/deployed" 2>&1 \
+    --set 'workload={command: [sh, -c, "echo no such table; exit 3"], ports: [8000], health: {path: /}}' &
+deploys=$!
+let_in node1
+if wait $deploys; then fail "it is said to work"; fi
+contains "$(cat "$test_dir/deployed")" "workload on node1 keeps ending (exit 3, started"
+contains "$(cat "$MEMORIES_STATE_DIR"/failed/standalone-gcp-*.log)" "==> workload <==
+no such table"
+cloud_is state '{}'

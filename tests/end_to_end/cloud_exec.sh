@@ -1,6 +1,6 @@
 #!/bin/sh
-# cloud_exec.sh - memories exec and restart --service on simulated clouds: what ssh is told, that the far shell gets every word as it
-# was, and what is said where nobody can log in
+# cloud_exec.sh - memories exec, restart --service and status on simulated clouds: what ssh is told, that the far shell gets every word
+# as it was, and what is said where nobody can log in
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/aws.sh"
 . "$srcdir/tests/gcp.sh"
@@ -13,11 +13,22 @@ cat >"$test_dir/bin/ssh" <<'END'
 #!/bin/sh
 : >"$TOLD"
 while [ $# -gt 1 ]; do echo "$1" >>"$TOLD"; shift; done
-exec sh -c "$(printf '%s' "$1" | sed "s,/var/lib/memories,$HOME,")"
+exec sh -c "$(printf '%s' "$1" | sed "s,/var/l[io][bg]/memories,$HOME,")"
 END
 printf '#!/bin/sh\n[ "$1 $2" = "-n --" ] && shift 2 && exec "$@"\n' >"$test_dir/bin/sudo"
-printf '#!/bin/sh\necho "$*" >>"$TOLD.units"\n' >"$test_dir/bin/systemctl"
-chmod +x "$test_dir/bin/ssh" "$test_dir/bin/sudo" "$test_dir/bin/systemctl"
+# The workload keeps ending there. units_booted.sh and backup_booted.sh ask a real systemd.
+cat >"$test_dir/bin/systemctl" <<'END'
+#!/bin/sh
+case $1 in
+list-units) echo "memories-workload.service loaded activating auto-restart memories: workload" ;;
+show) printf '%s\n' MainPID=0 NRestarts=6 ExecMainCode=1 ExecMainStatus=3 ActiveState=activating SubState=auto-restart \
+    'ExecMainStartTimestamp=Wed 2026-02-25 12:34:56 UTC' ;;
+*) echo "$*" >>"$TOLD.units" ;;
+esac
+END
+printf '#!/bin/sh\nseq -f "Scheduled restart job, restart counter is at %%g." 6\n' >"$test_dir/bin/journalctl"
+echo "no such table" >"$test_dir/home/workload.log"
+chmod +x "$test_dir"/bin/*
 PATH=$test_dir/bin:$PATH
 TOLD=$test_dir/told
 export TOLD
@@ -62,7 +73,23 @@ $address") ;; *) fail "$1: ssh was told $told" ;; esac
     contains "$(cat "$TOLD")" BatchMode=yes
     equal "$(cat "$TOLD.units")" "restart -- memories-workload.service"
     rm "$TOLD.units"
+
+    expect 1 memories status open --exit-code
+    contains "$out" "Message: workload on node1 keeps ending (exit 3, started 7 times)"
+    contains "$out" "Last start of workload on node1: 2026-02-25T12:34:56Z"
+    contains "$out" "no such table"
+    case $(cat "$TOLD") in *accept-new*) fail "status trusts a host key that it does not know" ;; esac
     cloud_gone open
+
+    # A first deployment that does not work says why, and keeps its logs; or says why that is not known.
+    asked='workload={command: [shop], ports: [8000], health: {path: /}}'
+    expect 0 "$cloud_program" deploy --no-wait --name closed "$test_dir/closed.yaml" --set "$asked"
+    expect 0 memories status closed
+    contains "$err" "last lines of the programs on node1 are unknown: nobody can log in to the nodes"
+    cloud_gone closed
+    expect 1 memories deploy "$test_dir/open.yaml" --set "$asked" --fault standalone:converge:1:failed
+    contains "$err" "workload on node1 keeps ending (exit 3, started 7 times)"
+    contains "$(cat "$MEMORIES_STATE_DIR"/failed/standalone-"$1"-*.log)" "no such table"
 }
 
 logs_in aws key_name operator ubuntu

@@ -19,6 +19,9 @@ once_tests += tests/end_to_end/swarmed_words.sh
 # Minutes of waiting for nodes that do not answer.
 once_tests += tests/end_to_end/backup_clouds.sh tests/end_to_end/cloud_moved.sh
 
+# A machine has to boot.
+once_tests += tests/end_to_end/units_booted.sh
+
 TESTS += $(end_to_end_tests)
 EXTRA_DIST += $(end_to_end_tests)
 EXTRA_DIST += tests/end_to_end/machine.sh tests/end_to_end/swarm.sh tests/end_to_end/watch_http.py \

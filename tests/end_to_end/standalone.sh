@@ -162,6 +162,7 @@ wait_until 20 keeps_ending
 expect 0 memories status later
 contains "$out" "Status: degraded
 Message: workload on node1 keeps ending (exit 4, started "
+contains "$out" "Last start of workload on node1: 20"
 contains "$out" "Last lines of workload on node1:
   ending"
 case $out in *Programs:*) fail "told twice: $out" ;; esac

@@ -140,6 +140,11 @@ tests_unit_test_pki_SOURCES = tests/unit/test_pki.c
 tests_unit_test_pki_CFLAGS = $(unit_cflags)
 tests_unit_test_pki_LDADD = $(unit_libs)
 
+check_PROGRAMS += tests/unit/test_units
+tests_unit_test_units_SOURCES = tests/unit/test_units.c
+tests_unit_test_units_CFLAGS = $(unit_cflags)
+tests_unit_test_units_LDADD = $(unit_libs)
+
 check_PROGRAMS += tests/unit/test_revocation
 tests_unit_test_revocation_SOURCES = tests/unit/test_revocation.c
 tests_unit_test_revocation_CFLAGS = $(unit_cflags)

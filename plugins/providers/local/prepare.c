@@ -64,7 +64,9 @@ static int32_t choose_machine(struct preparation *preparation)
         return preparation->problem.code;
     }
     preparation->has_namespaces = true;
-    return json_set_bool(preparation->choices, "accounts", true) ? problem_no_memory(&preparation->problem) : 0;
+    int failed = json_set_bool(preparation->choices, "accounts", true) |
+                 json_set_string(preparation->choices, "service_units", "memories-");
+    return failed ? problem_no_memory(&preparation->problem) : 0;
 }
 
 static int32_t choose_isolation(struct preparation *preparation)

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/utf8.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
@@ -12,43 +13,19 @@
 #define STATUS_TIMEOUT_MS 2000
 #define LINES_MAX 100
 
-/* The length of the UTF-8 character at `at`; 0: it is not valid. */
-static size_t character_bytes(const char *at)
-{
-    unsigned char first = (unsigned char)*at;
-    size_t count = first < 0x80 ? 1 : first >= 0xF5 ? 0 : first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : first >= 0xC2 ? 2 : 0;
-    for (size_t i = 1; i < count; i++)
-        if (((unsigned char)at[i] & 0xC0) != 0x80)
-            return 0;
-    bool is_overlong = (first == 0xE0 && (unsigned char)at[1] < 0xA0) || (first == 0xF0 && (unsigned char)at[1] < 0x90);
-    bool is_beyond = (first == 0xED && (unsigned char)at[1] > 0x9F) || (first == 0xF4 && (unsigned char)at[1] > 0x8F);
-    return count > 1 && (is_overlong || is_beyond) ? 0 : count;
-}
-
-/* Replaces bytes that are not UTF-8, because programs may write any bytes and the result must be valid JSON. */
-static void make_text(char *bytes)
-{
-    while (*bytes) {
-        size_t count = character_bytes(bytes);
-        if (!count)
-            *bytes = '?';
-        bytes += count ? count : 1;
-    }
-}
-
 static char *read_last_lines(const char *directory, const char *service, size_t lines)
 {
     AUTO_FREE char *path = local_format("%s/log/%s.log", directory, service);
     char *text = path ? local_file_last_lines(path, lines) : NULL;
     if (text)
-        make_text(text);
+        utf8_repair(text);
     return text;
 }
 
 static int add_program(json_object *programs, const char *node, const char *directory, json_object *service,
                        size_t lines)
 {
-    static const char *const copied[] = { "name", "state", "exit", "restarts", "short_runs", "up_ms" };
+    static const char *const copied[] = { "name", "state", "exit", "restarts", "short_runs", "up_ms", "started_ms" };
     const char *name = json_get_string(service, "name");
     json_object *program = name ? json_add_new_object(programs) : NULL;
     int failed = json_set_string(program, "node", node);

@@ -317,6 +317,8 @@ static int add_service_status(json_object *services, const struct service *servi
     failed |= json_set_int(status, "restarts", service->restarts);
     failed |= json_set_int(status, "short_runs", service_short_runs(service));
     failed |= service->pid ? json_set_int(status, "up_ms", service_up_ms(service)) : json_set(status, "up_ms", NULL);
+    if (service->started_at_ms)
+        failed |= json_set_int(status, "started_ms", node_now_ms() - (node_monotonic_ms() - service->started_at_ms));
     return failed | json_set_string(status, "exit", text_or_null(service->exit));
 }
 

@@ -1,0 +1,142 @@
+/* units.c - the state of programs that a node's own systemd runs, see units.h */
+#include "core/api/units.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/utf8.h"
+#include "core/api/node_command.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+
+#define NODES_MAX 3
+/* A firewall that drops the login's packets delays a status by this much. */
+#define TIMEOUT_MS 10000
+
+/* the text of units.sh */
+extern const char script_units[];
+
+/* A provider that has the slot `programs` says in its choices for which deployments this slot does not answer. */
+static const char *unit_prefix(const struct session *session)
+{
+    const struct plugin *provider = session->provider;
+    json_object *choices = json_get_object(session->record, "choices");
+    return json_get_string(provider->ops.provider.programs ? choices : provider->description, "service_units");
+}
+
+bool units_are_used(const struct session *session)
+{
+    return session->provider->ops.provider.enter && unit_prefix(session);
+}
+
+/* ---- The script's output ---- */
+
+/* *program stays NULL if the line has another form. The widths keep all numbers from overflowing. */
+static int add_program(json_object *programs, const char *node, const char *line, json_object **program)
+{
+    char name[256], state[16], exit[16] = "";
+    long long restarts, short_runs, started_s, up_s;
+    if (sscanf(line, "%255s %15[a-z] %11lld %11lld %11lld %11lld %15[a-z0-9 ]", name, state, &restarts, &short_runs,
+               &started_s, &up_s, exit) < 6)
+        return 0;
+    json_object *added = json_object_new_object();
+    if (json_add(programs, added) || json_set_string(added, "node", node) || json_set_string(added, "name", name) ||
+        json_set_string(added, "state", state) || json_set_string(added, "exit", *exit ? exit : NULL) ||
+        json_set_int(added, "restarts", restarts) || json_set_int(added, "short_runs", short_runs) ||
+        (up_s < 0 ? json_set(added, "up_ms", NULL) : json_set_int(added, "up_ms", up_s * 1000)) ||
+        (started_s > 0 && json_set_int(added, "started_ms", started_s * 1000)))
+        return MEMORIES_NO_MEMORY;
+    *program = added;
+    return 0;
+}
+
+/* Takes the lines of a log from the beginning of *rest. */
+static int add_lines(json_object *program, char **rest)
+{
+    struct text text = TEXT_INIT;
+    while (*rest && **rest == '|')
+        text_printf(&text, "%s\n", strsep(rest, "\n") + 1);
+    AUTO_FREE char *lines = text_take(&text);
+    return lines ? json_set_string(program, "last_lines", *lines ? lines : NULL) : MEMORIES_NO_MEMORY;
+}
+
+int units_parse(char *output, const char *node, json_object *programs)
+{
+    int failed = 0;
+    utf8_repair(output);
+    while (!failed && output) {
+        const char *line = strsep(&output, "\n");
+        json_object *program = NULL;
+        failed = *line == '|' ? 0 : add_program(programs, node, line, &program);
+        if (program)
+            failed = add_lines(program, &output);
+    }
+    return failed;
+}
+
+/* ---- Asking ---- */
+
+static int ask_node(struct session *session, json_object *resources, const char *node, uint32_t lines,
+                    json_object *programs, memories_error **error)
+{
+    char count[16];
+    snprintf(count, sizeof count, "%u", lines);
+    const char *const words[] = { "sh", "-c", script_units, "sh", unit_prefix(session), count, NULL };
+    bool is_new = session->reason && !strcmp(session->reason, "deploy");
+    struct text text = TEXT_INIT;
+    const struct node_command command = { .node = node,
+                                          .resources = resources,
+                                          .words = words,
+                                          .trust = is_new ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE,
+                                          .doing = "tell the state of its programs",
+                                          .output = &text,
+                                          .timeout_ms = TIMEOUT_MS };
+    int failed = node_command_run(session, &command, error);
+    AUTO_FREE char *output = text_take(&text);
+    if (failed)
+        return failed;
+    return !output || units_parse(output, node, programs) ? error_no_memory(error) : 0;
+}
+
+static void warn(struct session *session, const char *node, const memories_error *problem)
+{
+    const char *hint = memories_error_hint(problem);
+    AUTO_FREE char *text = text_format("the exit codes and last lines of the programs on %s are unknown: %s%s%s", node,
+                                       memories_error_message(problem), hint ? "; " : "", hint ? hint : "");
+    if (text)
+        session_say(session, MEMORIES_EVENT_WARNING, "note", text);
+}
+
+/* {node: true} of those that are off, lost or still starting. New reference. */
+static json_object *find_unready(json_object *resources)
+{
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+        if (node && (!state || strcmp(state, "ready")) && json_set_bool(nodes, node, true))
+            return NULL;
+    }
+    return STEAL(nodes);
+}
+
+json_object *units_ask(struct session *session, json_object *resources, json_object *status, uint32_t lines)
+{
+    json_object *members = json_get_array(status, "members");
+    AUTO_JSON json_object *programs = json_object_new_array(), *unready = find_unready(resources);
+    AUTO_ERROR memories_error *problem = NULL;
+    /* After one failure no other node is asked: most likely each would take as long to fail. */
+    for (size_t i = 0, asked = 0; unready && !problem && asked < NODES_MAX && i < json_count(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        const char *node = json_get_string(member, "name");
+        bool is_healthy = json_get_bool(member, "healthy", true);
+        if (!node || json_get(unready, node) || (is_healthy && json_count(members) > 1))
+            continue;
+        asked++;
+        if (ask_node(session, resources, node, lines, programs, &problem) && !is_healthy)
+            warn(session, node, problem);
+    }
+    return unready ? STEAL(programs) : NULL;
+}

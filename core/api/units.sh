@@ -1,0 +1,53 @@
+#!/bin/sh
+# units.sh - what systemd knows about the services of a node: run on the node, as root
+#
+#     sh -c "$(cat units.sh)" sh UNITS LINES
+#
+# UNITS: how the names of the services' units begin. For each service it prints one line, and then the last LINES lines of its
+# log, each behind a "|". The words are those of "Programs" in docs/documents.md:
+#
+#     NAME STATE RESTARTS SHORT_RUNS STARTED_S UP_S [exit CODE | signal NUMBER]
+#
+# STARTED_S is the time of the last start, in seconds since 1970. It is -1 if there was none, as is UP_S if nothing runs.
+set -u
+export LC_ALL=C TZ=UTC
+units=$1 lines=$2
+# A service that has been running for so many seconds has recovered.
+steady_s=10
+
+property() { printf '%s\n' "$properties" | sed -n "s/^$1=//p"; }
+
+state() {
+    case $(property ActiveState)/$(property SubState) in
+    failed/*) echo failed ;;
+    */auto-restart*) echo waiting ;;
+    inactive/* | */exited) echo exited ;;
+    *) if grep -qs '^State:.T' "/proc/$(property MainPID)/status"; then echo halted; else echo running; fi ;;
+    esac
+}
+
+# systemd forgets how a program has ended when it starts it again. The journal has it, except for an end with 0.
+last_exit() {
+    case $(property ExecMainCode) in
+    1) echo "exit $(property ExecMainStatus)" ;;
+    2 | 3) echo "signal $(property ExecMainStatus)" ;;
+    *) printf '%s\n' "$journal" | sed -n 's/.*Main process exited, code=exited, status=\([0-9]*\).*/exit \1/p
+        s/.*Main process exited, code=[a-z]*, status=\([0-9]*\).*/signal \1/p' | tail -n 1 ;;
+    esac
+}
+
+for unit in $(systemctl list-units --all --plain --no-legend "$units*.service" | cut -d ' ' -f 1); do
+    name=${unit#"$units"}
+    name=${name%.service}
+    properties=$(systemctl show "$unit")
+    journal=$(journalctl --quiet --boot --unit "$unit" --since -5min --lines 200 --output cat)
+    state=$(state) started=$(property ExecMainStartTimestamp) restarts=$(property NRestarts) started_s=-1 up_s=-1
+    case $started in '' | n/a) ;; *) started_s=$(date -d "$started" +%s) ;; esac
+    if [ "$(property MainPID)" != 0 ] && [ "$started_s" -gt 0 ]; then up_s=$(($(date +%s) - started_s)); fi
+    short_runs=0
+    if [ "$up_s" -lt $steady_s ] && [ "$restarts" != 0 ]; then
+        short_runs=$(printf '%s\n' "$journal" | grep -c 'Scheduled restart job')
+    fi
+    echo "$name $state $restarts $short_runs $started_s $up_s $(last_exit)"
+    tail -n "$lines" "/var/log/memories/$name.log" 2>/dev/null | cut -b 1-1000 | sed 's/^/|/'
+done

@@ -1,0 +1,65 @@
+/* test_units.c - what a node says about its units becomes programs, whatever else it prints */
+#include <check.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/api/units.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+
+#define SEEDS 2000
+
+START_TEST(programs_come_with_their_lines)
+{
+    char output[] = "Welcome to node1\n|stray\n"
+                    "web waiting 6 5 1767225600 -1 exit 3\n|db failed 0 0 -1 -1\n|caf\xe9\n"
+                    "db running 0 0 -1 12 \n";
+    AUTO_JSON json_object *programs = json_object_new_array();
+    ck_assert_int_eq(units_parse(output, "node1", programs), 0);
+    ck_assert_str_eq(json_object_to_json_string_ext(programs, JSON_C_TO_STRING_PLAIN),
+                     "[{\"node\":\"node1\",\"name\":\"web\",\"state\":\"waiting\",\"exit\":\"exit 3\",\"restarts\":6,"
+                     "\"short_runs\":5,\"up_ms\":null,\"started_ms\":1767225600000,"
+                     "\"last_lines\":\"db failed 0 0 -1 -1\\ncaf?\\n\"},"
+                     "{\"node\":\"node1\",\"name\":\"db\",\"state\":\"running\",\"exit\":null,\"restarts\":0,"
+                     "\"short_runs\":0,\"up_ms\":12000,\"last_lines\":null}]");
+}
+END_TEST
+
+START_TEST(any_output_gives_valid_json)
+{
+    static const char *const parts[] = {
+        "web running 1 2 ", "3 4 ", "-1 ", "99999999999999999999 ", "exit 1", "\n", "\n|", "\xc3", "\xa9", "\""
+    };
+    size_t found = 0;
+    for (unsigned seed = 0; seed < SEEDS; seed++) {
+        struct text text = TEXT_INIT;
+        for (unsigned i = 0, state = seed; i < 30; i++)
+            text_append(&text, parts[(size_t)rand_r(&state) % ARRAY_COUNT(parts)]);
+        AUTO_FREE char *output = text_take(&text);
+        AUTO_JSON json_object *programs = json_object_new_array();
+        ck_assert_int_eq(units_parse(output, "node1", programs), 0);
+        json_tokener *tokener = json_tokener_new();
+        json_tokener_set_flags(tokener, JSON_TOKENER_VALIDATE_UTF8);
+        AUTO_JSON json_object *read = json_tokener_parse_ex(tokener, json_object_to_json_string(programs), -1);
+        json_tokener_free(tokener);
+        ck_assert_msg(json_equal(read, programs), "seed %u", seed);
+        found += json_count(programs);
+    }
+    ck_assert_uint_gt(found, 0);
+}
+END_TEST
+
+int main(void)
+{
+    TCase *test_case = tcase_create("units");
+    tcase_add_test(test_case, programs_come_with_their_lines);
+    tcase_add_test(test_case, any_output_gives_valid_json);
+    Suite *suite = suite_create("units");
+    suite_add_tcase(suite, test_case);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed != 0;
+}
