@@ -148,7 +148,7 @@ for name, members in cases.items():
 END
 starts=$(wc -l <"$data/starts")
 for case in "parent:leads out of its volume" "link:leads out of its volume" "device:device files" "stray:in no volume" \
-    "elsewhere:no service of the configuration has one" "damaged:no tar archive"; do
+    "elsewhere:no service of the configuration has one" "damaged:not a tar archive"; do
     memories restore one "$test_dir/${case%%:*}.backup" >"$test_dir/out" 2>&1 && fail "$case was restored"
     contains "$(cat "$test_dir/out")" "${case#*:}"
 done
