@@ -309,10 +309,10 @@ static bool choose_elsewhere(struct session *session)
     return chosen;
 }
 
-/* nodes: {name: true} of running nodes that stay as they are, or NULL. */
+/* nodes: {name: true} of nodes that the deployment can work without changing, or NULL. */
 static int make_all_except(struct session *session, json_object *nodes, memories_error **error)
 {
-    const struct engine_exceptions exceptions = { .nodes = nodes, .are_running = true };
+    const struct engine_exceptions exceptions = { .nodes = nodes, .are_not_lost = true };
     for (;;) {
         AUTO_ERROR memories_error *problem = NULL;
         int failed = session_run_engine_except(session, json_get_array(session->record, "resources"), false,
@@ -330,6 +330,37 @@ static int make_all(struct session *session, memories_error **error)
     return make_all_except(session, NULL, error);
 }
 
+/* Adds the nodes that do not exist yet to `nodes` ({name: true}), except the first one. *has_later: there are such. */
+static int add_later_nodes(struct session *session, json_object *nodes, bool *has_later, memories_error **error)
+{
+    json_object *wanted = json_get_array(json_get_object(session->record, "spec"), "nodes");
+    AUTO_JSON json_object *recorded = store_resource_list(session->store, session->id, error);
+    AUTO_JSON json_object *present = json_index(recorded, "node");
+    if (!recorded || !present)
+        return recorded ? error_no_memory(error) : MEMORIES_FAILED;
+    size_t missing = 0;
+    for (size_t i = 0; i < json_count(wanted); i++) {
+        const char *name = json_get_string(json_object_array_get_idx(wanted, i), "name");
+        if (!json_get(present, name) && missing++ && json_set_bool(nodes, name, true))
+            return error_no_memory(error);
+    }
+    *has_later = missing > 1;
+    return 0;
+}
+
+/* Creates one missing node, and waits until it has joined; the nodes in `unaware` stay as they are. Two must not start
+ * together: while one replays the cluster's history, it may tell the other one the identity of a removed member. */
+static int add_next_node(struct session *session, json_object *unaware, bool *has_later, memories_error **error)
+{
+    AUTO_JSON json_object *left_out = json_copy(unaware);
+    int failed = left_out ? add_later_nodes(session, left_out, has_later, error) : error_no_memory(error);
+    if (!failed)
+        failed = make_all_except(session, left_out, error);
+    if (!failed && !strcmp(session->reason, "heal"))
+        failed = session_revive(session, error);
+    return failed ? failed : session_converge(session, error);
+}
+
 /* No working node restarts for a revocation list before the cluster is whole again: it may be needed for the majority.
  * Only an update that removes no node does not wait for that, because its change may be what repairs the cluster. */
 static int repair_before_revoking(struct session *session, bool have_left, memories_error **error)
@@ -339,11 +370,10 @@ static int repair_before_revoking(struct session *session, bool have_left, memor
     AUTO_JSON json_object *unaware = old_keys_unaware_nodes(session, error);
     if (!unaware || !json_object_object_length(unaware))
         return unaware ? 0 : MEMORIES_FAILED;
-    int failed = make_all_except(session, unaware, error);
-    if (!failed && !strcmp(session->reason, "heal"))
-        failed = session_revive(session, error);
-    if (!failed)
-        failed = session_converge(session, error);
+    int failed = 0;
+    size_t rounds = json_count(json_get_array(json_get_object(session->record, "spec"), "nodes"));
+    for (bool has_later = true; !failed && has_later && rounds; rounds--)
+        failed = add_next_node(session, unaware, &has_later, error);
     /* The nodes that stay have not got the new configuration yet, so going back would not help. */
     if (failed && *error)
         (*error)->is_unhealthy = false;

@@ -219,7 +219,7 @@ int replacement_approve(const struct plan *plan, void *user_data, memories_error
     /* Running nodes are changed in turns, each when the whole works again, and without the lost ones it will not. Those
      * whose certificates have ended are changed all at once. */
     const struct engine_exceptions *except = &session->engine.except;
-    if (except->nodes && !except->are_running && plan->unit_count && !session->certificates_ended)
+    if (except->nodes && !except->are_not_lost && plan->unit_count && !session->certificates_ended)
         return error_set(error, MEMORIES_CONFLICT, "nodes of %s are lost", session->id);
     /* If the deployment has never worked, its nodes have stored nothing yet. */
     if (!has_worked(session))

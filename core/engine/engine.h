@@ -32,7 +32,7 @@ struct engine_event {
 struct engine_exceptions {
     json_object *nodes; /* {node: true}: these nodes, and what depends on them. NULL: none */
     json_object *keys;  /* {key: anything}: recorded resources that stay although they are not desired. NULL: none */
-    bool are_running;   /* `nodes` are not lost, so the deployment can work between the turns of other nodes */
+    bool are_not_lost;  /* the deployment can work with `nodes` as they are, between the turns of other nodes */
 };
 
 struct engine {

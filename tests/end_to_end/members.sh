@@ -63,7 +63,12 @@ contains "$err" "restarting what hangs: node2"
 # two are lost at the same time
 lose node1
 lose node5
-expect 0 memories heal members --timeout 4m
+# The second one starts only after the first one has joined, which could else tell it the id of the lost member.
+expect 0 memories heal members --timeout 4m --events
+equal "$(printf '%s\n' "$err" | python3 -c 'import json, sys
+for line in map(json.loads, sys.stdin):
+    if (line["event"], line.get("operation")) in (("done", "create"), ("phase", "converge")):
+        print(line.get("key") or "wait")' | uniq | paste -sd' ')" "node/node1 wait node/node5 wait"
 equal "$(names)" "node1 node2 node3 node4 node5"
 
 for node in node1 node2 node3 node4 node5; do keep_key $node first-$node; done
