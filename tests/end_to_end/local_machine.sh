@@ -87,7 +87,7 @@ before=$(members_are)
 places=$(addresses_of_nodes)
 
 expect 0 memories logs group --node node1 --lines 1000
-for part in '==> bootstrap <==' 'memories: done' '==> console <==' 'cloud-init.target' '==> etcd <==' '==> supervisor <=='; do
+for part in '==> bootstrap <==' 'memories: done' '==> console <==' 'Cloud-init v.' '==> etcd <==' '==> supervisor <=='; do
     contains "$out" "$part"
 done
 measured() { holds 'all(d[name] for name in ("cpu_utilization", "memory_usage", "disk_io", "network_traffic"))' memories metrics group --json; }
