@@ -15,17 +15,10 @@ static bool is_running(const struct session *session)
     return status && !strcmp(status, "running");
 }
 
-/* A missing object is the same as an empty one. */
-static bool is_same(json_object *one, json_object *other)
-{
-    bool is_empty = !one || !json_object_object_length(one);
-    return is_empty ? !other || !json_object_object_length(other) : json_equal(one, other);
-}
-
 static bool is_recorded(const struct session *session, json_object *config, json_object *secrets)
 {
-    return is_same(json_get_object(session->record, "config"), config) &&
-           is_same(json_get_object(session->record, "secrets"), secrets);
+    return json_same_members(json_get_object(session->record, "config"), config) &&
+           json_same_members(json_get_object(session->record, "secrets"), secrets);
 }
 
 int former_keep(struct session *session, json_object *config, json_object *secrets, memories_error **error)

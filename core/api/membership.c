@@ -152,7 +152,5 @@ bool membership_has_leaving(json_object *membership)
 
 bool membership_has_same_joined(json_object *membership, json_object *other)
 {
-    json_object *one = json_get_object(membership, "joined"), *two = json_get_object(other, "joined");
-    bool none = !one || !json_object_object_length(one);
-    return none ? !two || !json_object_object_length(two) : json_equal(one, two);
+    return json_same_members(json_get_object(membership, "joined"), json_get_object(other, "joined"));
 }

@@ -136,6 +136,12 @@ bool json_equal(json_object *a, json_object *b)
     return json_object_equal(a, b);
 }
 
+bool json_same_members(json_object *a, json_object *b)
+{
+    bool is_empty = !a || !json_object_object_length(a);
+    return is_empty ? !b || !json_object_object_length(b) : json_equal(a, b);
+}
+
 static char *to_text(json_object *json, int flags)
 {
     const char *text = json_object_to_json_string_ext(json, flags | JSON_C_TO_STRING_NOSLASHESCAPE);

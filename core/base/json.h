@@ -25,6 +25,8 @@ json_object *json_new_double(double number);
 
 /* Whether both mean the same: the order of keys does not matter, and 1 equals 1.0. */
 bool json_equal(json_object *a, json_object *b);
+/* The same for two objects, where NULL counts as an empty one. */
+bool json_same_members(json_object *a, json_object *b);
 
 /* The document as text: without spaces, or with spaces and indentation. New strings. */
 char *json_text(json_object *json);
