@@ -17,7 +17,7 @@ bool old_keys_can_be_revoked(const struct session *session)
            certificates_are_changeable(session->provider, resources);
 }
 
-static bool revokes(const struct session *session)
+bool old_keys_are_revoked(const struct session *session)
 {
     return secrets_revocations_are_read(json_get_object(session->record, "spec")) &&
            secrets_have_authority(session->secrets);
@@ -25,7 +25,7 @@ static bool revokes(const struct session *session)
 
 int old_keys_revoke(struct session *session, json_object *nodes, memories_error **error)
 {
-    if (!revokes(session))
+    if (!old_keys_are_revoked(session))
         return 0;
     json_object_object_foreach(nodes, name, unused) {
         (void)unused;
@@ -66,7 +66,7 @@ int old_keys_settle(struct session *session, json_object *left, json_object *rep
 {
     if (certificates_are_used(json_get_array(session->record, "resources")))
         warn_of_valid_keys(session, left, replaced);
-    if (!revokes(session))
+    if (!old_keys_are_revoked(session))
         return 0;
     session_say(session, MEMORIES_EVENT_PHASE, "revoke",
                 "the other nodes will restart in turns, to refuse the keys of those that left");
@@ -75,8 +75,8 @@ int old_keys_settle(struct session *session, json_object *left, json_object *rep
 
 json_object *old_keys_unaware_nodes(struct session *session, memories_error **error)
 {
-    AUTO_JSON json_object *recorded = NULL;
-    if (revokes(session) && !(recorded = session_refresh(session, error)))
+    AUTO_JSON json_object *recorded = session_refresh(session, error);
+    if (!recorded)
         return NULL;
     AUTO_JSON json_object *wanted = json_index(json_get_array(session->record, "resources"), "key");
     AUTO_JSON json_object *nodes = json_object_new_object();

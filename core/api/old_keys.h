@@ -11,6 +11,8 @@
 
 /* Whether a revocation list can be signed here, and can reach the existing nodes without replacing them. */
 bool old_keys_can_be_revoked(const struct session *session);
+/* Whether the nodes on record read such a list, and it can be signed here. */
+bool old_keys_are_revoked(const struct session *session);
 
 /* To be called before `nodes` ({name: …}) are deleted, because the record forgets them then. Does nothing if no node
  * reads a list. */

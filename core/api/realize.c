@@ -365,7 +365,8 @@ static int add_next_node(struct session *session, json_object *unaware, bool *ha
  * Only an update that removes no node does not wait for that, because its change may be what repairs the cluster. */
 static int repair_before_revoking(struct session *session, bool have_left, memories_error **error)
 {
-    if ((!strcmp(session->reason, "update") && !have_left) || session->certificates_ended)
+    if ((!strcmp(session->reason, "update") && !have_left) || session->certificates_ended ||
+        !old_keys_are_revoked(session))
         return 0;
     AUTO_JSON json_object *unaware = old_keys_unaware_nodes(session, error);
     if (!unaware || !json_object_object_length(unaware))
