@@ -47,6 +47,8 @@ static void advise(const struct program *program, json_object *document)
     json_object_object_foreach(hosts, node, address) {
         report_advice(program, "%s %s", json_object_get_string(address), node);
     }
+    report_advice(program, "Or give the nodes addresses that stay: memories update %s --set network.static_ips=true",
+                  id);
 }
 
 int run_env(struct program *program)

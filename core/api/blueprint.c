@@ -80,6 +80,19 @@ static int add_warnings(struct blueprint *blueprint)
     return 0;
 }
 
+/* A provider that does not know static addresses would ignore the wish without a word. */
+static int note_static_ips(const struct plugin *provider, struct blueprint *blueprint)
+{
+    json_object *nodes = json_get_array(blueprint->spec, "nodes");
+    if (json_get_bool(provider->description, "static_ips", false))
+        return 0;
+    for (size_t i = 0; i < json_count(nodes); i++)
+        if (json_get_bool(json_object_array_get_idx(nodes, i), "static_ip", false))
+            return add_note(blueprint->notes, "config.network.static_ips",
+                            "it is recorded, not honoured: the provider's description lacks `static_ips` (since 1.2)");
+    return 0;
+}
+
 /* Adds what a topology may need to know about earlier nodes. */
 static int add_membership(json_object *request, json_object *membership)
 {
@@ -185,7 +198,7 @@ int blueprint_plan(const struct plugin *topology, const struct plugin *provider,
         config_locate(config, error ? *error : NULL);
         return failed;
     }
-    return add_warnings(blueprint) ? error_no_memory(error) : 0;
+    return add_warnings(blueprint) || note_static_ips(provider, blueprint) ? error_no_memory(error) : 0;
 }
 
 static int prepare(const struct plugin *provider, void *instance, const struct call_environment *environment,

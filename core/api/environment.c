@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/api/inspect.h"
+#include "core/api/static_ips.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -14,18 +15,18 @@ struct environment {
     json_object *document;  /* the answer of this call */
     json_object *variables; /* "variables" of the answer */
     json_object *addresses; /* {node: the address by which this machine reaches it} */
+    json_object *choices;   /* the provider's, with the static public addresses */
     json_object *files;     /* as secrets_client_files returns it; NULL: there are none */
 };
 
 /* ---- Addresses ---- */
 
 /* The host name or address for a node that a client can use. A client that checks certificates accepts only the names
- * and addresses in the node's certificate. Clouds tell a public address too late for that; then the client has to use
- * the node's name, which this machine must be able to resolve. */
+ * and addresses in the node's certificate. Clouds tell a public address too late for that, unless it is a static one;
+ * then the client has to use the node's name, which this machine must be able to resolve. */
 static const char *host_of(struct environment *environment, const char *node)
 {
-    json_object *choices = json_get_object(json_get_object(environment->session->record, "choices"), "nodes");
-    json_object *choice = json_get_object(choices, node);
+    json_object *choice = json_get_object(json_get_object(environment->choices, "nodes"), node);
     const char *address = json_get_string(environment->addresses, node);
     const char *inside = json_get_string(choice, "address");
     if (!address || (inside && !strcmp(inside, address)) ||
@@ -186,13 +187,15 @@ static json_object *describe(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *answer = resources ? inspect_topology(session, resources, NULL, error) : NULL;
-    if (!answer)
+    AUTO_JSON json_object *choices =
+        answer ? static_ips_choices(session, json_get_object(session->record, "choices"), error) : NULL;
+    if (!choices)
         return NULL;
     AUTO_JSON json_object *document = json_object_new_object();
     AUTO_JSON json_object *addresses = json_object_new_object();
     AUTO_JSON json_object *files = secrets_client_files(session->secrets);
     json_object *variables = json_object_new_object();
-    struct environment environment = { session, document, variables, addresses, files };
+    struct environment environment = { session, document, variables, addresses, choices, files };
     if (json_set_string(document, "deployment_id", session->id) || json_set_string(document, "id", session->id) ||
         json_set_string(document, "status", json_get_string(answer, "status")) ||
         json_set(document, "variables", variables) || !addresses || read_addresses(&environment, resources) ||

@@ -77,6 +77,6 @@ int new_keys_make(struct session *session, const struct plan *plan, memories_err
     if (!json_count(json_get_array(spec, "nodes")))
         return 0;
     int failed =
-        secrets_prepare_for(session->secrets, spec, json_get_object(session->record, "choices"), RENEW_NODES, error);
+        session_issue_certificates(session, spec, json_get_object(session->record, "choices"), RENEW_NODES, error);
     return failed ? failed : date(session, plan, error);
 }

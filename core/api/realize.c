@@ -16,6 +16,7 @@
 #include "core/api/run.h"
 #include "core/api/service_restart.h"
 #include "core/api/service_words.h"
+#include "core/api/static_ips.h"
 #include "core/api/strays.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -325,9 +326,15 @@ static int make_all_except(struct session *session, json_object *nodes, memories
     }
 }
 
+/* If a static address is replaced together with what contains it, its node needs one more certificate. */
 static int make_all(struct session *session, memories_error **error)
 {
-    return make_all_except(session, NULL, error);
+    AUTO_JSON json_object *before = static_ips_choices(session, json_get_object(session->record, "choices"), error);
+    int failed = before ? make_all_except(session, NULL, error) : MEMORIES_FAILED;
+    if (failed || !static_ips_have_changed(session, before))
+        return failed;
+    failed = session_prepare_secrets(session, error);
+    return failed ? failed : make_all_except(session, NULL, error);
 }
 
 /* Adds the nodes that do not exist yet to `nodes` ({name: true}), except the first one. *has_later: there are such. */
@@ -414,6 +421,8 @@ static int make_running(struct session *session, bool wait, memories_error **err
         failed = session_has_leaving(session, &goes, error);
     if (!failed)
         failed = release(session, goes, error);
+    if (!failed)
+        failed = static_ips_reserve(session, error);
     if (!failed)
         failed = repair_before_revoking(session, goes, error);
     if (!failed)

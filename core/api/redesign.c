@@ -257,7 +257,7 @@ static int prepare_certificates(struct redesign *redesign, memories_error **erro
     const struct blueprint *blueprint = &redesign->blueprint;
     enum secrets_renewal renewal = strcmp(redesign->update.event, "update") ? RENEW_NOTHING : RENEW_WIDE;
     bool renewed;
-    int failed = secrets_prepare_for(session->secrets, blueprint->spec, blueprint->choices, renewal, error);
+    int failed = session_issue_certificates(session, blueprint->spec, blueprint->choices, renewal, error);
     return failed ? failed
                   : certificates_date(session->provider, session->secrets, blueprint->resources, &renewed, error);
 }

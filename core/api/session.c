@@ -10,6 +10,7 @@
 #include "core/api/discover.h"
 #include "core/api/joins.h"
 #include "core/api/record.h"
+#include "core/api/static_ips.h"
 #include "core/api/steps.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
@@ -399,15 +400,22 @@ static int record_renewal(struct session *session, json_object *resources, memor
                                                                : session_update(session, STEAL(changes), error);
 }
 
+int session_issue_certificates(struct session *session, json_object *spec, json_object *choices,
+                               enum secrets_renewal renewal, memories_error **error)
+{
+    AUTO_JSON json_object *completed = static_ips_choices(session, choices, error);
+    return completed ? secrets_prepare_for(session->secrets, spec, completed, renewal, error) : MEMORIES_FAILED;
+}
+
 int session_prepare_secrets(struct session *session, memories_error **error)
 {
     json_object *resources = json_get_array(session->record, "resources");
     bool renewed = false, rotates = secrets_rotation(session->secrets) == ROTATION_KEYS;
     int failed = session_refuse_lost_secrets(session, error);
     if (!failed)
-        failed = secrets_prepare_for(session->secrets, json_get_object(session->record, "spec"),
-                                     json_get_object(session->record, "choices"), rotates ? RENEW_ALL : RENEW_NOTHING,
-                                     error);
+        failed = session_issue_certificates(session, json_get_object(session->record, "spec"),
+                                            json_get_object(session->record, "choices"),
+                                            rotates ? RENEW_ALL : RENEW_NOTHING, error);
     if (!failed && rotates)
         failed = secrets_rotation_advance(session->secrets, error);
     if (!failed)

@@ -84,6 +84,11 @@ static const char *append_specifier(const struct resolver *resolver, struct text
     case 'a':
         return append_address(resolver, text, resolver->node, address_of(resolver, resolver->node)) ? NULL : at + 1;
     case 'r':
+        /* Only the provider will know an address that is yet to be reserved. */
+        if (json_get(json_get_object(resolver->choices, resolver->node), "access_resource")) {
+            text_append(text, kept);
+            return at + 1;
+        }
         return append_address(resolver, text, resolver->node, access_address_of(resolver, resolver->node)) ? NULL
                                                                                                            : at + 1;
     case '{':

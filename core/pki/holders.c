@@ -53,8 +53,12 @@ static int add_node(json_object *holders, json_object *spec, json_object *node, 
             return MEMORIES_NO_MEMORY;
         shares |= group != NULL;
     }
-    AUTO_FREE char *addresses = join_addresses(name ? json_get(choices, name) : NULL);
-    return shares ? 0 : add_holder(holders, serves_only(spec, node) ? "server" : "node", name, addresses);
+    json_object *choice = name ? json_get(choices, name) : NULL;
+    /* The certificate waits until the node's public address is reserved. */
+    if (shares || (json_get(choice, "access_resource") && !json_get(choice, "access_address")))
+        return 0;
+    AUTO_FREE char *addresses = join_addresses(choice);
+    return add_holder(holders, serves_only(spec, node) ? "server" : "node", name, addresses);
 }
 
 /* {"server/manager-1": "10.0.0.1", "group/worker": ""} */

@@ -402,7 +402,7 @@ static void add_boot_command(struct plugin_text *text, const char *script)
     plugin_text_append(text, "]");
 }
 
-int32_t cloud_config_render(struct memories_call *call, const struct cloud_config *config, const char **text)
+static int32_t render(struct memories_call *call, const struct cloud_config *config, const char **text)
 {
     struct rendering rendering = { .call = call, .config = config, .text = PLUGIN_TEXT(call) };
     plugin_text_append(&rendering.text, "#cloud-config\n{");
@@ -432,6 +432,46 @@ int32_t cloud_config_render(struct memories_call *call, const struct cloud_confi
     if (rendering.code)
         return rendering.code;
     return *text ? MEMORIES_OK : plugin_no_memory(call);
+}
+
+/* Replaces %r in all strings of a value. The other specifiers stay, also %%. */
+static int put_access_address(struct memories_call *call, json_object *value, const char *address)
+{
+    int failed = 0;
+    for (size_t i = 0; i < json_count(value); i++)
+        failed |= put_access_address(call, json_at(value, i), address);
+    if (json_object_is_type(value, json_type_object)) {
+        json_object_object_foreach(value, name, member) {
+            (void)name;
+            failed |= put_access_address(call, member, address);
+        }
+    }
+    if (!json_object_is_type(value, json_type_string) || !strstr(json_object_get_string(value), "%r"))
+        return failed;
+    struct plugin_text text = PLUGIN_TEXT(call);
+    for (const char *at = json_object_get_string(value); *at;) {
+        size_t length = at[0] == '%' && at[1] ? 2 : 1;
+        if (length == 2 && at[1] == 'r')
+            plugin_text_append(&text, address);
+        else
+            plugin_text_append_bytes(&text, at, length);
+        at += length;
+    }
+    const char *whole = plugin_text_take(&text);
+    return whole && json_object_set_string(value, whole) ? 0 : MEMORIES_NO_MEMORY;
+}
+
+int32_t cloud_config_render(struct memories_call *call, const struct cloud_config *config, const char **text)
+{
+    if (!config->access_address || !config->bootstrap)
+        return render(call, config, text);
+    AUTO_JSON json_object *bootstrap = NULL;
+    if (json_object_deep_copy(config->bootstrap, &bootstrap, NULL) ||
+        put_access_address(call, bootstrap, config->access_address))
+        return plugin_no_memory(call);
+    struct cloud_config resolved = *config;
+    resolved.bootstrap = bootstrap;
+    return render(call, &resolved, text);
 }
 
 int cloud_config_restart(json_object *words, const char *service)

@@ -30,6 +30,7 @@ struct cloud_config {
     size_t name_count;
     const char *find_place;
     json_object *bootstrap; /* of the spec, addresses in it */
+    const char *access_address; /* what %r stands for, if the core has left it in the bootstrap; else NULL */
     /* Gives something as large in place of a secret, to see how large it all becomes; NULL: the secrets themselves. */
     const char *(*stand_in)(struct memories_call *call, const char *reference);
     /* The machine may be told later what it is told with `is_taken`: then it has all its files, and those that may hold

@@ -67,6 +67,12 @@ void spec_add_data(struct spec *spec, const char *place)
     spec->failed |= json_add_string(data ? data : json_set_new_array(node, "data"), place);
 }
 
+void spec_expect_clients(struct spec *spec)
+{
+    if (spec->static_ips)
+        spec->failed |= json_set_bool(json_at(spec->nodes, json_count(spec->nodes) - 1), "static_ip", true);
+}
+
 void spec_limit_certificate(struct spec *spec)
 {
     spec->failed |= json_set_string(json_at(spec->nodes, json_count(spec->nodes) - 1), "certificate_use", "server");

@@ -23,6 +23,7 @@ struct spec {
     json_object *warnings;
     const char *subnet; /* the subnet that the nodes are in, and */
     bool public_ip;     /* whether they get a public address: known after spec_network */
+    bool static_ips;    /* the same for config.network.static_ips */
     int failed;
 };
 
@@ -54,6 +55,9 @@ json_object *spec_add_node(struct spec *spec, const char *name, const char *role
 
 /* The node added last holds data that is lost with it, at `place`: "%d/etcd". */
 void spec_add_data(struct spec *spec, const char *place);
+
+/* Clients connect to the node added last: with config.network.static_ips it gets a public address that stays. */
+void spec_expect_clients(struct spec *spec);
 
 /* The node added last is a client of nobody: its certificate proves a server alone. */
 void spec_limit_certificate(struct spec *spec);

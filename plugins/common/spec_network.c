@@ -44,6 +44,11 @@ static int32_t add_subnets(struct spec *spec, json_object *network, json_object 
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.public_ip",
                            "enable config.network.subnets.public, or set public_ip to false",
                            "public addresses need a public subnet, and only the private one is enabled");
+    spec->static_ips = json_get_bool(network, "static_ips", false);
+    if (spec->static_ips && !spec->public_ip)
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.static_ips",
+                           "leave it out: private addresses stay the same without it",
+                           "the nodes have no public addresses that could be static");
     const char *name = json_get_string(network, "subnet_name");
     name = name ? name : plugin_format(spec->call, "%s-subnet", network_name);
     bool in_public = has_public && (spec->public_ip || !private_subnet);

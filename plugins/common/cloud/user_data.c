@@ -74,6 +74,11 @@ const char *user_data_stand_in(struct memories_call *call, const char *reference
     return digest_base64(call, bytes, count);
 }
 
+const char *user_data_access_address(json_object *inputs)
+{
+    return json_get_object(inputs, "access_address") ? "255.255.255.255" : json_get_string(inputs, "access_address");
+}
+
 /* {role: the node that is told most}, a new object; NULL: no memory. */
 static json_object *find_longest(json_object *nodes)
 {
@@ -115,6 +120,8 @@ const char *user_data_hash(struct memories_call *call, json_object *inputs, cons
         const char *part = value ? json_object_to_json_string_ext(value, JSON_C_TO_STRING_PLAIN) : "";
         plugin_text_printf(&text, "%s\n", part ? part : "");
     }
+    if (user_data_access_address(inputs)) /* other machines keep the fingerprints that earlier versions gave them */
+        plugin_text_append(&text, user_data_access_address(inputs));
     const char *all = plugin_text_take(&text);
     return all && digest_sha256_hex(all, strlen(all), hash) ? plugin_format(call, "%.16s", hash) : NULL;
 }

@@ -35,13 +35,17 @@ int32_t user_data_fit(struct memories_call *call, const struct cloud_config *con
  */
 const char *user_data_stand_in(struct memories_call *call, const char *reference);
 
+/* For cloud_config.access_address: the input "access_address" of a node with a static public address, or NULL. While
+ * the input is a reference, this is the longest address. */
+const char *user_data_access_address(json_object *inputs);
+
 /* Nodes of a role are told much the same: of each role the one that is told most is checked, up to the first failure,
  * which is reported. nodes: of the spec. check: the cloud's own, with the node's inputs. */
 int32_t user_data_check_longest(const struct resources *resources, json_object *nodes,
                                 int32_t (*check)(struct memories_call *call, json_object *inputs, const char *node));
 
 /* A fingerprint of the inputs' members that tell a node what to run, for the mark by which a change is seen. `members`
- * ends with NULL. NULL: no memory. */
+ * ends with NULL; "access_address" counts without being named. NULL: no memory. */
 const char *user_data_hash(struct memories_call *call, json_object *inputs, const char *const *members);
 
 /* Puts the secrets that a machine was given into {reference: text}: `data` is its user data in base64, compressed or

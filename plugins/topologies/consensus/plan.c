@@ -357,6 +357,7 @@ static void add_node(struct wish *wish, int index)
     const char *name = wish->names[index];
     json_object *bootstrap = spec_add_node(spec, name, "member", node_spec(wish, index));
     spec_add_data(spec, "%d/etcd");
+    spec_expect_clients(spec);
     json_object *package = json_add_new_object(json_set_new_array(bootstrap, "packages"));
     spec->failed |= json_set_string(package, "name", "etcd-server");
     spec->failed |= json_add_string(json_set_new_array(package, "commands"), "etcd");

@@ -215,6 +215,8 @@ static void add_node(struct wish *wish, const char *role, int number, json_objec
     json_object *bootstrap = spec_add_node(spec, name, role, machine);
     spec_add_data(spec, "%d/docker"); /* the managers' decisions, the volumes of services */
     spec_limit_certificate(spec);
+    if (manager)
+        spec_expect_clients(spec);
     spec->failed |= name ? MEMORIES_OK : MEMORIES_NO_MEMORY;
     json_object *package = json_add_new_object(json_set_new_array(bootstrap, "packages"));
     spec->failed |= json_set_string(package, "name", "docker.io");
