@@ -128,10 +128,13 @@ static int print_details(const struct program *program, const memories_deploymen
     print_field("Status", memories_deployment_status(deployment));
     if (!strcmp(memories_deployment_status(deployment), "interrupted"))
         print_interrupted(memories_deployment_id(deployment));
-    printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
-    if (!count)
-        return EXIT_OK;
     json_object *json = document_read(program, memories_deployment_json(deployment));
+    print_field("Rolled Back", document_string(json, "rolled_back"));
+    printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
+    if (!count) {
+        json_object_put(json);
+        return EXIT_OK;
+    }
     json_object *resources = document_array(json, "resources");
     struct table *table = table_new(headings);
     for (size_t i = 0; i < count; i++) {

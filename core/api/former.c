@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/api/update.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -36,19 +35,55 @@ int former_keep(struct session *session, json_object *config, json_object *secre
     return store_working_keep(session->store, session->id, session->lease->fence, working, error);
 }
 
-struct former former_note(const struct session *session)
+/* ---- The wish to go back ---- */
+
+#define AFTER_ANY_FAILURE "always"
+#define IF_UNHEALTHY "unhealthy"
+
+static const char *recorded_wish(const struct session *session)
 {
-    return (struct former){ .generation = json_get_int(session->record, "generation", 1),
-                            .was_running = is_running(session),
-                            .config = json_ref(json_get_object(session->record, "config")),
-                            .secrets = json_ref(json_get_object(session->record, "secrets")) };
+    return json_get_string(json_get_object(session->record, "membership"), "roll_back");
 }
 
-void former_clear(struct former *former)
+static const char *wish_of(const struct session *session, const struct update *update, json_object *secrets)
 {
-    json_object_put(former->config);
-    json_object_put(former->secrets);
+    /* If nothing changes, the configuration that is kept is older than the last one that worked. */
+    if (is_running(session) && is_recorded(session, update->config, secrets))
+        return NULL;
+    if (update->roll_back & MEMORIES_ROLL_BACK)
+        return AFTER_ANY_FAILURE;
+    /* An update that follows an unfinished one has the same way back. */
+    bool has_worked = is_running(session) || recorded_wish(session);
+    return update->roll_back & MEMORIES_ROLL_BACK_UNHEALTHY && has_worked ? IF_UNHEALTHY : NULL;
 }
+
+int former_note_wish(const struct session *session, const struct update *update, json_object *secrets,
+                     json_object *membership)
+{
+    const char *wish = wish_of(session, update, secrets);
+    if (wish)
+        return json_set_string(membership, "roll_back", wish);
+    return update->failure ? json_set_string(membership, "rolled_back", update->failure) : 0;
+}
+
+int former_drop_wish(struct session *session, memories_error **error)
+{
+    if (!recorded_wish(session))
+        return 0;
+    AUTO_JSON json_object *changes = json_object_new_object();
+    json_object *membership = json_copy(json_get_object(session->record, "membership"));
+    if (json_set_new(changes, "membership", membership))
+        return error_no_memory(error);
+    json_object_object_del(membership, "roll_back");
+    return session_update(session, STEAL(changes), error);
+}
+
+const char *former_failure(json_object *record)
+{
+    return json_get_string(json_get_object(record, "membership"), "rolled_back");
+}
+
+/* ---- Going back ---- */
 
 /* Whether the provider has failed for good, and has left a node off or broken: for example because its new program
  * can't be executed. */
@@ -64,20 +99,16 @@ static bool leaves_node_down(struct session *session, const memories_error *prob
     return false;
 }
 
-bool former_is_due(struct session *session, const struct former *former, uint32_t flags, const memories_error *problem)
+static bool is_due(struct session *session, const memories_error *problem)
 {
+    const char *wish = recorded_wish(session);
     int code = memories_error_code(problem);
     /* Whoever has stopped the update, or works on the deployment now, goes on from here. */
-    if (!session->lease || code == MEMORIES_CANCELLED || code == MEMORIES_BUSY)
+    if (!wish || !session->lease || code == MEMORIES_CANCELLED || code == MEMORIES_BUSY)
         return false;
-    bool was_refused = json_get_int(session->record, "generation", 1) == former->generation;
-    /* If nothing has changed, the configuration that is kept is older than the last one that worked. */
-    if (was_refused || (former->was_running && is_recorded(session, former->config, former->secrets)))
-        return false;
-    if (flags & MEMORIES_ROLL_BACK)
+    if (!strcmp(wish, AFTER_ANY_FAILURE))
         return true;
-    return flags & MEMORIES_ROLL_BACK_UNHEALTHY && former->was_running &&
-           (problem->is_unhealthy || leaves_node_down(session, problem));
+    return problem->is_unhealthy || leaves_node_down(session, problem);
 }
 
 /* The deployment works again, so the advice on how to finish the update is removed. Advice about the cause stays. */
@@ -106,15 +137,16 @@ static void advise_left(const struct session *session, memories_error *problem, 
     error_chain(error, more);
 }
 
-/* Makes the deployment what it was. The session must be locked. */
-static memories_deployment *restore(struct session *session, json_object *working, uint32_t flags,
+/* Makes the deployment what it was. The session must be locked. failure: as in struct update. */
+static memories_deployment *restore(struct session *session, json_object *working, const char *failure, uint32_t flags,
                                     memories_error **error)
 {
     const struct update update = { .event = "update",
                                    .status = "updating",
                                    .config = json_get(working, "config"),
                                    .former_secrets = json_get(working, "secrets"),
-                                   .former_spec = json_get(working, "spec") };
+                                   .former_spec = json_get(working, "spec"),
+                                   .failure = failure };
     session_say(session, MEMORIES_EVENT_PHASE, "roll back", "going back to the configuration that worked");
     session_audit(session, "roll back", NULL);
     return session_use_config(session, update.config, error) ? NULL : update_carry_out(session, &update, flags, error);
@@ -129,12 +161,15 @@ static json_object *find_working(struct session *session, memories_error **error
     return NULL;
 }
 
-void former_restore(struct session *session, memories_error **error)
+void former_restore_if_due(struct session *session, memories_error **error)
 {
+    if (!*error || !is_due(session, *error))
+        return;
     memories_error *problem = NULL;
     AUTO_JSON json_object *working = find_working(session, &problem);
     session->patience_ms = 0;
-    memories_deployment *deployment = working ? restore(session, working, 0, &problem) : NULL;
+    memories_deployment *deployment =
+        working ? restore(session, working, memories_error_message(*error), 0, &problem) : NULL;
     if (deployment)
         advise_corrected(session, error);
     else
@@ -152,7 +187,7 @@ memories_deployment *memories_roll_back(memories_context *context, const char *i
     if (!failed)
         failed = update_refuse_deleted(session, error);
     AUTO_JSON json_object *working = failed ? NULL : find_working(session, error);
-    memories_deployment *deployment = working ? restore(session, working, flags, error) : NULL;
+    memories_deployment *deployment = working ? restore(session, working, NULL, flags, error) : NULL;
     session_free(session);
     return deployment;
 }

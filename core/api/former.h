@@ -6,27 +6,25 @@
 #ifndef CORE_API_FORMER_H
 #define CORE_API_FORMER_H
 
-#include "core/api/session.h"
+#include "core/api/update.h"
 
 /* To be called before `config` and `secrets` ({name: value}, or NULL) are recorded: keeps the present ones if they are
  * different, and the deployment works with them. */
 int former_keep(struct session *session, json_object *config, json_object *secrets, memories_error **error);
 
-/* What the record said when an update began. */
-struct former {
-    int64_t generation;
-    bool was_running;
-    json_object *config, *secrets; /* owned */
-};
-struct former former_note(const struct session *session);
-void former_clear(struct former *former);
-#define AUTO_FORMER __attribute__((cleanup(former_clear)))
+/* Adds to the `membership` that is about to be recorded with this update and these secrets whether a failure is to be
+ * rolled back. So the wish holds for whoever finishes the update. 0 or MEMORIES_NO_MEMORY. */
+int former_note_wish(const struct session *session, const struct update *update, json_object *secrets,
+                     json_object *membership);
+/* The deployment works: a later failure is not the fault of the last update. */
+int former_drop_wish(struct session *session, memories_error **error);
 
-/* Whether an update with these flags, which has failed with `problem`, is to be rolled back. */
-bool former_is_due(struct session *session, const struct former *former, uint32_t flags, const memories_error *problem);
+/* To be called when the work on the recorded configuration has failed with *error. If its update has asked for it,
+ * brings the deployment back to what it was when it last worked, unless that loses data. *error stays the update's
+ * error; what became of the return is added to it. */
+void former_restore_if_due(struct session *session, memories_error **error);
 
-/* After a failed update: brings the deployment back to what it was when it last worked, unless that loses data. *error
- * stays the update's error; what became of the return is added to it. */
-void former_restore(struct session *session, memories_error **error);
+/* Why the last update was rolled back; NULL: it was not. */
+const char *former_failure(json_object *record);
 
 #endif

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "core/api/forget.h"
+#include "core/api/former.h"
 #include "core/api/inspect.h"
 #include "core/api/record.h"
 #include "core/api/replacement.h"
@@ -73,7 +74,12 @@ static int carry_out(struct session *session, const struct change *change, uint3
     /* A stop or deletion with MEMORIES_NO_WAIT only records the goal; memories_resume does the work. */
     if (flags & MEMORIES_NO_WAIT && change->goal && strcmp(goal, "running") != 0)
         return 0;
-    return session_realize(session, !(flags & MEMORIES_NO_WAIT), error);
+    AUTO_ERROR memories_error *problem = NULL;
+    failed = session_realize(session, !(flags & MEMORIES_NO_WAIT), &problem);
+    if (!change->goal && !strcmp(json_get_string(session->record, "goal"), "running")) /* it may finish an update */
+        former_restore_if_due(session, &problem);
+    error_move(error, STEAL(problem));
+    return failed;
 }
 
 static memories_deployment *change_goal(memories_context *context, const char *id, const struct change *change,

@@ -9,6 +9,8 @@
  *     "abandoned": true            all nodes are replaced and lose their data, so none of them can take over
  *     "held": true                 see hooks.h
  *     "restoring": {…}             see restore.h
+ *     "roll_back": when            see former.h: "always" or "unhealthy", until the last update works
+ *     "rolled_back": text          why the last update was rolled back
  *     "restart": {…}               see service_restart.h
  */
 #ifndef CORE_API_MEMBERSHIP_H

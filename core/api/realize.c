@@ -5,6 +5,7 @@
 
 #include "core/api/blueprint.h"
 #include "core/api/forget.h"
+#include "core/api/former.h"
 #include "core/api/hooks.h"
 #include "core/api/old_keys.h"
 #include "core/api/programs.h"
@@ -448,6 +449,8 @@ static int make_running(struct session *session, bool wait, memories_error **err
         failed = restore_end(session, error);
     if (wait && !failed)
         failed = finish_rotation(session, error);
+    if (wait && !failed)
+        failed = former_drop_wish(session, error);
     if (!failed)
         failed = strays_remove(session, error);
     if (failed)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/api/former.h"
 #include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
@@ -128,6 +129,8 @@ memories_deployment *record_details(json_object *record, const char *status, jso
     AUTO_JSON json_object *json = json_object_new_object();
     AUTO_JSON json_object *list = json_object_new_array();
     int failed = !list || put_summary(json, "id", "deployment_id", record, status) || record_put_holder(json, record);
+    if (!failed && former_failure(record))
+        failed = json_set_string(json, "rolled_back", former_failure(record));
     for (size_t i = 0; !failed && i < json_count(resources); i++) {
         json_object *resource = public_resource(json_object_array_get_idx(resources, i));
         failed = !resource || json_add(list, resource);

@@ -24,7 +24,7 @@ int record_note_client(json_object *record, const struct secrets *secrets, memor
 int record_put_holder(json_object *target, json_object *record);
 /* {"id", "type", "provider", "status", "created_at"}, and "name" if it has one. New reference. */
 json_object *record_summary(json_object *record, const char *status);
-/* The summary with the topology's result, notes and "resources". */
+/* The summary with the topology's result, notes, "resources", and "rolled_back" if the last update was. */
 memories_deployment *record_details(json_object *record, const char *status, json_object *resources,
                                     memories_error **error);
 

@@ -111,14 +111,18 @@ static memories_deployment *update_locked(struct session *session, const memorie
         config->assignments ? export_settle(session->context, config, session->record, error) : json_ref(opened);
     if (!wanted || (!json_equal(wanted, opened) && session_use_config(session, wanted, error)))
         return NULL;
-    const struct update update = {
-        .event = "update", .status = "updating", .config = wanted, .secrets = config->secrets, .file = config->file
-    };
-    AUTO_FORMER struct former former = former_note(session);
+    const struct update update = { .event = "update",
+                                   .status = "updating",
+                                   .config = wanted,
+                                   .secrets = config->secrets,
+                                   .file = config->file,
+                                   .roll_back = flags & (MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY) };
+    int64_t generation = json_get_int(session->record, "generation", 1);
     AUTO_ERROR memories_error *problem = NULL;
     memories_deployment *deployment = update_carry_out(session, &update, flags, &problem);
-    if (problem && former_is_due(session, &former, flags, problem))
-        former_restore(session, &problem);
+    bool was_refused = json_get_int(session->record, "generation", 1) == generation;
+    if (!was_refused)
+        former_restore_if_due(session, &problem);
     error_move(error, STEAL(problem));
     return deployment;
 }

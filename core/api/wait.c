@@ -2,6 +2,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "core/api/former.h"
 #include "core/api/inspect.h"
 #include "core/api/result.h"
 #include "core/api/session.h"
@@ -10,6 +11,7 @@
 #include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/base/text.h"
 
 /* The pause between two looks. It is longer if each look calls a cloud. */
 #define LOOK_EVERY_MS 500
@@ -63,6 +65,16 @@ static int refuse_failed(const memories_deployment *deployment, const char *stat
     return MEMORIES_FAILED;
 }
 
+/* Whoever waits for an update in the background must not take the former configuration for the new one. */
+static void warn_rolled_back(struct session *session)
+{
+    const char *failure = former_failure(session->record);
+    AUTO_FREE char *text =
+        failure ? text_format("the last update of %s was rolled back: %s", session->id, failure) : NULL;
+    if (text)
+        session_say(session, MEMORIES_EVENT_WARNING, NULL, text);
+}
+
 /* *deployment stays NULL as long as the status is another one. */
 static int look(memories_context *context, char **id, const char *status, memories_deployment **deployment,
                 int64_t *pause_ms, memories_error **error)
@@ -80,10 +92,13 @@ static int look(memories_context *context, char **id, const char *status, memori
         free(*id);
         *id = strdup(session->id);
     }
+    bool is_reached = seen && !strcmp(memories_deployment_status(seen), status);
+    if (is_reached)
+        warn_rolled_back(session);
     session_free(session);
     if (!seen)
         return MEMORIES_FAILED;
-    if (!strcmp(memories_deployment_status(seen), status)) {
+    if (is_reached) {
         *deployment = seen;
         return 0;
     }

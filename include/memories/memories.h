@@ -292,8 +292,9 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
 /* update: if the deployment does not work afterwards, go back to the last configuration with which it did, with its
  * secrets. The call still fails with the error of the update, which has the last lines of the programs that caused it.
  * Its hint, or another error after it, says whether the return has worked. There is no return if it would replace nodes
- * that hold data, or if the update was cancelled. With MEMORIES_NO_WAIT only failures before the call returns count.
- * Without this flag the new configuration stays on record, to be corrected or resumed. Since 1.2. */
+ * that hold data, or if the update was cancelled. The flag is recorded with the update: after MEMORIES_NO_WAIT or an
+ * interruption, memories_resume goes back in the same way. Until the next change the deployment's JSON says why, in
+ * "rolled_back". Without this flag the new configuration stays on record, to be corrected or resumed. Since 1.2. */
 #define MEMORIES_ROLL_BACK 8u
 /* update: the same, but only if the deployment was running before, and does not become healthy with the new
  * configuration, or a node does not start with it. After other failures of the provider, or when the context's time
@@ -424,7 +425,7 @@ MEMORIES_API memories_deployment *memories_delete(memories_context *context, con
                                                   memories_error **error);
 
 /* Finishes the work of a process that was interrupted, so that the deployment gets the state that was last asked for.
- * If there is nothing to do, it succeeds. */
+ * If there is nothing to do, it succeeds. An update that fails now is rolled back if it has asked for that. */
 MEMORIES_API memories_deployment *memories_resume(memories_context *context, const char *id, uint32_t flags,
                                                   memories_error **error);
 

@@ -69,8 +69,32 @@ expect 0 memories status work --exit-code
 # A configuration that is refused changes nothing, and there is nothing to go back from.
 expect 3 memories update work --set workload.restart=sometimes --rollback
 case $err in *"going back"*) fail "it went back from nothing: $err" ;; esac
-expect 2 memories update work "$test_dir/broken.yaml" --rollback --no-wait
 expect 2 memories update work "$test_dir/broken.yaml" --rollback --no-rollback
+
+# ---- also in the background, and when an interrupted update is resumed ----
+
+expect 0 memories update work "$test_dir/broken.yaml" --no-wait
+expect 0 memories wait work --timeout 2m --json
+contains "$err" "the last update of $id was rolled back: workload on node1 has ended for good (exit 7)"
+contains "$(pick 'd["rolled_back"]' "$out")" "(exit 7)"
+equal "$(memories export work)" "$before"
+expect 0 memories show work
+contains "$out" "Rolled Back: workload on node1"
+
+expect 1 memories --quiet update work "$test_dir/broken.yaml" --fault local:update:1:failed
+expect 1 memories resume work
+contains "$err" "fatal: no such table"
+contains "$err" "is back at the configuration that worked before, and works"
+equal "$(memories export work)" "$before"
+
+# The wish ends when the update has worked.
+expect 0 memories --quiet update work --set workload.environment.PASSWORD=kept --no-wait
+expect 0 memories wait work --timeout 2m --json
+equal "$(pick '"rolled_back" in d' "$out")" False
+after=$(memories export work)
+expect 1 memories --quiet resume work --fault standalone:converge:1:failed
+equal "$(memories export work)" "$after"
+expect 0 memories --quiet update work "$test_dir/work.yaml"
 
 # ---- with --no-rollback the new configuration stays; the last one that worked is still known then ----
 

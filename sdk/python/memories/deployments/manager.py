@@ -407,8 +407,8 @@ class DeploymentManager:
         """Changes a deployment to a new configuration; without one, to the one that it has. changes: single values,
         {"network.cidr": "10.1.0.0/16"}. allow_data_loss: nodes that hold data may be replaced.
         A deployment that does not become healthy goes back to its former configuration; the error stays that of the
-        update. roll_back=True goes back after any failure, False never. Work that goes on in the background
-        (wait=False) is not rolled back."""
+        update. roll_back=True goes back after any failure, False never. The same holds in the background (wait=False);
+        the deployment's "rolled_back" then says why."""
         flags = _loss(allow_data_loss) | (ROLL_BACK_UNHEALTHY if roll_back is None else ROLL_BACK if roll_back else 0)
 
         def work(call: Call, wait_flag: int) -> Optional[int]:
