@@ -34,7 +34,7 @@ EXTRA_DIST += core/memories-core.map $(core_schemas)
 
 # A JSON Schema becomes a string that the library carries: core/schemas/a-b.json -> schema_a_b[] in core/schemas/a-b.json.c
 core_schema_sources = $(core_schemas:.json=.json.c)
-nodist_core_libcore_la_SOURCES = $(core_schema_sources) core/api/units.sh.c core/backup/node_data.sh.c
+nodist_core_libcore_la_SOURCES = $(core_schema_sources) core/api/units.sh.c core/api/unit_logs.sh.c core/backup/node_data.sh.c
 CLEANFILES += $(core_schema_sources)
 SUFFIXES = .json .json.c .sh .sh.c
 .json.json.c:
@@ -43,8 +43,8 @@ SUFFIXES = .json .json.c .sh .sh.c
 	  -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
 
 # A script that nodes run becomes one, too: core/backup/node_data.sh -> script_node_data[]
-CLEANFILES += core/api/units.sh.c core/backup/node_data.sh.c
-EXTRA_DIST += core/api/units.sh core/backup/node_data.sh
+CLEANFILES += core/api/units.sh.c core/api/unit_logs.sh.c core/backup/node_data.sh.c
+EXTRA_DIST += core/api/units.sh core/api/unit_logs.sh core/backup/node_data.sh
 .sh.sh.c:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
 	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@

@@ -22,5 +22,5 @@ core_sources += core/api/audit.c
 core_sources += core/api/trial.c core/api/trial_offer.c core/api/trial_offer.h core/api/trial_steps.c core/api/trial_steps.h core/api/anonymous.c core/api/anonymous.h
 core_sources += core/api/restart.c core/api/service_restart.c core/api/service_restart.h core/api/turns.c core/api/turns.h core/api/wait.c
 core_sources += core/api/admit.h core/api/plan_text.h core/api/realize.h core/api/release.h core/api/run.h core/api/steps.h core/api/topology_request.h
-core_sources += core/api/units.c core/api/units.h
+core_sources += core/api/units.c core/api/units.h core/api/units_watch.c core/api/units_watch.h core/api/unit_logs.c core/api/unit_logs.h
 core_sources += core/api/static_ips.c core/api/static_ips.h

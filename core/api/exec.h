@@ -24,7 +24,9 @@ struct node_command {
     const char *doing;   /* what the node can't do when the command fails */
     int file;            /* what the command reads, or 0 */
     struct text *output; /* gets the first MiB of its standard output, without NULs; NULL: that is for errors only */
-    int64_t timeout_ms;  /* 0: none */
+    int (*on_output)(const char *bytes, size_t count, void *user_data); /* instead of `output`, see child.h */
+    void *user_data;
+    int64_t timeout_ms; /* 0: none */
 };
 
 /* The command for programs, which can't answer questions of ssh. New reference to an array of words. */

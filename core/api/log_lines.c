@@ -12,6 +12,7 @@
 #include "core/api/log_names.h"
 #include "core/api/logs.h"
 #include "core/api/service_logs.h"
+#include "core/api/unit_logs.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
@@ -204,16 +205,24 @@ static void *follow_services(void *argument)
     return NULL;
 }
 
+static void advise_plain_logs(const struct session *session, memories_error **error)
+{
+    AUTO_FREE char *known = STEAL((*error)->hint);
+    error_hint(error, "without options that need times, memories logs %s reads the files on the nodes%s%s", session->id,
+               known ? "; else " : "", known ? known : "");
+}
+
 /* If the provider has no logs, those of the services are shown all the same. */
 static int read_provider(struct reader *reader, bool has_services, memories_error **error)
 {
     struct session *session = reader->session;
     AUTO_ERROR memories_error *problem = NULL;
     int failed = logs_of_nodes(session, &session->environment, &reader->wanted, &problem);
+    if (failed == MEMORIES_UNSUPPORTED && !has_services && unit_logs_are_readable(session))
+        advise_plain_logs(session, &problem);
     if (failed != MEMORIES_UNSUPPORTED || !has_services)
         return failed ? error_move(error, STEAL(problem)) : 0;
-    AUTO_FREE char *text = text_format("without the nodes' own logs: %s", memories_error_message(problem));
-    session_say(session, MEMORIES_EVENT_WARNING, "logs", text);
+    logs_warn_missing(session, problem);
     on_nodes("", "", 0, reader);
     return 0;
 }

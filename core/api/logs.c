@@ -9,10 +9,12 @@
 #include <string.h>
 
 #include "core/api/service_logs.h"
+#include "core/api/unit_logs.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/base/text.h"
 
 static bool has_node(struct session *session, const char *node)
 {
@@ -56,6 +58,13 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
         return error_no_memory(error);
     return call_instance_document(provider, environment, "logs", provider->ops.provider.logs, session->instance,
                                   request, NULL, error);
+}
+
+void logs_warn_missing(struct session *session, const memories_error *problem)
+{
+    AUTO_FREE char *text = text_format("without the nodes' own logs: %s", memories_error_message(problem));
+    if (text)
+        session_say(session, MEMORIES_EVENT_WARNING, "logs", text);
 }
 
 /* ---- One reader for both ---- */
@@ -124,6 +133,23 @@ static void *follow_services(void *argument)
     return NULL;
 }
 
+/* What the provider does not collect may be read from the nodes. The logs of services are shown in any case. */
+static int read_nodes(struct session *session, const struct log_request *wanted, bool *has_none, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = logs_of_nodes(session, &session->environment, wanted, &problem);
+    *has_none = failed == MEMORIES_UNSUPPORTED;
+    if (*has_none && unit_logs_are_readable(session)) {
+        memories_error_free(STEAL(problem));
+        failed = unit_logs_read(session, wanted, &problem);
+        *has_none = failed && failed != MEMORIES_CANCELLED && failed != MEMORIES_NO_MEMORY;
+    }
+    if (!*has_none || !service_logs_has(session))
+        return failed ? error_move(error, STEAL(problem)) : 0;
+    logs_warn_missing(session, problem);
+    return 0;
+}
+
 static int read_logs(struct session *session, struct listener *listener, const struct log_request *wanted,
                      memories_error **error)
 {
@@ -134,10 +160,12 @@ static int read_logs(struct session *session, struct listener *listener, const s
     bool is_followed = has_services && wanted->follow && !failed;
     if (is_followed && pthread_create(&thread, NULL, follow_services, &services))
         return error_no_memory(error);
+    bool has_none = false;
     if (!failed)
-        failed = logs_of_nodes(session, &session->environment, wanted, error);
+        failed = read_nodes(session, wanted, &has_none, error);
     if (is_followed) {
-        atomic_store(&listener->stopped, true);
+        if (failed || !has_none)
+            atomic_store(&listener->stopped, true);
         pthread_join(thread, NULL);
     } else if (!failed && has_services && !atomic_load(&listener->stopped)) {
         failed = service_logs_ask(&services, &listener->stopped, error);

@@ -21,4 +21,7 @@ int log_request_write(const struct log_request *wanted, json_object *request);
 int logs_of_nodes(struct session *session, const struct call_environment *environment, const struct log_request *wanted,
                   memories_error **error);
 
+/* Warns that only the logs of the topology's services are shown, because of `problem`. */
+void logs_warn_missing(struct session *session, const memories_error *problem);
+
 #endif

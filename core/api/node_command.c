@@ -58,8 +58,8 @@ int node_command_run(struct session *session, const struct node_command *command
         return error_no_memory(error);
     const struct child child = { .arguments = arguments,
                                  .input = command->file,
-                                 .on_output = command->output ? keep_output : NULL,
-                                 .user_data = command->output,
+                                 .on_output = command->output ? keep_output : command->on_output,
+                                 .user_data = command->output ? command->output : command->user_data,
                                  .cancel = &session->context->cancel,
                                  .timeout_ms = command->timeout_ms };
     struct child_result result;

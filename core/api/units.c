@@ -7,11 +7,13 @@
 #include "common/utf8.h"
 #include "core/api/node_command.h"
 #include "core/base/cleanup.h"
+#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
 
-#define NODES_MAX 3
+/* For so long after its creation a machine counts as new. */
+#define NEW_FOR_MS (15 * 60 * 1000)
 /* A firewall that drops the login's packets delays a status by this much. */
 #define TIMEOUT_MS 10000
 
@@ -78,13 +80,28 @@ int units_parse(char *output, const char *node, json_object *programs)
 
 /* ---- Asking ---- */
 
-static int ask_node(struct session *session, json_object *resources, const char *node, uint32_t lines,
-                    json_object *programs, memories_error **error)
+/* Whether this session works on the deployment, and the node is so new that ssh can't know its host key yet. */
+static bool is_new_machine(const struct session *session, json_object *resources, const char *node)
+{
+    if (!session->reason || !session->lease)
+        return false;
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *name = json_get_string(resource, "node");
+        int64_t created_ms = json_get_int(json_get_object(resource, "outputs"), "created_ms", 0);
+        if (name && !strcmp(name, node) && created_ms > clock_now_ms() - NEW_FOR_MS)
+            return true;
+    }
+    return !strcmp(session->reason, "deploy");
+}
+
+int units_ask_node(struct session *session, json_object *resources, const char *node, uint32_t lines,
+                   json_object *programs, memories_error **error)
 {
     char count[16];
     snprintf(count, sizeof count, "%u", lines);
     const char *const words[] = { "sh", "-c", script_units, "sh", unit_prefix(session), count, NULL };
-    bool is_new = session->reason && !strcmp(session->reason, "deploy");
+    bool is_new = is_new_machine(session, resources, node);
     struct text text = TEXT_INIT;
     const struct node_command command = { .node = node,
                                           .resources = resources,
@@ -128,14 +145,14 @@ json_object *units_ask(struct session *session, json_object *resources, json_obj
     AUTO_JSON json_object *programs = json_object_new_array(), *unready = find_unready(resources);
     AUTO_ERROR memories_error *problem = NULL;
     /* After one failure no other node is asked: most likely each would take as long to fail. */
-    for (size_t i = 0, asked = 0; unready && !problem && asked < NODES_MAX && i < json_count(members); i++) {
+    for (size_t i = 0, asked = 0; unready && !problem && asked < UNITS_NODES_MAX && i < json_count(members); i++) {
         json_object *member = json_object_array_get_idx(members, i);
         const char *node = json_get_string(member, "name");
         bool is_healthy = json_get_bool(member, "healthy", true);
         if (!node || json_get(unready, node) || (is_healthy && json_count(members) > 1))
             continue;
         asked++;
-        if (ask_node(session, resources, node, lines, programs, &problem) && !is_healthy)
+        if (units_ask_node(session, resources, node, lines, programs, &problem) && !is_healthy)
             warn(session, node, problem);
     }
     return unready ? STEAL(programs) : NULL;

@@ -39,11 +39,12 @@ last_exit() {
 for unit in $(systemctl list-units --all --plain --no-legend "$units*.service" | cut -d ' ' -f 1); do
     name=${unit#"$units"}
     name=${name%.service}
+    now_s=$(date +%s) # first, so that a slow node does not make a program seem older than it is
     properties=$(systemctl show "$unit")
     journal=$(journalctl --quiet --boot --unit "$unit" --since -5min --lines 200 --output cat)
     state=$(state) started=$(property ExecMainStartTimestamp) restarts=$(property NRestarts) started_s=-1 up_s=-1
     case $started in '' | n/a) ;; *) started_s=$(date -d "$started" +%s) ;; esac
-    if [ "$(property MainPID)" != 0 ] && [ "$started_s" -gt 0 ]; then up_s=$(($(date +%s) - started_s)); fi
+    if [ "$(property MainPID)" != 0 ] && [ "$started_s" -gt 0 ]; then up_s=$((now_s > started_s ? now_s - started_s : 0)); fi
     short_runs=0
     if [ "$up_s" -lt $steady_s ] && [ "$restarts" != 0 ]; then
         short_runs=$(printf '%s\n' "$journal" | grep -c 'Scheduled restart job')

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/api/programs.h"
+#include "core/api/units.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
 #include "core/base/error.h"
@@ -52,12 +53,16 @@ static int wait_or_give_up(struct watch *watch, json_object *answer, json_object
 {
     const char *state = json_get_string(program, "state");
     int64_t now = clock_monotonic_ms(), allowed_ms = json_get_int(answer, "start_period_ms", START_PERIOD_MS);
-    char *text = program_describe(program, false);
-    if (!text || !watch->troubled || strcmp(text, watch->troubled) != 0)
+    AUTO_FREE char *text = program_describe(program, false);
+    char *name = text_format("%s/%s", json_get_string(program, "node"), json_get_string(program, "name"));
+    if (!name || !watch->troubled || strcmp(name, watch->troubled) != 0)
         watch->troubled_ms = now;
     free(watch->troubled);
-    watch->troubled = text;
-    bool is_over = now - watch->troubled_ms >= allowed_ms && json_get_int(program, "short_runs", 0) >= SHORT_RUNS_MIN;
+    watch->troubled = name;
+    /* A program that was last started within its time may have recovered. */
+    int64_t started_ms = now - json_get_int(program, "up_ms", 0);
+    bool is_over =
+        started_ms - watch->troubled_ms >= allowed_ms && json_get_int(program, "short_runs", 0) >= SHORT_RUNS_MIN;
     if (is_over || !strcmp(state, "failed"))
         return give_up(watch, program, error);
     return take_back(answer, text, LOOK_EVERY_MS, error);
@@ -93,15 +98,32 @@ static int judge(struct watch *watch, json_object *answer, json_object *programs
     return take_back(answer, text, left_ms, error);
 }
 
+/* Programs that a node's own systemd runs. */
+static int judge_units(struct watch *watch, json_object *answer, memories_error **error)
+{
+    AUTO_FREE char *pending = NULL;
+    AUTO_JSON json_object *programs =
+        units_watch_look(&watch->units, watch->session, watch->resources, answer, &pending);
+    int failed = programs ? judge(watch, answer, programs, error) : error_no_memory(error);
+    if (failed || !pending || watch->troubled)
+        return failed;
+    return take_back(answer, pending, UNITS_WATCH_PAUSE_MS, error);
+}
+
+static int judge_programs(struct watch *watch, json_object *answer, memories_error **error)
+{
+    AUTO_JSON json_object *programs = programs_ask(watch->session, watch->resources, 0, NULL);
+    return programs ? judge(watch, answer, programs, error) : error_no_memory(error);
+}
+
 int watch_programs(json_object *answer, void *user_data, memories_error **error)
 {
     struct watch *watch = user_data;
     int64_t now = clock_monotonic_ms();
     if (!json_get_bool(answer, "done", false) && now < watch->look_ms)
         return 0;
-    AUTO_JSON json_object *programs = programs_ask(watch->session, watch->resources, 0, NULL);
-    if (!programs)
-        return error_no_memory(error);
+    int failed =
+        units_are_used(watch->session) ? judge_units(watch, answer, error) : judge_programs(watch, answer, error);
     watch->look_ms = now + LOOK_EVERY_MS + 10 * (clock_monotonic_ms() - now);
-    return judge(watch, answer, programs, error);
+    return failed;
 }

@@ -2,7 +2,7 @@
 #ifndef CORE_API_WATCH_H
 #define CORE_API_WATCH_H
 
-#include "core/api/session.h"
+#include "core/api/units_watch.h"
 
 /* Set session, resources and look_ms (the time of the first look). watch_clear frees the rest. */
 struct watch {
@@ -11,6 +11,7 @@ struct watch {
     int64_t look_ms;
     char *troubled; /* the program that keeps ending, and since when */
     int64_t troubled_ms;
+    struct units_watch units;
 };
 
 /* For session_steps.amend, with a struct watch: changes the answer "done" to "not yet" while a program keeps ending, or

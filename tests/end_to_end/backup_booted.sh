@@ -126,11 +126,12 @@ config:
   hardware: {cpu: {vcpus: 2}, memory: {ram: 4}, storage: {data_volume: {size: 30}}}
   workload: {command: [sh, -c, "cat %d/colour >>%d/seen; exec sleep infinity"]}
 END
-expect 0 memories deploy "$test_dir/disk.yaml" --name disk
-data() { in_machine node1 "$@"; }
-runs() { data test -e /var/lib/memories/seen 2>"$test_dir/err"; }
-wait_until 120 runs
+memories deploy "$test_dir/disk.yaml" --name disk >"$test_dir/deployed" 2>&1 &
+deploys=$!
 let_in node1
+wait $deploys || fail "$(cat "$test_dir/deployed")"
+data() { in_machine node1 "$@"; }
+data test -e /var/lib/memories/seen # deploy has waited until the workload runs
 data sh -c 'echo green >/var/lib/memories/colour'
 echo "StrictHostKeyChecking accept-new" >>"$test_dir/ssh/config"
 expect 0 memories backup disk "$test_dir/disk.backup"
@@ -142,13 +143,16 @@ wait_until 60 seen_is green
 equal "$(data cat /var/lib/memories/colour)" green
 contains "$(data findmnt -no FSTYPE /var/lib/memories)" ext4
 equal "$(data ls -A /var/lib/memories | tr '\n' ' ')" "colour lost+found seen "
+data sh -c 'echo "an order" >>/var/log/memories/workload.log'
+expect 0 memories logs disk --lines 1
+contains "$out" "node1 | ==> workload <==
+node1 | an order"
 expect 0 memories delete disk
 cloud_is state '{}'
 say "a data disk"
 
 echo "a first deployment that does not work says why, and keeps its logs"
-memories deploy "$test_dir/disk.yaml" --timeout 60 >"$test_dir/deployed" 2>&1 \
-    --set 'workload={command: [sh, -c, "echo no such table; exit 3"], ports: [8000], health: {path: /}}' &
+memories deploy "$test_dir/disk.yaml" >"$test_dir/deployed" 2>&1 --set 'workload={command: [sh, -c, "echo no such table; exit 3"]}' &
 deploys=$!
 let_in node1
 if wait $deploys; then fail "it is said to work"; fi

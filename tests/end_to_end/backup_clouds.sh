@@ -11,6 +11,7 @@ cloud_alone
 mkdir "$test_dir/bin" "$test_dir/far.bin" "$test_dir/home"
 cat >"$test_dir/bin/ssh" <<'END'
 #!/bin/sh
+case $* in *list-units*) echo "workload running 0 0 1767225600 60" && exit ;; esac # for units.sh, see cloud_programs.sh
 : >"$TOLD"
 while [ $# -gt 1 ]; do echo "$1" >>"$TOLD"; shift; done
 if [ -e "$FAR.closed" ]; then

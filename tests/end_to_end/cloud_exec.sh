@@ -16,9 +16,11 @@ while [ $# -gt 1 ]; do echo "$1" >>"$TOLD"; shift; done
 exec sh -c "$(printf '%s' "$1" | sed "s,/var/l[io][bg]/memories,$HOME,")"
 END
 printf '#!/bin/sh\n[ "$1 $2" = "-n --" ] && shift 2 && exec "$@"\n' >"$test_dir/bin/sudo"
-# The workload keeps ending there. units_booted.sh and backup_booted.sh ask a real systemd.
+# The workload keeps ending there, unless $TOLD.well exists. units_booted.sh and backup_booted.sh ask a real systemd.
 cat >"$test_dir/bin/systemctl" <<'END'
 #!/bin/sh
+[ "$1" = show ] && [ -e "$TOLD.well" ] && exec printf '%s\n' MainPID=1 NRestarts=0 ActiveState=active SubState=running \
+    'ExecMainStartTimestamp=Wed 2026-02-25 12:34:56 UTC'
 case $1 in
 list-units) echo "memories-workload.service loaded activating auto-restart memories: workload" ;;
 show) printf '%s\n' MainPID=0 NRestarts=6 ExecMainCode=1 ExecMainStatus=3 ActiveState=activating SubState=auto-restart \
@@ -69,10 +71,11 @@ $4
 $address") ;; *) fail "$1: ssh was told $told" ;; esac
     equal "$(echo typed | memories exec open -i -- cat)" typed
 
+    touch "$TOLD.well"
     expect 0 memories restart open --service workload
     contains "$(cat "$TOLD")" BatchMode=yes
     equal "$(cat "$TOLD.units")" "restart -- memories-workload.service"
-    rm "$TOLD.units"
+    rm "$TOLD.units" "$TOLD.well"
 
     expect 1 memories status open --exit-code
     contains "$out" "Message: workload on node1 keeps ending (exit 3, started 7 times)"

@@ -145,6 +145,11 @@ tests_unit_test_units_SOURCES = tests/unit/test_units.c
 tests_unit_test_units_CFLAGS = $(unit_cflags)
 tests_unit_test_units_LDADD = $(unit_libs)
 
+check_PROGRAMS += tests/unit/test_unit_logs
+tests_unit_test_unit_logs_SOURCES = tests/unit/test_unit_logs.c
+tests_unit_test_unit_logs_CFLAGS = $(unit_cflags)
+tests_unit_test_unit_logs_LDADD = $(unit_libs)
+
 check_PROGRAMS += tests/unit/test_revocation
 tests_unit_test_revocation_SOURCES = tests/unit/test_revocation.c
 tests_unit_test_revocation_CFLAGS = $(unit_cflags)
