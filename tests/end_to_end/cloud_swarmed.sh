@@ -30,6 +30,10 @@ swarm_lives() {
     equal "$(pick 'sorted(n["Description"]["Hostname"] for n in d if n["Spec"]["Role"] == "worker")' "$(engine manager-1 /nodes)")" \
         "['worker-1', 'worker-2']"
     reached
+    # The cloud collects no logs, and nobody can log in. The containers' output comes from the engines.
+    expect 0 memories logs swarm
+    contains "$out" "==> memories-api.1 <=="
+    contains "$err" "without the nodes' own logs"
     members >"$test_dir/before"
     scaled 3
     scaled 2
