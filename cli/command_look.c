@@ -10,6 +10,7 @@
 #include "cli/screen.h"
 #include "cli/services.h"
 #include "cli/table.h"
+#include "cli/when.h"
 
 static int print_table(const struct program *program, struct table *table, int status)
 {
@@ -299,9 +300,8 @@ static void print_program_title(const char *what, json_object *entry)
 static void print_last_start(json_object *entry)
 {
     time_t started = (time_t)(json_object_get_int64(json_object_object_get(entry, "started_ms")) / 1000);
-    struct tm parts;
-    char text[32];
-    if (!started || !gmtime_r(&started, &parts) || !strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts))
+    char text[WHEN_TEXT_BYTES];
+    if (!started || !when_format(started, text))
         return;
     print_program_title("start", entry);
     printf(" %s\n", text);

@@ -10,7 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { WIDTH_MIN = 10, TIME_COLUMNS = sizeof "2026-02-25T12:34:56Z" - 1 };
+#include "cli/when.h"
+
+enum { WIDTH_MIN = 10, TIME_COLUMNS = WHEN_TEXT_BYTES - 1 };
 
 struct raster {
     unsigned char *dots; /* one byte for each dot, row by row, from the top */
@@ -142,13 +144,10 @@ static void put_axis(FILE *stream, const struct plot *plot, const struct raster 
 
 static void put_times(FILE *stream, const struct plot *plot, const struct raster *raster, int label_columns)
 {
-    char start[TIME_COLUMNS + 1] = "", end[TIME_COLUMNS + 1] = "";
-    struct tm tm;
+    char start[WHEN_TEXT_BYTES], end[WHEN_TEXT_BYTES];
     int width = (int)(raster->width / raster->cell_width);
-    if (gmtime_r(&plot->start, &tm))
-        strftime(start, sizeof start, "%Y-%m-%dT%H:%M:%SZ", &tm);
-    if (gmtime_r(&plot->end, &tm))
-        strftime(end, sizeof end, "%Y-%m-%dT%H:%M:%SZ", &tm);
+    when_format(plot->start, start);
+    when_format(plot->end, end);
     int between = width - 2 * TIME_COLUMNS;
     if (between >= 2)
         fprintf(stream, "  %*s  %s%*s%s\n", label_columns, "", start, between, "", end);

@@ -1,7 +1,6 @@
-/* when.c - parses times and durations, see when.h */
+/* when.c - parses and formats times and durations, see when.h */
 #include "cli/when.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -163,19 +162,22 @@ static bool read_relative(const char *text, time_t now, time_t *seconds)
     return true;
 }
 
+bool when_format(time_t seconds, char text[WHEN_TEXT_BYTES])
+{
+    struct tm tm;
+    if (gmtime_r(&seconds, &tm) && strftime(text, WHEN_TEXT_BYTES, "%Y-%m-%dT%H:%M:%SZ", &tm))
+        return true;
+    text[0] = '\0';
+    return false;
+}
+
 char *when_parse(const char *text, time_t now)
 {
     time_t seconds = now;
     if (strcmp(text, "now") != 0 && !read_relative(text, now, &seconds) && !read_absolute(text, &seconds))
         return NULL;
-    struct tm tm;
-    char *result = malloc(sizeof "2026-02-25T12:34:56Z");
-    if (!result || !gmtime_r(&seconds, &tm) ||
-        strftime(result, sizeof "2026-02-25T12:34:56Z", "%Y-%m-%dT%H:%M:%SZ", &tm) == 0) {
-        free(result);
-        return NULL;
-    }
-    return result;
+    char result[WHEN_TEXT_BYTES];
+    return when_format(seconds, result) ? strdup(result) : NULL;
 }
 
 time_t when_seconds(const char *rfc3339)

@@ -1,10 +1,16 @@
-/* when.h - parses times and durations as people write them */
+/* when.h - parses times and durations as people write them, and formats times */
 #ifndef CLI_WHEN_H
 #define CLI_WHEN_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <time.h>
+
+enum { WHEN_TEXT_BYTES = sizeof "2026-02-25T12:34:56Z" };
+
+/* Writes a time as RFC 3339 in UTC. If its year does not fit, the text is empty and the result is false. */
+bool when_format(time_t seconds, char text[WHEN_TEXT_BYTES]);
 
 /* Accepts "now", RFC 3339 ("2026-02-25T12:34:56Z", "…+01:00"), a date ("2026-02-25", which means midnight UTC), and
  * times relative to `now`: "-1h", "1h30m ago". Units are s, m, h, d and w. Returns RFC 3339 in UTC, to be freed; NULL

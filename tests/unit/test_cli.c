@@ -62,6 +62,18 @@ START_TEST(times_as_people_write_them)
 }
 END_TEST
 
+START_TEST(times_are_formatted_if_they_fit)
+{
+    char text[WHEN_TEXT_BYTES];
+    ck_assert(when_format(NOW, text));
+    ck_assert_str_eq(text, "2026-02-25T12:34:56Z");
+    if (sizeof(time_t) < sizeof(int64_t))
+        return;
+    ck_assert(!when_format((time_t)INT64_C(253402300800), text)); /* the year 10000 */
+    ck_assert_str_eq(text, "");
+}
+END_TEST
+
 START_TEST(durations)
 {
     static const struct {
@@ -286,6 +298,7 @@ int main(void)
     Suite *suite = suite_create("cli");
     TCase *tests = tcase_create("cli");
     tcase_add_test(tests, times_as_people_write_them);
+    tcase_add_test(tests, times_are_formatted_if_they_fit);
     tcase_add_test(tests, durations);
     tcase_add_test(tests, numbers_for_people);
     tcase_add_test(tests, text_is_cut_between_characters);
