@@ -331,7 +331,6 @@ static int check_combinations(const struct program *program)
         { OPTION_QUIET, OPTION_EVENTS },     { OPTION_TIMEOUT, OPTION_NO_WAIT },
         { OPTION_ROLLBACK, OPTION_NO_ROLLBACK },
         { OPTION_FOLLOW, OPTION_UNTIL },     { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },
-        { OPTION_JSON, OPTION_JSON_LINES },
     };
     for (size_t i = 0; i < ARRAY_COUNT(exclusive); i++)
         if (program_has(program, exclusive[i].one) && program_has(program, exclusive[i].other))

@@ -248,7 +248,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Print the logs of a deployment's nodes",
         .details = "With --service, --since, --until, --timestamps or --json-lines the lines of all logs come in the order of their "
-                   "times; otherwise log by log.",
+                   "times, and --json prints one object a line. Otherwise they come log by log.",
         .options = OPTION(NODE) | OPTION(LINES) | OPTION(FOLLOW) | OPTION(LOG_SERVICE) | OPTION(SINCE) | OPTION(UNTIL) |
                    OPTION(TIMESTAMPS) | OPTION(JSON_LINES),
         .arguments_min = 1,

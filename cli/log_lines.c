@@ -11,12 +11,12 @@
 
 struct printer {
     const struct program *program;
-    bool terminal, lines_of_json;
-    unsigned width;         /* the length of the longest origin so far */
-    bool has_begun, failed; /* something was printed; nobody reads the output any more */
+    bool terminal, json;
+    unsigned width; /* the length of the longest origin so far */
+    bool failed;    /* nobody reads the output any more */
 };
 
-static void print_object(struct printer *printer, const struct memories_log_line *line)
+static void print_object(const struct memories_log_line *line)
 {
     json_object *json = json_object_new_object();
     json_object_object_add(json, "time", json_object_new_string(line->timestamp));
@@ -24,11 +24,7 @@ static void print_object(struct printer *printer, const struct memories_log_line
     if (*line->log)
         json_object_object_add(json, "log", json_object_new_string(line->log));
     json_object_object_add(json, "line", json_object_new_string_len(line->text, (int)line->length));
-    const char *text = json_object_to_json_string_ext(json, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
-    if (printer->lines_of_json)
-        printf("%s\n", text);
-    else
-        printf("%s%s", printer->has_begun ? ",\n  " : "[\n  ", text);
+    puts(json_object_to_json_string_ext(json, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE));
     json_object_put(json);
 }
 
@@ -76,11 +72,10 @@ static int on_line(const struct memories_log_line *line, void *user_data)
 {
     struct printer *printer = user_data;
     interrupt_repeat();
-    if (printer->lines_of_json || program_has(printer->program, OPTION_JSON))
-        print_object(printer, line);
+    if (printer->json)
+        print_object(line);
     else
         print_text(printer, line);
-    printer->has_begun = true;
     if (program_has(printer->program, OPTION_FOLLOW))
         fflush(stdout);
     printer->failed = ferror(stdout);
@@ -101,8 +96,7 @@ int log_lines_print(struct program *program, memories_context *context)
     bool is_bounded = settings->start_time || settings->end_time;
     struct printer printer = { .program = program,
                                .terminal = isatty(STDOUT_FILENO),
-                               .lines_of_json = program_has(program, OPTION_JSON_LINES) ||
-                                                (is_followed && program_has(program, OPTION_JSON)) };
+                               .json = program_has(program, OPTION_JSON) || program_has(program, OPTION_JSON_LINES) };
     struct memories_log_options options = MEMORIES_LOG_OPTIONS_INIT;
     options.flags = is_followed ? MEMORIES_LOG_FOLLOW : 0;
     options.node = settings->node;
@@ -117,8 +111,6 @@ int log_lines_print(struct program *program, memories_context *context)
     int failed = memories_log_lines(context, settings->arguments[0], &options, on_line, &printer, &error);
     bool wanted = printer.failed ||
                   (is_followed && interrupt_signal()); /* whether the end was asked for here, and is not an error */
-    if (program_has(program, OPTION_JSON) && !printer.lines_of_json && (printer.has_begun || !failed || wanted))
-        puts(printer.has_begun ? "\n]" : "[]");
     if (failed && !wanted)
         return report_error(program, error);
     memories_error_free(error);

@@ -211,6 +211,13 @@ node1/etcd   | 1970-01-01T00:00:03.000Z second$(printf '\t')line"
 expect 0 "$m" logs x --service web --json-lines
 equal "$out" '{"time":"1970-01-01T00:00:01.000Z","node":"node1","log":"web","line":"first line"}
 {"time":"1970-01-01T00:00:02.000Z","node":"node10","log":"web.1","line":"zehn"}'
+lines=$out
+expect 0 "$m" logs x --service web --json
+equal "$out" "$lines"
+expect 0 "$m" logs x --service web --json --json-lines
+equal "$out" "$lines"
+expect 0 "$m" logs x --service none --json
+equal "$out" ""
 expect 0 "$m" logs x --since 2026-02-24 --until 2026-02-24T01:00:00+01:00 --service none
 equal "$out" ""
 contains "$err" "since 2026-02-24T00:00:00Z until 2026-02-24T00:00:00Z lines 0"
