@@ -35,7 +35,13 @@ enum words {
     WORDS_FILE,
     WORDS_DIRECTORY,
     WORDS_DEPLOYMENT,
+    WORDS_DEPLOYMENT_OR_FILE,
+    WORDS_NAME, /* the name of a deployment, not its id */
     WORDS_NODE,
+    WORDS_SERVICE,
+    WORDS_CONTAINER_SERVICE, /* a service that runs in containers, not as a program of the nodes */
+    WORDS_STATUS,
+    WORDS_CONDITION, /* "status=running" */
     WORDS_TOPOLOGY,
     WORDS_PROVIDER,
     WORDS_METRIC,

@@ -6,10 +6,36 @@
 
 #include "cli/report.h"
 
+/* The statuses that memories_wait takes, and those that `memories list` shows. */
+static const char *const awaited_statuses[] = { "running", "stopped",     "degraded", "starting",
+                                                "failed",  "interrupted", "deleted",  NULL };
+static const char *const listed_statuses[] = { "running",     "stopped",    "degraded",  "starting", "failed",
+                                               "interrupted", "deploying",  "updating",  "scaling",  "healing",
+                                               "rotating",    "restarting", "restoring", "resuming", "stopping",
+                                               "deleting",    NULL };
+static const char *const metrics[] = { "cpu_utilization", "memory_usage", "disk_io", "network_traffic", NULL };
+
 static void offer(const char *prefix, const char *typed, const char *word, const char *description)
 {
     if (strncmp(word, typed, strlen(typed)) == 0)
         printf("%s%s\t%s\n", prefix, word, description ? description : "");
+}
+
+/* words: ends with NULL. */
+static void offer_each(const char *prefix, const char *typed, const char *const *words)
+{
+    for (; *words; words++)
+        offer(prefix, typed, *words, NULL);
+}
+
+/* Offers "status=running" and its like. */
+static void offer_conditions(const char *prefix, const char *typed)
+{
+    for (const char *const *status = awaited_statuses; *status; status++) {
+        char condition[32];
+        snprintf(condition, sizeof condition, "status=%s", *status);
+        offer(prefix, typed, condition, NULL);
+    }
 }
 
 static void offer_commands(const char *typed)
@@ -33,7 +59,7 @@ static memories_context *quiet_context(struct program *program)
     return memories_context_new(&options, NULL);
 }
 
-static void offer_deployments(memories_context *context, const char *prefix, const char *typed)
+static void offer_deployments(memories_context *context, const char *prefix, const char *typed, bool with_ids)
 {
     memories_deployment_list *list = memories_list(context, NULL);
     for (size_t i = 0; list && i < memories_deployment_list_count(list); i++) {
@@ -42,7 +68,8 @@ static void offer_deployments(memories_context *context, const char *prefix, con
         char about[160];
         snprintf(about, sizeof about, "%s%s%s on %s, %s", name ? name : "", name ? ": " : "",
                  memories_deployment_type(one), memories_deployment_provider(one), memories_deployment_status(one));
-        offer(prefix, typed, memories_deployment_id(one), about);
+        if (with_ids)
+            offer(prefix, typed, memories_deployment_id(one), about);
         if (name)
             offer(prefix, typed, name, memories_deployment_id(one));
     }
@@ -64,54 +91,84 @@ static void offer_plugins(memories_context *context, const char *prefix, const c
     memories_free(text);
 }
 
-static void offer_nodes(memories_context *context, const char *prefix, const char *typed, const char *id)
+static void offer_nodes(json_object *deployment, const char *prefix, const char *typed)
 {
-    memories_deployment *deployment = id ? memories_show(context, id, NULL) : NULL;
-    json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
-    json_object *resources = document_array(json, "resources");
+    json_object *resources = document_array(deployment, "resources");
     for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
         json_object *resource = json_object_array_get_idx(resources, i);
         const char *node = document_string(resource, "node");
         if (node)
             offer(prefix, typed, node, document_string(resource, "state"));
     }
+}
+
+static void offer_services(json_object *deployment, const char *prefix, const char *typed)
+{
+    json_object *names = document_array(deployment, "service_names");
+    for (size_t i = 0; names && i < json_object_array_length(names); i++)
+        offer(prefix, typed, json_object_get_string(json_object_array_get_idx(names, i)), NULL);
+}
+
+/* Offers the nodes or the services of a deployment. */
+static void offer_parts(memories_context *context, const char *id, enum words kind, const char *prefix,
+                        const char *typed)
+{
+    memories_deployment *deployment = memories_show(context, id, NULL);
+    json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
+    if (kind == WORDS_NODE)
+        offer_nodes(json, prefix, typed);
+    else if (kind == WORDS_SERVICE || document_array(json, "services"))
+        offer_services(json, prefix, typed);
     json_object_put(json);
     memories_deployment_free(deployment);
 }
 
-static void offer_words(struct program *program, enum words kind, const char *prefix, const char *typed)
+/* Offers the words that only the library knows. */
+static void offer_from_library(struct program *program, enum words kind, const char *prefix, const char *typed)
 {
-    static const char *const metrics[] = { "cpu_utilization", "memory_usage", "disk_io", "network_traffic" };
-    memories_context *context = NULL;
-    switch (kind) {
-    case WORDS_FILE:
-        puts(":files");
-        return;
-    case WORDS_DIRECTORY:
-        puts(":directories");
-        return;
-    case WORDS_COMMAND:
-        offer_commands(typed);
-        return;
-    case WORDS_METRIC:
-        for (size_t i = 0; i < ARRAY_COUNT(metrics); i++)
-            offer(prefix, typed, metrics[i], NULL);
-        return;
-    case WORDS_NONE:
-        return;
-    default:
-        context = quiet_context(program);
-        break;
-    }
+    memories_context *context = quiet_context(program);
     if (!context)
         return;
-    if (kind == WORDS_DEPLOYMENT)
-        offer_deployments(context, prefix, typed);
-    else if (kind == WORDS_NODE)
-        offer_nodes(context, prefix, typed, program->settings.argument_count ? program->settings.arguments[0] : NULL);
-    else
+    if (kind == WORDS_DEPLOYMENT || kind == WORDS_NAME)
+        offer_deployments(context, prefix, typed, kind == WORDS_DEPLOYMENT);
+    else if (kind == WORDS_TOPOLOGY || kind == WORDS_PROVIDER)
         offer_plugins(context, prefix, typed, kind == WORDS_TOPOLOGY ? "topology" : "provider");
+    else if (program->settings.argument_count)
+        offer_parts(context, program->settings.arguments[0], kind, prefix, typed);
     memories_context_free(context);
+}
+
+static void offer_words(struct program *program, enum words kind, const char *prefix, const char *typed)
+{
+    switch (kind) {
+    case WORDS_NONE:
+        break;
+    case WORDS_FILE:
+        puts(":files");
+        break;
+    case WORDS_DIRECTORY:
+        puts(":directories");
+        break;
+    case WORDS_DEPLOYMENT_OR_FILE:
+        puts(":files");
+        offer_from_library(program, WORDS_DEPLOYMENT, prefix, typed);
+        break;
+    case WORDS_COMMAND:
+        offer_commands(typed);
+        break;
+    case WORDS_METRIC:
+        offer_each(prefix, typed, metrics);
+        break;
+    case WORDS_STATUS:
+        offer_each(prefix, typed, listed_statuses);
+        break;
+    case WORDS_CONDITION:
+        offer_conditions(prefix, typed);
+        break;
+    default:
+        offer_from_library(program, kind, prefix, typed);
+        break;
+    }
 }
 
 /* The option in a word, with its value after "=" if it has one. OPTION_COUNT if the word is not an option. */
@@ -140,7 +197,7 @@ static void keep(struct program *program, int option, const char *value)
         program->settings.plugin_path = value;
 }
 
-/* Bash splits --option=value into three words. */
+/* Bash splits a word at each "=", which becomes a word of its own: --for=status=running is five words. */
 static bool is_equals(const char *word)
 {
     return strcmp(word, "=") == 0;
@@ -158,33 +215,53 @@ static unsigned words_max(const struct command *command)
     return command->arguments_max < ARRAY_COUNT(command->words) ? command->arguments_max : ARRAY_COUNT(command->words);
 }
 
-/* Reads the words before the one to complete. *pending: the option whose value comes next, or OPTION_COUNT. Returns
- * false if there is nothing to offer. */
-static bool read_words(struct program *program, int count, char **words, int *pending)
+/* Where on the command line a word stands. */
+struct place {
+    int option;    /* the last option with a value, or OPTION_COUNT if another word has come since */
+    bool is_value; /* the word is that value, or a part of it */
+    bool is_rest;  /* the value has begun before, and has had a "=" */
+};
+
+static void read_option(struct program *program, const char *word, struct place *place)
 {
-    *pending = OPTION_COUNT;
-    for (int i = 0; i < count; i++) {
-        const char *value;
-        if (*pending != OPTION_COUNT) {
-            if (is_equals(words[i]))
-                continue;
-            keep(program, *pending, words[i]);
-            *pending = OPTION_COUNT;
-        } else if (words[i][0] == '-') {
-            int option = option_in(words[i], options_of(program), &value);
-            if (value)
-                keep(program, option, value);
-            else if (option != OPTION_COUNT && option_descriptions[option].argument)
-                *pending = option;
-        } else if (!program->command) {
-            program->command = command_find(words[i]);
-            if (!program->command)
-                return false;
-        } else if (program->settings.argument_count < words_max(program->command)) {
-            program->settings.arguments[program->settings.argument_count++] = words[i];
-        }
+    const char *value;
+    int option = option_in(word, options_of(program), &value);
+    if (value)
+        keep(program, option, value);
+    else if (option != OPTION_COUNT && option_descriptions[option].argument)
+        *place = (struct place){ .option = option, .is_value = true };
+}
+
+/* Reads a word before the one to complete, and moves `place` behind it. Returns false if there is nothing to offer. */
+static bool read_word(struct program *program, char *word, struct place *place)
+{
+    if (is_equals(word) && place->option != OPTION_COUNT) {
+        place->is_rest |= !place->is_value;
+        place->is_value = true;
+        return true;
     }
+    if (place->is_value) {
+        keep(program, place->option, word);
+        place->is_value = false;
+        return true;
+    }
+    *place = (struct place){ .option = OPTION_COUNT };
+    if (word[0] == '-')
+        read_option(program, word, place);
+    else if (!program->command)
+        return (program->command = command_find(word)) != NULL;
+    else if (program->settings.argument_count < words_max(program->command))
+        program->settings.arguments[program->settings.argument_count++] = word;
     return true;
+}
+
+static void offer_at_value(struct program *program, struct place place, const char *typed)
+{
+    enum words kind = option_descriptions[place.option].words;
+    if (!place.is_rest)
+        offer_words(program, kind, "", typed);
+    else if (kind == WORDS_CONDITION)
+        offer_each("", typed, awaited_statuses);
 }
 
 static void offer_value(struct program *program, int option, const char *value)
@@ -199,15 +276,19 @@ void complete(struct program *program, int count, char **words)
     static char *arguments[ARRAY_COUNT(
         ((struct command *)NULL)->words)]; /* static, because the settings point to it after this call */
     const char *value;
-    int pending;
+    struct place place = { .option = OPTION_COUNT };
     program->settings.arguments = arguments;
-    if (count < 1 || !read_words(program, count - 1, words, &pending))
+    if (count < 1)
         return;
-    const char *typed = is_equals(words[count - 1]) ? "" : words[count - 1];
+    int before = is_equals(words[count - 1]) ? count : count - 1; /* behind a "=" an empty word is completed */
+    for (int i = 0; i < before; i++)
+        if (!read_word(program, words[i], &place))
+            return;
+    const char *typed = before < count ? words[before] : "";
     const struct command *command = program->command;
     int option = option_in(typed, options_of(program), &value);
-    if (pending != OPTION_COUNT)
-        offer_words(program, option_descriptions[pending].words, "", typed);
+    if (place.is_value)
+        offer_at_value(program, place, typed);
     else if (option != OPTION_COUNT && value)
         offer_value(program, option, value);
     else if (typed[0] == '-')

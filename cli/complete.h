@@ -5,7 +5,7 @@
 #include "cli/command.h"
 
 /* Prints what the last one of the words (those after `memories`) can be, one line for each: the word, a tab, a
- * description. If the first line is ":files" or ":directories", the shell completes the word itself. */
+ * description. If the first line is ":files" or ":directories", the shell adds those itself. */
 void complete(struct program *program, int count, char **words);
 
 #endif

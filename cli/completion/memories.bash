@@ -14,12 +14,10 @@ _memories()
         compopt -o filenames
         mapfile -t COMPREPLY < <(compgen -d -- "${COMP_WORDS[COMP_CWORD]}")
         ;;
-    *)
-        for line in "${candidates[@]}"; do
-            COMPREPLY+=("${line%%$'\t'*}")
-        done
-        ;;
     esac
+    for line in "${candidates[@]}"; do
+        [[ $line != *$'\t'* ]] || COMPREPLY+=("${line%%$'\t'*}")
+    done
 }
 
 complete -F _memories memories

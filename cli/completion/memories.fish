@@ -8,9 +8,8 @@ function __memories_complete
             __fish_complete_path (commandline -ct)
         case :directories
             __fish_complete_directories (commandline -ct)
-        case '*'
-            printf '%s\n' $candidates
     end
+    printf '%s\n' $candidates | string match --entire -- \t
 end
 
 complete -c memories -f -a '(__memories_complete)'

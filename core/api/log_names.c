@@ -39,13 +39,9 @@ char *log_header_name(const char *bytes, size_t count)
  * its majority can't tell what runs on it. */
 static int add_planned(struct session *session, json_object *names)
 {
-    json_object *spec = json_get_object(session->record, "spec"), *nodes = json_get_array(spec, "nodes");
+    json_object *spec = json_get_object(session->record, "spec");
     int failed = names_add(names, json_get_array(spec, "services"));
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
-        failed = names_add(names, json_get_array(json_get_object(node, "bootstrap"), "services"));
-    }
-    return failed;
+    return failed ? failed : names_add_programs(names, spec);
 }
 
 static int take_header(const char *node, const char *bytes, size_t count, void *user_data)

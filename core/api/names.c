@@ -1,6 +1,7 @@
 /* names.c - names of services, see names.h */
 #include "core/api/names.h"
 
+#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
 
@@ -15,6 +16,32 @@ int names_add(json_object *names, json_object *services)
         failed = name ? json_set_bool(names, name, true) : 0;
     }
     return failed;
+}
+
+int names_add_programs(json_object *names, json_object *spec)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *bootstrap = json_get_object(json_object_array_get_idx(nodes, i), "bootstrap");
+        failed = names_add(names, json_get_array(bootstrap, "services"));
+    }
+    return failed;
+}
+
+json_object *names_of_services(json_object *spec)
+{
+    json_object *services = json_get_array(spec, "services");
+    AUTO_JSON json_object *names = json_object_new_object();
+    AUTO_JSON json_object *array = json_object_new_array();
+    if (!names || !array || (services ? names_add(names, services) : names_add_programs(names, spec)))
+        return NULL;
+    json_object_object_foreach(names, name, value) {
+        (void)value;
+        if (json_add_string(array, name))
+            return NULL;
+    }
+    return STEAL(array);
 }
 
 char *names_list(json_object *names)

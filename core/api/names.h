@@ -6,6 +6,11 @@
 
 /* Adds the member "name" of each element. 0, or MEMORIES_NO_MEMORY. */
 int names_add(json_object *names, json_object *services);
+/* The same for the services that the bootstraps of a spec's nodes have. */
+int names_add_programs(json_object *names, json_object *spec);
+/* An array with the names of a spec's services or, if it has none, of those on its nodes. New reference; NULL: no
+ * memory. */
+json_object *names_of_services(json_object *spec);
 /* "web, db and 3 more". New string; NULL: no memory. */
 char *names_list(json_object *names);
 

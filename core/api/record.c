@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/api/former.h"
+#include "core/api/names.h"
 #include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
@@ -135,7 +136,9 @@ memories_deployment *record_details(json_object *record, const char *status, jso
         json_object *resource = public_resource(json_object_array_get_idx(resources, i));
         failed = !resource || json_add(list, resource);
     }
-    if (failed || json_set(json, "resources", STEAL(list)) || put_result(json, record)) {
+    if (failed || json_set(json, "resources", STEAL(list)) ||
+        json_set(json, "service_names", names_of_services(json_get_object(record, "spec"))) ||
+        put_result(json, record)) {
         error_no_memory(error);
         return NULL;
     }

@@ -61,10 +61,8 @@ static int refuse_unknown(const struct session *session, const char *service, js
                           memories_error **error)
 {
     AUTO_JSON json_object *names = json_object_new_object();
-    json_object *nodes = services ? NULL : nodes_of(session);
-    int failed = !names || names_add(names, services);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = names_add(names, services_on(json_object_array_get_idx(nodes, i)));
+    json_object *spec = json_get_object(session->record, "spec");
+    bool failed = !names || (services ? names_add(names, services) : names_add_programs(names, spec));
     AUTO_FREE char *list = failed ? NULL : names_list(names);
     error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"", session->id, service);
     if (list && *list)

@@ -38,6 +38,23 @@ start"
     equal "$(bash_offers memories help up)" "update"
     equal "$(bash_offers memories deploy here/c)" "here/consensus.yaml"
     equal "$(bash_offers memories list --state-dir h)" "here"
+    equal "$(bash_offers memories plan gr)" "größe"
+    equal "$(bash_offers memories plan here/c)" "here/consensus.yaml"
+    equal "$(bash_offers memories plan x gr)" ""
+    equal "$(bash_offers memories update --set a = b gr)" "größe"
+    equal "$(bash_offers memories update --set a =)" ""
+    equal "$(bash_offers memories logs x --service w)" "web"
+    equal "$(bash_offers memories restart x --service = d)" "db"
+    equal "$(bash_offers memories exec x --service w)" "" # it has no containers
+    equal "$(bash_offers memories logs --service '')" ""
+    equal "$(bash_offers memories wait x --for status=r)" "status=running"
+    equal "$(bash_offers memories wait x --for status = r)" "running"
+    equal "$(bash_offers memories wait x --for = status = r)" "running"
+    contains "$(bash_offers memories wait x --for status =)" "deleted"
+    equal "$(bash_offers memories wait --for status = running gr)" "größe"
+    equal "$(bash_offers memories list --status up)" "updating"
+    equal "$(bash_offers memories list --name '')" "größe"
+    equal "$(bash_offers memories list --provider l)" "local"
     equal "$(bash_offers memories list '')" ""
     equal "$(bash_offers memories nonsense '')" ""
 else
@@ -58,6 +75,9 @@ if type zsh >/dev/null 2>&1; then
     equal "$(zsh_offers memories help up)" "update:Change a deployment to what a configuration file describes"
     contains "$(zsh_offers memories stop cons)" "consensus-local-20260225-123456:größe: consensus on local, running"
     equal "$(zsh_offers memories deploy '')" "files"
+    equal "$(zsh_offers memories plan gr)" "files
+größe:consensus-local-20260225-123456"
+    equal "$(zsh_offers memories wait x --for=status=r)" "--for=status=running:"
     equal "$(zsh_offers memories deploy --state-dir '')" "files -/"
 else
     echo "not checked: zsh is not here"
@@ -67,6 +87,8 @@ if type fish >/dev/null 2>&1; then
     fish --no-execute "$completion/memories.fish" || fail "not right: see above"
     fish_offers() { fish --no-config -c "source $completion/memories.fish; complete -C '$1'"; }
     contains "$(fish_offers 'memories stop cons')" "consensus-local-20260225-123456"
+    contains "$(fish_offers 'memories plan cons')" "consensus-local-20260225-123456"
+    contains "$(fish_offers 'memories plan here/c')" "here/consensus.yaml"
     contains "$(fish_offers 'memories sta')" "status"
 else
     echo "not checked: fish is not here"

@@ -498,7 +498,8 @@ memories_deployment *memories_show(memories_context *context, const char *id, me
     return deployment_new(
         json_tokener_parse(
             "{\"id\":\"" ID "\",\"name\":\"quickstart\",\"type\":\"consensus\",\"provider\":\"local\","
-            "\"created_at\":\"2026-02-25T12:34:56Z\",\"status\":\"running\",\"resources\":["
+            "\"created_at\":\"2026-02-25T12:34:56Z\",\"status\":\"running\","
+            "\"service_names\":[\"web\",\"db\"],\"resources\":["
             "{\"key\":\"network\",\"type\":\"local.network\",\"node\":null,\"state\":\"ready\"},"
             "{\"key\":\"node/node1\",\"type\":\"local.node\",\"node\":\"node1\",\"state\":\"ready\"},"
             "{\"key\":\"node/node10\",\"type\":\"local.node\",\"node\":\"node10\",\"state\":\"stopped\"}]}"),

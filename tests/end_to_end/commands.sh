@@ -62,7 +62,7 @@ equal "$(json '[" ".join(one) for one in d]')" \
     "['id deployment_id name type provider status created_at', 'id deployment_id name type provider status created_at']"
 equal "$(json '[(one["id"], one["status"]) for one in d]')" "[('$id', 'running'), ('$second', 'running')]"
 expect 0 memories show "$id" --json
-equal "$(json "$keys")" "id deployment_id name type provider status created_at resources leader_node follower_nodes endpoints client notes"
+equal "$(json "$keys")" "id deployment_id name type provider status created_at resources service_names leader_node follower_nodes endpoints client notes"
 equal "$(json '[" ".join(r) for r in d["resources"]][1]')" "key type node state outputs"
 equal "$(json '[r["state"] for r in d["resources"]]')" "['ready', 'ready', 'ready', 'ready']"
 expect 0 memories show "$id"

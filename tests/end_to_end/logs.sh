@@ -22,6 +22,10 @@ expect 0 memories deploy "$test_dir/talk.yaml" --name talk
 log=$(find "$MEMORIES_STATE_DIR" -path '*/node1/log/answers.log')
 wait_until 30 grep -q four "$log"
 
+# Completion knows the services.
+expect 0 memories __complete logs talk --service ''
+equal "$(printf '%s\n' "$out" | cut -f1 | paste -sd' ')" "asks answers"
+
 # Log by log, as it always was.
 expect 0 memories logs talk --node node1
 contains "$out" "==> answers <==
