@@ -1,12 +1,24 @@
 /* names.c - names of services, see names.h */
 #include "core/api/names.h"
 
+#include <string.h>
+
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
 
 /* So many are listed. */
 #define SHOWN_MAX 12
+
+bool names_include(json_object *services, const char *name)
+{
+    for (size_t i = 0; i < json_count(services); i++) {
+        const char *found = json_get_string(json_object_array_get_idx(services, i), "name");
+        if (found && !strcmp(found, name))
+            return true;
+    }
+    return false;
+}
 
 int names_add(json_object *names, json_object *services)
 {

@@ -3,7 +3,10 @@
 #define CORE_API_NAMES_H
 
 #include <json-c/json.h>
+#include <stdbool.h>
 
+/* Whether an element has this member "name". */
+bool names_include(json_object *services, const char *name);
 /* Adds the member "name" of each element. 0, or MEMORIES_NO_MEMORY. */
 int names_add(json_object *names, json_object *services);
 /* The same for the services that the bootstraps of a spec's nodes have. */

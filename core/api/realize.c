@@ -11,11 +11,11 @@
 #include "core/api/programs.h"
 #include "core/api/record.h"
 #include "core/api/release.h"
+#include "core/api/restarts.h"
 #include "core/api/restore.h"
 #include "core/api/restore_record.h"
 #include "core/api/revive.h"
 #include "core/api/run.h"
-#include "core/api/service_restart.h"
 #include "core/api/service_words.h"
 #include "core/api/static_ips.h"
 #include "core/api/strays.h"
@@ -439,8 +439,8 @@ static int make_running(struct session *session, bool wait, memories_error **err
         failed = session_revive(session, error);
     if (!failed)
         failed = restore_fill(session, error);
-    if (!failed)
-        failed = service_restart_on_nodes(session, error);
+    if (wait && !failed)
+        failed = restarts_take_turns(session, error);
     if (wait && !failed)
         failed = session_converge(session, error);
     if (wait && !failed)

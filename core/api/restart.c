@@ -1,82 +1,59 @@
 /* restart.c - memories_restart: switches nodes off and on again in turns, or restarts one service */
-#include <string.h>
-
+#include "core/api/names.h"
 #include "core/api/realize.h"
 #include "core/api/record.h"
-#include "core/api/revive.h"
+#include "core/api/restarts.h"
 #include "core/api/service_restart.h"
 #include "core/api/session.h"
-#include "core/api/turns.h"
 #include "core/api/update.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
-
-static bool has_node(struct session *session, const char *name)
-{
-    json_object *nodes = json_get_array(json_get_object(session->record, "spec"), "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (!strcmp(json_get_string(json_object_array_get_idx(nodes, i), "name"), name))
-            return true;
-    return false;
-}
 
 /* The given names, or the names of all nodes in the order of the spec. New reference. */
 static json_object *choose_nodes(struct session *session, const char *const *given, memories_error **error)
 {
-    AUTO_JSON json_object *names = json_object_new_array();
     json_object *nodes = json_get_array(json_get_object(session->record, "spec"), "nodes");
+    AUTO_JSON json_object *names = given ? json_object_new_array() : restarts_find_nodes(session, NULL);
     int failed = !names;
     for (size_t i = 0; !failed && given && given[i]; i++) {
-        if (!has_node(session, given[i])) {
+        if (!names_include(nodes, given[i])) {
             error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", session->id, given[i]);
             error_hint(error, "`memories status %s` names them", session->id);
             return NULL;
         }
         failed = !json_has_string(names, given[i]) && json_add_string(names, given[i]);
     }
-    for (size_t i = 0; !failed && !given && i < json_count(nodes); i++)
-        failed = json_add_string(names, json_get_string(json_object_array_get_idx(nodes, i), "name"));
     if (!failed)
         return STEAL(names);
     error_no_memory(error);
     return NULL;
 }
 
-static int switch_off_and_on(struct session *session, json_object *chosen, memories_error **error)
-{
-    return session_restart_nodes(session, chosen, "restarting", error);
-}
-
-static int restart_nodes(struct session *session, const char *const *nodes, memories_error **error)
+static int record_nodes(struct session *session, const char *const *nodes, memories_error **error)
 {
     if (!session->provider->ops.provider.power)
         return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
     AUTO_JSON json_object *names = choose_nodes(session, nodes, error);
     if (!names)
         return MEMORIES_FAILED;
-    session->reason = "start"; /* the topology gives nodes that boot as much time as after a start */
-    int failed = session_set_goal(session, "running", "restarting", error);
-    return failed ? failed : turns_take(session, names, true, switch_off_and_on, error);
+    AUTO_JSON json_object *restart = json_object_new_object();
+    if (json_set(restart, "nodes", STEAL(names)))
+        return error_no_memory(error);
+    return restarts_record(session, STEAL(restart), error);
 }
 
 /* On all nodes that have it. */
-static int restart_service(struct session *session, const struct memories_restart_options *options,
-                           memories_error **error)
+static int record_service(struct session *session, const struct memories_restart_options *options,
+                          memories_error **error)
 {
     if (options->nodes) {
         error_set(error, MEMORIES_INVALID, "service %s is restarted on all its nodes, not on some", options->service);
         error_hint(error, "name the service or the nodes, not both");
         return MEMORIES_INVALID;
     }
-    int failed = service_restart_record(session, options->service, error);
-    if (failed)
-        return failed;
-    /* A node's program needs as long as after a start, for the topology too. */
-    session->reason = service_restart_is_on_nodes(session) ? "start" : "restart";
-    return session_set_goal(session, "running", "restarting", error);
+    return service_restart_record(session, options->service, error);
 }
 
 static int restart(struct session *session, const struct memories_restart_options *options, uint32_t flags,
@@ -87,8 +64,16 @@ static int restart(struct session *session, const struct memories_restart_option
         failed = update_refuse_deleted(session, error) || update_require_running(session, error);
     if (!failed)
         failed =
-            options->service ? restart_service(session, options, error) : restart_nodes(session, options->nodes, error);
-    return failed ? failed : session_realize(session, !(flags & MEMORIES_NO_WAIT), error);
+            options->service ? record_service(session, options, error) : record_nodes(session, options->nodes, error);
+    if (!failed)
+        failed = session_set_goal(session, "running", "restarting", error);
+    if (failed || flags & MEMORIES_NO_WAIT)
+        return failed;
+    /* The topology gives nodes and their programs as much time as after a start. */
+    session->reason = restarts_are_on_nodes(session) ? "start" : "restart";
+    /* Whole nodes go first: one that is off then has its turn by being switched on. */
+    failed = options->service ? 0 : restarts_take_turns(session, error);
+    return failed ? failed : session_realize(session, true, error);
 }
 
 memories_deployment *memories_restart(memories_context *context, const char *id,

@@ -50,6 +50,33 @@ START_TEST(one_node_is_restarted_alone)
 }
 END_TEST
 
+START_TEST(without_waiting_a_restart_is_only_recorded)
+{
+    struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
+    options.nodes = (const char *const[]){ "node3", "node1", NULL };
+    api_deploy("{fake_nodes: 3, fake_max_unavailable: 1}");
+    api_events();
+    api_expect(memories_restart(context, "one", &options, MEMORIES_NO_WAIT, NULL), NULL, "restarting");
+    ck_assert_str_eq(api_events(), "");
+    api_expect(memories_resume(context, "one", 0, NULL), NULL, "running");
+    ck_assert_str_eq(api_events(), "restart\nstop node/node3\nstart node/node3\nconverge\n"
+                                   "restart\nstop node/node1\nstart node/node1\nconverge\n");
+    ck_assert_ptr_null(strstr(api_recorded("membership"), "restart"));
+}
+END_TEST
+
+START_TEST(nodes_whose_turn_was_to_come_are_restarted_by_resume)
+{
+    api_deploy("{fake_nodes: 2, fake_max_unavailable: 1}");
+    api_cancel_at("converge");
+    ck_assert_ptr_null(memories_restart(context, "one", NULL, 0, NULL));
+    api_cancel_at(NULL);
+    api_events();
+    api_expect(memories_resume(context, "one", 0, NULL), NULL, "running");
+    ck_assert_str_eq(api_events(), "converge\nrestart\nstop node/node2\nstart node/node2\nconverge\n");
+}
+END_TEST
+
 START_TEST(what_can_not_be_restarted_is_left_alone)
 {
     struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
@@ -83,7 +110,7 @@ START_TEST(a_service_is_restarted_alone_and_once)
     ck_assert_ptr_null(strstr(api_recorded("membership"), "restart"));
     options.service = "db";
     restarted = memories_restart(context, "one", &options, MEMORIES_NO_WAIT, &error);
-    api_expect(restarted, error, "starting");
+    api_expect(restarted, error, "restarting");
     ck_assert_ptr_nonnull(strstr(api_recorded("membership"), "\"service\":\"db\""));
     restarted = memories_resume(context, "one", 0, &error);
     api_expect(restarted, error, "running");
@@ -245,6 +272,8 @@ int main(void)
     tcase_add_test(cases, nodes_take_turns);
     tcase_add_test(cases, a_node_that_does_not_work_has_its_turn_first);
     tcase_add_test(cases, one_node_is_restarted_alone);
+    tcase_add_test(cases, without_waiting_a_restart_is_only_recorded);
+    tcase_add_test(cases, nodes_whose_turn_was_to_come_are_restarted_by_resume);
     tcase_add_test(cases, what_can_not_be_restarted_is_left_alone);
     tcase_add_test(cases, a_service_is_restarted_alone_and_once);
     tcase_add_test(cases, a_service_that_can_not_be_restarted_is_left_alone);
