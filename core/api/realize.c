@@ -371,10 +371,15 @@ static int add_next_node(struct session *session, json_object *unaware, bool *ha
 
 /* No working node restarts for a revocation list before the cluster is whole again: it may be needed for the majority.
  * Only an update that removes no node does not wait for that, because its change may be what repairs the cluster. */
+static bool repairs_first(const struct session *session, bool have_left)
+{
+    return (strcmp(session->reason, "update") != 0 || have_left) && !session->certificates_ended &&
+           old_keys_are_revoked(session);
+}
+
 static int repair_before_revoking(struct session *session, bool have_left, memories_error **error)
 {
-    if ((!strcmp(session->reason, "update") && !have_left) || session->certificates_ended ||
-        !old_keys_are_revoked(session))
+    if (!repairs_first(session, have_left))
         return 0;
     AUTO_JSON json_object *unaware = old_keys_unaware_nodes(session, error);
     if (!unaware || !json_object_object_length(unaware))
@@ -387,6 +392,18 @@ static int repair_before_revoking(struct session *session, bool have_left, memor
     if (failed && *error)
         (*error)->is_unhealthy = false;
     return failed;
+}
+
+/* *must: the nodes can't be made what the record says without waiting for the topology, because some have to be
+ * released, or have to restart in turns for a revocation list. */
+static int must_wait(struct session *session, bool goes, bool *must, memories_error **error)
+{
+    *must = goes;
+    if (goes || !repairs_first(session, false))
+        return 0;
+    AUTO_JSON json_object *unaware = old_keys_unaware_nodes(session, error);
+    *must = unaware && json_object_object_length(unaware);
+    return unaware ? 0 : MEMORIES_FAILED;
 }
 
 static const char *describe(enum rotation step)
@@ -416,10 +433,14 @@ static int finish_rotation(struct session *session, memories_error **error)
 
 static int make_running(struct session *session, bool wait, memories_error **error)
 {
-    bool goes = false;
+    bool goes = false, is_left_to_resume = false;
     int failed = session_prepare_secrets(session, error);
     if (!failed)
         failed = session_has_leaving(session, &goes, error);
+    if (!wait && !failed && !strcmp(session->reason, "start"))
+        failed = must_wait(session, goes, &is_left_to_resume, error);
+    if (is_left_to_resume)
+        return session_settle(session, status_unseen(session->reason), error);
     if (!failed)
         failed = release(session, goes, error);
     if (!failed)

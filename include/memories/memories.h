@@ -283,7 +283,8 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
  * on; the status stays "starting" until memories_resume has waited until the deployment works. memories_stop,
  * memories_restart, memories_delete and changes that remove nodes are only checked and recorded: nothing happens until
  * memories_resume is called. There is one exception: if a cloud's firewall has another address for this machine,
- * memories_update lets the present one in first. */
+ * memories_update lets the present one in first. If nodes have yet to leave after an interrupted change, or to restart
+ * for the revocation of such nodes' keys, memories_start leaves all work to memories_resume too. */
 #define MEMORIES_NO_WAIT 2u
 /* Update, scale, heal, start, resume: nodes that hold data may be replaced, and their data are lost. Without this flag
  * such a change is refused, and the error names the nodes. The flag is valid for this change only, also if it is

@@ -125,6 +125,11 @@ others=$(pgrep -f "etcd --name node[23] .*$test_dir")
 expect 1 memories heal members --fault consensus:converge:1:failed
 expect 1 memories resume members --fault consensus:converge:1:failed
 equal "$(pgrep -f "etcd --name node[23] .*$test_dir")" "$others"
+# A start that is not to wait leaves the revocation to the background. The fault would end any wait of its own.
+expect 0 memories start members --no-wait --fault consensus:converge:1:failed
+expect 0 memories wait members --timeout 4m
+equal "$(pgrep -f "etcd --name node[23] .*$test_dir" | grep -cxF "$others")" 0
+expect 1 memories heal members --node node4 --fault consensus:converge:1:failed
 # Killed while the first of them restarts, it goes on there.
 first=$(pgrep -f "etcd --name node2 .*$test_dir")
 memories --quiet resume members >"$test_dir/resumed" 2>&1 &

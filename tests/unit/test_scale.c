@@ -159,6 +159,17 @@ START_TEST(without_waiting_nodes_that_go_are_left_to_resume)
 }
 END_TEST
 
+START_TEST(a_start_without_waiting_leaves_nodes_that_go_to_resume)
+{
+    api_deploy("{fake_nodes: 4}");
+    api_expect(scale(2, MEMORIES_NO_WAIT, NULL), NULL, "scaling");
+    api_expect(memories_start(context, "one", MEMORIES_NO_WAIT, NULL), NULL, "starting");
+    ck_assert_str_eq(api_events(), "");
+    expect_resumed();
+    ck_assert_str_eq(api_nodes(), "node1 node2");
+}
+END_TEST
+
 /* ---- What can't be ---- */
 
 START_TEST(wrong_sizes_are_refused)
@@ -459,6 +470,7 @@ int main(void)
     tcase_add_test(test_case, when_it_was_scaled_is_remembered);
     tcase_add_test(test_case, without_waiting_new_nodes_are_made);
     tcase_add_test(test_case, without_waiting_nodes_that_go_are_left_to_resume);
+    tcase_add_test(test_case, a_start_without_waiting_leaves_nodes_that_go_to_resume);
     tcase_add_test(test_case, wrong_sizes_are_refused);
     tcase_add_test(test_case, a_fixed_set_of_nodes_is_not_scaled);
     tcase_add_test(test_case, what_is_stopped_is_not_scaled);
