@@ -229,7 +229,7 @@ int memories_events(memories_context *context, const char *id, uint32_t last, in
     AUTO_JSON json_object *record = store ? store_deployment_find(store, id, &problem) : NULL;
     if (!store || !id)
         return error_move(error, STEAL(problem));
-    AUTO_FREE char *full_id = strdup(record ? json_get_string(record, "id") : id);
+    AUTO_FREE char *full_id = record ? strdup(json_get_string(record, "id")) : store_audit_find_deleted(store, id);
     struct listening listening = { .store = store,
                                    .id = full_id,
                                    .last = last ? (int64_t)last : STORE_ALL,
@@ -237,7 +237,7 @@ int memories_events(memories_context *context, const char *id, uint32_t last, in
                                    .on_entry = on_entry,
                                    .user_data = user_data };
     int failed = full_id && listening.told ? look(&listening, error) : error_no_memory(error);
-    /* a deployment that does not exist any more still has a trail, under its whole id */
+    /* a deployment that does not exist any more still has a trail, under its whole id or its name */
     if (!failed && !record && !listening.audit_after)
         failed = error_move(error, STEAL(problem));
     int64_t pause_ms = LOOK_MS; /* with a long trail one look takes longer, and so does the pause */

@@ -24,6 +24,14 @@
 #include "core/base/json.h"
 #include "core/config/config.h"
 
+/* The name goes to the audit trail, by which `wait` and `events` still find the deployment. */
+static void audit_deletion(struct session *session)
+{
+    const char *name = json_get_string(session->record, "name");
+    AUTO_JSON json_object *detail = name ? json_object_new_object() : NULL;
+    session_audit(session, "deleted", detail && !json_set_string(detail, "name", name) ? STEAL(detail) : NULL);
+}
+
 static int realize_deleted(struct session *session, memories_error **error)
 {
     int failed = strays_await(session, error);
@@ -36,7 +44,7 @@ static int realize_deleted(struct session *session, memories_error **error)
     if (failed)
         return failed;
     restore_forget(session);
-    session_audit(session, "deleted", NULL);
+    audit_deletion(session);
     failed = store_deployment_delete(session->store, session->id, session->lease->fence, error);
     if (!failed && json_set_string(session->record, "status", "deleted"))
         return error_no_memory(error);

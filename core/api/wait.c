@@ -29,21 +29,25 @@ static int check_status(const char *status, memories_error **error)
     for (size_t i = 0; i < ARRAY_COUNT(statuses); i++)
         if (!strcmp(status, statuses[i]))
             return 0;
-    error_set(error, MEMORIES_INVALID, "a deployment is never \"%s\"", status);
+    error_set(error, MEMORIES_INVALID, "\"%s\" is not a status that can be waited for", status);
     error_hint(error, "wait for running, stopped, degraded, starting, failed, interrupted or deleted");
     return MEMORIES_INVALID;
 }
 
 /* The answer for a deployment that does not exist any more: only its audit trail is left. */
-static memories_deployment *gone(memories_context *context, const char *id, memories_error **error)
+static memories_deployment *gone(memories_context *context, const char *id_or_name, memories_error **error)
 {
     struct store *store = context_store(context, error);
-    AUTO_JSON json_object *trail = store ? store_audit_list(store, id, 1, error) : NULL;
+    AUTO_FREE char *id = store ? store_audit_find_deleted(store, id_or_name) : NULL;
+    if (store && !id)
+        error_no_memory(error);
+    AUTO_JSON json_object *trail = id ? store_audit_list(store, id, 1, error) : NULL;
     AUTO_JSON json_object *json = json_object_new_object();
     if (!trail)
         return NULL;
     if (!json_count(trail)) {
-        error_set(error, MEMORIES_NOT_FOUND, "there has never been a deployment with the id %s", id);
+        error_set(error, MEMORIES_NOT_FOUND, "no deployment is known to have had the id or name \"%s\"", id);
+        error_hint(error, "for a deployment that is gone, give its name or its whole id");
         return NULL;
     }
     if (!json_set_string(json, "deployment_id", id) && !json_set_string(json, "id", id) &&

@@ -169,6 +169,25 @@ json_object *store_audit_list(struct store *store, const char *deployment, int64
                         deployment, last, audit_row, error);
 }
 
+static json_object *id_row(sqlite3_stmt *statement)
+{
+    AUTO_JSON json_object *row = json_object_new_object();
+    return put_column(row, "id", statement, 0) ? NULL : STEAL(row);
+}
+
+char *store_audit_find_deleted(struct store *store, const char *name)
+{
+    /* The detail is compared as text, because SQLite before 3.38 may lack the functions for JSON. */
+    AUTO_JSON json_object *detail = json_object_new_object();
+    AUTO_FREE char *text = json_set_string(detail, "name", name) ? NULL : json_text(detail);
+    if (!text)
+        return NULL;
+    AUTO_JSON json_object *rows = list_rows(
+        store, "SELECT deployment FROM audit WHERE event = 'deleted' AND detail = ?1 ORDER BY sequence DESC LIMIT 1",
+        text, id_row, NULL);
+    return strdup(json_count(rows) ? json_get_string(json_object_array_get_idx(rows, 0), "id") : name);
+}
+
 static json_object *numbered_audit_row(sqlite3_stmt *statement)
 {
     json_object *entry = audit_row(statement);

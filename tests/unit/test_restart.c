@@ -253,13 +253,40 @@ START_TEST(a_status_is_waited_for)
     ck_assert_int_eq(memories_error_code(late), MEMORIES_TIMEOUT);
     memories_context_set_timeout(context, 0);
     ck_assert_ptr_null(memories_wait(context, "one", "happy", &wrong));
-    ck_assert_str_eq(memories_error_message(wrong), "a deployment is never \"happy\"");
+    ck_assert_str_eq(memories_error_message(wrong), "\"happy\" is not a status that can be waited for");
     ck_assert_ptr_null(memories_wait(context, "two", "running", &unknown));
     ck_assert_int_eq(memories_error_code(unknown), MEMORIES_NOT_FOUND);
     ck_assert_int_eq(pthread_create(&thread, NULL, stop, NULL), 0);
     seen = memories_wait(context, api_id(), "deleted", &error);
     api_expect(seen, error, "deleted");
     pthread_join(thread, NULL);
+}
+END_TEST
+
+static int count_entry(const char *entry, void *user_data)
+{
+    (void)entry;
+    ++*(int *)user_data;
+    return 0;
+}
+
+/* After a deletion in the background, the caller may come too late to see the deployment. */
+START_TEST(a_deleted_deployment_is_found_by_its_name)
+{
+    api_deploy("{}");
+    api_expect(memories_delete(context, "one", 0, NULL), NULL, "deleted");
+    api_deploy("{}");
+    AUTO_FREE char *last = strdup(api_id());
+    api_expect(memories_delete(context, "one", 0, NULL), NULL, "deleted");
+    memories_deployment *gone = memories_wait(context, "one", "deleted", NULL);
+    ck_assert_pstr_eq(memories_deployment_id(gone), last);
+    api_expect(gone, NULL, "deleted");
+    int count = 0;
+    ck_assert_int_eq(memories_events(context, "one", 0, 0, count_entry, &count, NULL), 0);
+    ck_assert_int_gt(count, 0);
+    AUTO_ERROR memories_error *error = NULL;
+    ck_assert_ptr_null(memories_wait(context, "two", "deleted", &error));
+    ck_assert_int_eq(memories_error_code(error), MEMORIES_NOT_FOUND);
 }
 END_TEST
 
@@ -283,6 +310,7 @@ int main(void)
     tcase_add_test(cases, a_restart_that_is_interrupted_before_a_program_ends_goes_on_with_it);
     tcase_add_test(cases, a_program_that_can_not_be_restarted_is_tried_once);
     tcase_add_test(cases, a_status_is_waited_for);
+    tcase_add_test(cases, a_deleted_deployment_is_found_by_its_name);
     suite_add_tcase(suite, cases);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
