@@ -287,36 +287,41 @@ static void print_holder(json_object *status)
     printf(" changes it since %s\n", document_string(holder, "since"));
 }
 
-/* "Last lines of web on node1:" */
-static void print_program_title(const char *what, json_object *entry)
+/* "Last lines of web on node1:", or without the node for a service of a swarm. */
+static void print_title(const char *what, json_object *entry)
 {
+    const char *node = document_string(entry, "node");
     printf("\nLast %s of ", what);
     text_put(stdout, document_string(entry, "name"));
-    fputs(" on ", stdout);
-    text_put(stdout, document_string(entry, "node"));
+    if (node) {
+        fputs(" on ", stdout);
+        text_put(stdout, node);
+    }
     putchar(':');
 }
 
-static void print_last_start(json_object *entry)
+/* key: the member with the time, in milliseconds since 1970. */
+static void print_last_time(const char *what, json_object *entry, const char *key)
 {
-    time_t started = (time_t)(json_object_get_int64(json_object_object_get(entry, "started_ms")) / 1000);
+    time_t seconds = (time_t)(json_object_get_int64(json_object_object_get(entry, key)) / 1000);
     char text[WHEN_TEXT_BYTES];
-    if (!started || !when_format(started, text))
+    if (!seconds || !when_format(seconds, text))
         return;
-    print_program_title("start", entry);
+    print_title(what, entry);
     printf(" %s\n", text);
 }
 
-/* Prints the programs that keep failing, with their last start and their last lines. */
-static void print_programs(json_object *programs)
+/* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */
+static void print_troubles(json_object *entries)
 {
-    for (size_t i = 0; programs && i < json_object_array_length(programs); i++) {
-        json_object *entry = json_object_array_get_idx(programs, i);
+    for (size_t i = 0; entries && i < json_object_array_length(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
         const char *lines = document_string(entry, "last_lines");
-        print_last_start(entry);
+        print_last_time("start", entry, "started_ms");
+        print_last_time("failure", entry, "failed_ms");
         if (!lines)
             continue;
-        print_program_title("lines", entry);
+        print_title("lines", entry);
         putchar('\n');
         print_lines(stdout, lines);
     }
@@ -365,7 +370,8 @@ static int print_status(const struct program *program, const memories_cluster_st
         putchar('\n');
         code = services_print(program, services);
     }
-    print_programs(document_array(json, "programs"));
+    print_troubles(services);
+    print_troubles(document_array(json, "programs"));
     json_object_put(json);
     return code;
 }

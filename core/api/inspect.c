@@ -7,6 +7,7 @@
 #include "core/api/programs.h"
 #include "core/api/record.h"
 #include "core/api/result.h"
+#include "core/api/service_words.h"
 #include "core/api/session.h"
 #include "core/api/topology_request.h"
 #include "core/base/cleanup.h"
@@ -86,6 +87,7 @@ memories_cluster_status *memories_status(memories_context *context, const char *
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *status = resources ? inspect_status(session, resources, error) : NULL;
     int failed = !status || programs_judge_units(session, resources, status, error) ||
+                 service_words_report(session, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (record_put_holder(status, session->record) ||
                     (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))

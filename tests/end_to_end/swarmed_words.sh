@@ -13,7 +13,17 @@ config:
   services:
     - {name: web, image: memories-server, replicas: 1, command: [/memories-server, --no-such-option]}
 CONFIG
+# While the deployment waits, status tells the same.
+status_tells() {
+    case $(memories status words 2>&1) in
+    *"non-zero exit (2)"*"Last failure of web: 2"*"Last lines of web:"*no-such-option*) ;;
+    *) return 1 ;;
+    esac
+}
+wait_until 60 status_tells &
+watcher=$!
 expect 1 memories deploy "$test_dir/swarm.yaml" --name words
+wait $watcher || fail "status has not told why web does not run"
 contains "$err" "web: 0 of 1 tasks of service web run: "
 contains "$err" "its last lines:"
 contains "$err" "no-such-option"

@@ -386,6 +386,8 @@ json_object *services_report(struct swarm *swarm)
         failed |= json_set_int(entry, "running", tallies[i].running);
         failed |= json_set_string(entry, "status", judge(swarm, &tallies[i]));
         failed |= json_set_string(entry, "message", is_well ? NULL : problem_of(&tallies[i]));
+        if (!is_well && tallies[i].at && tallies[i].problem_ms)
+            failed |= json_set_int(entry, "failed_ms", tallies[i].problem_ms);
         failed |= json_set(entry, "addresses", json_ref(tallies[i].addresses));
         failed |= json_set(entry, "tasks", json_ref(tallies[i].containers));
     }
