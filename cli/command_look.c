@@ -109,6 +109,7 @@ static int print_audit(const struct program *program, json_object *audit)
         table_add(table, detail ? json_object_to_json_string_ext(detail, JSON_C_TO_STRING_NOSLASHESCAPE) : NULL);
     }
     printf("\nAudit trail:\n");
+    table_may_fold(table);
     return print_table(program, table, -1);
 }
 
@@ -120,6 +121,7 @@ static void print_interrupted(const char *id)
 static int print_details(const struct program *program, const memories_deployment *deployment)
 {
     static const char *const headings[] = { "RESOURCE", "TYPE", "STATE", "ADDRESS", NULL };
+    static const int droppable[] = { 1, -1 };
     size_t count = memories_deployment_resource_count(deployment);
     printf("Deployment Details for %s:\n", memories_deployment_id(deployment));
     print_field("Name", memories_deployment_name(deployment));
@@ -147,6 +149,7 @@ static int print_details(const struct program *program, const memories_deploymen
         table_add(table, document_string(outputs, "address"));
     }
     json_object_put(json);
+    table_may_drop(table, droppable);
     putchar('\n');
     return print_table(program, table, 2);
 }
@@ -240,6 +243,7 @@ int run_show(struct program *program)
 static int print_members(const struct program *program, json_object *members)
 {
     static const char *const headings[] = { "MEMBER", "ROLE", "HEALTHY", "ADDRESS", "MESSAGE", NULL };
+    static const int droppable[] = { 3, -1 };
     struct table *table = table_new(headings);
     for (size_t i = 0; i < json_object_array_length(members); i++) {
         json_object *member = json_object_array_get_idx(members, i), *healthy;
@@ -250,6 +254,8 @@ static int print_members(const struct program *program, json_object *members)
         table_add(table, document_string(member, "address"));
         table_add(table, document_string(member, "message"));
     }
+    table_may_fold(table);
+    table_may_drop(table, droppable);
     putchar('\n');
     return print_table(program, table, 2);
 }

@@ -20,6 +20,7 @@ static int print_plugins(const struct program *program, json_object *plugins)
         table_add(table, document_string(plugin, "status"));
         table_add(table, document_string(plugin, "path"));
     }
+    table_may_fold(table);
     return table_print(table, 4) == 0 ? EXIT_OK : report_no_memory(program);
 }
 

@@ -60,6 +60,7 @@ static int print_found(struct program *program, json_object *list)
         table_add(table, nodes);
         free(nodes);
     }
+    table_may_fold(table);
     if (table_print(table, -1))
         return report_no_memory(program);
     if (unknown)

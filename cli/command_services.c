@@ -28,6 +28,7 @@ static void add_addresses(struct table *table, json_object *service)
 int services_print(const struct program *program, json_object *services)
 {
     static const char *const headings[] = { "NAME", "REPLICAS", "RUNNING", "STATUS", "ADDRESSES", "MESSAGE", NULL };
+    static const int droppable[] = { 1, 4, -1 }; /* a degraded service has its replicas in its status too */
     struct table *table = table_new(headings);
     for (size_t i = 0; i < json_object_array_length(services); i++) {
         json_object *service = json_object_array_get_idx(services, i);
@@ -38,6 +39,8 @@ int services_print(const struct program *program, json_object *services)
         add_addresses(table, service);
         table_add(table, document_string(service, "message"));
     }
+    table_may_fold(table);
+    table_may_drop(table, droppable);
     return table_print(table, 3) == 0 ? EXIT_OK : report_no_memory(program);
 }
 

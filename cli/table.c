@@ -16,6 +16,8 @@ struct table {
     unsigned widths[COLUMNS_MAX];
     bool used[COLUMNS_MAX];
     const int *droppable; /* ends with -1; or NULL */
+    bool may_fold;
+    bool is_folded; /* the cells of the last column stand below their rows */
     size_t columns;
     char **cells; /* NULL for an empty cell */
     size_t count, capacity;
@@ -67,6 +69,12 @@ void table_may_drop(struct table *table, const int *columns)
         table->droppable = columns;
 }
 
+void table_may_fold(struct table *table)
+{
+    if (table)
+        table->may_fold = true;
+}
+
 static unsigned width_of(const struct table *table)
 {
     unsigned width = 0;
@@ -78,6 +86,9 @@ static unsigned width_of(const struct table *table)
 static void fit(struct table *table)
 {
     unsigned columns = isatty(STDOUT_FILENO) ? screen_columns(stdout) : 0;
+    table->is_folded = columns && table->may_fold && width_of(table) > columns;
+    if (table->is_folded)
+        table->used[table->columns - 1] = false;
     for (const int *next = table->droppable; columns && next && *next >= 0 && width_of(table) > columns; next++)
         table->used[*next] = false;
 }
@@ -101,6 +112,25 @@ static void print_row(const struct table *table, const char *const *cells, int s
     putchar('\n');
 }
 
+static void print_folded(const char *text)
+{
+    if (!text || !*text)
+        return;
+    text_pad(stdout, 2);
+    text_put(stdout, text);
+    putchar('\n');
+}
+
+static void print_rows(const struct table *table, int status)
+{
+    print_row(table, table->headings, status, true);
+    for (size_t i = 0; i + table->columns <= table->count; i += table->columns) {
+        print_row(table, (const char *const *)table->cells + i, status, false);
+        if (table->is_folded)
+            print_folded(table->cells[i + table->columns - 1]);
+    }
+}
+
 int table_print(struct table *table, int status)
 {
     if (!table)
@@ -108,9 +138,7 @@ int table_print(struct table *table, int status)
     int result = table->failed ? -1 : 0;
     if (result == 0) {
         fit(table);
-        print_row(table, table->headings, status, true);
-        for (size_t i = 0; i + table->columns <= table->count; i += table->columns)
-            print_row(table, (const char *const *)table->cells + i, status, false);
+        print_rows(table, status);
     }
     for (size_t i = 0; i < table->count; i++)
         free(table->cells[i]);

@@ -188,6 +188,18 @@ def check_list():
         assert ("CREATED" in headings) == (last == "CREATED"), (columns, headings)
 
 
+def check_folded():
+    """A message that does not fit beside its row stands below it."""
+    for columns, is_folded in ((120, False), (60, True)):
+        text, code = run(["services", "swarm"], columns, environment={"NO_COLOR": "1"})
+        Screen(columns).feed(text)  # nothing wraps
+        assert code == 0 and "no suitable node" in text, text
+        assert ("\n  no suitable node" in text) == is_folded == ("MESSAGE" not in text), text
+    text, _ = run(["status", "x"], 40, environment={"NO_COLOR": "1"})
+    Screen(40).feed(text)
+    assert "\n  no answer" in text, text
+
+
 def check_delete():
     """A person who names a deployment by the beginning of its id is asked."""
     for typed, expected, words in ((b"n\n", 1, "nothing was deleted"), (b"y\n", 0, "Deleted deployment")):
@@ -219,6 +231,6 @@ def check_signal():
 
 
 for check in (check_region, check_narrowed, check_plain, check_lines_above, check_interrupt, check_autoscale,
-              check_list, check_delete, check_signal):
+              check_list, check_folded, check_delete, check_signal):
     check()
     print(f"ok: {check.__name__}")
