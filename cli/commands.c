@@ -44,7 +44,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                        'n' },
     [OPTION_FOLLOW] = { "follow", NULL, "go on with new lines until Ctrl-C", WORDS_NONE, 'f' },
     [OPTION_LOG_SERVICE] = { "service", "NAME", "of this service only", WORDS_SERVICE, 0 },
-    [OPTION_SINCE] = { "since", "TIME", "from this time on: RFC 3339, or relative like -1h or \"30m ago\"", WORDS_NONE, 0 },
+    [OPTION_SINCE] = { "since", "TIME", "from this time on: RFC 3339, or relative like 1h or \"30m ago\"", WORDS_NONE, 0 },
     [OPTION_UNTIL] = { "until", "TIME", "before this time", WORDS_NONE, 0 },
     [OPTION_TIMESTAMPS] = { "timestamps", NULL, "print when each line was written", WORDS_NONE, 't' },
     [OPTION_JSON_LINES] = { "json-lines", NULL, "print each line as a JSON object on a line of its own", WORDS_NONE, 0 },

@@ -156,7 +156,7 @@ static bool read_relative(const char *text, time_t now, time_t *seconds)
     bool minus = *text == '-';
     const char *end;
     uint32_t back = read_duration(text + minus, &end);
-    if (!back || (minus ? *end != '\0' : strcmp(end, " ago") != 0))
+    if (!back || (*end && (minus || strcmp(end, " ago") != 0)))
         return false;
     *seconds = now - (time_t)back;
     return true;

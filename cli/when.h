@@ -13,7 +13,7 @@ enum { WHEN_TEXT_BYTES = sizeof "2026-02-25T12:34:56Z" };
 bool when_format(time_t seconds, char text[WHEN_TEXT_BYTES]);
 
 /* Accepts "now", RFC 3339 ("2026-02-25T12:34:56Z", "…+01:00"), a date ("2026-02-25", which means midnight UTC), and
- * times relative to `now`: "-1h", "1h30m ago". Units are s, m, h, d and w. Returns RFC 3339 in UTC, to be freed; NULL
+ * times before `now`: "1h", "-1h", "1h30m ago". Units are s, m, h, d and w. Returns RFC 3339 in UTC, to be freed; NULL
  * for anything else. */
 char *when_parse(const char *text, time_t now);
 
