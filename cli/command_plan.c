@@ -257,15 +257,23 @@ static bool has_items(json_object *plan, const char *member)
     return items && json_object_array_length(items);
 }
 
-/* Whether a single argument is a deployment. A file of the same name comes first. */
-static bool names_deployment(struct program *program, const char *word)
+/* Whether a single argument is a file. If it is not, it has to be a deployment. */
+static bool names_file(const char *word)
 {
-    if (!strcmp(word, "-") || strchr(word, '/') || !access(word, F_OK))
-        return false;
-    memories_config *recorded = memories_export(program->context, word, NULL);
-    bool is_recorded = recorded;
-    memories_config_free(recorded);
-    return is_recorded;
+    return !strcmp(word, "-") || strchr(word, '/') || !access(word, F_OK);
+}
+
+static int require_deployment(struct program *program, const char *word)
+{
+    memories_error *error = NULL;
+    memories_config_free(memories_export(program->context, word, &error));
+    if (!error)
+        return EXIT_OK;
+    if (memories_error_code(error) != MEMORIES_NOT_FOUND)
+        return report_error(program, error);
+    memories_error_free(error);
+    return report_problem(program, EXIT_NOT_FOUND, "`memories list` shows the deployments that are there",
+                          "there is neither a file nor a deployment \"%s\"", word);
 }
 
 int run_plan(struct program *program)
@@ -276,16 +284,19 @@ int run_plan(struct program *program)
     memories_error *error = NULL;
     memories_config *config;
     if (!file && !id)
-        return report_usage(program, "plan needs a FILE, or --deployment");
+        return report_usage(program, "plan needs a FILE or an ID");
     if (settings->argument_count == 2 && settings->deployment)
         return report_usage(program, "plan takes an ID or --deployment, not both");
     if (!program_open(program))
         return EXIT_FAILED;
-    if (!id && names_deployment(program, file)) {
+    int code = EXIT_OK;
+    if (!id && !names_file(file)) {
         id = file;
         file = NULL;
+        code = require_deployment(program, id);
     }
-    int code = file ? configuration_open(program, file, &config) : configuration_recorded(program, &config);
+    if (code == EXIT_OK)
+        code = file ? configuration_open(program, file, &config) : configuration_recorded(program, &config);
     if (code != EXIT_OK)
         return code;
     char *text = id ? memories_plan_update(program->context, id, config, &error)

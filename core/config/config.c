@@ -458,8 +458,11 @@ static int note_assignment(memories_config *config, const char *assignment, cons
 static int set_assignment(memories_config *config, const char *assignment, memories_error **error)
 {
     const char *equals = strchr(assignment, '=');
-    if (!equals)
-        return fail_path(assignment, error);
+    if (!equals) {
+        error_set(error, MEMORIES_INVALID, "the value is missing");
+        error_hint(error, "write %s=VALUE", assignment);
+        return MEMORIES_INVALID;
+    }
     AUTO_FREE char *path = strndup(assignment, (size_t)(equals - assignment));
     if (!path)
         return error_no_memory(error);

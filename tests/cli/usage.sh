@@ -26,7 +26,7 @@ wrong 'option --json takes no value' list --json=yes
 wrong 'option --p may mean --provider or --plugin-path' deploy --p local x
 wrong 'deploy needs FILE' deploy
 wrong 'update needs ID [FILE]' update
-wrong 'plan needs a FILE, or --deployment' plan
+wrong 'plan needs a FILE or an ID' plan
 wrong 'plan takes an ID or --deployment, not both' plan --deployment one two file
 wrong 'recover x needs FILE, the configuration' recover x
 wrong 'list: unexpected argument "x"' list x

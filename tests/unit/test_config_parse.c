@@ -363,7 +363,7 @@ START_TEST(assignments)
         { "n.x=1", "n.x=1: there can't be a key `x` in what is not a mapping" },
         { "list.x=1", "list.x=1: there can't be a key `x` in what is not a mapping" },
         { "n[0]=1", "n[0]=1: there can't be an item [0] in what is not a list" },
-        { "n", "n: \"n\" is not a path of keys\n  write network.cidr=10.0.0.0/16 or node_specs[0].zone=us-west1-a" },
+        { "n", "n: the value is missing\n  write n=VALUE" },
         { "=1", "=1: \"\" is not a path of keys\n  write network.cidr=10.0.0.0/16 or node_specs[0].zone=us-west1-a" },
         { "a..b=1",
           "a..b=1: \"a..b\" is not a path of keys\n  write network.cidr=10.0.0.0/16 or node_specs[0].zone=us-west1-a" },
