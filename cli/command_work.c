@@ -31,7 +31,7 @@ static int print_topology_fields(struct program *program, const memories_deploym
     static const char *const known[] = {
         "deployment_id", "id",           "name",          "type",         "provider",  "status",      "created_at",
         "notes",         "client",       "holder",        "instance_id",  "public_ip", "leader_node", "follower_nodes",
-        "manager_nodes", "worker_nodes", "manager_count", "worker_count", "services",  NULL
+        "manager_nodes", "worker_nodes", "manager_count", "worker_count", "services",  "topology",    NULL
     };
     json_object *json = document_read(program, memories_deployment_json(deployment));
     if (!json)

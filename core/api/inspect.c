@@ -71,6 +71,9 @@ json_object *inspect_status(struct session *session, json_object *resources, mem
     json_object_object_foreach(answer, key, value) {
         failed = failed || (strcmp(key, "environment") && json_set(status, key, json_ref(value)));
     }
+    json_object *leader = NULL; /* the result of a change calls it "leader_node" */
+    if (json_object_object_get_ex(answer, "leader", &leader))
+        failed = failed || json_object_object_add(status, "leader_node", json_object_get(leader));
     if (failed || alerts_put(status, alerts))
         failed = error_no_memory(error);
     else

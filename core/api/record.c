@@ -30,7 +30,7 @@ bool record_is_interrupted(json_object *record)
 }
 
 /* Results call the id "deployment_id", lists call it "id". Each has the other name too, so that one query can read
- * both. */
+ * both. For the same reason "type" is there as "topology" too, as plans and configurations call it. */
 static int put_summary(json_object *target, const char *id_name, const char *other_name, json_object *record,
                        const char *status)
 {
@@ -41,6 +41,7 @@ static int put_summary(json_object *target, const char *id_name, const char *oth
         json_set_string(target, other_name, json_get_string(record, "id")) ||
         (name && json_set_string(target, "name", name)) ||
         json_set_string(target, "type", json_get_string(record, "topology")) ||
+        json_set_string(target, "topology", json_get_string(record, "topology")) ||
         json_set_string(target, "provider", json_get_string(record, "provider")) ||
         json_set_string(target, "status", status) || json_set_string(target, "created_at", created_at))
         return MEMORIES_NO_MEMORY;

@@ -45,6 +45,9 @@ ports_open_to() {
 config '{id: node1}, {id: node2}, {id: node3}' >"$test_dir/config.yaml"
 expect 0 memories deploy "$test_dir/config.yaml" --name members --json
 id=$(field '["deployment_id"]')
+equal "$(field '["topology"]')" "$(field '["type"]')"
+expect 0 memories status members --json
+equal "$(field '["leader_node"]')" "$(field '["leader"]')"
 contains "$(ask node1 /v3/kv/put "$key")" revision
 
 # two more come, one after the other
