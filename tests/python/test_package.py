@@ -3,6 +3,7 @@
 import json
 import logging
 import os
+import pathlib
 import pickle
 import signal
 import subprocess
@@ -313,6 +314,13 @@ class PackageTest(unittest.TestCase):
         deployment.update({})
         self.assertEqual(deployment.delete()["status"], "deleting")
         wait_until(lambda: deployment.id not in [found["id"] for found in DeploymentManager().list_deployments()])
+
+    def test_a_backup_comes_after_work_in_the_background(self):
+        deployment = self.deployed()
+        deployment.update({"fake_converge_ms": 300}, wait=False)
+        with self.assertRaises(Unsupported):  # the topology has no backups
+            deployment.backup(pathlib.Path(os.environ["MEMORIES_STATE_DIR"]) / "one.backup")
+        self.assertEqual(status(deployment), "running")
 
     def test_what_fails_in_the_background_is_logged(self):
         deployment = self.deployed(manager=DeploymentManager(timeout=1))

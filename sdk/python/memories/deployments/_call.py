@@ -2,15 +2,17 @@
 
 import ctypes
 import json
+import os
 import sys
 import threading
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, TypeVar
+from typing import Any, Callable, Dict, List, NamedTuple, Optional, TypeVar, Union
 
 from ._library import ContextOptions, EventFunction, library, take_text
 from ._progress import TerminalProgress
 from .errors import MemoriesError, error_of
 
 Result = TypeVar("Result")
+Path = Union[str, "os.PathLike[str]"]
 Event = Dict[str, Any]
 EventCallback = Callable[[Event], object]
 
@@ -20,18 +22,21 @@ LOOK_AGAIN_S = 0.2
 class Settings(NamedTuple):
     """What all calls of a manager have in common."""
 
-    state_dir: Optional[str] = None
-    plugin_path: Optional[str] = None
+    state_dir: Optional[Path] = None
+    plugin_path: Optional[Path] = None
     timeout: int = 0
     busy_timeout: int = 0
     on_event: Optional[EventCallback] = None
 
 
-def encode(text: Optional[str]) -> Optional[bytes]:
-    """A text for the library, which would end it at a NUL character."""
-    if text is not None and "\0" in text:
+def encode(text: Optional[Path]) -> Optional[bytes]:
+    """A text or a path for the library, which would end it at a NUL character."""
+    if text is None:
+        return None
+    text = os.fspath(text)
+    if "\0" in text:
         raise ValueError(f"there is a NUL character in {text!r}")
-    return None if text is None else text.encode()
+    return text.encode()
 
 
 class Call:

@@ -2,6 +2,7 @@
 
 from typing import Any, ClassVar, Dict, Iterable, List, Mapping, Optional
 
+from ._call import Path
 from .manager import Config, DeploymentManager, Document, LineCallback, LogCallback, Secrets
 
 
@@ -108,11 +109,11 @@ class Deployment:
             self.id, nodes, force_new_cluster=force_new_cluster, allow_data_loss=allow_data_loss, wait=wait
         )
 
-    def backup(self, file: str) -> Document:
+    def backup(self, file: Path) -> Document:
         """Writes its data and configuration into a file."""
         return self.manager.backup_deployment(self.id, file)
 
-    def restore(self, file: str, *, wait: bool = True) -> Document:
+    def restore(self, file: Path, *, wait: bool = True) -> Document:
         """Gives it the data of a backup in place of its own."""
         return self.manager.restore_deployment(self.id, file, wait=wait)
 

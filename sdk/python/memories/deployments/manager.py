@@ -7,7 +7,7 @@ from fnmatch import fnmatchcase
 from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, Optional, Union
 
 from . import _background
-from ._call import Call, EventCallback, Settings, encode, make_call
+from ._call import Call, EventCallback, Path, Settings, encode, make_call
 from ._library import (
     ALLOW_DATA_LOSS,
     KEEP_ON_FAILURE,
@@ -95,8 +95,8 @@ class DeploymentManager:
     def __init__(
         self,
         *,
-        state_dir: Optional[str] = None,
-        plugin_path: Optional[str] = None,
+        state_dir: Optional[Path] = None,
+        plugin_path: Optional[Path] = None,
         timeout: int = 0,
         busy_timeout: int = 0,
         on_event: Optional[EventCallback] = None,
@@ -466,17 +466,18 @@ class DeploymentManager:
         _background.settle(deployment, stop=False)
         return self._change("heal", work, wait)
 
-    def backup_deployment(self, deployment: str, file: str) -> Document:
+    def backup_deployment(self, deployment: str, file: Path) -> Document:
         """Writes the data and the configuration into a file. Returns its name, "bytes", and what the topology tells."""
 
         def work(call: Call) -> Any:
             text = call.library.memories_backup(call.context, encode(deployment), encode(file), None, call.error)
             return json.loads(take_text(call.made(text)))
 
+        _background.settle(deployment, stop=False)
         backup: Document = make_call(self._settings, work, "backup")
         return backup
 
-    def restore_deployment(self, deployment: str, file: str, *, wait: bool = True) -> Document:
+    def restore_deployment(self, deployment: str, file: Path, *, wait: bool = True) -> Document:
         """Gives the deployment the data of a backup in place of its own."""
 
         def work(call: Call, wait_flag: int) -> Optional[int]:
@@ -489,7 +490,7 @@ class DeploymentManager:
         _background.settle(deployment, stop=False)
         return self._change("restore", work, wait)
 
-    def deploy_backup(self, file: str, *, name: Optional[str] = None, wait: bool = True) -> Document:
+    def deploy_backup(self, file: Path, *, name: Optional[str] = None, wait: bool = True) -> Document:
         """A new deployment with the data and the configuration of a backup. name: another one than it had."""
 
         def work(call: Call, wait_flag: int) -> Optional[int]:
