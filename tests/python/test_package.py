@@ -172,6 +172,8 @@ class PackageTest(unittest.TestCase):
         manager.update_deployment("kept", config)
         self.assertEqual(manager.get_config("kept"), exported)
         self.assertEqual(manager.plan_update("kept")["operations"], [])
+        FakeDeployment(deployment_id="kept").update()
+        self.assertEqual(manager.get_config("kept"), exported)
         (operation,) = manager.plan_update("kept", changes={"fake_content": "hunter3"})["operations"][:1]
         self.assertEqual([change["secret"] for change in operation["changes"]], [True])
         self.assertNotIn("hunter", json.dumps(operation))

@@ -33,6 +33,7 @@ class Deployment:
         self.name = name
         self.manager = manager or DeploymentManager()
         self._id = deployment_id
+        self._knows_config = config is not None or deployment_id is None
 
     @property
     def id(self) -> str:
@@ -59,6 +60,7 @@ class Deployment:
             wait=wait,
         )
         self._id = result["id"]
+        self._knows_config = True
         return result
 
     def update(
@@ -71,12 +73,16 @@ class Deployment:
         wait: bool = True,
     ) -> Document:
         """Changes the deployment to a new configuration, or to self.config as it is now, see
-        DeploymentManager.update_deployment."""
-        wanted = self.config if config is None else dict(config)
+        DeploymentManager.update_deployment. If this object was given a deployment_id and never a configuration, the
+        one on record stays."""
+        wanted: Optional[Dict[str, Any]] = self.config if config is None else dict(config)
+        if config is None and not self.config and not self._knows_config:
+            wanted = None
         result = self.manager.update_deployment(
             self.id, wanted, secrets=secrets, allow_data_loss=allow_data_loss, roll_back=roll_back, wait=wait
         )
-        self.config = wanted
+        if wanted is not None:
+            self.config, self._knows_config = wanted, True
         return result
 
     def scale(
