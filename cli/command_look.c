@@ -314,7 +314,11 @@ static void print_last_time(const char *what, json_object *entry, const char *ke
     if (!seconds || !when_format(seconds, text))
         return;
     print_title(what, entry);
-    printf(" %s\n", text);
+    int64_t failures = json_object_get_int64(json_object_object_get(entry, "failures"));
+    printf(" %s", text);
+    if (failures > 1)
+        printf(" (at least %lld failures)", (long long)failures);
+    putchar('\n');
 }
 
 /* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
@@ -271,6 +272,56 @@ START_TEST(the_latest_failure_is_told)
 }
 END_TEST
 
+static void set_age(json_object *task, int seconds)
+{
+    char text[32];
+    struct tm parts;
+    time_t at = (time_t)(fake_host()->now_ms(NULL) / 1000) - seconds;
+    strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&at, &parts));
+    ck_assert(!json_set_string(json_get_object(task, "Status"), "Timestamp", text));
+}
+
+/* Adds a failed task that is like the first one, in this slot. */
+static void add_ending(int slot, int seconds_ago)
+{
+    json_object *task = NULL;
+    ck_assert(!json_object_deep_copy(json_at(fake_swarm.tasks, 0), &task, NULL) && !json_add(fake_swarm.tasks, task));
+    json_object *status = json_get_object(task, "Status");
+    ck_assert(!json_set_int(task, "Slot", slot) && !json_set_string(task, "DesiredState", "shutdown"));
+    ck_assert(!json_set_string(status, "State", "failed") &&
+              !json_set_string(status, "Err", "task: non-zero exit (3)"));
+    set_age(task, seconds_ago);
+}
+
+static const char *status_of_web(void)
+{
+    return json_get_string(json_at(json_get_array(swarmed_call(swarmed->status), "services"), 0), "status");
+}
+
+START_TEST(a_task_that_keeps_ending_does_not_count_while_it_is_up)
+{
+    swarmed_open_formed(3, 2, WEB);
+    json_object *running = json_at(fake_swarm.tasks, 0);
+    ck_assert(!json_set_int(running, "Slot", 1));
+    set_age(running, 3);
+    add_ending(1, 8);
+    add_ending(1, 16);
+    add_ending(1, 121);
+    add_ending(2, 8);
+    ck_assert_str_eq(status_of_web(), "running");
+    add_ending(1, 24);
+    ck_assert_str_eq(status_of_web(), "degraded (4 of 5)");
+    json_object *status = swarmed_call(swarmed->status);
+    ck_assert_str_eq(json_get_string(status, "status"), "degraded");
+    ck_assert_int_eq(json_get_int(json_at(json_get_array(status, "services"), 0), "failures", 0), 5);
+    set_age(running, 10);
+    ck_assert_str_eq(status_of_web(), "running");
+    set_age(running, 3);
+    ck_assert(!json_set_string(running, "Spec", "what an update has brought"));
+    ck_assert_str_eq(status_of_web(), "running");
+}
+END_TEST
+
 /* Docker forgets the task that failed when it tries the next one. */
 START_TEST(a_service_tells_that_its_update_has_stopped)
 {
@@ -401,6 +452,7 @@ int main(void)
     tcase_add_test(test_case, services_tell_where_they_answer);
     tcase_add_test(test_case, a_service_says_why_it_does_not_run);
     tcase_add_test(test_case, the_latest_failure_is_told);
+    tcase_add_test(test_case, a_task_that_keeps_ending_does_not_count_while_it_is_up);
     tcase_add_test(test_case, a_service_tells_that_its_update_has_stopped);
     tcase_add_test(test_case, what_containers_print_is_told);
     tcase_add_test(test_case, logs_of_an_engine_that_was_away_go_on);

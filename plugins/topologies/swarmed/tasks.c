@@ -16,13 +16,18 @@
 #define STEADY_MS 2000
 /* The scheduler may overlook that a node has come back for a task that waits for one. */
 #define OVERLOOKED_MS 10000
+/* A task that is younger than YOUNG_MS keeps ending, if ENDINGS_MIN like it have failed in its place within RECENT_MS.
+ */
+#define YOUNG_MS 10000
+#define ENDINGS_MIN 3
+#define RECENT_MS 120000
 
 struct tally {
     json_object *listed;
     json_object *service; /* of the spec; NULL: somebody else's */
     int64_t wanted;
     int64_t running;
-    bool troubled;       /* a task has failed, or was lost */
+    int64_t failures;    /* tasks that have failed or were lost, as far as Docker remembers */
     bool is_pending;     /* a task waits for a node that can take it */
     bool is_fresh;       /* a task has only just started */
     bool is_former;      /* a task runs that a restart is to replace */
@@ -31,6 +36,8 @@ struct tally {
     const char *at;      /* the node on which it failed; NULL: on none, or on one that is not of the deployment */
     json_object *addresses;
     json_object *containers; /* [{"node", "container"}] of those that run */
+    json_object *endings;    /* {place: number of tasks that have failed there recently}, see place_of */
+    json_object *young;      /* {place: true}: a young task runs there */
 };
 
 const char *task_state(json_object *task)
@@ -108,13 +115,59 @@ static void note_problem(struct tally *tally, json_object *task, const char *at)
     tally->at = at;
 }
 
+/* A task's slot, or its node if the service is global, with what it runs: an update begins anew. NULL: no memory. */
+static const char *place_of(struct swarm *swarm, json_object *task)
+{
+    json_object *slot = json_get(task, "Slot");
+    return plugin_format(swarm->call, "%s %s", json_object_to_json_string(slot ? slot : json_get(task, "NodeID")),
+                         json_object_to_json_string(json_get(task, "Spec")));
+}
+
+/* For how long the task has been in its state; INT64_MAX if its node's clock is wrong, so that nothing is waited for.
+ */
+static int64_t age_ms(struct swarm *swarm, json_object *task)
+{
+    int64_t since_ms = time_of(json_get_string(json_get_object(task, "Status"), "Timestamp"));
+    int64_t now_ms = plugin_host->now_ms(swarm->call);
+    return since_ms && since_ms <= now_ms ? now_ms - since_ms : INT64_MAX;
+}
+
+static int count_ending(struct swarm *swarm, struct tally *tally, json_object *task)
+{
+    if (age_ms(swarm, task) >= RECENT_MS)
+        return 0;
+    const char *place = place_of(swarm, task);
+    return place ? json_set_int(tally->endings, place, json_get_int(tally->endings, place, 0) + 1) : MEMORIES_NO_MEMORY;
+}
+
+static int note_young(struct swarm *swarm, struct tally *tally, json_object *task)
+{
+    if (age_ms(swarm, task) >= YOUNG_MS)
+        return 0;
+    const char *place = place_of(swarm, task);
+    return place ? json_set_bool(tally->young, place, true) : MEMORIES_NO_MEMORY;
+}
+
+/* The running tasks, without those that keep ending. */
+static int64_t count_steady(const struct tally *tally)
+{
+    int64_t steady = tally->running;
+    json_object_object_foreach(tally->young, place, unused) {
+        (void)unused;
+        steady -= json_get_int(tally->endings, place, 0) >= ENDINGS_MIN;
+    }
+    return steady;
+}
+
 static int count_task(struct swarm *swarm, struct tally *tally, json_object *task, const struct swarm_node *node)
 {
     const char *state = task_state(task);
     if (is_trouble(state)) {
-        tally->troubled = true;
+        tally->failures++;
         note_problem(tally, task, node ? node->name : NULL);
-    } else if (task_is_wanted(task) && !strcmp(state, "pending")) {
+        return strcmp(state, "failed") ? 0 : count_ending(swarm, tally, task);
+    }
+    if (task_is_wanted(task) && !strcmp(state, "pending")) {
         const char *said = json_get_string(json_get_object(task, "Status"), "Err");
         tally->is_pending |= said && *said; /* "no suitable node (…)" */
         note_problem(tally, task, NULL);
@@ -124,11 +177,8 @@ static int count_task(struct swarm *swarm, struct tally *tally, json_object *tas
     tally->running++;
     tally->is_former |= service_restarts(json_get_object(task, "Spec")) !=
                         service_restarts(json_get_object(service_listed_spec(tally->listed), "TaskTemplate"));
-    /* On a node whose clock is wrong nothing looks fresh, and nothing is waited for. */
-    int64_t since_ms = time_of(json_get_string(json_get_object(task, "Status"), "Timestamp"));
-    int64_t age_ms = plugin_host->now_ms(swarm->call) - since_ms;
-    tally->is_fresh |= since_ms && age_ms >= 0 && age_ms < STEADY_MS;
-    return add_addresses(swarm, tally, node) | add_container(tally, task, node);
+    tally->is_fresh |= age_ms(swarm, task) < STEADY_MS;
+    return note_young(swarm, tally, task) | add_addresses(swarm, tally, node) | add_container(tally, task, node);
 }
 
 /* How many tasks a global service should have; Docker's own number lags behind nodes that have just come. */
@@ -170,10 +220,13 @@ static void tallies_free(struct tally *tallies, size_t count)
     for (size_t i = 0; tallies && i < count; i++) {
         json_object_put(tallies[i].addresses);
         json_object_put(tallies[i].containers);
+        json_object_put(tallies[i].endings);
+        json_object_put(tallies[i].young);
     }
 }
 
-/* One tally a listed service, in the order of the list; in the call's memory, but for the addresses. NULL: no memory.
+/* One tally a listed service, in the order of the list; in the call's memory, but for its JSON objects. NULL: no
+ * memory.
  */
 static struct tally *count_tasks(struct swarm *swarm, size_t *count)
 {
@@ -187,6 +240,9 @@ static struct tally *count_tasks(struct swarm *swarm, size_t *count)
         tallies[i].service = service_of_spec(swarm, json_get_string(service_listed_spec(tallies[i].listed), "Name"));
         tallies[i].addresses = json_object_new_array();
         tallies[i].containers = json_object_new_array();
+        tallies[i].endings = json_object_new_object();
+        tallies[i].young = json_object_new_object();
+        failed |= !tallies[i].young;
         tallies[i].wanted = wanted_tasks(swarm, &tallies[i]);
         failed |= json_set_int(services, json_get_string(tallies[i].listed, "ID"), (int64_t)i);
     }
@@ -359,11 +415,11 @@ static const char *judge(struct swarm *swarm, const struct tally *tally)
 {
     if (!tally->wanted)
         return "stopped";
-    if (tally->running >= tally->wanted)
+    if (count_steady(tally) >= tally->wanted)
         return "running";
-    if (!tally->troubled && !problem_of(tally))
+    if (!tally->failures && !problem_of(tally))
         return "starting";
-    return swarm_keep(swarm, plugin_format(swarm->call, "degraded (%lld of %lld)", (long long)tally->running,
+    return swarm_keep(swarm, plugin_format(swarm->call, "degraded (%lld of %lld)", (long long)count_steady(tally),
                                            (long long)tally->wanted));
 }
 
@@ -380,14 +436,17 @@ json_object *services_report(struct swarm *swarm)
     int failed = tallies ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; tallies && i < count; i++) {
         json_object *entry = json_add_new_object(list);
-        bool is_well = tallies[i].running >= tallies[i].wanted;
+        int64_t steady = count_steady(&tallies[i]);
+        bool is_well = steady >= tallies[i].wanted;
         failed |= json_set_string(entry, "name", json_get_string(service_listed_spec(tallies[i].listed), "Name"));
         failed |= json_set_int(entry, "replicas", tallies[i].wanted);
-        failed |= json_set_int(entry, "running", tallies[i].running);
+        failed |= json_set_int(entry, "running", steady);
         failed |= json_set_string(entry, "status", judge(swarm, &tallies[i]));
         failed |= json_set_string(entry, "message", is_well ? NULL : problem_of(&tallies[i]));
         if (!is_well && tallies[i].at && tallies[i].problem_ms)
             failed |= json_set_int(entry, "failed_ms", tallies[i].problem_ms);
+        if (!is_well && tallies[i].failures)
+            failed |= json_set_int(entry, "failures", tallies[i].failures);
         failed |= json_set(entry, "addresses", json_ref(tallies[i].addresses));
         failed |= json_set(entry, "tasks", json_ref(tallies[i].containers));
     }
