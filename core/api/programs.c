@@ -47,6 +47,11 @@ bool program_is_in_trouble(json_object *program)
     return is_in_state(program, "failed") || is_in_state(program, "halted");
 }
 
+bool program_is_finished(json_object *program)
+{
+    return is_in_state(program, "exited");
+}
+
 char *program_describe(json_object *program, bool with_count)
 {
     const char *name = json_get_string(program, "name"), *node = json_get_string(program, "node");

@@ -17,6 +17,8 @@ json_object *programs_ask(struct session *session, json_object *resources, uint3
 /* Whether it has ended with an error, is waiting to be started again, has ended several times soon after its start, or
  * is halted. */
 bool program_is_in_trouble(json_object *program);
+/* Whether it has ended well, and is not started again. */
+bool program_is_finished(json_object *program);
 /* "workload on node1 keeps ending (exit 1)"; with_count: "(exit 1, started 7 times)". New string. */
 char *program_describe(json_object *program, bool with_count);
 

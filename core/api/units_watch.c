@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/api/programs.h"
 #include "core/api/units.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
@@ -17,12 +18,21 @@
 /* units.sh counts whole seconds, so a program may have been running for almost this much less than it says. */
 #define ROUNDING_MS 1000
 
-static int shorten_uptimes(json_object *programs)
+/* The unit that sets a node up is not one of its programs: only its failure counts. */
+static bool is_setting_up(json_object *program)
 {
-    for (size_t i = 0; i < json_count(programs); i++) {
+    const char *name = json_get_string(program, "name");
+    return name && !strcmp(name, "bootstrap") && !program_is_in_trouble(program);
+}
+
+static int adjust(json_object *programs)
+{
+    for (size_t i = json_count(programs); i-- > 0;) {
         json_object *program = json_object_array_get_idx(programs, i);
         int64_t up_ms = json_get_int(program, "up_ms", 0);
-        if (up_ms >= ROUNDING_MS && json_set_int(program, "up_ms", up_ms - ROUNDING_MS))
+        if (is_setting_up(program))
+            json_object_array_del_idx(programs, i, 1);
+        else if (up_ms >= ROUNDING_MS && json_set_int(program, "up_ms", up_ms - ROUNDING_MS))
             return MEMORIES_NO_MEMORY;
     }
     return 0;
@@ -103,7 +113,7 @@ static int ask_all(struct session *session, json_object *resources, json_object 
         if (unstarted && !(*pending = text_format("waiting until %s is set up, and starts %s", name, unstarted)))
             return error_no_memory(error);
     }
-    return shorten_uptimes(programs) ? error_no_memory(error) : 0;
+    return adjust(programs) ? error_no_memory(error) : 0;
 }
 
 json_object *units_watch_look(struct units_watch *watch, struct session *session, json_object *resources,

@@ -77,6 +77,29 @@ static int64_t unsteady_ms(json_object *program, int64_t steady_ms)
     return up_ms < 0 || up_ms >= needed_ms ? 0 : needed_ms - up_ms;
 }
 
+/* Fails if all programs have been running for as long as the topology allows, and it is still not done. */
+static int refuse_late(const struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
+{
+    int64_t allowed_ms = json_get_int(answer, "ready_within_ms", 0);
+    json_object *late = NULL;
+    for (size_t i = 0; allowed_ms > 0 && i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        if (json_get_int(program, "up_ms", -1) >= allowed_ms)
+            late = late ? late : program;
+        else if (!program_is_finished(program))
+            return 0;
+    }
+    if (!late)
+        return 0;
+    const char *message = json_get_string(answer, "message");
+    error_set(error, MEMORIES_TIMEOUT, "%s on %s runs, but does not work within its start period",
+              json_get_string(late, "name"), json_get_string(late, "node"));
+    if (message)
+        error_cause(error, "%s", message);
+    error_hint(error, "correct the health check or the program, or give it more time to start");
+    return MEMORIES_TIMEOUT;
+}
+
 static int judge(struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
 {
     json_object *youngest = NULL;
@@ -91,7 +114,9 @@ static int judge(struct watch *watch, json_object *answer, json_object *programs
         }
     }
     free(STEAL(watch->troubled));
-    if (!youngest || !json_get_bool(answer, "done", false))
+    if (!json_get_bool(answer, "done", false))
+        return refuse_late(watch, answer, programs, error);
+    if (!youngest)
         return 0;
     AUTO_FREE char *text = text_format("checking that %s on %s keeps running", json_get_string(youngest, "name"),
                                        json_get_string(youngest, "node"));

@@ -66,6 +66,12 @@ contains "$err" "after #! is not there"
 equal "$(memories export work)" "$before"
 expect 0 memories status work --exit-code
 
+# A health check that never passes ends the update when the start period is over.
+expect 1 memories update work --set 'workload.health={port: 9, start_period_s: 0}'
+contains "$err" "workload on node1 runs, but does not work within its start period"
+contains "$err" ":9: "
+equal "$(memories export work)" "$before"
+
 # A configuration that is refused changes nothing, and there is nothing to go back from.
 expect 3 memories update work --set workload.restart=sometimes --rollback
 case $err in *"going back"*) fail "it went back from nothing: $err" ;; esac

@@ -181,7 +181,8 @@ START_TEST(a_start_takes_its_time)
         ck_assert_int_eq(ops->status(call, request), MEMORIES_OK);
         ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), moments[i].status));
         ck_assert_int_eq(ops->converge(call, request), MEMORIES_OK);
-        ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), "\"start_period_ms\":60000"));
+        ck_assert_ptr_nonnull(
+            strstr(fake_call_result_text(call), "\"start_period_ms\":60000,\"ready_within_ms\":65000"));
     }
 }
 END_TEST

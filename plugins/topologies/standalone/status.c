@@ -11,6 +11,8 @@
 #define STEADY_MS 1000
 /* The default of start_period_s: how long a workload may keep ending before it counts as broken. */
 #define START_PERIOD_S 10
+/* After a configured start_period_s the health check may fail for so much longer: one slow answer is no failure. */
+#define HEALTH_GRACE_S 5
 
 struct probe {
     struct memories_call *call;
@@ -125,6 +127,8 @@ static int32_t wait_on(const struct probe *probe)
     failed |= json_set_string(result, "message", message);
     failed |= json_set_int(result, "poll_after_ms", probe->elapsed_ms < 5000 ? 20 : 250);
     failed |= add_patience(probe, result);
+    if (probe->start_period_s >= 0)
+        failed |= json_set_int(result, "ready_within_ms", (probe->start_period_s + HEALTH_GRACE_S) * 1000);
     return plugin_result(probe->call, failed ? NULL : STEAL(result));
 }
 
