@@ -39,7 +39,6 @@ enum words {
     WORDS_NAME, /* the name of a deployment, not its id */
     WORDS_NODE,
     WORDS_SERVICE,
-    WORDS_CONTAINER_SERVICE, /* a service that runs in containers, not as a program of the nodes */
     WORDS_STATUS,
     WORDS_CONDITION, /* "status=running" */
     WORDS_TOPOLOGY,

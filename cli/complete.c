@@ -117,7 +117,7 @@ static void offer_parts(memories_context *context, const char *id, enum words ki
     json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
     if (kind == WORDS_NODE)
         offer_nodes(json, prefix, typed);
-    else if (kind == WORDS_SERVICE || document_array(json, "services"))
+    else
         offer_services(json, prefix, typed);
     json_object_put(json);
     memories_deployment_free(deployment);

@@ -6,6 +6,7 @@
 
 #include "core/api/inspect.h"
 #include "core/api/record.h"
+#include "core/api/restarts.h"
 #include "core/api/topology_request.h"
 #include "core/base/argument.h"
 #include "core/base/child.h"
@@ -120,6 +121,36 @@ static bool is_ready(json_object *node)
     return state && !strcmp(state, "ready");
 }
 
+/* For a service that is a program of the nodes: the node that the caller has named, or else the first ready one that
+ * runs it. */
+static int choose_host(struct execution *execution, memories_error **error)
+{
+    struct session *session = execution->session;
+    const char *service = execution->options->service, *named = execution->options->node;
+    AUTO_JSON json_object *hosts = restarts_find_nodes(session, service);
+    const char *chosen = NULL;
+    for (size_t i = json_count(hosts); i-- > 0;) {
+        const char *name = json_object_get_string(json_object_array_get_idx(hosts, i));
+        if (named ? !strcmp(name, named) : !chosen || is_ready(find(execution->nodes, name)))
+            chosen = name;
+    }
+    if (!hosts || (chosen && json_set_string(execution->result, "service", service)))
+        return error_no_memory(error);
+    execution->node = chosen ? json_get_string(find(execution->nodes, chosen), "name") : NULL;
+    if (execution->node)
+        return 0;
+    error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"%s%s", session->id, service, named ? " on " : "",
+              named ? named : "");
+    error_hint(error, "`memories show %s --json` names its services and nodes", session->id);
+    return MEMORIES_NOT_FOUND;
+}
+
+static int choose_for_service(struct execution *execution, memories_error **error)
+{
+    bool has_containers = json_get_array(json_get_object(execution->session->record, "spec"), "services");
+    return has_containers ? choose_container(execution, error) : choose_host(execution, error);
+}
+
 /* The node that the caller has named, or else the first one that is ready. */
 static json_object *choose_node(struct execution *execution, memories_error **error)
 {
@@ -182,7 +213,7 @@ static int execute(struct execution *execution, memories_error **error)
     if (!request)
         return MEMORIES_FAILED;
     execution->nodes = json_get_array(request, "nodes");
-    int failed = execution->options->service ? choose_container(execution, error) : 0;
+    int failed = execution->options->service ? choose_for_service(execution, error) : 0;
     if (failed)
         return failed;
     json_object *node = choose_node(execution, error);

@@ -630,7 +630,7 @@ struct memories_exec_options {
     uint32_t size;       /* sizeof(struct memories_exec_options) */
     uint32_t flags;      /* MEMORIES_EXEC_… */
     const char *node;    /* NULL: the first node that is ready, or that runs the service */
-    const char *service; /* run it in one of this service's containers; NULL: on the node itself */
+    const char *service; /* run it in one of this service's containers, or on a node that has it as a program */
     const char *const *command; /* program and arguments, the last element is NULL; NULL: a shell */
 };
 /* The defaults. */

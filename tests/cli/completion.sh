@@ -45,7 +45,7 @@ start"
     equal "$(bash_offers memories update --set a =)" ""
     equal "$(bash_offers memories logs x --service w)" "web"
     equal "$(bash_offers memories restart x --service = d)" "db"
-    equal "$(bash_offers memories exec x --service w)" "" # it has no containers
+    equal "$(bash_offers memories exec x --service w)" "web"
     equal "$(bash_offers memories logs --service '')" ""
     equal "$(bash_offers memories wait x --for status=r)" "status=running"
     equal "$(bash_offers memories wait x --for status = r)" "running"

@@ -99,6 +99,10 @@ walk() {
 $directory it's"
     equal "$(echo 'hostname; ls' | memories exec "$id" --node node2 | tail -n 1)" etcd
     expect 4 memories exec "$id" --node node9 -- true
+    # shellcheck disable=SC2016 # for the shell there
+    equal "$(memories exec "$id" --service etcd -- sh -c 'echo "${MEMORIES_NODE##*/}"')" node1
+    expect 4 memories exec "$id" --service web -- true
+    contains "$err" 'has no service "web"'
     expect 127 memories exec "$id" -- there-is-none
 
     # etcd is restarted on one member after the other, and their nodes go on
