@@ -282,10 +282,14 @@ static int read_options(struct log_request *wanted, const struct memories_log_op
                                     .lines = options.lines,
                                     .follow = options.flags & MEMORIES_LOG_FOLLOW,
                                     .timestamps = true };
-    return read_bound(options.since, "since", &wanted->since_ms, error) ||
-                   read_bound(options.until, "until", &wanted->until_ms, error)
-               ? MEMORIES_INVALID
-               : 0;
+    if (read_bound(options.since, "since", &wanted->since_ms, error) ||
+        read_bound(options.until, "until", &wanted->until_ms, error))
+        return MEMORIES_INVALID;
+    if (!options.until || wanted->since_ms <= wanted->until_ms)
+        return 0;
+    error_set(error, MEMORIES_INVALID, "since (%s) is later than until (%s)", options.since, options.until);
+    error_hint(error, "give the earlier time as since");
+    return MEMORIES_INVALID;
 }
 
 /* Plugins that are older than timestamps send only text. */

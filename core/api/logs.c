@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "core/api/names.h"
 #include "core/api/service_logs.h"
 #include "core/api/unit_logs.h"
 #include "core/base/argument.h"
@@ -15,15 +16,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
-
-static bool has_node(struct session *session, const char *node)
-{
-    json_object *nodes = json_get_array(json_get_object(session->record, "spec"), "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (!strcmp(json_get_string(json_object_array_get_idx(nodes, i), "name"), node))
-            return true;
-    return false;
-}
 
 int log_request_write(const struct log_request *wanted, json_object *request)
 {
@@ -46,8 +38,12 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
     const struct plugin *provider = session->provider;
     if (!provider->ops.provider.logs)
         return error_set(error, MEMORIES_UNSUPPORTED, "provider %s has no logs", provider->name);
-    if (wanted->node && !has_node(session, wanted->node))
-        return error_set(error, MEMORIES_NOT_FOUND, "%s has no node %s", session->id, wanted->node);
+    json_object *nodes = json_get_array(json_get_object(session->record, "spec"), "nodes");
+    if (wanted->node && !names_include(nodes, wanted->node)) {
+        error_set(error, MEMORIES_NOT_FOUND, "%s has no node %s", session->id, wanted->node);
+        error_hint(error, "`memories show %s` lists its nodes", session->id);
+        return MEMORIES_NOT_FOUND;
+    }
     AUTO_JSON json_object *resources = store_resource_list(session->store, session->id, error);
     AUTO_JSON json_object *request = json_object_new_object();
     if (!resources)
