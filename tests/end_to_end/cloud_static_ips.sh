@@ -85,7 +85,7 @@ static_stop_and_start() {
 }
 
 static_update() {
-    keeps_addresses update "$id" --set logging.level=warn
+    keeps_addresses update "$id" --set logging.level=warning
     all_found 3
 }
 
