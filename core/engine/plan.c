@@ -162,6 +162,15 @@ static void judge_unmade(struct planner *planner, struct item *item, const char 
     item->cause = (struct cause){ REASON_UNFINISHED, "was not finished" };
 }
 
+/* Whether somebody has taken the static address from a running node. The provider can't see that: a refresh gives it
+ * no inputs. */
+static bool lacks_static_address(const struct item *item, const char *state)
+{
+    json_object *given = json_get(json_get_object(item->recorded, "inputs"), "access_address");
+    return json_get_object(json_get_object(item->wanted, "inputs"), "access_address") && !strcmp(state, "ready") &&
+           !json_equal(given, json_get(json_get_object(item->recorded, "outputs"), "address"));
+}
+
 static void judge(struct planner *planner, struct item *item)
 {
     const char *state = json_get_string(item->recorded, "state");
@@ -187,6 +196,9 @@ static void judge(struct planner *planner, struct item *item)
         if (item->fate == FATE_KEEP && doubt && !strcmp(doubt, "update")) {
             item->fate = planner->request->can_update ? FATE_UPDATE : FATE_REPLACE;
             item->cause = (struct cause){ REASON_UPDATE_UNFINISHED, "its update was not finished" };
+        } else if (item->fate == FATE_KEEP && planner->request->can_update && lacks_static_address(item, state)) {
+            item->fate = FATE_UPDATE;
+            item->cause = (struct cause){ REASON_CHANGED, "has lost its static address" };
         }
     }
 }
@@ -234,7 +246,8 @@ static int add_operation(struct planner *planner, const struct item *item, enum 
                          uint32_t unit, size_t *position)
 {
     json_object *source = kind == OPERATION_DELETE ? item->recorded : item->wanted;
-    bool writes = kind == OPERATION_CREATE || kind == OPERATION_UPDATE;
+    /* A stop or start that follows an update has the new inputs, too: with the former ones a provider would undo it. */
+    bool writes = kind == OPERATION_CREATE || item->fate == FATE_UPDATE;
     bool is_new = kind == OPERATION_CREATE && !item->repeats;
     const char *state = json_get_string(item->recorded, "state");
     struct plan_operation operation = {

@@ -9,6 +9,7 @@
  *   another type; or the provider has no slot `update`          delete, then create with a new generation
  *   has another value of another input, or its last update has
  *   an unknown result                                           update
+ *   a running node that has lost its static address             update
  *   on while it is to be off, or off while it is to be on       stop or start
  *   recorded, and not desired                                   delete
  *
@@ -57,10 +58,10 @@ struct plan_operation {
     const char *reason; /* for people: "is not there", "cidr changed", … */
     enum plan_reason why;
     json_object *inputs; /* as the provider's `lower` returned them */
-    json_object *depends_on_keys; /* create and update: the keys of all resources that it depends on */
+    json_object *depends_on_keys; /* with `inputs`: the keys of all resources that it depends on */
     json_object *outputs; /* recorded ones, or NULL */
     json_object *recorded; /* the resource as it is on record, or NULL */
-    json_object *made_of; /* delete, stop and start: the recorded inputs */
+    json_object *made_of; /* delete, and stop and start without an update: the recorded inputs */
     const char *token;    /* the recorded token if it belongs to this generation, or NULL */
     uint32_t generation;
     bool replaces; /* create: there was such a resource before, which is lost, or deleted by this plan */

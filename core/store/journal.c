@@ -244,7 +244,7 @@ static int write_line(struct store *store, sqlite3_stmt *statement, const char *
     return failed;
 }
 
-/* Creations and updates record the desired inputs. Other operations only mark the resource as in doubt. */
+/* Operations with desired inputs record them. Other operations only mark the resource as in doubt. */
 static int mark_resource(struct store *store, sqlite3_stmt *record, sqlite3_stmt *doubt, const char *deployment,
                          const struct journal_entry *entry, memories_error **error)
 {

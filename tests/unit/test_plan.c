@@ -72,6 +72,10 @@ static struct plan *make(const char *desired, const char *recorded, bool stopped
 #define HAVE_FIREWALL                                                                                      \
     "{\"key\":\"fw\",\"type\":\"t.fw\",\"state\":\"ready\",\"generation\":1,\"depends_on\":[\"net\"],"     \
     "\"inputs\":{\"members\":[\"net-id\"]}}"
+#define STATIC_NODE "{\"key\":\"a\",\"type\":\"t.node\",\"inputs\":{\"access_address\":{\"$output\":[\"net\",\"id\"]}}}"
+#define HAVE_STATIC_NODE(state, address)                                            \
+    "{\"key\":\"a\",\"type\":\"t.node\",\"state\":\"" state "\",\"generation\":1," \
+    "\"inputs\":{\"access_address\":\"net-id\"},\"outputs\":{\"address\":\"" address "\"}}"
 
 static const struct difference {
     const char *what;
@@ -105,6 +109,12 @@ static const struct difference {
       "[" NET("x") "," NODE("a", "1") "]",
       "[" HAVE_NET("ready", "x") "," HAVE_NODE_IN("a", "ready", "1", "old-id") "]", false, false,
       "delete a; create a <- a" },
+    { "a node at its static address", "[" NET("x") "," STATIC_NODE "]",
+      "[" HAVE_NET("ready", "x") "," HAVE_STATIC_NODE("ready", "net-id") "]", false, false, "" },
+    { "a node that has lost its static address", "[" NET("x") "," STATIC_NODE "]",
+      "[" HAVE_NET("ready", "x") "," HAVE_STATIC_NODE("ready", "other") "]", false, false, "update a" },
+    { "a stopped node need not show its static address", "[" NET("x") "," STATIC_NODE "]",
+      "[" HAVE_NET("ready", "x") "," HAVE_STATIC_NODE("stopped", "other") "]", true, false, "" },
     { "begun and never finished", "[" NET("x") "]", "[" HAVE_NET("planned", "x") "]", false, false, "create net" },
     { "deleted by somebody else", "[" NET("x") "," NODE("a", "1") "]",
       "[" HAVE_NET("ready", "x") "," HAVE_NODE("a", "lost", "1") "]", false, false, "create a" },
@@ -290,6 +300,17 @@ static char *many_nodes(size_t count)
     return text_take(&text);
 }
 
+START_TEST(a_start_after_an_update_has_the_new_inputs)
+{
+    struct plan *plan = make("[" NET("x") "," NODE("a", "2") "]",
+                             "[" HAVE_NET("ready", "x") "," HAVE_NODE("a", "stopped", "1") "]", false, true, NULL);
+    const struct plan_operation *start = operation_of(plan, OPERATION_START, "a");
+    ck_assert_int_eq(json_get_int(start->inputs, "size", 0), 2);
+    ck_assert_ptr_null(start->made_of);
+    plan_free(plan);
+}
+END_TEST
+
 START_TEST(a_thousand_nodes_keep_their_order)
 {
     AUTO_FREE char *desired = many_nodes(1000);
@@ -315,6 +336,7 @@ int main(void)
     tcase_add_test(tests, dependents_are_stopped_first_and_started_last);
     tcase_add_loop_test(tests, a_new_life_has_a_new_generation, 0, ARRAY_COUNT(lives));
     tcase_add_test(tests, operations_carry_what_they_need);
+    tcase_add_test(tests, a_start_after_an_update_has_the_new_inputs);
     tcase_add_test(tests, a_thousand_nodes_keep_their_order);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
