@@ -257,6 +257,37 @@ static json_object *without_kept(const struct engine *engine, json_object *resou
     return STEAL(others);
 }
 
+/* {key: true} of what the recorded resources in `keys` depend on. New reference. */
+static json_object *needed_by(json_object *recorded, json_object *keys)
+{
+    AUTO_JSON json_object *needed = json_object_new_object();
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        json_object *depends_on = json_get_array(resource, "depends_on");
+        for (size_t k = 0; json_get(keys, json_get_string(resource, "key")) && k < json_count(depends_on); k++)
+            if (json_set_bool(needed, json_object_get_string(json_object_array_get_idx(depends_on, k)), true))
+                return NULL;
+    }
+    return STEAL(needed);
+}
+
+/* Like touchable, for recorded resources. One that is not desired any more, such as a static address, stays as long as
+ * a node that is left out uses it. */
+static json_object *touchable_recorded(const struct engine *engine, json_object *recorded, json_object *desired,
+                                       json_object *keys)
+{
+    AUTO_JSON json_object *candidates = touchable(engine, recorded, keys);
+    AUTO_JSON json_object *needed = needed_by(recorded, keys), *wanted = json_index(desired, "key");
+    AUTO_JSON json_object *left = candidates && needed && wanted ? json_object_new_array() : NULL;
+    for (size_t i = 0; left && i < json_count(candidates); i++) {
+        json_object *resource = json_object_array_get_idx(candidates, i);
+        const char *key = json_get_string(resource, "key");
+        if ((json_get(wanted, key) || !json_get(needed, key)) && json_add(left, json_ref(resource)))
+            return NULL;
+    }
+    return STEAL(left);
+}
+
 static struct plan *make_plan(struct engine *engine, json_object *desired, json_object *recorded, bool stopped,
                               memories_error **error)
 {
@@ -264,7 +295,8 @@ static struct plan *make_plan(struct engine *engine, json_object *desired, json_
     AUTO_JSON json_object *keys = json_object_new_object();
     AUTO_JSON json_object *wanted = engine->except.nodes ? touchable(engine, desired, keys) : json_ref(desired);
     AUTO_JSON json_object *judged = without_kept(engine, recorded);
-    AUTO_JSON json_object *there = engine->except.nodes ? touchable(engine, judged, keys) : json_ref(judged);
+    AUTO_JSON json_object *there =
+        engine->except.nodes ? touchable_recorded(engine, judged, desired, keys) : json_ref(judged);
     if (!generations)
         return NULL;
     if (!keys || (desired && !wanted) || !there) {

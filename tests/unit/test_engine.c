@@ -371,6 +371,21 @@ START_TEST(an_output_that_changes_is_passed_on)
 }
 END_TEST
 
+START_TEST(what_a_node_that_is_left_out_uses_is_not_deleted)
+{
+    AUTO_JSON json_object *left_out = json_parse("{\"node1\": true}", "nodes", NULL);
+    AUTO_JSON json_object *network = wanted((struct wish){ three.cidr, three.label, 1, 0 });
+    json_object_array_del_idx(network, 0, 1); /* the firewall */
+    run(&three, false);
+    engine.except.nodes = left_out;
+    memories_error *error = NULL;
+    int failed = engine_run(&engine, network, false, &error);
+    ok(failed, error);
+    ck_assert_uint_eq(cloud_count(), 3);
+    ck_assert(cloud_find("node/1") && cloud_find("fw"));
+}
+END_TEST
+
 START_TEST(what_disappeared_or_broke_is_made_anew)
 {
     run(&three, false);
@@ -1252,6 +1267,7 @@ int main(void)
     tcase_add_test(tests, equals_are_made_in_the_order_of_the_list);
     tcase_add_test(tests, what_is_replaced_takes_along_what_hangs_on_it);
     tcase_add_test(tests, an_output_that_changes_is_passed_on);
+    tcase_add_test(tests, what_a_node_that_is_left_out_uses_is_not_deleted);
     tcase_add_test(tests, what_disappeared_or_broke_is_made_anew);
     tcase_add_test(tests, what_nobody_can_tell_of_is_left_as_it_is);
     tcase_add_test(tests, what_disappeared_and_is_not_wanted_is_forgotten);
