@@ -268,7 +268,10 @@ static int release(struct session *session, bool goes, memories_error **error)
 static int realize_stopped(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = switch_all(session, NULL, true, &problem);
+    int failed = static_ips_reserve_for_new_nodes(session, error);
+    if (failed)
+        return failed;
+    failed = switch_all(session, NULL, true, &problem);
     if (failed && problem && problem->needs_heal)
         failed = switch_others(session, true, error);
     else if (failed)

@@ -153,3 +153,20 @@ int static_ips_reserve(struct session *session, memories_error **error)
     /* Also if none was missing: the refresh may have found one whose creation was interrupted. */
     return failed ? failed : session_prepare_secrets(session, error);
 }
+
+int static_ips_reserve_for_new_nodes(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = store_resource_list(session->store, session->id, error);
+    if (!recorded)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *holders = find_holders(json_get_object(session->record, "choices"));
+    AUTO_JSON json_object *present = json_index(recorded, "node");
+    if (!holders || !present)
+        return error_no_memory(error);
+    json_object_object_foreach(holders, node, key) {
+        (void)key;
+        if (!json_get(present, node))
+            return static_ips_reserve(session, error);
+    }
+    return 0;
+}

@@ -20,4 +20,8 @@ bool static_ips_have_changed(struct session *session, json_object *before);
 /* Reserves the addresses that the record wants and that do not exist, and puts them into the certificates. */
 int static_ips_reserve(struct session *session, memories_error **error);
 
+/* The same, but only if a node with a static address is yet to be created: it needs a certificate even if it is to be
+ * switched off. The other nodes get theirs when they start. */
+int static_ips_reserve_for_new_nodes(struct session *session, memories_error **error);
+
 #endif
