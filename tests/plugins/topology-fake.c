@@ -9,7 +9,8 @@
  * long). It names node1 the leader. What plan was told of nodes that came after others stands in the spec as
  * fake_founders and fake_joined. fake_services is what status says that they run; the members of fake_result stand in
  * the results of converge and status. services are those that converge can restart: its result has the name of the one
- * in "restarted". fake_programs are the services in every node's bootstrap. plan logs fake_log.
+ * in "restarted". fake_programs are the services in every node's bootstrap. plan logs fake_log. With
+ * fake_static_ips all nodes ask for static addresses.
  *
  * It lets nodes go after fake_release_ms, all at once or, with fake_release_one, one in each call; its messages tell
  * what it was asked. It refuses a check when fake_release_refused is set, and with fake_release_reunites the first one;
@@ -52,6 +53,7 @@ static const char description[] =
     "  \"fake_machine\": {\"type\": \"string\"},"
     "  \"fake_replace\": {\"type\": \"boolean\"},"
     "  \"fake_data\": {\"type\": \"boolean\"},"
+    "  \"fake_static_ips\": {\"type\": \"boolean\"},"
     "  \"fake_certificates\": {\"type\": \"boolean\"},"
     "  \"fake_max_unavailable\": {\"type\": \"integer\", \"minimum\": 0},"
     "  \"fake_patience_ms\": {\"type\": \"integer\", \"minimum\": 0},"
@@ -95,6 +97,7 @@ static int add_node(struct memories_call *call, json_object *nodes, const char *
            (json_get_bool(config, "fake_certificates", false) && add_certificate(call, files, name)) ||
            (json_get_bool(config, "fake_data", false) &&
             json_add_string(json_set_new_array(node, "data"), "/srv/data")) ||
+           (json_get_bool(config, "fake_static_ips", false) && json_set_bool(node, "static_ip", true)) ||
            (machine && json_set_string(json_set_new_object(node, "machine"), "instance_type", machine));
 }
 

@@ -73,6 +73,17 @@ START_TEST(a_node_is_reached_by_its_access_address)
 }
 END_TEST
 
+START_TEST(an_address_that_is_yet_to_be_reserved_is_left_to_the_provider)
+{
+    static const char chosen[] =
+        "{\"nodes\": {\"node1\": {\"address\": \"10.0.0.1\", \"access_resource\": \"address/node1\"}}}";
+    memories_error *error = NULL;
+    AUTO_JSON json_object *spec = resolve_with("%a %r %%r", chosen, &error);
+    ck_assert_msg(spec != NULL, "%s", memories_error_message(error));
+    ck_assert_str_eq(command_of(spec), "10.0.0.1 %r %%r");
+}
+END_TEST
+
 /* What no distribution has comes as a file, unless the provider brings it. */
 START_TEST(programs_of_memories_are_brought)
 {
@@ -219,6 +230,7 @@ int main(void)
     tcase_add_test(specifiers, programs_of_memories_are_brought);
     tcase_add_loop_test(specifiers, specifiers_are_replaced, 0, (int)ARRAY_COUNT(good));
     tcase_add_test(specifiers, a_node_is_reached_by_its_access_address);
+    tcase_add_test(specifiers, an_address_that_is_yet_to_be_reserved_is_left_to_the_provider);
     tcase_add_loop_test(specifiers, unknown_specifiers_are_errors, 0, (int)ARRAY_COUNT(bad));
     tcase_add_test(specifiers, the_given_spec_is_not_changed);
     tcase_add_loop_test(specifiers, services_that_run_as_root_stay_so_until_they_change, 0, (int)ARRAY_COUNT(users));

@@ -76,6 +76,20 @@ START_TEST(files_have_their_content_and_secrets)
 }
 END_TEST
 
+/* The inputs of a resource share the bootstrap, so it must stay as it is. */
+START_TEST(a_static_address_takes_the_place_of_its_specifier)
+{
+    static const char content[] = "%r:1 %%r %%%r %d";
+    AUTO_JSON json_object *bootstrap = json_tokener_parse("{\"files\": [{\"path\": \"/told\", \"mode\": \"0644\"}]}");
+    json_object *file = json_at(json_get_array(bootstrap, "files"), 0);
+    ck_assert_int_eq(json_set_string(file, "content", content), 0);
+    AUTO_JSON json_object *document =
+        render(&(struct cloud_config){ .hostname = "node1", .bootstrap = bootstrap, .access_address = "192.0.2.7" });
+    ck_assert_str_eq(file_of(document, "/told", "0644"), "192.0.2.7:1 %r %192.0.2.7 /var/lib/memories");
+    ck_assert_str_eq(json_get_string(file, "content"), content);
+}
+END_TEST
+
 /* Which of several a machine is, it finds out; the shell takes the words for that, and they find it. */
 START_TEST(machines_that_are_told_the_same_have_names_of_their_own)
 {
@@ -519,6 +533,7 @@ int main(void)
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_test(cases, files_have_their_content_and_secrets);
     tcase_add_test(cases, machines_that_are_told_the_same_have_names_of_their_own);
+    tcase_add_test(cases, a_static_address_takes_the_place_of_its_specifier);
     tcase_add_test(cases, services_are_units);
     tcase_add_test(cases, a_service_has_an_account_of_its_own);
     tcase_add_test(cases, services_share_what_several_accounts_need);

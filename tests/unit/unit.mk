@@ -315,6 +315,11 @@ tests_unit_test_heal_SOURCES = tests/unit/test_heal.c $(api_test_sources)
 tests_unit_test_heal_CFLAGS = $(unit_cflags)
 tests_unit_test_heal_LDADD = $(unit_libs)
 
+check_PROGRAMS += tests/unit/test_static_ips
+tests_unit_test_static_ips_SOURCES = tests/unit/test_static_ips.c $(api_test_sources)
+tests_unit_test_static_ips_CFLAGS = $(unit_cflags)
+tests_unit_test_static_ips_LDADD = $(unit_libs)
+
 check_PROGRAMS += tests/unit/test_autoscale
 tests_unit_test_autoscale_SOURCES = tests/unit/test_autoscale.c $(api_test_sources)
 tests_unit_test_autoscale_CFLAGS = $(unit_cflags)

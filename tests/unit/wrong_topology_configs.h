@@ -47,6 +47,8 @@
 { "consensus", "network: {public_ip: true, subnets: {private: {enabled: true}}}", "config.network.public_ip",
   "public addresses need a public subnet, and only the private one is enabled",
   "enable config.network.subnets.public, or set public_ip to false" },
+{ "consensus", "network: {public_ip: false, static_ips: true}", "config.network.static_ips",
+  "the nodes have no public addresses that could be static", "leave it out: private addresses stay the same without it" },
 { "swarmed", "swarm: {min_nodes: 5, max_nodes: 3}", "config.swarm.min_nodes",
   "min_nodes is 5, which is more than max_nodes, 3", "lower min_nodes or raise max_nodes" },
 { "swarmed", "swarm: {min_nodes: 3, worker_nodes: 2}", "config.swarm.worker_nodes",
