@@ -52,6 +52,8 @@ counted monitoring "$srcdir/examples/monitoring.yaml" 26 12
 aws_is '"DescribeInstances" in calls[calls.index("TerminateInstances"):calls.index("DeleteLogGroup")]' True
 aws_steer settings '{"terminate_ms": 0}'
 counted private "$srcdir/tests/golden/aws/private.yaml" 27 12
+config static consensus 'consensus: {algorithm: raft, min_nodes: 3}, network: {static_ips: true}'
+counted static "$test_dir/static.yaml" 30 8
 
 # ---- Changes: each thing is asked for once, and what they take is told beforehand as well ----
 
@@ -79,6 +81,14 @@ config rules standalone "$(printf "$rules" 443)"
 config type standalone "instance_type: t3.large, $(printf "$rules" 443)"
 expect 0 "$deploys" deploy --no-wait --name changes "$test_dir/before.yaml"
 for change in rules type; do changed changes "$test_dir/$change.yaml" "$deploys" update --no-wait changes "$test_dir/$change.yaml"; done
+expect 0 memories delete changes
+
+config reserved standalone 'network: {static_ips: true}'
+config larger standalone 'instance_type: t3.large, network: {static_ips: true}'
+expect 0 "$deploys" deploy --no-wait --name changes "$test_dir/standalone.yaml"
+for change in reserved larger standalone; do
+    changed changes "$test_dir/$change.yaml" "$deploys" update --no-wait changes "$test_dir/$change.yaml"
+done
 expect 0 memories delete changes
 
 expect 1 memories plan --calls --provider local "$srcdir/examples/standalone.yaml"

@@ -31,7 +31,7 @@ def comparable(value, names, ignored):
         value = re.sub(r"\b[a-z]+-[0-9a-f]{17}\b", lambda match: names.get(match[0], "ID"), value)
         value = re.sub(r"\b(\w+-[0-9]+):[0-9a-f]{8}(?=,|$)", r"\1", value)  # memories-members
         value = re.sub(r"\b(\w+)-aws-[0-9]{8}-[0-9]{6}(-[0-9]+)?\b", "DEPLOYMENT", value)
-        return re.sub(r"\b198\.51\.100\.[0-9]+\b", "PUBLIC", value)
+        return re.sub(r"\b(198\.51\.100|203\.0\.113)\.[0-9]+\b", "PUBLIC", value)
     return value
 
 

@@ -51,6 +51,11 @@ expect 0 memories update private "$srcdir/tests/golden/aws/private.yaml" --set "
 expect 0 memories update private "$srcdir/tests/golden/aws/private.yaml" --set "$sleeps"
 gone private
 
+aws_config static 'network: {static_ips: true}'
+aws_deploy 0 static
+expect 0 memories update static --set network.static_ips=false
+gone static
+
 # The two are the same, but for who one is: whoever has no permission at all may ask that.
 aws_is 'look("permissions")' "$(python3 -c 'import json, sys
 print(sorted({action for one in json.load(open(sys.argv[1]))["Statement"]
@@ -71,6 +76,9 @@ gone plain
 expect 1 memories deploy --name refused "$srcdir/examples/monitoring.yaml" --set config.image=ami-0123456789abcdef0
 contains "$err" "not authorized to perform: iam:CreateRole"
 aws_is state '{}' # although it may not look for a role either
+aws_deploy 1 static
+contains "$err" "not authorized to perform: ec2:AssociateAddress"
+aws_is state '{}'
 
 # Somebody else's security groups are out of its reach: who could open them could open any machine.
 expect 0 memories deploy --name mine "$srcdir/tests/golden/aws/private.yaml"

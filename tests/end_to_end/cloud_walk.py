@@ -58,6 +58,10 @@ def scenarios():
     yield "private", "standalone", {**old, "network": {**old["network"], **inside}}, {
         **new, "network": {**new["network"], **inside}}
 
+    static = {"static_ips": True}
+    yield "reserving", "standalone", old, {**new, "network": {**new["network"], **static}}
+    yield "reserved", "standalone", {**old, "network": {**old["network"], **static}}, new
+
     alert = {"type": "cpu", "threshold": 80, "duration": 300, "notify": ["someone@example.com"]}
     watched = {"monitoring": {"metrics": ["cpu_utilization", "memory_usage"], "alerts": [alert]},
                "logging": {"retention_days": 30, **own.LOGGING}}
@@ -313,6 +317,8 @@ WALKS = {
     "consensus": SAMPLED,
     "alike": {**SAMPLED, replies_lost_late: (1, 3)},
     "private": SAMPLED,
+    "reserving": SAMPLED,
+    "reserved": SAMPLED,
     "monitoring": SAMPLED,
 }
 

@@ -4,7 +4,8 @@
  * Each resource is one object of AWS, or a connection between two (an attachment, a route), so that each step of the
  * engine is one request:
  *
- *     network  gateway  gateway/attachment  subnet/NAME/ZONE  routes  …  firewall  firewall/rules  node/NAME  alarm/…
+ *     network  gateway  gateway/attachment  subnet/NAME/ZONE  routes  …  firewall  firewall/rules
+ *     address/NAME  node/NAME  alarm/…
  *
  * objects.h says how they are made, looked at and removed, kinds.h lists them. The instance keeps nothing but the
  * connection to AWS: what is there is asked for, all of it at once (snapshot.h).
@@ -22,6 +23,9 @@
 #define TAG_DEPLOYMENT "memories-deployment"
 #define TAG_KEY "memories-key"
 #define TAG_TOKEN "memories-token"
+
+/* The key of a node's static address is this and the node's name. */
+#define ADDRESS_PREFIX "address/"
 
 struct aws {
     struct cloud cloud; /* first: a batch knows its provider by it; its lock guards what follows the client */

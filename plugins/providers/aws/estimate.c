@@ -45,13 +45,63 @@ static int add_kind(struct memories_call *call, const struct kind *kind, json_ob
     return failed;
 }
 
+/* ---- Static addresses ---- */
+
+/* Whether the plan allocates the static address of this node, or with NULL that of any node. */
+static bool allocates_address(json_object *operations, const char *node)
+{
+    for (size_t i = 0; i < json_count(operations); i++) {
+        const char *key = json_get_string(json_at(operations, i), "key");
+        bool is_address = key && !strncmp(key, ADDRESS_PREFIX, strlen(ADDRESS_PREFIX));
+        if (is_address && operation_is(json_at(operations, i), "create") &&
+            (!node || !strcmp(key + strlen(ADDRESS_PREFIX), node)))
+            return true;
+    }
+    return false;
+}
+
+/* The core allocates them in a run of their own, so that the rest begins with another refresh. */
+static int add_look_after_allocation(struct aws *aws, bool is_change, json_object *calls)
+{
+    pthread_mutex_lock(&aws->cloud.lock);
+    bool lists_addresses = is_change && json_get(aws->looked, "DescribeAddresses");
+    pthread_mutex_unlock(&aws->cloud.lock);
+    return (is_change ? add_look(aws, calls) : 0) | calls_add(calls, "read", "DescribeAddresses", !lists_addresses);
+}
+
+/* Instances that have got their addresses are looked at once more, all together. */
+static int add_associations(json_object *operations, json_object *calls)
+{
+    size_t gained = 0, lost = 0;
+    for (size_t i = 0; i < json_count(operations); i++) {
+        json_object *operation = json_at(operations, i);
+        bool has = json_get(json_get_object(operation, "inputs"), "access_address");
+        bool had = json_get(json_get_object(operation, "before"), "access_address");
+        if (operation_is(operation, "create")) {
+            gained += has;
+        } else if (operation_is(operation, "update")) {
+            gained += has && (!had || allocates_address(operations, json_get_string(operation, "node")));
+            lost += had && !has;
+        }
+    }
+    return calls_add(calls, "create", "AssociateAddress", gained) |
+           calls_add(calls, "wait", "DescribeInstances", gained > 0) |
+           calls_add(calls, "update", "DescribeAddresses", lost) |
+           calls_add(calls, "update", "DisassociateAddress", lost);
+}
+
+/* ---- The slot ---- */
+
 static int add_all(struct cloud *cloud, struct memories_call *call, json_object *request, json_object *calls)
 {
     json_object *operations = json_get_array(request, "operations");
-    int failed = json_get_bool(request, "change", false) ? add_look((struct aws *)cloud, calls) : 0;
+    bool is_change = json_get_bool(request, "change", false);
+    int failed = is_change ? add_look((struct aws *)cloud, calls) : 0;
+    if (allocates_address(operations, NULL))
+        failed |= add_look_after_allocation((struct aws *)cloud, is_change, calls);
     for (size_t i = 0; !failed && i < KINDS_COUNT; i++)
         failed = add_kind(call, kinds[i], operations, calls);
-    return failed;
+    return failed ? failed : add_associations(operations, calls);
 }
 
 int32_t aws_estimate(void *instance, struct memories_call *call, const char *request)

@@ -216,6 +216,9 @@ const char *failure_hint(int32_t result, const char *code)
 {
     if (failure_is_credentials(code))
         return "look at the credentials with: memories doctor aws";
+    if (code && !strcmp(code, "AddressLimitExceeded"))
+        return "each node with network.static_ips needs an elastic IP address, and so does a NAT gateway: release "
+               "unused ones, or ask AWS for a higher quota (Service Quotas, L-0263D0A3 of ec2)";
     switch (result) {
     case MEMORIES_DENIED:
         return "docs/providers/aws.md lists the permissions that are needed; who is asking: memories doctor aws";

@@ -2,7 +2,7 @@
  * instance.h - nodes: EC2 instances with their volumes
  *
  * instances.c has the kind and what is done with instances that are there, instance_look.c what they tell, launches.c
- * how they are launched (launch.h).
+ * how they are launched (launch.h), instance_address.c their static addresses.
  */
 #ifndef AWS_INSTANCE_H
 #define AWS_INSTANCE_H
@@ -37,6 +37,13 @@ json_object *instance_outputs(json_object *instance);
 json_object *instance_find(const struct snapshot *snapshot, const struct object *object);
 bool instance_is_unseen(const struct snapshot *snapshot, const struct object *object);
 void instance_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed);
+
+/* instance_address.c. Gives a running or stopped instance the static address of its inputs if it lacks it: then it is
+ * observed as pending, or the object has failed. */
+int32_t instance_associate(struct objects *objects, struct object *object, struct observed *observed);
+/* Takes from a stopped instance the static address that its inputs no longer have. The reply tells of a refusal. */
+int32_t instance_disassociate(struct objects *objects, const struct object *object, const struct observed *observed,
+                              struct aws_reply *reply);
 
 /* launches.c */
 int32_t instances_create(struct objects *objects);

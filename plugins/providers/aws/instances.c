@@ -194,6 +194,14 @@ static int32_t tell_stopped(struct objects *objects, const struct object *object
     return code;
 }
 
+/* An unwanted static address goes before the start, at which AWS gives the instance another public address. */
+static int32_t change_stopped(struct objects *objects, const struct object *object, const struct observed *observed,
+                              struct aws_reply *reply)
+{
+    int32_t code = instance_disassociate(objects, object, observed, reply);
+    return code || reply->error.code ? code : tell_stopped(objects, object, reply);
+}
+
 /* A launch that came to nothing after its reply is begun again, elsewhere if there was no room for it. */
 static void note_late_refusal(const struct objects *objects, const struct object *object,
                               const struct observed *observed)
@@ -220,12 +228,12 @@ static int32_t instance_advance(struct objects *objects, struct object *object, 
         return plugin_no_memory(objects->call);
     bool as_wanted = is_as_wanted(object, wanted, observed->outputs ? observed->outputs : object->outputs);
     if (as_wanted && stopped == !on)
-        return MEMORIES_OK;
+        return instance_associate(objects, object, observed);
     plugin_host->progress(objects->call, object->index, !stopped ? "switches off" : "switches on");
     if (!stopped)
         code = ask_for(objects, "StopInstances", chosen, 1, &reply);
     else if (!as_wanted)
-        code = tell_stopped(objects, object, &reply);
+        code = change_stopped(objects, object, observed, &reply);
     if (!code && !reply.error.code && stopped && on) {
         aws_replies_clear(&reply, 1);
         code = ask_for(objects, "StartInstances", chosen, 1, &reply);

@@ -437,7 +437,7 @@ const struct kind kind_route_table_association = {
     .look = association_look,
 };
 
-/* ---- The way out of private subnets ---- */
+/* ---- Elastic IP addresses: of the NAT gateway, and the static addresses of nodes ---- */
 
 static int address_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
@@ -451,15 +451,22 @@ static int address_fill_destroy(const struct object *object, json_object *parame
     return json_set_string(parameters, "AllocationId", object_text(object, "id"));
 }
 
+/* The reply to the allocation has the same members as an entry of the list. */
 static json_object *address_made(const struct object *object, json_object *reply)
 {
+    AUTO_JSON json_object *outputs = kind_made(reply, NULL, "allocationId");
     (void)object;
-    return kind_made(reply, NULL, "allocationId");
+    return outputs && !json_set_string(outputs, "public_ip", json_get_string(reply, "publicIp")) ? STEAL(outputs)
+                                                                                                 : NULL;
 }
 
 static void address_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
 {
-    kind_look(snapshot, object, "allocationId", observed);
+    json_object *found = kind_seen(snapshot, object, "allocationId");
+    if (!found)
+        return;
+    observed->state = MEMORIES_STATE_READY;
+    observed->outputs = object->outputs ? NULL : address_made(object, found);
 }
 
 const struct kind kind_elastic_ip = {
@@ -469,13 +476,15 @@ const struct kind kind_elastic_ip = {
     .service = &aws_ec2,
     .create = "AllocateAddress",
     .destroy = "ReleaseAddress",
-    .is_denied_in_use = true, /* for a moment after its NAT gateway was deleted */
+    .is_denied_in_use = true, /* for a moment after its NAT gateway or instance was deleted */
     .fill = address_fill,
     .fill_destroy = address_fill_destroy,
     .made = address_made,
     .made_state = MEMORIES_STATE_READY,
     .look = address_look,
 };
+
+/* ---- The way out of private subnets ---- */
 
 static int nat_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {

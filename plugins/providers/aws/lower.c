@@ -424,6 +424,19 @@ static void add_groups(struct lowering *lowering, json_object *inputs)
         lowering->resources.failed |= json_add(groups, resource_reference("firewall", "id"));
 }
 
+/* The address belongs to no node, so that it outlives an instance that is replaced. */
+static void lower_static_address(struct lowering *lowering, const char *key, const char *name)
+{
+    json_object *address = resources_add(&lowering->resources, key, "aws.elastic_ip");
+    resources_set_text(&lowering->resources, address, "name", name);
+}
+
+static void add_static_address(struct lowering *lowering, json_object *inputs, const char *key)
+{
+    resources_set_reference(&lowering->resources, inputs, "access_address", key, "public_ip");
+    resources_set_reference(&lowering->resources, inputs, "allocation", key, "id");
+}
+
 static int32_t lower_node(struct lowering *lowering, json_object *node)
 {
     const char *name = json_get_string(node, "name"), *key_name = json_get_string(lowering->config, "key_name");
@@ -436,11 +449,14 @@ static int32_t lower_node(struct lowering *lowering, json_object *node)
     json_object *swap = json_get(json_get_object(json_get_object(node, "hardware"), "memory"), "swap");
     if (!chosen || !image)
         return plugin_fail(lowering->call, MEMORIES_INTERNAL, name, NULL, "nothing was chosen for the node %s", name);
+    const char *title = plugin_format(lowering->call, "%s-%s", lowering->deployment, name);
+    const char *static_address = json_get_string(choice, "access_resource");
+    if (static_address)
+        lower_static_address(lowering, static_address, title);
     json_object *inputs =
         resources_add(&lowering->resources, plugin_format(lowering->call, "node/%s", name), "aws.instance");
     resources_name_node(&lowering->resources, name);
-    resources_set_text(&lowering->resources, inputs, "name",
-                       plugin_format(lowering->call, "%s-%s", lowering->deployment, name));
+    resources_set_text(&lowering->resources, inputs, "name", title);
     resources_set_text(&lowering->resources, inputs, "instance_type", json_get_string(choice, "instance_type"));
     resources_set_text(&lowering->resources, inputs, "architecture", architecture);
     resources_set_text(&lowering->resources, inputs, "image", json_get_string(image, "id"));
@@ -455,6 +471,8 @@ static int32_t lower_node(struct lowering *lowering, json_object *node)
     else
         add_elsewhere(lowering, inputs, chosen);
     lowering->resources.failed |= json_set_bool(inputs, "public_ip", json_get_bool(node, "public_ip", false));
+    if (static_address)
+        add_static_address(lowering, inputs, static_address);
     add_groups(lowering, inputs);
     if (key_name)
         resources_set_text(&lowering->resources, inputs, "key_name", key_name);

@@ -178,6 +178,22 @@ static int32_t judge_marks(struct preparation *preparation)
                        json_get_string(marked, "resourceId"));
 }
 
+/* ---- Static addresses ---- */
+
+/* The quota is not checked here: the addresses are allocated first, so AWS refuses before anything else is created. */
+static int32_t name_static_addresses(struct preparation *preparation)
+{
+    for (size_t i = 0; i < preparation->count; i++) {
+        const struct demand *demand = &preparation->demands[i];
+        if (!json_get_bool(demand->node, "static_ip", false))
+            continue;
+        const char *key = plugin_format(preparation->call, ADDRESS_PREFIX "%s", demand->name);
+        json_object *choice = json_get_object(json_get_object(preparation->choices, "nodes"), demand->name);
+        preparation->failed |= key ? json_set_string(choice, "access_resource", key) : MEMORIES_NO_MEMORY;
+    }
+    return MEMORIES_OK;
+}
+
 /* ---- The slot ---- */
 
 static int32_t check_existing(struct preparation *preparation)
@@ -215,6 +231,7 @@ static preparation_step *const steps[] = {
     volumes_check_speed,
     zones_choose,
     network_choose,
+    name_static_addresses,
     images_keep,
     operators_choose,
     firewall_check,

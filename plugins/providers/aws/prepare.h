@@ -9,7 +9,8 @@
  *      "network": {"cidr", "nat_address": among those of nodes, or missing} or {"vpc", "existing": true},
  *      "subnets": [{"key", "name", "zone", "cidr", "public"} or {"key", "id", "zone", "cidr"}],
  *      "nodes": {"node1": {"address", "addresses", "zone", "subnet": key, "instance_type", "architecture",
- *                          "image": as in images, where it has another one}}}
+ *                          "image": as in images, where it has another one,
+ *                          "access_resource": the key of its static address, if it has one}}}
  *
  * All that AWS has to be asked for is asked for at once (questions.h); when types are chosen by the hardware that is
  * wanted, there is a second round about those that would do.

@@ -14,6 +14,7 @@ SETTINGS = {
     "session_ms": 0,      # after which a role's credentials are refused, whatever was said of their end; 0: then
     "clock_offset_s": 0,  # what this account's clock is ahead of everybody's
     "vpc_limit": 5,
+    "address_limit": 5,
     "vcpu_limit": 640,
     "page_max": 1000,     # the most that a list gives at a time
     "zones": "abcd",      # of every region

@@ -107,6 +107,17 @@ def launch(made, image, **more):
                 TagSpecifications=tagged("instance") + tagged("volume"), **more)
 
 
+def static_address(identity):
+    address = ec2.allocate_address(Domain="vpc")
+    association = ec2.associate_address(AllocationId=address["AllocationId"], InstanceId=identity, AllowReassociation=True)
+    seen = ec2.describe_instances(InstanceIds=[identity])["Reservations"][0]["Instances"][0]
+    assert seen["PublicIpAddress"] == address["PublicIp"], seen
+    listed = ec2.describe_addresses(Filters=[{"Name": "instance-id", "Values": [identity]}])["Addresses"]
+    assert [one["AssociationId"] for one in listed] == [association["AssociationId"]], listed
+    ec2.disassociate_address(AssociationId=association["AssociationId"])
+    ec2.release_address(AllocationId=address["AllocationId"])
+
+
 def machines(made):
     image = ec2.describe_images()["Images"][0]["ImageId"]
     if not IS_MOTO:
@@ -124,6 +135,7 @@ def machines(made):
     identity = first["InstanceId"]
     held = ec2.describe_network_interfaces(Filters=[{"Name": "subnet-id", "Values": [made["subnet"]]}])["NetworkInterfaces"]
     assert identity in [one.get("Attachment", {}).get("InstanceId") for one in held]
+    static_address(identity)
     ec2.stop_instances(InstanceIds=[identity])
     ec2.get_waiter("instance_stopped").wait(InstanceIds=[identity])
     if not IS_MOTO:  # moto wants the form's blob encoded once more

@@ -1,4 +1,4 @@
-"""EC2: networks. Instances are in instances.py, what can be looked up in catalog.py."""
+"""EC2: networks. Instances are in instances.py, their elastic addresses in addresses.py, what can be looked up in catalog.py."""
 
 import ipaddress
 import time
@@ -275,12 +275,14 @@ def DeleteInternetGateway(world, parameters):
 
 def address_view(address):
     return {"allocationId": address["id"], "publicIp": address["ip"], "domain": "vpc", "tagSet": tag_set(address),
-            "associationId": address["user"] and "eipassoc-" + address["id"][9:], "networkInterfaceId": None}
+            "associationId": address["association"], "instanceId": address["association"] and address["user"]}
 
 
 def AllocateAddress(world, parameters):
-    address = world.add("address", "eipalloc", user=None)
-    address["ip"] = f"203.0.113.{world.counter % 254 + 1}"
+    if len(world.kind("address")) >= world.settings["address_limit"]:
+        raise Failure("AddressLimitExceeded", "The maximum number of addresses has been reached.")
+    address = world.add("address", "eipalloc", user=None, association=None)
+    address["ip"] = world.machines.public_address() if world.machines else f"203.0.113.{world.counter % 254 + 1}"
     address["tags"] = tags_of(parameters, "elastic-ip")
     return {"allocationId": address["id"], "publicIp": address["ip"], "domain": "vpc"}
 
@@ -294,7 +296,7 @@ def DescribeAddresses(world, parameters):
 def ReleaseAddress(world, parameters):
     address = find(world, "address", parameters["AllocationId"], "InvalidAllocationID.NotFound")
     user = world.kind("natGateway").get(address["user"])
-    if user and nat_state(user) != "deleted":
+    if address["association"] or (user and nat_state(user) != "deleted"):
         raise Failure("InvalidIPAddress.InUse", f"Address {address['ip']} is in use.")
     del world.kind("address")[address["id"]]
     return {"return": True}

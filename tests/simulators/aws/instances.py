@@ -19,6 +19,10 @@ def release_interface(world, instance, after_ms):
             interface.update(until=instance["ready_at"] + after_ms / 1000, public=False)
 
 
+def elastic_address(world, instance):
+    return next((one for one in world.kind("address").values() if one["user"] == instance["id"]), None)
+
+
 def machine(world, instance):
     """The machine behind an instance, as machines.py wants it described."""
     groups = world.kind("securityGroup")
@@ -46,6 +50,7 @@ def settle(world, instance):
             instance["state"] = instance.pop("fate", None) or then
             if instance["state"] == "terminated":
                 release_interface(world, instance, 0)
+                (elastic_address(world, instance) or {}).update(user=None, association=None)
             if instance["state"] == "running" and world.machines:
                 world.machines.start(machine(world, instance))
     return instance["state"]
@@ -208,6 +213,13 @@ def public_address(world, instance):
     return f"198.51.100.{int(instance['id'][2:6], 16) % 254 + 1}"
 
 
+def set_public(world, instance, public):
+    instance["public"] = public
+    for interface in world.kind("networkInterface").values():
+        if interface["instance"] == instance["id"]:
+            interface["public"] = bool(public)
+
+
 def refuse_disturbed(world, zones):
     if world.settings["disturbed_zone"] in zones:
         raise Failure("Unavailable", "The service is unavailable. Please try again shortly.", 503)
@@ -263,10 +275,8 @@ def _change(world, parameters, allowed, then, setting):
 def StopInstances(world, parameters):
     things, answer = _change(world, parameters, ("pending", "running", "stopping", "stopped"), "stopping", "stop_ms")
     for instance in things:
-        instance["public"] = None
-        for interface in world.kind("networkInterface").values():
-            if interface["instance"] == instance["id"]:
-                interface["public"] = False
+        if not elastic_address(world, instance):
+            set_public(world, instance, None)
         if world.machines:
             world.machines.stop(instance)
     return answer
@@ -277,10 +287,7 @@ def StartInstances(world, parameters):
     for instance in things:
         instance["launched"] = launch_time(world)
         if instance["wants_public"] and not instance["public"]:
-            instance["public"] = public_address(world, instance)
-            for interface in world.kind("networkInterface").values():
-                if interface["instance"] == instance["id"]:
-                    interface["public"] = True
+            set_public(world, instance, public_address(world, instance))
     return answer
 
 

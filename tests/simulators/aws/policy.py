@@ -27,7 +27,8 @@ CHANGED = {"CreateTags": "ResourceId", "ModifyInstanceAttribute": "InstanceId",
            "AttachInternetGateway": "InternetGatewayId VpcId", "DetachInternetGateway": "InternetGatewayId VpcId",
            "CreateRoute": "RouteTableId", "DeleteRoute": "RouteTableId", "DeleteRouteTable": "RouteTableId",
            "DeleteInternetGateway": "InternetGatewayId", "DeleteNatGateway": "NatGatewayId", "DeleteSubnet": "SubnetId",
-           "DeleteVpc": "VpcId", "ReleaseAddress": "AllocationId"}
+           "DeleteVpc": "VpcId", "ReleaseAddress": "AllocationId",
+           "AssociateAddress": "AllocationId InstanceId", "DisassociateAddress": "AssociationId"}
 
 
 class Policy:
@@ -64,6 +65,8 @@ def _marks(world, identity):
     """The keys by which a policy can tell whose a resource is; none of what is not there, or is not shown yet."""
     if identity and identity.startswith("rtbassoc-"):  # it has the tags of its table
         identity = next((one["id"] for one in world.kind("routeTable").values() if identity in one["subnets"]), None)
+    if identity and identity.startswith("eipassoc-"):  # it has the tags of its address
+        identity = next((one["id"] for one in world.kind("address").values() if identity == one["association"]), None)
     if identity and not identity.startswith("i-") and not world.is_visible(identity):
         return {}
     found = next((things[identity] for (region, _), things in world.objects.items()
@@ -75,6 +78,8 @@ def _ec2_needs(world, action, parameters):
     named = [one for name in CHANGED.get(action, "").split() for one in _list(parameters.get(name))] or [None]
     for identity in named:
         yield f"ec2:{action}", "*", _marks(world, identity)
+    if action in ("AssociateAddress", "DisassociateAddress"):  # the instance's interface has no tags
+        yield f"ec2:{action}", f"arn:aws:ec2:{world.region}:{ACCOUNT}:network-interface/eni", {}
     if "TagSpecification" in parameters:
         yield "ec2:CreateTags", "*", {"ec2:CreateAction": action}
     profile = parameters.get("IamInstanceProfile", {}).get("Name") if action == "RunInstances" else None

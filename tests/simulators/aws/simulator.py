@@ -14,7 +14,8 @@ calls, GET state, GET world (what state leaves out, too), GET shown (the user da
 instances), DELETE world, PUT stranger ({"vpc": id}: a security group of
 somebody else's in there, {"vpc": id, "group": id}: one whose rules name that group, {"vpc": id, "subnet": id, "group": id}: an
 interface, with "others" for more addresses and "prefixes" for blocks; {}: they are gone), GET held (faults.py), GET
-requests, PUT untag ([id]: it loses its tags), PUT terminate ([id, …]: by somebody else), GET actions (that are simulated), GET permissions (that were needed; policy.py). It ends when its standard input is
+requests, PUT untag ([id]: it loses its tags), PUT terminate ([id, …]: by somebody else), PUT disassociate and PUT release
+("address": the same), GET actions (that are simulated), GET permissions (that were needed; policy.py). It ends when its standard input is
 closed. With --machines the instances are machines that run their user data (machines.py), with --machine-root booted ones that
 ask their metadata service for it (metadata.py).
 """
@@ -29,6 +30,7 @@ import types
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [HERE, os.path.join(HERE, "common")]
 
+import addresses  # noqa: E402
 import catalog  # noqa: E402
 import ec2  # noqa: E402
 import elsewhere  # noqa: E402
@@ -53,7 +55,8 @@ NAMESPACES = {"sts": "https://sts.amazonaws.com/doc/2011-06-15/", "iam": "https:
               "sns": "http://sns.amazonaws.com/doc/2010-03-31/"}
 UNSIGNED = {"AssumeRoleWithWebIdentity"}
 REROUTING = {"RunInstances", "StartInstances", "StopInstances", "TerminateInstances", "AuthorizeSecurityGroupIngress",
-             "RevokeSecurityGroupIngress"}
+             "RevokeSecurityGroupIngress", "AssociateAddress", "DisassociateAddress"}
+EC2_MODULES = (ec2, instances, addresses, catalog)
 
 
 class Account(World):
@@ -82,7 +85,7 @@ class Account(World):
 
     def handler(self, service, action):
         if service == "ec2":
-            for module in (ec2, instances, catalog):
+            for module in EC2_MODULES:
                 if action[:1].isupper() and hasattr(module, action):
                     return getattr(module, action)
             return None
@@ -91,7 +94,7 @@ class Account(World):
     @staticmethod
     def actions():
         """All that are simulated: [service, action]."""
-        own = [["ec2", name] for module in (ec2, instances, catalog) for name, thing in vars(module).items()
+        own = [["ec2", name] for module in EC2_MODULES for name, thing in vars(module).items()
                if name[:1].isupper() and isinstance(thing, types.FunctionType) and thing.__module__ == module.__name__]
         return own + [name.split("_") for name in vars(services) if name.count("_") == 1 and name.split("_")[1][:1].isupper()]
 
@@ -114,9 +117,13 @@ class Account(World):
         if parameters.get("DryRun") == "true":
             raise wire.Failure("DryRunOperation", "Request would have succeeded, but DryRun flag is set.", 412)
         result = handler(self, parameters)
-        if self.machines and action in REROUTING:
-            self.machines.apply_rules(instances.machines(self))
+        if action in REROUTING:
+            self.reroute()
         return result
+
+    def reroute(self):
+        if self.machines:
+            self.machines.apply_rules(instances.machines(self))
 
 
 class Handler(server.Handler):
@@ -258,6 +265,10 @@ class Handler(server.Handler):
             elif path.endswith("/terminate"):  # by somebody else
                 account.region = "us-west-2"
                 instances.TerminateInstances(account, {"InstanceId": given})
+            elif path.endswith(("/disassociate", "/release")):  # by somebody else
+                account.region = "us-west-2"
+                addresses.take_by_hand(account, given, path.endswith("/release"))
+                account.reroute()
             elif path.endswith("/stranger"):
                 self.set_stranger(given)
             elif path.endswith("/metrics"):
