@@ -28,9 +28,9 @@ struct engine_event {
     const memories_error *error;
 };
 
-/* What a run must not change. The objects belong to the caller. */
+/* What a run must not change. Nor does it delete what these nodes use. The objects belong to the caller. */
 struct engine_exceptions {
-    json_object *nodes; /* {node: true}: these nodes, and what depends on them; what they use is not deleted. NULL: none */
+    json_object *nodes; /* {node: true}: these nodes, and what depends on them. NULL: none */
     json_object *keys;  /* {key: anything}: recorded resources that stay although they are not desired. NULL: none */
     bool are_not_lost;  /* the deployment can work with `nodes` as they are, between the turns of other nodes */
 };

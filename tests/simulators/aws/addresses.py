@@ -18,7 +18,7 @@ def AssociateAddress(world, parameters):
     address = find(world, "address", parameters["AllocationId"], "InvalidAllocationID.NotFound")
     instance = find(world, "instance", parameters["InstanceId"], "InvalidInstanceID.NotFound")
     if settle(world, instance) not in ("running", "stopped"):
-        raise Failure("InvalidInstanceID", f"The instance '{instance['id']}' is not in a valid state for this operation.")
+        raise Failure("InvalidInstanceID", f"The instance '{instance['id']}' is not in a valid state.")
     if not any(gateway["vpc"] == instance["vpc"] for gateway in world.kind("internetGateway").values()):
         raise Failure("Gateway.NotAttached", f"Network {instance['vpc']} is not attached to any internet gateway")
     if address["user"] not in (None, instance["id"]) and parameters.get("AllowReassociation") == "false":
