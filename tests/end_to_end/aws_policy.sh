@@ -76,7 +76,7 @@ gone plain
 expect 1 memories deploy --name refused "$srcdir/examples/monitoring.yaml" --set config.image=ami-0123456789abcdef0
 contains "$err" "not authorized to perform: iam:CreateRole"
 aws_is state '{}' # although it may not look for a role either
-aws_deploy 1 static
+expect 1 memories deploy "$test_dir/static.yaml" --set config.image=ami-0123456789abcdef0
 contains "$err" "not authorized to perform: ec2:AssociateAddress"
 aws_is state '{}'
 
