@@ -66,13 +66,29 @@ static json_object *outputs_of(const char *key, void *user_data)
     return json_get_object(adoption->outputs, key);
 }
 
-/* A resource that takes an output of a missing one is missing too: *inputs stays NULL. */
-static int resolve(struct adoption *adoption, const struct plan_operation *operation, json_object **inputs)
+/* If the value takes an output of a missing resource, *resolved stays NULL. */
+static int resolve(struct adoption *adoption, json_object *value, json_object **resolved)
 {
     AUTO_ERROR memories_error *missing = NULL;
-    if (!reference_resolve(operation->inputs, outputs_of, adoption, inputs, &missing))
+    if (!reference_resolve(value, outputs_of, adoption, resolved, &missing))
         return 0;
     return memories_error_code(missing) == MEMORIES_NO_MEMORY ? error_no_memory(adoption->error) : 0;
+}
+
+/* A discovered resource may have outlived one that it refers to, as a node does its static address. Only the inputs
+ * with such a reference are unknown then. If all were, the next plan would replace the resource. */
+static int resolve_each(struct adoption *adoption, json_object *inputs, json_object **resolved)
+{
+    *resolved = json_object_new_object();
+    if (!*resolved)
+        return error_no_memory(adoption->error);
+    json_object_object_foreach(inputs, name, value) {
+        json_object *one = NULL;
+        int failed = resolve(adoption, value, &one);
+        if (failed || json_set(*resolved, name, one))
+            return failed ? failed : error_no_memory(adoption->error);
+    }
+    return 0;
 }
 
 /* ---- Asking ---- */
@@ -196,13 +212,16 @@ static bool same_call(const struct adoption *adoption, const struct look *look, 
            !strcmp(type, adoption->plan->operations[position].type);
 }
 
-/* If the resource was discovered, adopts it; otherwise adds it to those that the provider has to look for. */
+/* If the resource was discovered, adopts it; otherwise adds it to those that the provider has to look for, unless it
+ * takes an output of a missing one: then it is missing too. */
 static int take(struct adoption *adoption, struct look *look, size_t position)
 {
     const struct plan_operation *operation = &adoption->plan->operations[position];
     json_object *known = json_get_object(adoption->found, operation->key);
     AUTO_JSON json_object *inputs = NULL;
-    int failed = resolve(adoption, operation, &inputs);
+    int failed = resolve(adoption, operation->inputs, &inputs);
+    if (!failed && known && operation->inputs && !inputs)
+        failed = resolve_each(adoption, operation->inputs, &inputs);
     if (failed)
         return failed;
     if (known)
