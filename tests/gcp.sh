@@ -2,6 +2,7 @@
 # tests/gcp.sh - the simulator of Google Cloud (tests/simulators/gcp), for tests and benchmarks; sourced after tests/env.sh
 #
 #     start_gcp [OPTION…]     starts it, and points the environment at it
+#     gcp_detach INSTANCE     somebody takes its public address away
 #
 # All else is that of tests/cloud.sh; settings are those of simulators/gcp/project.py.
 
@@ -26,6 +27,13 @@ use_gcp() {
     for service in CLOUDRESOURCEMANAGER IAM IAMCREDENTIALS LOGGING MONITORING OAUTH2 SERVICEUSAGE; do
         export "CLOUDSDK_API_ENDPOINT_OVERRIDES_$service=$cloud_url/"
     done
+}
+
+gcp_detach() {
+    request=$(cloud_ask 'next(one["selfLink"].partition("/v1/")[2] + "/deleteAccessConfig?networkInterface=nic0&accessConfig=" +
+        one["networkInterfaces"][0]["accessConfigs"][0]["name"].replace(" ", "%20")
+        for one in state["instances"] if one["name"] == "'"$1"'")')
+    cloud_request -o /dev/null -X POST -H 'Authorization: Bearer simulated-token' "$cloud_url/compute/v1/$request"
 }
 
 # `calls` are without `polls`, which ask how an operation goes on.

@@ -23,6 +23,8 @@ batches=$(cloud_look batches)
 cloud_count swarmed97 "$test_dir/swarmed97.yaml" 14 2
 equal "$(($(cloud_look batches) - batches))" 3 # instances, firewalls and subnets: one request deletes all of a kind
 cloud_count private "$test_dir/private.yaml" 10 3
+config static3 consensus 'consensus: {algorithm: raft, min_nodes: 3}, network: {static_ips: true}'
+cloud_count static3 "$test_dir/static3.yaml" 17 3
 config watched standalone 'monitoring: {metrics: [memory_usage], alerts: [{type: cpu, threshold: 80, duration: 300, notify: [ops@example.com]}]},
     logging: {cloud_logging: {enabled: true}}'
 cloud_count watched "$test_dir/watched.yaml" 16 6

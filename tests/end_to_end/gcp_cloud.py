@@ -29,6 +29,7 @@ def comparable(value, left_out):
     if isinstance(value, str):
         value = re.sub(r"\b[a-z]+-gcp-[0-9]{8}-[0-9]{6}(-[0-9]+)?\b", "DEPLOYMENT", value)
         value = re.sub(r"\bus-west1-[abc]\b", "ZONE", value)
+        value = re.sub(r"^198\.51\.100\.[0-9]+$", "PUBLIC", value)
         value = re.sub(r"memories-token=[^;]*", "memories-token", value)
         value = re.sub(r"\b([a-z]+-?[0-9]+):[0-9a-f]{8}(?=,|$)", r"\1", value)  # memories-members
         value = re.sub(r"(/[a-zA-Z]+)/[0-9]{10,}\b", r"\1/NUMBER", value)

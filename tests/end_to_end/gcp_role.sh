@@ -42,6 +42,13 @@ cloud_steer untag "$(cloud_ask 'json.dumps([one["name"] for things in state.valu
 expect 0 memories show private
 cloud_gone private
 
+cloud_config static ''
+cloud_deploy 0 static
+change static --set config.network.static_ips=true
+cloud_steer untag "$(cloud_ask 'json.dumps([one["name"] for one in state["addresses"]])')"
+expect 0 memories show static
+cloud_gone static
+
 cloud_config gpu 'hardware: {gpu: {count: 1}}'
 cloud_deploy 0 gpu
 cloud_gone gpu

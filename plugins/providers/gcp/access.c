@@ -9,6 +9,13 @@
 /* docs/providers/gcp-role.json, a custom role as gcloud takes it */
 extern const char gcp_role[];
 
+/* Only network.static_ips needs these permissions, so they are an area of their own. */
+#define STATIC_AREA "static addresses"
+static const char *const static_permissions[] = {
+    "compute.addresses.create", "compute.addresses.delete",          "compute.addresses.get",
+    "compute.addresses.use",    "compute.instances.addAccessConfig", "compute.instances.deleteAccessConfig",
+};
+
 /* A service, and the permissions that begin with its name. */
 static const struct area {
     const char *name;
@@ -24,6 +31,7 @@ static const struct area {
       "roles/iam.serviceAccountAdmin, and the same with roles/iam.serviceAccountUser", false },
     { "resourcemanager", "roles for these accounts", "warning", "roles/resourcemanager.projectIamAdmin", false },
     { "serviceusage", "look at services", "warning", "roles/serviceusage.serviceUsageViewer", false },
+    { STATIC_AREA, "network.static_ips", "warning", "roles/compute.admin", false },
 };
 #define AREAS ARRAY_COUNT(areas)
 
@@ -79,6 +87,9 @@ static bool has(json_object *list, const char *permission)
 
 static bool is_of(const char *permission, const struct area *area)
 {
+    for (size_t i = 0; i < ARRAY_COUNT(static_permissions); i++)
+        if (!strcmp(permission, static_permissions[i]))
+            return !strcmp(area->name, STATIC_AREA);
     size_t length = strlen(area->name);
     return !strncmp(permission, area->name, length) && permission[length] == '.';
 }

@@ -12,6 +12,7 @@
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
+#include "plugins/providers/gcp/access_config.h"
 #include "plugins/providers/gcp/kinds.h"
 #include "plugins/providers/gcp/marks.h"
 #include "plugins/providers/gcp/metadata.h"
@@ -124,6 +125,16 @@ static void add_choices(struct discovery *discovery, const struct gcp_list *subn
         json_set_string(home, "project", discovery->project) | json_set_string(home, "region", discovery->region);
 }
 
+/* Such addresses count against the quota already, which the preflight has to know. */
+static void add_reserved(struct discovery *discovery, const struct gcp_list *addresses)
+{
+    json_object *reserved = json_set_new_object(discovery->choices, "reserved");
+    const char *deployment, *key, *token;
+    for (size_t i = 0; i < json_count(addresses->items); i++)
+        if (is_sought(discovery, json_at(addresses->items, i), &deployment, &key, &token))
+            discovery->failed |= json_set_bool(reserved, key, true);
+}
+
 static size_t position_of(const struct kind *kind)
 {
     size_t i = 0;
@@ -132,14 +143,16 @@ static size_t position_of(const struct kind *kind)
     return i;
 }
 
-/* Fails if a list fails, because an incomplete answer would look complete. */
-static int32_t take_lists(struct discovery *discovery, struct gcp_list lists[KINDS_LISTED])
+/* Lists the kinds from position `first` up to `end`. Fails if a list fails, because an incomplete answer would look
+ * complete. */
+static int32_t take_range(struct discovery *discovery, struct gcp_list lists[KINDS_LISTED], size_t first, size_t end)
 {
-    int32_t code = kinds_list(discovery->gcp, discovery->call, discovery->project, discovery->deployment, kinds,
-                              KINDS_LISTED, lists);
-    for (size_t i = 0; !code && i < KINDS_LISTED; i++) {
-        /* An account that may not list a service's objects has not created any either. */
-        bool unused = lists[i].error.code == MEMORIES_DENIED && kinds[i]->service != GCP_COMPUTE;
+    int32_t code = kinds_list(discovery->gcp, discovery->call, discovery->project, discovery->deployment, &kinds[first],
+                              end - first, &lists[first]);
+    for (size_t i = first; !code && i < end; i++) {
+        /* An account that may not list objects of an optional kind has not created any either. */
+        bool is_optional = kinds[i]->service != GCP_COMPUTE || kinds[i] == &kind_address;
+        bool unused = lists[i].error.code == MEMORIES_DENIED && is_optional;
         if (lists[i].error.code && !unused)
             code = plugin_host->fail(discovery->call, &lists[i].error);
         else if (json_count(lists[i].unreachable))
@@ -148,6 +161,25 @@ static int32_t take_lists(struct discovery *discovery, struct gcp_list lists[KIN
                                json_object_to_json_string(lists[i].unreachable));
     }
     return code;
+}
+
+/* The instances count too, because `recover` may be given a configuration that lacks the key. */
+static bool may_have_addresses(const struct discovery *discovery, const struct gcp_list *instances)
+{
+    json_object *network = json_get_object(discovery->gcp->cloud.config, "network");
+    bool may_have = !discovery->deployment || json_get_bool(network, "static_ips", false);
+    for (size_t i = 0; !may_have && i < json_count(instances->items); i++)
+        may_have = access_config_is_marked(json_at(instances->items, i));
+    return may_have;
+}
+
+static int32_t take_lists(struct discovery *discovery, struct gcp_list lists[KINDS_LISTED])
+{
+    size_t addresses = position_of(&kind_address);
+    int32_t code = take_range(discovery, lists, 0, addresses);
+    if (code || !may_have_addresses(discovery, &lists[position_of(&kind_instance)]))
+        return code;
+    return take_range(discovery, lists, addresses, KINDS_LISTED);
 }
 
 /* A deployment is in one region. */
@@ -172,6 +204,7 @@ static int32_t find_marked(struct discovery *discovery, json_object *result)
     if (!code && discovery->deployment) {
         discovery->choices = json_set_new_object(result, "choices");
         add_choices(discovery, &lists[position_of(&kind_subnetwork)], &lists[position_of(&kind_instance)]);
+        add_reserved(discovery, &lists[position_of(&kind_address)]);
     }
     gcp_lists_clear(lists, KINDS_LISTED);
     const char *place = plugin_format(discovery->call, "the project %s", discovery->project);

@@ -7,17 +7,19 @@
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/kinds.h"
 
-/* One request makes an object, and one waits for it, where a service goes on after its answer. What instances are like
- * is seen in a list. */
+/* One request makes an object, and one waits for it, where a service goes on after its answer. The outputs of instances
+ * and addresses are seen in a list. Addresses are created ahead, so that they are listed again before the rest. */
 static int add_requests(struct memories_call *call, const struct kind *kind, size_t count, json_object *calls)
 {
     bool is_compute = kind->service == GCP_COMPUTE;
     const char *action = plugin_format(call, "%s.%s", kind->collection, is_compute ? "insert" : "create");
     const char *wait = plugin_format(call, "%s.wait", kind->collection);
-    if (!action || !wait)
+    const char *list = plugin_format(call, "%s.aggregatedList", kind->collection);
+    size_t lists = kind == &kind_address ? 2 : kind == &kind_instance;
+    if (!action || !wait || !list)
         return MEMORIES_NO_MEMORY;
     return calls_add(calls, "create", action, count) | calls_add(calls, "wait", wait, is_compute ? count : 0) |
-           calls_add(calls, "wait", "instances.aggregatedList", count && kind == &kind_instance);
+           calls_add(calls, "wait", list, lists);
 }
 
 /* The number of requests that create these instances; 0: no memory. */

@@ -3,7 +3,7 @@
  *
  * Each resource is one object of Google Cloud:
  *
- *     network  subnet/NAME  router  firewall/NAME  node/NAME
+ *     network  subnet/NAME  router  firewall/NAME  address/NAME  node/NAME
  *
  * objects.h says how they are made, looked at and removed, kinds.h lists them. The instance keeps nothing but the
  * connection to Google: what is there is asked for.
@@ -18,6 +18,8 @@
 
 /* The longest name of anything in Compute Engine, and value of a label. */
 #define GCP_NAME_MAX 63
+/* The network tier of static addresses. An address and its access config must have the same one, so both name it. */
+#define GCP_STATIC_TIER "PREMIUM"
 
 struct gcp {
     struct cloud cloud; /* first: a batch knows its provider by it */

@@ -3,6 +3,8 @@ gcp_json = plugins/providers/gcp/gcp.json
 noinst_LTLIBRARIES += plugins/providers/gcp/libgcp.la
 plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/access.c \
+	plugins/providers/gcp/access_config.c \
+	plugins/providers/gcp/access_config.h \
 	plugins/providers/gcp/agent.c \
 	plugins/providers/gcp/agent.h \
 	plugins/providers/gcp/batch.c \

@@ -12,6 +12,7 @@
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
+#include "plugins/providers/gcp/access_config.h"
 #include "plugins/providers/gcp/failure.h"
 #include "plugins/providers/gcp/kinds.h"
 #include "plugins/providers/gcp/marks.h"
@@ -129,10 +130,8 @@ static int add_interface(json_object *body, json_object *inputs)
     int failed = json_set_string(interface, "subnetwork", json_get_string(inputs, "subnet"));
     if (json_get(inputs, "address"))
         failed |= json_set_string(interface, "networkIP", json_get_string(inputs, "address"));
-    if (json_get_bool(inputs, "public_ip", false)) {
-        json_object *access = json_add_new_object(json_set_new_array(interface, "accessConfigs"));
-        failed |= json_set_string(access, "type", "ONE_TO_ONE_NAT") | json_set_string(access, "name", "External NAT");
-    }
+    if (json_get_bool(inputs, "public_ip", false))
+        failed |= access_config_fill(json_add_new_object(json_set_new_array(interface, "accessConfigs")), inputs);
     return failed;
 }
 
@@ -182,7 +181,8 @@ static int32_t set_metadata(const struct objects *objects, json_object *inputs, 
         return code;
     int failed = metadata_set(items, USER_DATA_KEY, data) |
                  metadata_set(items, RUNS_KEY, user_data_fingerprint(objects->call, inputs)) |
-                 metadata_set(items, USER_DATA_MARK, USER_DATA_HELD) | ssh_keys_set(objects->call, items, inputs);
+                 metadata_set(items, USER_DATA_MARK, USER_DATA_HELD) | ssh_keys_set(objects->call, items, inputs) |
+                 access_config_mark(items, inputs);
     return failed ? plugin_no_memory(objects->call) : MEMORIES_OK;
 }
 
@@ -419,7 +419,7 @@ static int instance_tell(json_object *seen, json_object *outputs)
 {
     json_object *interface = json_at(json_get_array(seen, "networkInterfaces"), 0);
     const char *private_address = json_get_string(interface, "networkIP");
-    const char *public_ip = json_get_string(json_at(json_get_array(interface, "accessConfigs"), 0), "natIP");
+    const char *public_ip = access_config_address(seen);
     return json_set_string(outputs, "instance_id", json_get_string(seen, "id")) |
            json_set_string(outputs, "address", public_ip ? public_ip : private_address) |
            json_set_string(outputs, "private_address", private_address) |
@@ -463,9 +463,12 @@ static void instance_judge(json_object *seen, struct observed *observed)
 
 /* ---- Changes, and power ---- */
 
-/* Sends one request about an instance; its operation, or its error, is the answer. */
-static int32_t change_one(struct objects *objects, struct object *object, json_object *seen, const char *verb,
-                          json_object *body)
+typedef void refusal_fn(const struct objects *objects, struct object *object,
+                        const struct memories_error_detail *error);
+
+/* Sends one request about an instance; its operation is the answer. An error goes to `take_refusal`. */
+static int32_t send_change(struct objects *objects, struct object *object, json_object *seen, const char *verb,
+                           json_object *body, refusal_fn *take_refusal)
 {
     const char *path = plugin_format(objects->call, "%s/%s", seen_path(seen), verb);
     const struct rest_request request = { .service = GCP_COMPUTE, .method = "POST", .path = path, .body = body };
@@ -474,11 +477,17 @@ static int32_t change_one(struct objects *objects, struct object *object, json_o
         return plugin_no_memory(objects->call);
     int32_t code = gcp_send(&gcp_of(objects)->client, objects->call, &request, 1, &reply);
     if (!code && reply.error.code)
-        object_fail(objects, object, &reply.error);
+        take_refusal(objects, object, &reply.error);
     else if (!code)
         object_answer_operation(objects, object, NULL, reply.document);
     rest_replies_clear(&reply, 1);
     return code;
+}
+
+static int32_t change_one(struct objects *objects, struct object *object, json_object *seen, const char *verb,
+                          json_object *body)
+{
+    return send_change(objects, object, seen, verb, body, object_fail);
 }
 
 static int32_t tell_again(struct objects *objects, struct object *object, json_object *seen)
@@ -513,28 +522,50 @@ static int32_t set_type(struct objects *objects, struct object *object, json_obj
     return change_one(objects, object, seen, "setMachineType", body);
 }
 
-/* Type and user data of an instance are changed while it is stopped: the one can't be otherwise, and the other is read
- * when it boots. */
+/* The request is invalid if an earlier one without an answer has made the change meanwhile, which the next look shows.
+ * It is also invalid if the address was released after an update was interrupted. So a refresh, which has no
+ * generation, reports the instance as it is: the update that follows brings the new address. */
+static void take_access_refusal(const struct objects *objects, struct object *object,
+                                const struct memories_error_detail *error)
+{
+    if (error->code != MEMORIES_INVALID)
+        object_fail(objects, object, error);
+    else if (object->operation->generation)
+        object_fail_unsettled(objects, object, error);
+}
+
+static int32_t change_access(struct objects *objects, struct object *object, json_object *seen)
+{
+    AUTO_JSON json_object *body = NULL;
+    const char *verb = access_config_next_change(objects->call, seen, object->inputs, &body);
+    return verb ? send_change(objects, object, seen, verb, body, take_access_refusal) : plugin_no_memory(objects->call);
+}
+
+/* Type, user data and public address of an instance are changed while it is stopped: the type can't be otherwise, and
+ * the user data, which may contain the address, are read when it boots. */
 static int32_t instance_advance(struct objects *objects, struct object *object, json_object *seen)
 {
     const char *runs = user_data_fingerprint(objects->call, object->inputs);
     bool same_type = plugin_text_equals(link_name(json_get_string(seen, "machineType")),
                                         json_get_string(object->inputs, "machine_type"));
     bool same_runs = plugin_text_equals(metadata_of(seen, RUNS_KEY), runs);
+    bool same_access = access_config_fits(seen, object->inputs), is_current = same_type && same_runs && same_access;
     bool runs_now = !strcmp(status_of(seen), "RUNNING"), is_off = !strcmp(status_of(seen), "TERMINATED");
     if (!runs)
         return plugin_no_memory(objects->call);
     /* Google's agent on the node takes other keys while it runs. */
-    if (same_type && same_runs && (runs_now || is_off) && !ssh_keys_fit(objects->call, seen, object->inputs))
+    if (is_current && (runs_now || is_off) && !ssh_keys_fit(objects->call, seen, object->inputs))
         return let_in(objects, object, seen);
-    if (same_type && same_runs && (object->operation->power_on ? !is_off : !runs_now))
+    if (is_current && (object->operation->power_on ? !is_off : !runs_now))
         return MEMORIES_OK;
-    if (same_type && same_runs && is_off)
+    if (is_current && is_off)
         return change_one(objects, object, seen, "start", NULL);
     if (runs_now)
         return change_one(objects, object, seen, "stop", NULL);
     if (!is_off)
         return MEMORIES_OK;
+    if (!same_access) /* before the metadata, which may lose their mark */
+        return change_access(objects, object, seen);
     return same_type ? tell_again(objects, object, seen) : set_type(objects, object, seen);
 }
 
@@ -567,7 +598,8 @@ static int instance_compare(const struct object *object, json_object *seen, json
 {
     bool same = plugin_text_equals(link_name(json_get_string(seen, "machineType")),
                                    json_get_string(object->inputs, "machine_type"));
-    return same ? 0 : json_add_string(names, "machine_type");
+    return (same ? 0 : json_add_string(names, "machine_type")) |
+           (access_config_fits(seen, object->inputs) ? 0 : json_add_string(names, "access_address"));
 }
 
 const struct kind kind_instance = {

@@ -5,7 +5,7 @@
 #include "plugins/providers/gcp/objects.h"
 
 /* All kinds. A new one is a definition in the file of its field, and its name here: behind the others when it is in no
- * list of Google's. */
+ * list of Google's. The address stays the last of the listed ones, because discover.c may leave its list out. */
 #define LISTED_KINDS(EACH) \
     /* kinds_network.c */  \
     EACH(network)          \
@@ -21,7 +21,9 @@
     EACH(policy)           \
     /* kinds_logs.c */     \
     EACH(bucket)           \
-    EACH(sink)
+    EACH(sink)             \
+    /* kinds_network.c */  \
+    EACH(address)
 #define KINDS(EACH)      \
     LISTED_KINDS(EACH)   \
     /* kinds_access.c */ \

@@ -1,8 +1,9 @@
-/* kinds_network.c - a deployment's own network: subnets, the way out of it, what is let in */
+/* kinds_network.c - a deployment's own network: subnets, the way out of it, static addresses, what is let in */
 #include <string.h>
 
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
+#include "plugins/common/text.h"
 #include "plugins/providers/gcp/kinds.h"
 
 /* ---- Network ---- */
@@ -58,6 +59,36 @@ const struct kind kind_router = {
     .scope = GCP_REGIONAL,
     .collection = "routers",
     .fill = router_fill,
+};
+
+/* ---- A node's static public address ---- */
+
+static int address_fill(const struct objects *objects, const struct object *object, json_object *body)
+{
+    (void)objects;
+    (void)object;
+    return json_set_string(body, "addressType", "EXTERNAL") | json_set_string(body, "networkTier", GCP_STATIC_TIER);
+}
+
+static int address_tell(json_object *seen, json_object *outputs)
+{
+    return json_set_string(outputs, "public_ip", json_get_string(seen, "address"));
+}
+
+static void address_judge(json_object *seen, struct observed *observed)
+{
+    if (!json_get_string(seen, "address") || plugin_text_equals(json_get_string(seen, "status"), "RESERVING"))
+        observed->state = MEMORIES_STATE_PENDING;
+}
+
+/* An instance is no witness of it: the instance does not tell whether its address is still reserved. */
+const struct kind kind_address = {
+    .type = "gcp.address",
+    .scope = GCP_REGIONAL,
+    .collection = "addresses",
+    .fill = address_fill,
+    .tell = address_tell,
+    .judge = address_judge,
 };
 
 /* ---- Firewall ---- */

@@ -245,6 +245,14 @@ static void set_machine(struct lowering *lowering, json_object *inputs, json_obj
         resources->failed |= json_set(inputs, "swap_gb", json_ref(swap));
 }
 
+/* An address may have the name of its instance, since each kind of object has names of its own. */
+static void lower_address(struct lowering *lowering, const char *key, const char *node)
+{
+    json_object *inputs = resources_add(&lowering->resources, key, "gcp.address");
+    resources_set_text(&lowering->resources, inputs, "name",
+                       marks_instance_name(lowering->call, lowering->deployment, node));
+}
+
 static int32_t lower_node(struct lowering *lowering, json_object *node)
 {
     struct resources *resources = &lowering->resources;
@@ -256,6 +264,9 @@ static int32_t lower_node(struct lowering *lowering, json_object *node)
     json_object *image = own_image ? own_image : json_get_object(images, json_get_string(choice, "architecture"));
     if (!chosen || !image)
         return plugin_fail(lowering->call, MEMORIES_INTERNAL, name, NULL, "nothing was chosen for the node %s", name);
+    const char *address_key = json_get_string(choice, "access_resource");
+    if (address_key)
+        lower_address(lowering, address_key, name);
     json_object *inputs = resources_add(resources, plugin_format(lowering->call, "node/%s", name), "gcp.instance");
     resources_name_node(resources, name);
     resources_set_text(resources, inputs, "name", marks_instance_name(lowering->call, lowering->deployment, name));
@@ -265,6 +276,8 @@ static int32_t lower_node(struct lowering *lowering, json_object *node)
     resources_set_text(resources, json_set_new_object(inputs, "labels"), MARK_DEPLOYMENT,
                        resource_name(lowering->call, lowering->deployment, GCP_NAME_MAX));
     resources->failed |= json_set_bool(inputs, "public_ip", json_get_bool(node, "public_ip", false));
+    if (address_key)
+        resources_set_reference(resources, inputs, "access_address", address_key, "public_ip");
     watching_set(resources, inputs, &lowering->watching, lowering->deployment);
     if (!keys || *keys)
         resources_set_text(resources, inputs, "ssh_keys", keys);

@@ -30,6 +30,13 @@ int metadata_set(json_object *items, const char *key, const char *value)
     return json_set_string(item, "key", key) | json_set_string(item, "value", value);
 }
 
+void metadata_remove(json_object *items, const char *key)
+{
+    for (size_t i = json_count(items); i-- > 0;)
+        if (plugin_text_equals(json_get_string(json_at(items, i), "key"), key))
+            json_object_array_del_idx(items, i, 1);
+}
+
 json_object *metadata_copy(json_object *seen, json_object **items)
 {
     AUTO_JSON json_object *metadata = NULL;

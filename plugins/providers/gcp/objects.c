@@ -13,9 +13,7 @@
 
 /* ---- Batches and paths ---- */
 
-/* What tells more than its path was looked at before it was taken for made. Others may be hidden yet, although the
- * operation that made them has ended. */
-static bool was_shown(const struct object *object)
+bool object_was_shown(const struct object *object)
 {
     return object->kind->service == GCP_COMPUTE && object->kind->tell && json_get(object->outputs, "path") &&
            !json_get(object->outputs, "operation");
@@ -40,7 +38,7 @@ int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memori
     if (!code && !objects->home)
         code = guess_home(objects);
     for (size_t i = 0; !code && i < objects->count; i++)
-        if (was_shown(&objects->items[i]))
+        if (object_was_shown(&objects->items[i]))
             object_note_seen(objects, &objects->items[i]);
     return code;
 }

@@ -10,7 +10,10 @@
  *      "subnets": [{"key", "name", "cidr"} or {"key", "id": path, "cidr"}],
  *      "nodes": {"node1": {"address", "addresses", "zone", or "zones" when Google chooses among them, "subnet": key,
  *                          "machine_type", "architecture", "accelerators": [{"type", "count"}] that are attached,
- *                          "has_gpu", "image": as in images, where it has another one}}}
+ *                          "has_gpu", "image": as in images, where it has another one,
+ *                          "access_resource": the key of its static address, where it has one}}}
+ *
+ * Choices that come from discover.c have "reserved" besides: {key: true} of the static addresses that exist.
  */
 #ifndef GCP_PREPARE_H
 #define GCP_PREPARE_H
@@ -60,5 +63,7 @@ int32_t images_choose(struct preparation *preparation);
 
 /* prepare_network.c: subnets and addresses. */
 int32_t network_choose(struct preparation *preparation);
+/* The key of a node's static address, in the call's memory; NULL: it gets none. */
+const char *network_address_key(struct preparation *preparation, const struct demand *demand);
 
 #endif

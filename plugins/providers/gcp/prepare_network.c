@@ -259,6 +259,15 @@ static void set_zone(struct preparation *preparation, const struct demand *deman
     }
 }
 
+const char *network_address_key(struct preparation *preparation, const struct demand *demand)
+{
+    if (!json_get_bool(demand->node, "static_ip", false))
+        return NULL;
+    const char *key = plugin_format(preparation->call, "address/%s", demand->name);
+    preparation->failed |= !key;
+    return key;
+}
+
 static int32_t add_node(struct preparation *preparation, json_object *nodes, const struct demand *demand,
                         json_object *taken)
 {
@@ -267,6 +276,9 @@ static int32_t add_node(struct preparation *preparation, json_object *nodes, con
     if (code)
         return code;
     set_zone(preparation, demand, choice);
+    const char *address_key = network_address_key(preparation, demand);
+    if (address_key)
+        preparation->failed |= json_set_string(choice, "access_resource", address_key);
     preparation->failed |= machine_set_gpus(preparation, demand->chosen_type, gpu, choice);
     return MEMORIES_OK;
 }

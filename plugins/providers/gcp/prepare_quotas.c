@@ -60,7 +60,15 @@ static void add_disks(struct preparation *preparation, json_object *needed, json
     }
 }
 
-/* {metric: how much}, of the nodes that are to be made. */
+/* A node that exists may need one too: network.static_ips can be turned on later. */
+static bool needs_new_address(struct preparation *preparation, const struct demand *demand)
+{
+    const char *key = network_address_key(preparation, demand);
+    return key && !json_get(demand->earlier, "access_resource") &&
+           !json_get(json_get_object(preparation->earlier, "reserved"), key);
+}
+
+/* {metric: how much}, of the nodes and addresses that are to be made. */
 static json_object *needed_by_nodes(struct preparation *preparation)
 {
     AUTO_JSON json_object *needed = json_object_new_object();
@@ -68,6 +76,8 @@ static json_object *needed_by_nodes(struct preparation *preparation)
     for (size_t i = 0; i < preparation->count && !preparation->failed; i++) {
         const struct demand *demand = &preparation->demands[i];
         int64_t count = 0;
+        if (needs_new_address(preparation, demand))
+            add(preparation, needed, "STATIC_ADDRESSES", 1);
         if (demand->earlier)
             continue;
         const struct gpu *gpu = gpu_to_attach(demand->chosen_type, json_get_object(demand->hardware, "gpu"), &count);
@@ -83,6 +93,13 @@ static json_object *needed_by_nodes(struct preparation *preparation)
     return STEAL(needed);
 }
 
+static const char *remedy_for(const char *metric)
+{
+    if (!strcmp(metric, "STATIC_ADDRESSES"))
+        return "leave network.static_ips out, release addresses that nothing uses (gcloud compute addresses list)";
+    return "remove something";
+}
+
 int32_t quotas_check(struct preparation *preparation)
 {
     AUTO_JSON json_object *needed = needed_by_nodes(preparation);
@@ -96,9 +113,8 @@ int32_t quotas_check(struct preparation *preparation)
             return plugin_fail(
                 preparation->call, MEMORIES_QUOTA, "quota",
                 plugin_format(preparation->call,
-                              "remove something, or ask for more: "
-                              "https://console.cloud.google.com/iam-admin/quotas?project=%s",
-                              gcp_preparing(preparation)->project),
+                              "%s, or ask for more: https://console.cloud.google.com/iam-admin/quotas?project=%s",
+                              remedy_for(metric), gcp_preparing(preparation)->project),
                 "the project %s may have %.0f of %s in %s, %.0f are in use, and the nodes need %.0f more",
                 gcp_preparing(preparation)->project, limit, metric, preparation->region, used, count);
     }

@@ -1,5 +1,5 @@
 # The simulator of Google Cloud, and the scripts that use the provider against it.
-gcp_tests = tests/end_to_end/gcp_calls.sh tests/end_to_end/gcp_capacity.sh tests/end_to_end/gcp_doctor.sh \
+gcp_tests = tests/end_to_end/gcp_addresses.sh tests/end_to_end/gcp_calls.sh tests/end_to_end/gcp_capacity.sh tests/end_to_end/gcp_doctor.sh \
 	tests/end_to_end/gcp_doubt.sh tests/end_to_end/gcp_fault.sh tests/end_to_end/gcp_kit.sh \
 	tests/end_to_end/gcp_life.sh \
 	tests/end_to_end/gcp_logs.sh tests/end_to_end/gcp_metrics.sh tests/end_to_end/gcp_plan.sh \
@@ -13,4 +13,4 @@ EXTRA_DIST += tests/simulators/gcp/access.py tests/simulators/gcp/bulk.py tests/
 	tests/simulators/gcp/permissions.py tests/simulators/gcp/project.py tests/simulators/gcp/routes.py \
 	tests/simulators/gcp/simulator.py tests/simulators/gcp/wire.py
 once_tests += tests/end_to_end/backup_booted.sh tests/end_to_end/gcp_booted.sh tests/end_to_end/gcp_gcloud.sh tests/end_to_end/gcp_role.sh tests/end_to_end/gcp_simulator.sh \
-	tests/end_to_end/gcp_rotate.sh tests/end_to_end/gcp_swarmed.sh tests/end_to_end/gcp_walk.sh
+	tests/end_to_end/gcp_rotate.sh tests/end_to_end/gcp_static_ips.sh tests/end_to_end/gcp_swarmed.sh tests/end_to_end/gcp_walk.sh

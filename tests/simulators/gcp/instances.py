@@ -109,6 +109,9 @@ def access(project, zone, given):
             if not reserved or any(True for _ in project.users(reserved[0])):
                 raise invalid("resource.networkInterfaces[0].accessConfigs[0].natIP", one["natIP"],
                               "The specified external IP address was not found, or is in use.")
+            if config["networkTier"] != reserved[0]["networkTier"]:
+                raise invalid("resource.networkInterfaces[0].accessConfigs[0].networkTier", config["networkTier"],
+                              "The network tier must be that of the external IP address.")
         shown.append(config)
     return shown
 
@@ -454,6 +457,32 @@ def instances_setTags(project, call):
     instance = project.find("instances", call.scope, call.name)
     project.check_fingerprint(call.body.get("fingerprint"), instance["tags"]["fingerprint"], "tags")
     return project.change(call, instance, tags=tags(call.body))
+
+
+def _interface_named(instance, call):
+    nic = instance["networkInterfaces"][0]
+    if call.query.get("networkInterface") != nic["name"]:
+        raise invalid("networkInterface", call.query.get("networkInterface"), "No such network interface.")
+    return nic
+
+
+def instances_addAccessConfig(project, call):
+    """It is there at once, so that a repeated request is refused."""
+    instance = project.find("instances", call.scope, call.name)
+    nic = _interface_named(instance, call)
+    nic["accessConfigs"] = access(project, last(call.scope), [*nic.get("accessConfigs", ()), call.body])
+    if instance["status"] == "RUNNING":
+        give_public_address(project, instance)
+    return project.operate(call, instance["selfLink"], instance["id"], undo=lambda: nic.pop("accessConfigs", None))
+
+
+def instances_deleteAccessConfig(project, call):
+    instance = project.find("instances", call.scope, call.name)
+    nic = _interface_named(instance, call)
+    if [config["name"] for config in nic.get("accessConfigs", ())] != [call.query.get("accessConfig")]:
+        raise invalid("accessConfig", call.query.get("accessConfig"), "The instance has no such access config.")
+    configs = nic.pop("accessConfigs")
+    return project.operate(call, instance["selfLink"], instance["id"], undo=lambda: nic.update(accessConfigs=configs))
 
 
 def instances_setScheduling(project, call):

@@ -21,6 +21,12 @@ def read(text):
     return set(re.findall(r"^\s*-\s*([a-z]+\.[A-Za-z]+\.[A-Za-z]+)\s*$", text, re.MULTILINE))
 
 
+def _of_access_config(config):
+    yield "compute.subnetworks.useExternalIp"
+    if "natIP" in config:
+        yield "compute.addresses.use"
+
+
 def _of_instance(asked):
     """For what comes with an instance."""
     for disk in asked.get("disks", ()):
@@ -28,9 +34,7 @@ def _of_instance(asked):
     for interface in asked.get("networkInterfaces", ()):
         yield "compute.subnetworks.use"
         for config in interface.get("accessConfigs", ()):
-            yield "compute.subnetworks.useExternalIp"
-            if "natIP" in config:
-                yield "compute.addresses.use"
+            yield from _of_access_config(config)
     for member, verb in (("metadata", "setMetadata"), ("labels", "setLabels"), ("tags", "setTags"),
                          ("serviceAccounts", "setServiceAccount")):
         if asked.get(member):
@@ -51,6 +55,8 @@ def of(call):
     if call.service == "compute" and collection in IN_NETWORK and VERBS.get(verb, verb) in ("create", "delete",
                                                                                             "update"):
         needed.add("compute.networks.updatePolicy")
+    if call.action == "instances.addAccessConfig":
+        needed.update(_of_access_config(call.body))
     if call.action == "instances.setServiceAccount":
         needed.add("iam.serviceAccounts.actAs")
     if call.action == "entries.list" and any("/views/" in name for name in call.body.get("resourceNames", ())):

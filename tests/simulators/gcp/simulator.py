@@ -11,7 +11,8 @@ that /token gives.
 A test steers it at /simulator/…: PUT faults (common/faults.py; an action is called "instances.insert", and kind
 "fail" makes the operation end with an error), PUT settings (project.py), PUT metrics ([[metric, instance, seconds
 ago, value]]), PUT logs ([[log, instance, seconds ago, text]]), PUT role ({"includedPermissions": […]}, or null), PUT
-untag ([name]: it loses its labels and its description), PUT remove ([name]: somebody else takes it away), GET calls,
+untag ([name]: it loses its labels and its description), PUT remove ([name]: somebody else takes it away), PUT
+unreserve ([name]: the same for the address of this name alone, also while an instance has it), GET calls,
 GET requests, DELETE calls, GET state (what there is), GET shown (all that
 instances have as metadata), GET launched (how many instances there ever were), GET batches
 (how many requests had several calls), GET held (common/faults.py), GET permissions (that were needed), DELETE world.
@@ -288,6 +289,11 @@ class Handler(steering.Handler):
                     access.remove_account(self.cloud, thing)
                 else:
                     del things[key]
+
+    def put_unreserve(self, given):
+        for thing in self.named(given):
+            if thing.get("_collection") == "addresses":
+                self.cloud.remove(thing)
 
     def get_shown(self, _):
         return [item["value"] for instance in self.cloud.everything("instances")

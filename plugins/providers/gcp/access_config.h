@@ -1,0 +1,37 @@
+/*
+ * access_config.h - the public address of an instance, which Google calls its access config
+ *
+ * The address is the static one of the input "access_address", or else one that Google lends while the instance runs.
+ * An access config can't get another address: it is deleted, and another one is added.
+ *
+ * memories does that only while the instance's metadata have a mark, so that an address which somebody else has
+ * attached to an ordinary node stays. The mark is set before the first such change and removed after the last one, so
+ * that it is there wherever an update is interrupted.
+ */
+#ifndef GCP_ACCESS_CONFIG_H
+#define GCP_ACCESS_CONFIG_H
+
+#include "plugins/common/plugin.h"
+
+/* Fills an access config for an instance with these inputs. 0, or MEMORIES_NO_MEMORY. */
+int access_config_fill(json_object *config, json_object *inputs);
+
+/* Sets or removes the mark in the items of an instance's metadata. 0, or MEMORIES_NO_MEMORY. */
+int access_config_mark(json_object *items, json_object *inputs);
+
+/* The following functions take an instance as Google shows it. */
+
+/* NULL: it has no public address now. Borrowed. */
+const char *access_config_address(json_object *seen);
+
+bool access_config_is_marked(json_object *seen);
+
+/* Whether the access config is to be left as it is. */
+bool access_config_fits(json_object *seen, json_object *inputs);
+
+/* The next request for an instance whose access config does not fit: its path below the instance, in the call's memory,
+ * and its body, which is new or NULL. NULL: no memory. */
+const char *access_config_next_change(struct memories_call *call, json_object *seen, json_object *inputs,
+                                      json_object **body);
+
+#endif
