@@ -50,6 +50,7 @@ TESTS += $(check_PROGRAMS)
 long_sanitized_tests = \
 	tests/end_to_end/aws_capacity.sh tests/end_to_end/aws_fault.sh tests/end_to_end/aws_killed.sh \
 	tests/end_to_end/aws_kit.sh tests/end_to_end/aws_recover.sh tests/end_to_end/azure_capacity.sh \
+	tests/end_to_end/azure_addresses.sh \
 	tests/end_to_end/azure_kit.sh tests/end_to_end/azure_life.sh tests/end_to_end/backup.sh \
 	tests/end_to_end/backup_hooks.sh tests/end_to_end/certificates.sh tests/end_to_end/cloud_operators.sh \
 	tests/end_to_end/gcp_capacity.sh tests/end_to_end/gcp_kit.sh tests/end_to_end/gcp_life.sh \

@@ -27,4 +27,18 @@ secrets=$MEMORIES_STATE_DIR/secrets/$id
 say "3 managers and 2 workers"
 
 swarm_lives
+
+# With static addresses, Docker's own client needs nothing but what `memories env` prints.
+if command -v docker >/dev/null; then
+    expect 0 memories deploy "$test_dir/swarmed.yaml" --name static --set config.network.static_ips=true \
+        --set config.swarm.manager_nodes=1 --set config.swarm.worker_nodes=1
+    expect 0 memories env static
+    equal "$err" ""
+    equal "$(eval "$out" && docker node ls --format '{{.Hostname}}' | sort | xargs)" "manager-1 worker-1"
+    expect 0 memories delete static
+    cloud_is state '{}'
+    say "docker has reached a static address"
+else
+    echo "skipped: docker is not installed"
+fi
 equal "$(cat "$test_dir/azure.log")" ""

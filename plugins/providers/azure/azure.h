@@ -21,6 +21,12 @@
 #define AZURE_NAME_MAX 64
 #define AZURE_GROUP_NAME_MAX 90
 
+/* The key of a node's public address is this and the node's name. */
+#define ADDRESS_PREFIX "address/"
+/* Its name is the machine's and the first of these if it was created for network.static_ips, else the second. */
+#define RESERVED_ADDRESS_ENDING "-static"
+#define OWN_ADDRESS_ENDING "-address"
+
 struct azure {
     struct cloud cloud; /* first: a batch knows its provider by it */
     struct azure_client client;
@@ -30,6 +36,12 @@ struct azure {
 static inline const char *azure_group_name(struct memories_call *call, const char *asked, const char *deployment)
 {
     return asked ? asked : resource_name(call, deployment ? deployment : "deployment", AZURE_GROUP_NAME_MAX);
+}
+
+/* The name of a node's machine, with room for the endings of what belongs to it. NULL: no memory. */
+static inline const char *azure_machine_name(struct memories_call *call, const char *deployment, const char *node)
+{
+    return resource_name(call, plugin_format(call, "%s-%s", deployment, node), AZURE_NAME_MAX - 10);
 }
 
 /* Slots, each in the file of its name. */

@@ -33,6 +33,8 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/looks.c \
 	plugins/providers/azure/looks.h \
 	plugins/providers/azure/lower.c \
+	plugins/providers/azure/machine_address.c \
+	plugins/providers/azure/machine_address.h \
 	plugins/providers/azure/machine_creation.c \
 	plugins/providers/azure/machines.c \
 	plugins/providers/azure/machines.h \
@@ -43,6 +45,7 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/objects.h \
 	plugins/providers/azure/prepare.c \
 	plugins/providers/azure/prepare.h \
+	plugins/providers/azure/prepare_addresses.c \
 	plugins/providers/azure/prepare_images.c \
 	plugins/providers/azure/prepare_machines.c \
 	plugins/providers/azure/prepare_network.c \

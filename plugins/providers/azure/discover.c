@@ -12,6 +12,7 @@
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/failure.h"
+#include "plugins/providers/azure/machine_address.h"
 #include "plugins/providers/azure/user_data.h"
 #include "plugins/providers/azure/view.h"
 
@@ -204,15 +205,21 @@ static void add_subnets(struct discovery *discovery, const struct view *view)
     }
 }
 
-static const char *subnet_of(const struct view *view, json_object *machine, const char **address)
+/* With a reserved address, a bootstrap's %r does not tell that the private address is a fixed one. It is not if the
+ * interface has no tags: then that was created with its machine. */
+static int add_addresses(const struct discovery *discovery, const struct view *view, json_object *machine,
+                         json_object *node)
 {
-    json_object *network = json_get_object(json_get_object(machine, "properties"), "networkProfile");
-    json_object *link = json_at(json_get_array(network, "networkInterfaces"), 0);
-    json_object *interface = view_find(view, &kind_interface, json_get_string(link, "id"));
-    json_object *list = json_get_array(json_get_object(interface, "properties"), "ipConfigurations");
-    json_object *own = json_get_object(json_at(list, 0), "properties");
-    *address = json_get_string(own, "privateIPAddress");
-    return id_name(json_get_string(json_get_object(own, "subnet"), "id"));
+    const char *name = json_get_string(machine, "name");
+    const char *reserved = name ? plugin_format(discovery->call, "%s" RESERVED_ADDRESS_ENDING, name) : NULL;
+    json_object *home = json_get_object(discovery->choices, "home"), *interface = machine_interface(view, machine);
+    bool is_reserved =
+        reserved && view_find(view, &kind_address, kind_id(discovery->call, &kind_address, home, reserved));
+    if (is_reserved && json_set_bool(node, "reserved_address", true))
+        return MEMORIES_NO_MEMORY;
+    if (is_reserved && !tag(interface, TAG_KEY))
+        return 0;
+    return json_set_string(node, "present", json_get_string(interface_configuration(interface), "privateIPAddress"));
 }
 
 static void add_nodes(struct discovery *discovery, const struct view *view)
@@ -222,17 +229,18 @@ static void add_nodes(struct discovery *discovery, const struct view *view)
     json_object *nodes = json_set_new_object(discovery->choices, "nodes");
     for (size_t i = 0; i < json_count(machines); i++) {
         json_object *machine = json_at(machines, i), *properties = json_get_object(machine, "properties");
-        const char *owner = tag(machine, TAG_DEPLOYMENT), *key = tag(machine, TAG_KEY), *address = NULL;
+        const char *owner = tag(machine, TAG_DEPLOYMENT), *key = tag(machine, TAG_KEY);
         if (!owner || !key || strcmp(owner, discovery->deployment) != 0)
             continue;
         json_object *node = json_set_new_object(nodes, key + strlen(NODE_PREFIX));
-        const char *subnet = subnet_of(view, machine, &address);
+        json_object *configuration = interface_configuration(machine_interface(view, machine));
+        const char *subnet = id_name(json_get_string(json_get_object(configuration, "subnet"), "id"));
         const char *zone = json_object_get_string(json_at(json_get_array(machine, "zones"), 0));
         for (size_t k = 0; subnet && k < json_count(subnets); k++)
             if (!strcasecmp(json_get_string(json_at(subnets, k), "name"), subnet))
                 discovery->failed |= json_set_string(node, "subnet", json_get_string(json_at(subnets, k), "key"));
         discovery->failed |=
-            json_set_string(node, "present", address) | json_set_string(node, "zone", zone ? zone : "") |
+            add_addresses(discovery, view, machine, node) | json_set_string(node, "zone", zone ? zone : "") |
             json_set_string(node, "vm_size", json_get_string(json_get_object(properties, "hardwareProfile"), "vmSize"));
         if (json_get_bool(json_get_object(properties, "securityProfile"), "encryptionAtHost", false))
             discovery->failed |= json_set_bool(node, "encrypted", true);

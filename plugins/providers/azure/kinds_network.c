@@ -1,6 +1,7 @@
 /* kinds_network.c - the resource group and its network: firewall, subnets, NAT gateway, interfaces of nodes */
 #include <string.h>
 
+#include "plugins/common/cloud/calls.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/kinds.h"
@@ -70,12 +71,34 @@ static int address_fill(const struct objects *objects, const struct object *obje
            kind_copy(body, "zones", object, "zones");
 }
 
+static int address_tell(const struct view *view, json_object *seen, json_object *outputs)
+{
+    (void)view;
+    return json_set_string(outputs, "public_ip", json_get_string(json_get_object(seen, "properties"), "ipAddress"));
+}
+
+/* Static addresses are created before all else but their resource group. The core reads both before it goes on. */
+static int address_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
+{
+    bool any_static = false;
+    (void)call;
+    for (size_t i = 0; i < json_count(operations); i++)
+        any_static |= json_get_bool(json_get_object(json_at(operations, i), "inputs"), "static", false);
+    json_object *home = json_get_object(json_get_object(json_at(operations, 0), "inputs"), "home");
+    return calls_add(calls, "create", "publicIPAddresses.createOrUpdate", json_count(operations)) |
+           calls_add(calls, "wait", "publicIPAddresses.list", any_static ? 2 : 0) |
+           calls_add(calls, "wait", "resourceGroups.get", any_static && !json_get_bool(home, "existing", false));
+}
+
 const struct kind kind_address = {
     .type = "azure.public_address",
     .provider = "Microsoft.Network/publicIPAddresses",
     .version = NETWORK_VERSION,
     .is_detailed = true,
     .fill = address_fill,
+    .tell = address_tell,
+    .tells_for = "static",
+    .count_calls = address_count_calls,
 };
 
 /* ---- The way out for nodes without a public address ---- */

@@ -170,6 +170,18 @@ static bool answer_removed(const struct objects *objects, struct object *object,
     return true;
 }
 
+/* A caller that only reads must not end a creation whose last steps are missing: nobody would take them afterwards. */
+static int keep_creating(const struct object *object, const struct view *view, json_object *seen,
+                         struct observed *observed)
+{
+    bool is_new = !object->outputs || json_get_bool(object->outputs, "creating", false);
+    if (!is_new || observed->state == MEMORIES_STATE_BROKEN || !object->kind->is_incomplete ||
+        !object->kind->is_incomplete(view, seen))
+        return 0;
+    observed->state = MEMORIES_STATE_PENDING;
+    return json_set_bool(observed->outputs, "creating", true);
+}
+
 static int32_t answer_look(struct objects *objects, struct object *object, const struct look *look,
                            const struct view *view)
 {
@@ -184,11 +196,15 @@ static int32_t answer_look(struct objects *objects, struct object *object, const
     if (look->failed && is_under_way(object) && observed.state != MEMORIES_STATE_READY)
         return answer_failed(objects, object, look, &observed);
     if (seen && object->kind->advance && object->inputs && object->outputs)
-        code = object->kind->advance(objects, object, seen);
+        code = object->kind->advance(objects, object, view, seen);
     if (code || object->answered)
         return code;
     if (seen && !(observed.outputs = outputs_of(view, object->kind, seen)))
         return plugin_no_memory(objects->call);
+    if (seen && keep_creating(object, view, seen, &observed)) {
+        json_object_put(observed.outputs);
+        return plugin_no_memory(objects->call);
+    }
     object_answer_observed(objects, object, &observed, &failure);
     return MEMORIES_OK;
 }
@@ -197,7 +213,8 @@ static void answer_ended(struct objects *objects, const struct look *looks)
 {
     for (size_t i = 0; i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        if (object->answered || answer_removed(objects, object, &looks[i]) || !looks[i].ended || object->kind->tell)
+        if (object->answered || answer_removed(objects, object, &looks[i]) || !looks[i].ended ||
+            object_needs_look(object))
             continue;
         json_object *outputs = object_outputs_with(object, NULL);
         json_object_object_del(outputs, "creating");

@@ -15,6 +15,8 @@
 const char *object_id(const struct objects *objects, const struct object *object);
 /* The outputs of an object whose change is over. id: a new one, or NULL. New; NULL: no memory. */
 json_object *object_outputs_with(const struct object *object, const char *id);
+/* Whether the object has to be read after a change, for outputs of its own. */
+bool object_needs_look(const struct object *object);
 /* PENDING, as long as the change of this reply goes on. The outputs are taken over; NULL: no memory. */
 void object_answer_change(const struct objects *objects, struct object *object, json_object *outputs,
                           const struct rest_reply *reply);

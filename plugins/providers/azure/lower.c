@@ -198,24 +198,43 @@ static void set_firewall(struct lowering *lowering, json_object *inputs)
         resources_set_reference(&lowering->resources, inputs, "firewall", "firewall", "id");
 }
 
-/* For a node whose address other nodes have to know before it is created. */
+/* Returns the key of a node's public address. A reserved one is in no zone, so that it stays when the node moves. */
+static const char *lower_address(struct lowering *lowering, const char *name, const char *machine, json_object *choice)
+{
+    const char *key = plugin_format(lowering->call, ADDRESS_PREFIX "%s", name);
+    bool is_reserved = json_get_bool(choice, "reserved_address", false);
+    const char *ending = is_reserved ? RESERVED_ADDRESS_ENDING : OWN_ADDRESS_ENDING;
+    json_object *address =
+        add(lowering, key, "azure.public_address", plugin_format(lowering->call, "%s%s", machine, ending));
+    if (!is_reserved)
+        set_zones(lowering, address, choice);
+    if (json_get(choice, "access_resource"))
+        lowering->resources.failed |= json_set_bool(address, "static", true);
+    return key;
+}
+
+/* The machine's own steps attach the address of the input "public_address" (machine_address.h). key: its resource. */
+static void set_address(struct lowering *lowering, json_object *inputs, json_object *choice, const char *key)
+{
+    bool is_static = json_get(choice, "access_resource");
+    if (is_static || json_get_bool(choice, "reserved_address", false))
+        resources_set_reference(&lowering->resources, inputs, "public_address", key, "id");
+    if (is_static)
+        resources_set_reference(&lowering->resources, inputs, "access_address", key, "public_ip");
+}
+
+/* For a node whose address other nodes have to know before it is created. public_address: its key, or NULL. */
 static void lower_interface(struct lowering *lowering, const char *name, const char *machine, json_object *choice,
-                            json_object *chosen, bool is_public)
+                            json_object *chosen, const char *public_address)
 {
     struct resources *resources = &lowering->resources;
-    const char *address_key = plugin_format(lowering->call, "address/%s", name);
-    if (is_public) {
-        json_object *address =
-            add(lowering, address_key, "azure.public_address", plugin_format(lowering->call, "%s-address", machine));
-        set_zones(lowering, address, choice);
-    }
     json_object *interface = add(lowering, plugin_format(lowering->call, "interface/%s", name), "azure.interface",
                                  plugin_format(lowering->call, "%s-interface", machine));
     resources_set_text(resources, interface, "address", json_get_string(choice, "address"));
     set_subnet(lowering, interface, chosen);
     set_firewall(lowering, interface);
-    if (is_public)
-        resources_set_reference(resources, interface, "public_address", address_key, "id");
+    if (public_address)
+        resources_set_reference(resources, interface, "public_address", public_address, "id");
 }
 
 /* A disk whose speed is chosen is an object of its own. Returns its key, or NULL. */
@@ -258,13 +277,14 @@ static int32_t lower_node(struct lowering *lowering, json_object *node)
     bool is_public = json_get_bool(node, "public_ip", false), has_address = json_get_string(choice, "address");
     if (!chosen || !image)
         return plugin_fail(lowering->call, MEMORIES_INTERNAL, name, NULL, "nothing was chosen for the node %s", name);
-    const char *machine = resource_name(
-        lowering->call, plugin_format(lowering->call, "%s-%s", lowering->deployment, name), NETWORK_NAME_MAX - 10);
+    const char *machine = azure_machine_name(lowering->call, lowering->deployment, name);
     AUTO_JSON json_object *disks = disks_of(&azure_disks, node, json_get_int(image, "size", 1));
     if (!disks || !machine)
         return plugin_no_memory(lowering->call);
+    bool is_apart = (has_address && is_public) || json_get_bool(choice, "reserved_address", false);
+    const char *public_address = is_apart ? lower_address(lowering, name, machine, choice) : NULL;
     if (has_address)
-        lower_interface(lowering, name, machine, choice, chosen, is_public);
+        lower_interface(lowering, name, machine, choice, chosen, public_address);
     const char *data = lower_data_disk(lowering, name, machine, choice, json_get_object(disks, "data"));
     json_object *inputs =
         add(lowering, plugin_format(lowering->call, "node/%s", name), "azure.virtual_machine", machine);
@@ -280,6 +300,7 @@ static int32_t lower_node(struct lowering *lowering, json_object *node)
         set_firewall(lowering, inputs);
         resources->failed |= json_set_bool(inputs, "public_ip", is_public);
     }
+    set_address(lowering, inputs, choice, public_address);
     if (data) {
         resources_set_reference(resources, inputs, "data_disk", data, "id");
         json_object_object_del(disks, "data");

@@ -51,7 +51,8 @@ static int add_disks(const struct object *object, json_object *properties)
                            json_get_string(data, "type"));
 }
 
-/* An interface, and a public address if one is wanted, that are created and deleted with the machine. */
+/* An interface, and a public address if one is wanted, that are created and deleted with the machine. A reserved
+ * address is attached later (machine_address.h). */
 static int add_own_interface(const struct objects *objects, const struct object *object, json_object *network)
 {
     json_object *inputs = object->inputs;
@@ -66,11 +67,12 @@ static int add_own_interface(const struct objects *objects, const struct object 
                  kind_set_link(own, "networkSecurityGroup", json_get_string(inputs, "firewall")) |
                  json_set_string(configuration, "name", "primary") | json_set_bool(address, "primary", true) |
                  kind_set_link(address, "subnet", json_get_string(inputs, "subnet"));
-    if (!json_get_bool(inputs, "public_ip", false))
+    if (!json_get_bool(inputs, "public_ip", false) || json_get(inputs, "public_address"))
         return failed;
     json_object *public_address = json_set_new_object(address, "publicIPAddressConfiguration");
     json_object *options = json_set_new_object(public_address, "properties");
-    return failed | json_set_string(public_address, "name", plugin_format(objects->call, "%s-address", name)) |
+    return failed |
+           json_set_string(public_address, "name", plugin_format(objects->call, "%s" OWN_ADDRESS_ENDING, name)) |
            json_set_string(json_set_new_object(public_address, "sku"), "name", "Standard") |
            json_set_string(options, "deleteOption", "Delete") |
            json_set_string(options, "publicIPAllocationMethod", "Static");
@@ -111,12 +113,15 @@ int machine_fill(const struct objects *objects, const struct object *object, jso
 {
     json_object *inputs = object->inputs, *properties = json_set_new_object(body, "properties");
     const char *runs = user_data_fingerprint(objects->call, inputs);
+    const char *reserved = id_name(json_get_string(inputs, "public_address"));
     json_object *diagnostics =
         json_set_new_object(json_set_new_object(properties, "diagnosticsProfile"), "bootDiagnostics");
     /* The agent that sends the logs uses this identity. */
     int failed = json_get_bool(inputs, "logs", false)
                      ? json_set_string(json_set_new_object(body, "identity"), "type", "SystemAssigned")
                      : 0;
+    if (reserved)
+        failed |= json_set_string(json_get_object(body, "tags"), TAG_ADDRESS, reserved);
     if (json_get_bool(inputs, "encryption_at_host", false))
         failed |= json_set_bool(json_set_new_object(properties, "securityProfile"), "encryptionAtHost", true);
     return failed | (runs ? json_set_string(json_get_object(body, "tags"), TAG_RUNS, runs) : MEMORIES_NO_MEMORY) |
@@ -277,13 +282,17 @@ static int32_t create_together(struct objects *objects, struct deployment *deplo
 /* Machines whose interface is created before them are created one by one. */
 int machine_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
-    size_t count = json_count(operations), alone = 0;
+    size_t count = json_count(operations), alone = 0, attached = 0;
     (void)call;
-    for (size_t i = 0; i < count; i++)
-        alone += json_get(json_get_object(json_at(operations, i), "inputs"), "interface") != NULL;
+    for (size_t i = 0; i < count; i++) {
+        json_object *inputs = json_get_object(json_at(operations, i), "inputs");
+        alone += json_get(inputs, "interface") != NULL;
+        attached += json_get(inputs, "public_address") && !json_get(inputs, "interface");
+    }
     size_t others = count - alone;
     size_t requests = others < MACHINES_TOGETHER ? others : (others + MACHINES_AT_ONCE - 1) / MACHINES_AT_ONCE;
     return calls_add(calls, "create", "virtualMachines.createOrUpdate", alone + requests) |
+           calls_add(calls, "create", "networkInterfaces.createOrUpdate", attached) |
            calls_add(calls, "wait", "virtualMachines.list", 1) | calls_add(calls, "wait", "networkInterfaces.list", 1) |
            calls_add(calls, "wait", "publicIPAddresses.list", 1);
 }

@@ -7,6 +7,7 @@
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/azure/kinds.h"
+#include "plugins/providers/azure/machine_address.h"
 #include "plugins/providers/azure/machines.h"
 #include "plugins/providers/azure/user_data.h"
 #include "plugins/providers/azure/view.h"
@@ -59,14 +60,10 @@ static const char *provisioning_of(json_object *seen)
 static int machine_tell(const struct view *view, json_object *seen, json_object *outputs)
 {
     json_object *properties = json_get_object(seen, "properties"), *tags = json_get_object(seen, "tags");
-    json_object *interfaces = json_get_array(json_get_object(properties, "networkProfile"), "networkInterfaces");
-    json_object *interface = view_find(view, &kind_interface, json_get_string(json_at(interfaces, 0), "id"));
-    json_object *configurations = json_get_array(json_get_object(interface, "properties"), "ipConfigurations");
-    json_object *configuration = json_get_object(json_at(configurations, 0), "properties");
-    const char *public_id = json_get_string(json_get_object(configuration, "publicIPAddress"), "id");
-    json_object *address = json_get_object(view_find(view, &kind_address, public_id), "properties");
-    const char *private_address = json_get_string(configuration, "privateIPAddress");
-    const char *public_ip = json_get_string(address, "ipAddress");
+    json_object *interface = machine_interface(view, seen);
+    json_object *address = view_find(view, &kind_address, interface_public_address(interface));
+    const char *private_address = json_get_string(interface_configuration(interface), "privateIPAddress");
+    const char *public_ip = json_get_string(json_get_object(address, "properties"), "ipAddress");
     return json_set_string(outputs, "instance_id", json_get_string(properties, "vmId")) |
            json_set_string(outputs, "address", public_ip ? public_ip : private_address) |
            json_set_string(outputs, "private_address", private_address) |
@@ -161,7 +158,7 @@ static int32_t add_identity(struct objects *objects, struct object *object, json
 
 /* The next step of an update. For another size the machine is deallocated, because it may need another host; otherwise
  * it is only switched off. */
-static int32_t machine_advance(struct objects *objects, struct object *object, json_object *seen)
+static int32_t advance_update(struct objects *objects, struct object *object, json_object *seen)
 {
     json_object *hardware = json_get_object(json_get_object(seen, "properties"), "hardwareProfile");
     const char *power = power_of(seen), *runs = user_data_fingerprint(objects->call, object->inputs);
@@ -180,6 +177,13 @@ static int32_t machine_advance(struct objects *objects, struct object *object, j
     if (is_on) /* a machine that is only switched off is billed, here for a moment */
         return object_change(objects, object, "POST", same_size && on ? "/powerOff" : "/deallocate", NULL);
     return is_off ? tell_again(objects, object, seen) : MEMORIES_OK;
+}
+
+static int32_t machine_advance(struct objects *objects, struct object *object, const struct view *view,
+                               json_object *seen)
+{
+    int32_t code = machine_advance_address(objects, object, view, seen);
+    return code || object->answered ? code : advance_update(objects, object, seen);
 }
 
 static bool compose_switch(struct objects *objects, struct object *object, void *user_data,
@@ -226,6 +230,7 @@ const struct kind kind_machine = {
     .compare = machine_compare,
     .count_calls = machine_count_calls,
     .advance = machine_advance,
+    .is_incomplete = machine_lacks_address,
     .take_no_room = machine_take_no_room,
     .create_all = machine_create,
     .update_all = objects_read, /* it begins with a look, like each of its later steps */

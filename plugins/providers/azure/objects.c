@@ -115,34 +115,49 @@ static json_object *mark_creation(const struct object *object, json_object *outp
     return NULL;
 }
 
-/* An object need not be read after the change when that is over and the kind has no other outputs. */
+bool object_needs_look(const struct object *object)
+{
+    const struct kind *kind = object->kind;
+    return kind->tell && (!kind->tells_for || !object->inputs || json_get(object->inputs, kind->tells_for));
+}
+
 void object_take_change(struct objects *objects, struct object *object, const char *id, const struct rest_reply *reply)
 {
     const char *state = json_get_string(json_get_object(reply->document, "properties"), "provisioningState");
     bool done = !reply->poll && (!state || !strcasecmp(state, "Succeeded"));
     if (reply->error.code)
         object_fail(objects, object, &reply->error);
-    else if (done && !object->kind->tell)
+    else if (done && !object_needs_look(object))
         object_answer(objects, object, MEMORIES_STATE_READY, object_outputs_with(object, id), 0);
     else
         object_answer_change(objects, object, mark_creation(object, object_outputs_with(object, id)), reply);
 }
 
-int32_t object_change(struct objects *objects, struct object *object, const char *method, const char *more,
-                      json_object *body)
+static int32_t send_change(struct objects *objects, struct object *object, const char *method, const char *path,
+                           json_object *body)
 {
-    const char *id = object_id(objects, object);
-    const struct rest_request request = { .method = method,
-                                          .path = kind_path(objects->call, object->kind, id, more),
-                                          .body = body };
+    const struct rest_request request = { .method = method, .path = path, .body = body };
     struct rest_reply reply = { 0 };
     if (!request.path)
         return plugin_no_memory(objects->call);
     int32_t code = azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply);
     if (!code)
-        object_take_change(objects, object, id, &reply);
+        object_take_change(objects, object, object_id(objects, object), &reply);
     rest_replies_clear(&reply, 1);
     return code;
+}
+
+int32_t object_change(struct objects *objects, struct object *object, const char *method, const char *more,
+                      json_object *body)
+{
+    const char *path = kind_path(objects->call, object->kind, object_id(objects, object), more);
+    return send_change(objects, object, method, path, body);
+}
+
+int32_t object_change_part(struct objects *objects, struct object *object, const char *method, const struct kind *kind,
+                           const char *id, json_object *body)
+{
+    return send_change(objects, object, method, kind_path(objects->call, kind, id, NULL), body);
 }
 
 /* ---- Removing ---- */

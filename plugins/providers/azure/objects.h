@@ -19,6 +19,8 @@
 #define TAG_TOKEN "memories-token"
 /* A fingerprint of the machine's last user data. */
 #define TAG_RUNS "memories-runs"
+/* The name of the reserved address that a machine was created for (machine_address.h). */
+#define TAG_ADDRESS "memories-address"
 
 /* The provider that a batch is of. */
 static inline struct azure *azure_of(const struct objects *objects)
@@ -43,6 +45,8 @@ struct kind {
     const struct kind *const *told_by; /* other kinds whose lists `tell` needs, behind the last one NULL; or NULL */
     /* Outputs of its own, out of the lists of all kinds. NULL: none. */
     int (*tell)(const struct view *view, json_object *seen, json_object *outputs);
+    /* An input without which nobody needs these outputs at once, so that no change waits for them; or NULL. */
+    const char *tells_for;
     /* The observed state; NULL: it follows from provisioningState. */
     void (*judge)(json_object *seen, struct observed *observed);
     /* Adds the names of inputs that differ from the object. NULL: there is nothing to compare. */
@@ -51,7 +55,9 @@ struct kind {
     int (*count_calls)(struct memories_call *call, json_object *operations, json_object *calls);
     /* Takes the next step of a change that needs several requests, after the object was read. It may leave the answer
      * to the caller. NULL: a change is one request. */
-    int32_t (*advance)(struct objects *objects, struct object *object, json_object *seen);
+    int32_t (*advance)(struct objects *objects, struct object *object, const struct view *view, json_object *seen);
+    /* Whether `advance` has yet to complete an object that is being created. NULL: a creation is one request. */
+    bool (*is_incomplete)(const struct view *view, json_object *seen);
     /* An object could not be created (MEMORIES_CAPACITY): notes the place or image that was the reason, so that the
      * preflight chooses another. NULL: the preflight chooses nothing for this kind. */
     void (*take_no_room)(const struct objects *objects, const struct object *object,
@@ -100,5 +106,8 @@ void object_take_change(struct objects *objects, struct object *object, const ch
 /* Sends one request about one object, and answers with object_take_change. */
 int32_t object_change(struct objects *objects, struct object *object, const char *method, const char *more,
                       json_object *body);
+/* The same for a step of the object's change that changes another object, which has this kind and id. */
+int32_t object_change_part(struct objects *objects, struct object *object, const char *method, const struct kind *kind,
+                           const char *id, json_object *body);
 
 #endif

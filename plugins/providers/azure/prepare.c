@@ -235,6 +235,7 @@ static preparation_step *const steps[] = {
     zones_choose,
     images_choose,
     network_choose,
+    addresses_choose,
     images_keep_earlier,
     operators_choose,
     encryption_choose,

@@ -10,7 +10,8 @@
  *      "subnets": [{"key", "name", "cidr"} or {"key", "id", "cidr"}],
  *      "nodes": {"node1": {"address", "addresses", "zone": "" where the region has none, "subnet": key, "vm_size",
  *                          "architecture", "encrypted": true when its host encrypts, "image": as in images, where it
- *                          has another one}}}
+ *                          has another one, "access_resource": with network.static_ips, "reserved_address": true when
+ *                          its public address was created for that key, and is in no zone}}}
  */
 #ifndef AZURE_PREPARE_H
 #define AZURE_PREPARE_H
@@ -57,5 +58,8 @@ int32_t images_choose(struct preparation *preparation);
 
 /* prepare_network.c: subnets and addresses. */
 int32_t network_choose(struct preparation *preparation);
+
+/* prepare_addresses.c: which nodes have a reserved public address. */
+int32_t addresses_choose(struct preparation *preparation);
 
 #endif

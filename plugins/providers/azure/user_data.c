@@ -56,6 +56,7 @@ static int32_t render(struct memories_call *call, json_object *inputs, const cha
     const struct cloud_config config = {
         .hostname = node,
         .bootstrap = json_get_object(inputs, "bootstrap"),
+        .access_address = user_data_access_address(inputs),
         .stand_in = stand_in,
         .may_forget = true,
         .is_taken = is_taken,

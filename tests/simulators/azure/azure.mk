@@ -1,5 +1,5 @@
 # The simulator of Azure, and the scripts that use the provider against it.
-azure_tests = tests/end_to_end/azure_calls.sh tests/end_to_end/azure_capacity.sh \
+azure_tests = tests/end_to_end/azure_addresses.sh tests/end_to_end/azure_calls.sh tests/end_to_end/azure_capacity.sh \
 	tests/end_to_end/azure_doctor.sh tests/end_to_end/azure_doubt.sh tests/end_to_end/azure_kit.sh \
 	tests/end_to_end/azure_life.sh \
 	tests/end_to_end/azure_metrics.sh tests/end_to_end/azure_plan.sh tests/end_to_end/azure_registration.sh
@@ -13,4 +13,5 @@ EXTRA_DIST += tests/simulators/azure/access.py tests/simulators/azure/arm.py tes
 	tests/simulators/azure/subscription.py tests/simulators/azure/telemetry.py \
 	tests/simulators/azure/virtual_machines.py tests/simulators/azure/watching.py tests/simulators/azure/wire.py
 once_tests += tests/end_to_end/azure_booted.sh tests/end_to_end/azure_role.sh tests/end_to_end/azure_sdk.sh \
-	tests/end_to_end/azure_simulator.sh tests/end_to_end/azure_swarmed.sh tests/end_to_end/azure_walk.sh
+	tests/end_to_end/azure_simulator.sh tests/end_to_end/azure_static_ips.sh tests/end_to_end/azure_swarmed.sh \
+	tests/end_to_end/azure_walk.sh

@@ -294,9 +294,20 @@ class PublicAddresses(Resource):
                           f"it is still allocated to resource {user[1]}. In order to delete the public IP, "
                           "disassociate/detach the Public IP address from the resource.", 400)
 
+    def gone(self, cloud, thing, query):
+        """Who deletes an address by hand has taken it from its interface before."""
+        dissociate(cloud, thing)
+
     def view(self, cloud, thing, query):
         user = self.user(cloud, thing)
         return {**thing, "properties": {**thing["properties"], **({user[0]: {"id": user[1]}} if user else {})}}
+
+
+def dissociate(cloud, address):
+    for nic in cloud.of_type(NETWORK + "networkInterfaces"):
+        for config in nic["properties"]["ipConfigurations"]:
+            if wire.is_same(config["properties"].get("publicIPAddress", {}).get("id"), address["id"]):
+                del config["properties"]["publicIPAddress"]
 
 
 def take_public_address(cloud, identity, user):

@@ -13,8 +13,8 @@ A test steers it at /simulator/…: PUT faults (common/faults.py; an action is c
 the same of what a deployment makes, and kind "fail" lets the operation end with an error), PUT settings
 (subscription.py), PUT metrics ([[metric, machine, seconds ago, value]]), PUT logs ([[machine, seconds ago, service,
 text]]), PUT role (a custom role, or null), PUT untag ([name]: it loses its tags), PUT remove ([name]: somebody else
-takes it away), GET calls, GET requests, DELETE calls, GET state (what there is), GET shown
-(the user data of machines), GET deleted (what can be had back),
+takes it away), PUT dissociate ([name]: a public address leaves its interface), GET calls, GET requests, DELETE calls,
+GET state (what there is), GET shown (the user data of machines), GET deleted (what can be had back),
 GET launched (how many machines there ever were), GET held (common/faults.py), GET permissions (that were needed),
 DELETE world. It ends when its standard input is closed. With --machines the virtual machines are machines that run
 their user data (common/machines.py), with --machine-root booted ones that ask their metadata service for it
@@ -49,6 +49,7 @@ import faults  # noqa: E402
 import guests  # noqa: E402
 import machines  # noqa: E402
 import metadata  # noqa: E402
+import networks  # noqa: E402
 import permissions  # noqa: E402
 import routes  # noqa: E402
 import server  # noqa: E402
@@ -222,6 +223,12 @@ class Handler(steering.Handler):
         for thing in self.named(given):
             self.cloud.remove(thing)
             arm.KINDS[thing["type"].lower()].gone(self.cloud, thing, {})
+
+    def put_dissociate(self, given):
+        for thing in self.named(given):
+            networks.dissociate(self.cloud, thing)
+        if self.cloud.settled:
+            self.cloud.settled()
 
     def get_shown(self, _):
         return [machines.read_user_data(base64.b64decode(thing["_user_data"]))
