@@ -314,10 +314,10 @@ static void print_last_time(const char *what, json_object *entry, const char *ke
     if (!seconds || !when_format(seconds, text))
         return;
     print_title(what, entry);
-    int64_t failures = json_object_get_int64(json_object_object_get(entry, "failures"));
+    int64_t endings = json_object_get_int64(json_object_object_get(entry, "endings"));
     printf(" %s", text);
-    if (failures > 1)
-        printf(" (at least %lld failures)", (long long)failures);
+    if (endings > 1)
+        printf(" (its containers have ended at least %lld times)", (long long)endings);
     putchar('\n');
 }
 

@@ -32,3 +32,30 @@ kept=$(printf '%s\n' "$err" | sed -n 's/.*its logs are kept in //p')
 equal "$(stat -c %a "$kept")" 600
 contains "$(head -n 2 "$kept")" "==> web.1 <=="
 expect 4 memories show words
+
+# A service that is up for some seconds each time is degraded meanwhile too. Its last line is in Latin-1.
+cat >"$test_dir/slow.c" <<'END'
+#include <stdio.h>
+#include <unistd.h>
+
+int main(void)
+{
+    sleep(6);
+    puts("no caf\xe9");
+    return 3;
+}
+END
+# shellcheck disable=SC2086 # the compiler may be several words
+$CC -static -o "$test_dir/slow" "$test_dir/slow.c"
+sh "$srcdir/server/image.sh" "$test_dir/slow" "$test_dir/slow.tar" slow:1
+id=slow
+# Whether the deployment fails depends on whether the first task is seen running.
+memories deploy "$test_dir/swarm.yaml" --name $id --keep-on-failure \
+    --set "services=[{name: db, image: slow, image_archive: $test_dir/slow.tar}]" || true
+is_up_and_degraded='d["status"] == "degraded" and [s for s in d["services"] if s["tasks"] and s["running"] == 0 and
+    s.get("endings", 0) >= 2 and "no caf" in s.get("last_lines", "")] != []'
+wait_until 40 holds "$is_up_and_degraded" status
+status | iconv -f UTF-8 -t UTF-8 >/dev/null
+has_count() { memories status $id | grep -q "^Last failure of db: .* (its containers have ended at least [2-9] times)"; }
+wait_until 30 has_count
+expect 0 memories delete $id

@@ -272,17 +272,17 @@ START_TEST(the_latest_failure_is_told)
 }
 END_TEST
 
-static void set_age(json_object *task, int seconds)
+static void set_time(json_object *object, const char *key, int seconds_ago)
 {
     char text[32];
     struct tm parts;
-    time_t at = (time_t)(fake_host()->now_ms(NULL) / 1000) - seconds;
+    time_t at = (time_t)(fake_host()->now_ms(NULL) / 1000) - seconds_ago;
     strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&at, &parts));
-    ck_assert(!json_set_string(json_get_object(task, "Status"), "Timestamp", text));
+    ck_assert(!json_set_string(object, key, text));
 }
 
-/* Adds a failed task that is like the first one, in this slot. */
-static void add_ending(int slot, int seconds_ago)
+/* Adds a task that is like the first one, and has failed in this slot after so many seconds. */
+static void add_ending(int slot, int life_s)
 {
     json_object *task = NULL;
     ck_assert(!json_object_deep_copy(json_at(fake_swarm.tasks, 0), &task, NULL) && !json_add(fake_swarm.tasks, task));
@@ -290,7 +290,8 @@ static void add_ending(int slot, int seconds_ago)
     ck_assert(!json_set_int(task, "Slot", slot) && !json_set_string(task, "DesiredState", "shutdown"));
     ck_assert(!json_set_string(status, "State", "failed") &&
               !json_set_string(status, "Err", "task: non-zero exit (3)"));
-    set_age(task, seconds_ago);
+    set_time(task, "CreatedAt", 20 + life_s);
+    set_time(status, "Timestamp", 20);
 }
 
 static const char *status_of_web(void)
@@ -301,22 +302,18 @@ static const char *status_of_web(void)
 START_TEST(a_task_that_keeps_ending_does_not_count_while_it_is_up)
 {
     swarmed_open_formed(3, 2, WEB);
-    json_object *running = json_at(fake_swarm.tasks, 0);
+    json_object *running = json_at(fake_swarm.tasks, 0), *status = json_get_object(running, "Status");
     ck_assert(!json_set_int(running, "Slot", 1));
-    set_age(running, 3);
-    add_ending(1, 8);
-    add_ending(1, 16);
-    add_ending(1, 121);
-    add_ending(2, 8);
+    set_time(status, "Timestamp", 3);
+    add_ending(1, 15);
+    add_ending(2, 5);
     ck_assert_str_eq(status_of_web(), "running");
-    add_ending(1, 24);
+    add_ending(1, 5);
     ck_assert_str_eq(status_of_web(), "degraded (4 of 5)");
-    json_object *status = swarmed_call(swarmed->status);
-    ck_assert_str_eq(json_get_string(status, "status"), "degraded");
-    ck_assert_int_eq(json_get_int(json_at(json_get_array(status, "services"), 0), "failures", 0), 5);
-    set_age(running, 10);
+    ck_assert_str_eq(json_get_string(swarmed_call(swarmed->status), "status"), "degraded");
+    set_time(status, "Timestamp", 10);
     ck_assert_str_eq(status_of_web(), "running");
-    set_age(running, 3);
+    set_time(status, "Timestamp", 3);
     ck_assert(!json_set_string(running, "Spec", "what an update has brought"));
     ck_assert_str_eq(status_of_web(), "running");
 }

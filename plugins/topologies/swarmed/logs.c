@@ -21,7 +21,6 @@
 #define POLL_AFTER_MS 1000
 #define FRAME_HEAD_BYTES 8
 
-#define SERVICE_LABEL "com.docker.swarm.service.name"
 #define TASK_LABEL "com.docker.swarm.task.name"
 
 struct reading {

@@ -181,6 +181,7 @@ static int32_t answer(struct swarm *swarm)
     struct count count = count_nodes(swarm);
     struct judgement judgement = judge(swarm, &count, services);
     int failed = swarm->out_of_memory || !services ? MEMORIES_NO_MEMORY : 0;
+    failed |= services_count_endings(swarm, services);
     failed |= json_set_string(document, "status", judgement.status);
     failed |= json_set_string(document, "message", judgement.message);
     failed |= json_set_string(document, "leader", leader_of(swarm));

@@ -32,6 +32,8 @@
 /* The role of workers, the beginning of their names ("worker-1"), and the name in the certificate that they share. */
 #define WORKERS "worker"
 
+/* Docker gives this label to the containers of a service. */
+#define SERVICE_LABEL "com.docker.swarm.service.name"
 /* The labels that memories gives to the swarm, its services and its nodes. */
 #define LABEL_AUTHORITY "memories.authority"
 #define LABEL_DEPLOYMENT "memories.deployment"
@@ -211,6 +213,9 @@ json_object *service_of_spec(const struct swarm *swarm, const char *name);
 const char *task_state(json_object *task);
 /* Docker wants it to run, or to come to run. */
 bool task_is_wanted(json_object *task);
+
+/* endings.c: adds "endings" to the entries of services_report that have "failed_ms". Non-zero if that fails. */
+int services_count_endings(struct swarm *swarm, json_object *services);
 
 /* volumes.c: where the services have their volumes: {volume: {node: true}}, for a global service on each node. Fails
  * for another one that may run on several nodes: nobody can tell which of them has its data. To be put. */

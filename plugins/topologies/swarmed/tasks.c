@@ -16,18 +16,16 @@
 #define STEADY_MS 2000
 /* The scheduler may overlook that a node has come back for a task that waits for one. */
 #define OVERLOOKED_MS 10000
-/* A task that is younger than YOUNG_MS keeps ending, if ENDINGS_MIN like it have failed in its place within RECENT_MS.
- */
-#define YOUNG_MS 10000
-#define ENDINGS_MIN 3
-#define RECENT_MS 120000
+/* A task that follows one which has failed within SHORT_RUN_MS counts as running only after RECOVERED_MS. */
+#define SHORT_RUN_MS 15000
+#define RECOVERED_MS 10000
 
 struct tally {
     json_object *listed;
     json_object *service; /* of the spec; NULL: somebody else's */
     int64_t wanted;
     int64_t running;
-    int64_t failures;    /* tasks that have failed or were lost, as far as Docker remembers */
+    bool troubled;       /* a task has failed, or was lost */
     bool is_pending;     /* a task waits for a node that can take it */
     bool is_fresh;       /* a task has only just started */
     bool is_former;      /* a task runs that a restart is to replace */
@@ -36,8 +34,8 @@ struct tally {
     const char *at;      /* the node on which it failed; NULL: on none, or on one that is not of the deployment */
     json_object *addresses;
     json_object *containers; /* [{"node", "container"}] of those that run */
-    json_object *endings;    /* {place: number of tasks that have failed there recently}, see place_of */
-    json_object *young;      /* {place: true}: a young task runs there */
+    json_object *short_runs; /* {place: true}: a task has failed there soon after its start, see place_of */
+    json_object *young;      /* {place: true}: a task has been running there for less than RECOVERED_MS */
 };
 
 const char *task_state(json_object *task)
@@ -115,7 +113,8 @@ static void note_problem(struct tally *tally, json_object *task, const char *at)
     tally->at = at;
 }
 
-/* A task's slot, or its node if the service is global, with what it runs: an update begins anew. NULL: no memory. */
+/* A task's slot, or its node if the service is global, with its spec: failures from before an update do not count.
+ * NULL: no memory. */
 static const char *place_of(struct swarm *swarm, json_object *task)
 {
     json_object *slot = json_get(task, "Slot");
@@ -132,29 +131,29 @@ static int64_t age_ms(struct swarm *swarm, json_object *task)
     return since_ms && since_ms <= now_ms ? now_ms - since_ms : INT64_MAX;
 }
 
-static int count_ending(struct swarm *swarm, struct tally *tally, json_object *task)
+static int note_place(struct swarm *swarm, json_object *places, json_object *task)
 {
-    if (age_ms(swarm, task) >= RECENT_MS)
-        return 0;
     const char *place = place_of(swarm, task);
-    return place ? json_set_int(tally->endings, place, json_get_int(tally->endings, place, 0) + 1) : MEMORIES_NO_MEMORY;
+    return place ? json_set_bool(places, place, true) : MEMORIES_NO_MEMORY;
 }
 
-static int note_young(struct swarm *swarm, struct tally *tally, json_object *task)
+/* Whether the task's own program has ended with an error, soon after its start. */
+static bool was_short_run(json_object *task)
 {
-    if (age_ms(swarm, task) >= YOUNG_MS)
-        return 0;
-    const char *place = place_of(swarm, task);
-    return place ? json_set_bool(tally->young, place, true) : MEMORIES_NO_MEMORY;
+    static const char exited[] = "task: non-zero exit";
+    json_object *status = json_get_object(task, "Status");
+    const char *said = json_get_string(status, "Err");
+    int64_t life_ms = time_of(json_get_string(status, "Timestamp")) - time_of(json_get_string(task, "CreatedAt"));
+    return said && !strncmp(said, exited, strlen(exited)) && life_ms < SHORT_RUN_MS;
 }
 
-/* The running tasks, without those that keep ending. */
+/* The running tasks, without those that may keep ending. */
 static int64_t count_steady(const struct tally *tally)
 {
     int64_t steady = tally->running;
     json_object_object_foreach(tally->young, place, unused) {
         (void)unused;
-        steady -= json_get_int(tally->endings, place, 0) >= ENDINGS_MIN;
+        steady -= json_get(tally->short_runs, place) != NULL;
     }
     return steady;
 }
@@ -163,9 +162,9 @@ static int count_task(struct swarm *swarm, struct tally *tally, json_object *tas
 {
     const char *state = task_state(task);
     if (is_trouble(state)) {
-        tally->failures++;
+        tally->troubled = true;
         note_problem(tally, task, node ? node->name : NULL);
-        return strcmp(state, "failed") ? 0 : count_ending(swarm, tally, task);
+        return was_short_run(task) ? note_place(swarm, tally->short_runs, task) : 0;
     }
     if (task_is_wanted(task) && !strcmp(state, "pending")) {
         const char *said = json_get_string(json_get_object(task, "Status"), "Err");
@@ -178,7 +177,8 @@ static int count_task(struct swarm *swarm, struct tally *tally, json_object *tas
     tally->is_former |= service_restarts(json_get_object(task, "Spec")) !=
                         service_restarts(json_get_object(service_listed_spec(tally->listed), "TaskTemplate"));
     tally->is_fresh |= age_ms(swarm, task) < STEADY_MS;
-    return note_young(swarm, tally, task) | add_addresses(swarm, tally, node) | add_container(tally, task, node);
+    int failed = age_ms(swarm, task) < RECOVERED_MS ? note_place(swarm, tally->young, task) : 0;
+    return failed | add_addresses(swarm, tally, node) | add_container(tally, task, node);
 }
 
 /* How many tasks a global service should have; Docker's own number lags behind nodes that have just come. */
@@ -220,7 +220,7 @@ static void tallies_free(struct tally *tallies, size_t count)
     for (size_t i = 0; tallies && i < count; i++) {
         json_object_put(tallies[i].addresses);
         json_object_put(tallies[i].containers);
-        json_object_put(tallies[i].endings);
+        json_object_put(tallies[i].short_runs);
         json_object_put(tallies[i].young);
     }
 }
@@ -240,7 +240,7 @@ static struct tally *count_tasks(struct swarm *swarm, size_t *count)
         tallies[i].service = service_of_spec(swarm, json_get_string(service_listed_spec(tallies[i].listed), "Name"));
         tallies[i].addresses = json_object_new_array();
         tallies[i].containers = json_object_new_array();
-        tallies[i].endings = json_object_new_object();
+        tallies[i].short_runs = json_object_new_object();
         tallies[i].young = json_object_new_object();
         failed |= !tallies[i].young;
         tallies[i].wanted = wanted_tasks(swarm, &tallies[i]);
@@ -371,7 +371,7 @@ static int32_t await_service(struct swarm *swarm, const struct tally *tally)
 {
     const char *name = json_get_string(tally->service, "name");
     int32_t code = check_update(swarm, tally);
-    if (!code && tally->running >= tally->wanted && tally->is_fresh)
+    if (!code && tally->running >= tally->wanted && (tally->is_fresh || count_steady(tally) < tally->wanted))
         swarm_wait(swarm, "service %s has just started", name);
     if (code || tally->running >= tally->wanted)
         return code;
@@ -417,7 +417,7 @@ static const char *judge(struct swarm *swarm, const struct tally *tally)
         return "stopped";
     if (count_steady(tally) >= tally->wanted)
         return "running";
-    if (!tally->failures && !problem_of(tally))
+    if (!tally->troubled && !problem_of(tally))
         return "starting";
     return swarm_keep(swarm, plugin_format(swarm->call, "degraded (%lld of %lld)", (long long)count_steady(tally),
                                            (long long)tally->wanted));
@@ -445,8 +445,6 @@ json_object *services_report(struct swarm *swarm)
         failed |= json_set_string(entry, "message", is_well ? NULL : problem_of(&tallies[i]));
         if (!is_well && tallies[i].at && tallies[i].problem_ms)
             failed |= json_set_int(entry, "failed_ms", tallies[i].problem_ms);
-        if (!is_well && tallies[i].failures)
-            failed |= json_set_int(entry, "failures", tallies[i].failures);
         failed |= json_set(entry, "addresses", json_ref(tallies[i].addresses));
         failed |= json_set(entry, "tasks", json_ref(tallies[i].containers));
     }
