@@ -42,7 +42,8 @@ static int converge(struct session *session, bool releases_data, json_object **a
         return error_no_memory(error);
     if (certificates_tell_authority(session->secrets, request))
         return error_no_memory(error);
-    AUTO_WATCH struct watch watch = { session, resources, .look_ms = clock_monotonic_ms() + FIRST_LOOK_MS };
+    int64_t now_ms = clock_monotonic_ms();
+    AUTO_WATCH struct watch watch = { session, resources, .began_ms = now_ms, .look_ms = now_ms + FIRST_LOOK_MS };
     const struct session_steps steps = { .slot_name = "converge",
                                          .slot = session->topology->ops.topology.converge,
                                          .request = request,

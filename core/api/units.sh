@@ -36,7 +36,9 @@ last_exit() {
     esac
 }
 
-for unit in $(systemctl list-units --all --plain --no-legend "$units*.service" | cut -d ' ' -f 1); do
+# The unit that sets the node up comes first: if it has ended, the others are seen as it has left them.
+list=$(systemctl list-units --all --plain --no-legend "$units*.service" | cut -d ' ' -f 1)
+for unit in $(echo "$list" | grep -Fx "${units}bootstrap.service") $(echo "$list" | grep -Fvx "${units}bootstrap.service"); do
     name=${unit#"$units"}
     name=${name%.service}
     now_s=$(date +%s) # first, so that a slow node does not make a program seem older than it is

@@ -18,21 +18,41 @@
 /* units.sh counts whole seconds, so a program may have been running for almost this much less than it says. */
 #define ROUNDING_MS 1000
 
-/* The unit that sets a node up is not one of its programs: only its failure counts. */
-static bool is_setting_up(json_object *program)
+/* The unit that sets a node up: it installs the packages, and then starts the services. */
+static bool is_setup(json_object *program)
 {
     const char *name = json_get_string(program, "name");
-    return name && !strcmp(name, "bootstrap") && !program_is_in_trouble(program);
+    return name && !strcmp(name, "bootstrap");
 }
 
-static int adjust(json_object *programs)
+static bool is_being_set_up(json_object *seen)
 {
-    for (size_t i = json_count(programs); i-- > 0;) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    for (size_t i = 0; i < json_count(seen); i++) {
+        json_object *program = json_object_array_get_idx(seen, i);
+        if (is_setup(program))
+            return !program_is_finished(program) || !json_get(program, "started_ms");
+    }
+    return false;
+}
+
+/* After an update a node starts its services at once, and may install their packages only then. Until that is over,
+ * the only news is that the setup has failed, or that an awaited program runs. */
+static bool counts(json_object *program, bool is_early, bool is_awaited)
+{
+    if (is_setup(program))
+        return program_is_in_trouble(program);
+    return !is_early || (is_awaited && !program_is_in_trouble(program));
+}
+
+/* Adds those of one node's programs that count. */
+static int add_counting(json_object *programs, json_object *seen, bool is_awaited)
+{
+    bool is_early = is_being_set_up(seen);
+    for (size_t i = 0; i < json_count(seen); i++) {
+        json_object *program = json_object_array_get_idx(seen, i);
         int64_t up_ms = json_get_int(program, "up_ms", 0);
-        if (is_setting_up(program))
-            json_object_array_del_idx(programs, i, 1);
-        else if (up_ms >= ROUNDING_MS && json_set_int(program, "up_ms", up_ms - ROUNDING_MS))
+        if ((up_ms >= ROUNDING_MS && json_set_int(program, "up_ms", up_ms - ROUNDING_MS)) ||
+            (counts(program, is_early, is_awaited) && json_add(programs, json_ref(program))))
             return MEMORIES_NO_MEMORY;
     }
     return 0;
@@ -95,7 +115,8 @@ static const char *find_unstarted(json_object *node, json_object *programs)
     return NULL;
 }
 
-/* Adds the programs of all nodes that have some. *pending: as in units_watch_look, or NULL. */
+/* Adds the programs of all nodes that have some. pending: as in units_watch_look; NULL: the topology's answer does not
+ * depend on them. */
 static int ask_all(struct session *session, json_object *resources, json_object *nodes, json_object *programs,
                    char **pending, memories_error **error)
 {
@@ -104,16 +125,19 @@ static int ask_all(struct session *session, json_object *resources, json_object 
         const char *name = json_get_string(node, "name");
         if (!json_count(json_get_array(json_get_object(node, "bootstrap"), "services")))
             continue;
+        AUTO_JSON json_object *seen = json_object_new_array();
         int failed = exec_check(session, error);
         if (!failed)
-            failed = units_ask_node(session, resources, name, 0, programs, error);
+            failed = units_ask_node(session, resources, name, 0, seen, error);
+        if (!failed && add_counting(programs, seen, pending != NULL))
+            failed = error_no_memory(error);
         if (failed)
             return failed;
         const char *unstarted = pending && !*pending ? find_unstarted(node, programs) : NULL;
         if (unstarted && !(*pending = text_format("waiting until %s is set up, and starts %s", name, unstarted)))
             return error_no_memory(error);
     }
-    return adjust(programs) ? error_no_memory(error) : 0;
+    return 0;
 }
 
 json_object *units_watch_look(struct units_watch *watch, struct session *session, json_object *resources,

@@ -77,12 +77,15 @@ static int64_t unsteady_ms(json_object *program, int64_t steady_ms)
     return up_ms < 0 || up_ms >= needed_ms ? 0 : needed_ms - up_ms;
 }
 
-/* Fails if all programs have been running for as long as the topology allows, and it is still not done. */
+/* Fails if all programs have been running for as long as the topology allows, and it is still not done. A program that
+ * the change has not restarted gets the same time. */
 static int refuse_late(const struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
 {
     int64_t allowed_ms = json_get_int(answer, "ready_within_ms", 0);
     json_object *late = NULL;
-    for (size_t i = 0; allowed_ms > 0 && i < json_count(programs); i++) {
+    if (allowed_ms <= 0 || clock_monotonic_ms() - watch->began_ms < allowed_ms)
+        return 0;
+    for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_object_array_get_idx(programs, i);
         if (json_get_int(program, "up_ms", -1) >= allowed_ms)
             late = late ? late : program;

@@ -4,11 +4,11 @@
 
 #include "core/api/units_watch.h"
 
-/* Set session, resources and look_ms (the time of the first look). watch_clear frees the rest. */
+/* Set session, resources, began_ms and look_ms (the time of the first look). watch_clear frees the rest. */
 struct watch {
     struct session *session;
     json_object *resources;
-    int64_t look_ms;
+    int64_t began_ms, look_ms;
     char *troubled; /* the program that keeps ending, and since when */
     int64_t troubled_ms;
     struct units_watch units;

@@ -24,8 +24,10 @@ printf '#!/bin/sh\nshift 2 && exec "$@"\n' >"$test_dir/bin/sudo"
 cat >"$test_dir/bin/systemctl" <<'END'
 #!/bin/sh
 started='ExecMainStartTimestamp=Wed 2026-02-25 12:34:56 UTC'
+[ "$STATE ${2:-}" != "upgrading memories-workload.service" ] || STATE=failed
 case $1/$STATE in
 list-units/installing | list-units/stuck) echo memories-bootstrap.service ;;
+list-units/upgrading) printf '%s\n' memories-workload.service memories-bootstrap.service ;;
 list-units/*) echo memories-workload.service ;;
 show/stuck) printf '%s\n' MainPID=0 NRestarts=0 ExecMainCode=1 ExecMainStatus=1 ActiveState=failed "$started" ;;
 show/failed) printf '%s\n' MainPID=0 NRestarts=0 ExecMainCode=1 ExecMainStatus=5 ActiveState=failed "$started" ;;
@@ -75,6 +77,11 @@ expect 1 memories update shop --set 'workload.command=[shop]'
 contains "$err" "workload on node1 has ended for good (exit 5)"
 contains "$err" "is back at the configuration that worked before, and works"
 equal "$(memories export shop)" "$before"
+
+echo "a program may fail while its package is being installed"
+node_is upgrading upgrading running
+expect 0 memories update shop --set 'workload.command=[shop]'
+equal "$(cat "$FAR.script")" running
 
 echo "where nobody gets in, that is said"
 node_is unknown
