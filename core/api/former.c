@@ -14,6 +14,17 @@ static bool is_running(const struct session *session)
     return status && !strcmp(status, "running");
 }
 
+static json_object *untried_of(const struct session *session)
+{
+    return json_get_object(json_get_object(session->record, "membership"), "untried");
+}
+
+/* Whether the deployment has worked with the recorded configuration, whatever has become of it since. */
+static bool has_worked(const struct session *session)
+{
+    return !untried_of(session) && (is_running(session) || json_get_object(session->record, "result"));
+}
+
 static bool is_recorded(const struct session *session, json_object *config, json_object *secrets)
 {
     return json_same_members(json_get_object(session->record, "config"), config) &&
@@ -24,7 +35,7 @@ int former_keep(struct session *session, json_object *config, json_object *secre
 {
     /* The spec is kept so that the services run under the same accounts as when they worked. */
     static const char *const members[] = { "spec", "config", "secrets" };
-    if (!is_running(session) || is_recorded(session, config, secrets))
+    if (!has_worked(session) || is_recorded(session, config, secrets))
         return 0;
     AUTO_JSON json_object *working = json_object_new_object();
     for (size_t i = 0; i < ARRAY_COUNT(members); i++) {
@@ -35,46 +46,48 @@ int former_keep(struct session *session, json_object *config, json_object *secre
     return store_working_keep(session->store, session->id, session->lease->fence, working, error);
 }
 
-/* ---- The wish to go back ---- */
+/* ---- A configuration that has not worked yet ---- */
 
 #define AFTER_ANY_FAILURE "always"
 #define IF_UNHEALTHY "unhealthy"
 
 static const char *recorded_wish(const struct session *session)
 {
-    return json_get_string(json_get_object(session->record, "membership"), "roll_back");
+    return json_get_string(untried_of(session), "roll_back");
 }
 
-static const char *wish_of(const struct session *session, const struct update *update, json_object *secrets)
+static const char *wish_of(const struct session *session, const struct update *update)
 {
-    /* If nothing changes, the configuration that is kept is older than the last one that worked. */
-    if (is_running(session) && is_recorded(session, update->config, secrets))
-        return NULL;
     if (update->roll_back & MEMORIES_ROLL_BACK)
         return AFTER_ANY_FAILURE;
     /* An update that follows an unfinished one has the same way back. */
-    bool has_worked = is_running(session) || recorded_wish(session);
-    return update->roll_back & MEMORIES_ROLL_BACK_UNHEALTHY && has_worked ? IF_UNHEALTHY : NULL;
+    bool was_running = is_running(session) || recorded_wish(session);
+    return update->roll_back & MEMORIES_ROLL_BACK_UNHEALTHY && was_running ? IF_UNHEALTHY : NULL;
 }
 
-int former_note_wish(const struct session *session, const struct update *update, json_object *secrets,
-                     json_object *membership)
+int former_note_untried(const struct session *session, const struct update *update, json_object *secrets,
+                        json_object *membership)
 {
-    const char *wish = wish_of(session, update, secrets);
-    if (wish)
-        return json_set_string(membership, "roll_back", wish);
-    return update->failure ? json_set_string(membership, "rolled_back", update->failure) : 0;
-}
-
-int former_drop_wish(struct session *session, memories_error **error)
-{
-    if (!recorded_wish(session))
+    /* If nothing changes, the configuration that is kept is older than the last one that worked. */
+    if (has_worked(session) && is_recorded(session, update->config, secrets))
         return 0;
+    json_object *untried = json_object_new_object();
+    return json_set_new(membership, "untried", untried) ||
+           json_set_string(untried, "roll_back", wish_of(session, update)) ||
+           json_set_string(untried, "failure", update->failure);
+}
+
+int former_note_working(struct session *session, memories_error **error)
+{
+    if (!untried_of(session))
+        return 0;
+    const char *failure = json_get_string(untried_of(session), "failure");
     AUTO_JSON json_object *changes = json_object_new_object();
     json_object *membership = json_copy(json_get_object(session->record, "membership"));
-    if (json_set_new(changes, "membership", membership))
+    if (json_set_new(changes, "membership", membership) ||
+        (failure && json_set_string(membership, "rolled_back", failure)))
         return error_no_memory(error);
-    json_object_object_del(membership, "roll_back");
+    json_object_object_del(membership, "untried");
     return session_update(session, STEAL(changes), error);
 }
 

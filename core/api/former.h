@@ -9,15 +9,16 @@
 #include "core/api/update.h"
 
 /* To be called before `config` and `secrets` ({name: value}, or NULL) are recorded: keeps the present ones if they are
- * different, and the deployment works with them. */
+ * different, and the deployment has worked with them. */
 int former_keep(struct session *session, json_object *config, json_object *secrets, memories_error **error);
 
-/* Adds to the `membership` that is about to be recorded with this update and these secrets whether a failure is to be
- * rolled back. So the wish holds for whoever finishes the update. 0 or MEMORIES_NO_MEMORY. */
-int former_note_wish(const struct session *session, const struct update *update, json_object *secrets,
-                     json_object *membership);
+/* Adds to the `membership` that is about to be recorded with this update and these secrets that they have not worked
+ * yet, and whether a failure is to be rolled back. So this holds for whoever finishes the update. 0, or non-zero
+ * without memory. */
+int former_note_untried(const struct session *session, const struct update *update, json_object *secrets,
+                        json_object *membership);
 /* The deployment works: a later failure is not the fault of the last update. */
-int former_drop_wish(struct session *session, memories_error **error);
+int former_note_working(struct session *session, memories_error **error);
 
 /* To be called when the work on the recorded configuration has failed with *error. If its update has asked for it,
  * brings the deployment back to what it was when it last worked, unless that loses data. *error stays the update's

@@ -6,6 +6,7 @@
 #include "core/api/inspect.h"
 #include "core/api/record.h"
 #include "core/api/replacement.h"
+#include "core/api/restarts.h"
 #include "core/api/result.h"
 #include "core/api/session.h"
 #include "core/api/realize.h"
@@ -61,7 +62,8 @@ static int carry_out(struct session *session, const struct change *change, uint3
     if (failed)
         return failed;
     const char *goal = change->goal ? change->goal : json_get_string(session->record, "goal");
-    session->reason = change->event;
+    /* Nodes that are restarted get as much time from the topology as after a start. */
+    session->reason = !change->goal && restarts_are_on_nodes(session) ? "start" : change->event;
     if (flags & MEMORIES_ALLOW_DATA_LOSS && !strcmp(goal, "running"))
         failed = replacement_allow(session, error);
     if (!failed && !strcmp(goal, "stopped") && !strcmp(json_get_string(session->record, "status"), "running"))
@@ -76,7 +78,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
         return 0;
     AUTO_ERROR memories_error *problem = NULL;
     failed = session_realize(session, !(flags & MEMORIES_NO_WAIT), &problem);
-    if (!change->goal && !strcmp(json_get_string(session->record, "goal"), "running")) /* it may finish an update */
+    if (!strcmp(json_get_string(session->record, "goal"), "running")) /* it may finish an update */
         former_restore_if_due(session, &problem);
     error_move(error, STEAL(problem));
     return failed;

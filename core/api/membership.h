@@ -9,7 +9,8 @@
  *     "abandoned": true            all nodes are replaced and lose their data, so none of them can take over
  *     "held": true                 see hooks.h
  *     "restoring": {…}             see restore.h
- *     "roll_back": when            see former.h: "always" or "unhealthy", until the last update works
+ *     "untried": {…}               the configuration has not worked yet (former.c). "roll_back": "always", "unhealthy"
+ *                                  or null; "failure": of the update that it takes back, or null
  *     "rolled_back": text          why the last update was rolled back
  *     "restart": {…}               see service_restart.h
  */

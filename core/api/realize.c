@@ -276,6 +276,8 @@ static int realize_stopped(struct session *session, memories_error **error)
         failed = switch_others(session, true, error);
     else if (failed)
         error_move(error, STEAL(problem));
+    if (!failed && restarts_are_on_nodes(session)) /* the next start restarts all */
+        failed = restarts_record(session, NULL, error);
     if (failed)
         return failed;
     forget_secrets(session, true);
@@ -482,7 +484,7 @@ static int make_running(struct session *session, bool wait, memories_error **err
     if (wait && !failed)
         failed = finish_rotation(session, error);
     if (wait && !failed)
-        failed = former_drop_wish(session, error);
+        failed = former_note_working(session, error);
     if (!failed)
         failed = strays_remove(session, error);
     if (failed)

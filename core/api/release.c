@@ -230,7 +230,7 @@ static int release_all(struct session *session, json_object *recorded, json_obje
 /* Removes the replaced nodes from the record's membership. From here on they count as nodes that do not exist yet. */
 static int forget_replaced(struct session *session, memories_error **error)
 {
-    static const char *const members[] = { "founders", "joined", "going", "restart", "roll_back", "rolled_back" };
+    static const char *const members[] = { "founders", "joined", "going", "restart", "untried" };
     json_object *membership = json_get_object(session->record, "membership");
     json_object *changes = json_object_new_object(), *kept = json_object_new_object();
     int failed = json_set(changes, "membership", kept);

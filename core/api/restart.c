@@ -31,6 +31,19 @@ static json_object *choose_nodes(struct session *session, const char *const *giv
     return NULL;
 }
 
+/* Adds the nodes whose turn is still to come in an earlier restart. */
+static int add_pending(const struct session *session, json_object *names)
+{
+    json_object *pending = restarts_pending(session);
+    json_object *nodes = json_get(pending, "service") ? NULL : json_get_array(pending, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        const char *name = json_object_get_string(json_object_array_get_idx(nodes, i));
+        if (!json_has_string(names, name) && json_add_string(names, name))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
 static int record_nodes(struct session *session, const char *const *nodes, memories_error **error)
 {
     if (!session->provider->ops.provider.power)
@@ -39,7 +52,7 @@ static int record_nodes(struct session *session, const char *const *nodes, memor
     if (!names)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *restart = json_object_new_object();
-    if (json_set(restart, "nodes", STEAL(names)))
+    if (add_pending(session, names) || json_set(restart, "nodes", STEAL(names)))
         return error_no_memory(error);
     return restarts_record(session, STEAL(restart), error);
 }

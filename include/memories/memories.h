@@ -294,8 +294,9 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
  * secrets. The call still fails with the error of the update, which has the last lines of the programs that caused it.
  * Its hint, or another error after it, says whether the return has worked. There is no return if it would replace nodes
  * that hold data, or if the update was cancelled. The flag is recorded with the update: after MEMORIES_NO_WAIT or an
- * interruption, memories_resume goes back in the same way. Until the next change the deployment's JSON says why, in
- * "rolled_back". Without this flag the new configuration stays on record, to be corrected or resumed. Since 1.2. */
+ * interruption, memories_resume and memories_start go back in the same way. Until the next update, scale or heal the
+ * deployment's JSON says why, in "rolled_back".
+ * Without this flag the new configuration stays on record, to be corrected or resumed. Since 1.2. */
 #define MEMORIES_ROLL_BACK 8u
 /* update: the same, but only if the deployment was running before, and does not become healthy with the new
  * configuration, or a node does not start with it. After other failures of the provider, or when the context's time

@@ -72,6 +72,11 @@ contains "$err" "workload on node1 runs, but does not work within its start peri
 contains "$err" ":9: "
 equal "$(memories export work)" "$before"
 
+# A program that is not restarted has the same time, although it has been running for longer by now.
+began_s=$(date +%s)
+expect 1 memories update work --set 'workload.health={port: 9, start_period_s: 0}'
+[ $(($(date +%s) - began_s)) -ge 5 ] || fail "the health check had no time: $err"
+
 # A configuration that is refused changes nothing, and there is nothing to go back from.
 expect 3 memories update work --set workload.restart=sometimes --rollback
 case $err in *"going back"*) fail "it went back from nothing: $err" ;; esac
@@ -92,6 +97,22 @@ expect 1 memories resume work
 contains "$err" "fatal: no such table"
 contains "$err" "is back at the configuration that worked before, and works"
 equal "$(memories export work)" "$before"
+
+# What has worked is the way back also if the deployment was stopped since, and start finishes an update too.
+expect 0 memories --quiet update work --set workload.environment.PASSWORD=latest
+after=$(memories export work)
+expect 0 memories --quiet stop work
+expect 0 memories --quiet update work "$test_dir/broken.yaml" --rollback
+expect 1 memories --quiet start work
+contains "$err" "is back at the configuration that worked before, and works"
+equal "$(memories export work)" "$after"
+
+# A return counts only when it has worked.
+expect 1 memories --quiet update work "$test_dir/broken.yaml" --fault local:update:2:failed
+contains "$err" "did not go back"
+equal "$(pick '"rolled_back" in d' "$(memories show work --json)")" False
+expect 0 memories --quiet resume work
+contains "$(memories show work)" "Rolled Back: workload on node1"
 
 # The wish ends when the update has worked.
 expect 0 memories --quiet update work --set workload.environment.PASSWORD=kept --no-wait

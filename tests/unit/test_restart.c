@@ -77,6 +77,36 @@ START_TEST(nodes_whose_turn_was_to_come_are_restarted_by_resume)
 }
 END_TEST
 
+static void restart_later(const char *node)
+{
+    struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
+    options.nodes = (const char *const[]){ node, NULL };
+    api_expect(memories_restart(context, "one", &options, MEMORIES_NO_WAIT, NULL), NULL, "restarting");
+}
+
+START_TEST(a_second_restart_keeps_the_turns_of_the_first)
+{
+    api_deploy("{fake_nodes: 3, fake_max_unavailable: 1}");
+    restart_later("node1");
+    restart_later("node3");
+    api_events();
+    api_expect(memories_resume(context, "one", 0, NULL), NULL, "running");
+    ck_assert_str_eq(api_events(), "restart\nstop node/node3\nstart node/node3\nconverge\n"
+                                   "restart\nstop node/node1\nstart node/node1\nconverge\n");
+}
+END_TEST
+
+START_TEST(a_stop_ends_a_restart)
+{
+    api_deploy("{fake_nodes: 1}");
+    restart_later("node1");
+    api_expect(memories_stop(context, "one", 0, NULL), NULL, "stopped");
+    api_events();
+    api_expect(memories_start(context, "one", 0, NULL), NULL, "running");
+    ck_assert_str_eq(api_events(), "start node/node1\nconverge\n");
+}
+END_TEST
+
 START_TEST(what_can_not_be_restarted_is_left_alone)
 {
     struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
@@ -301,6 +331,8 @@ int main(void)
     tcase_add_test(cases, one_node_is_restarted_alone);
     tcase_add_test(cases, without_waiting_a_restart_is_only_recorded);
     tcase_add_test(cases, nodes_whose_turn_was_to_come_are_restarted_by_resume);
+    tcase_add_test(cases, a_second_restart_keeps_the_turns_of_the_first);
+    tcase_add_test(cases, a_stop_ends_a_restart);
     tcase_add_test(cases, what_can_not_be_restarted_is_left_alone);
     tcase_add_test(cases, a_service_is_restarted_alone_and_once);
     tcase_add_test(cases, a_service_that_can_not_be_restarted_is_left_alone);
