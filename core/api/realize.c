@@ -324,8 +324,8 @@ static bool choose_elsewhere(struct session *session)
     return chosen;
 }
 
-/* nodes: {name: true} of nodes that the deployment can work without changing, or NULL. */
-static int make_all_except(struct session *session, json_object *nodes, memories_error **error)
+/* Runs the engine, and again as long as nodes that found no room can go elsewhere. nodes: as in make_all_except. */
+static int make_where_room_is(struct session *session, json_object *nodes, memories_error **error)
 {
     const struct engine_exceptions exceptions = { .nodes = nodes, .are_not_lost = true };
     for (;;) {
@@ -340,15 +340,21 @@ static int make_all_except(struct session *session, json_object *nodes, memories
     }
 }
 
-/* If a static address is replaced together with what contains it, its node needs one more certificate. */
-static int make_all(struct session *session, memories_error **error)
+/* If a static address is replaced, for example with its zone, its node needs one more certificate. nodes: {name: true}
+ * of nodes that the deployment can work without changing, or NULL. */
+static int make_all_except(struct session *session, json_object *nodes, memories_error **error)
 {
     AUTO_JSON json_object *before = static_ips_choices(session, json_get_object(session->record, "choices"), error);
-    int failed = before ? make_all_except(session, NULL, error) : MEMORIES_FAILED;
+    int failed = before ? make_where_room_is(session, nodes, error) : MEMORIES_FAILED;
     if (failed || !static_ips_have_changed(session, before))
         return failed;
     failed = session_prepare_secrets(session, error);
-    return failed ? failed : make_all_except(session, NULL, error);
+    return failed ? failed : make_where_room_is(session, nodes, error);
+}
+
+static int make_all(struct session *session, memories_error **error)
+{
+    return make_all_except(session, NULL, error);
 }
 
 /* Adds the nodes that do not exist yet to `nodes` ({name: true}), except the first one. *has_later: there are such. */

@@ -118,10 +118,27 @@ static bool input_changed(struct planner *planner, const struct item *item, cons
     return reference_resolve(wanted, outputs_of, planner, &resolved, NULL) || !json_equal(resolved, recorded);
 }
 
+/* Stops the search at a resource that exists, and that a change replaces. */
+static int find_replaced(const char *key, void *user_data)
+{
+    const struct item *item = find_item(user_data, key);
+    return item && item->fate == FATE_REPLACE && item->cause.why == REASON_CHANGED;
+}
+
+/* A resource can't be deleted while another one holds it, and the holder can't be updated before the new one exists. So
+ * the holder is replaced too. */
+static bool holds_replaced(struct planner *planner, const struct item *item, const char *name)
+{
+    json_object *input = json_get(json_get_object(item->wanted, "inputs"), name);
+    return json_has_string(json_get_array(type_of(planner, item->wanted), "holds"), name) &&
+           json_get(json_get_object(item->recorded, "inputs"), name) && reference_each(input, find_replaced, planner);
+}
+
 static void note_change(struct planner *planner, struct item *item, const char *name)
 {
     json_object *type = type_of(planner, item->wanted);
-    bool replaces = json_has_string(json_get_array(type, "replace_on"), name) || !planner->request->can_update;
+    bool replaces = json_has_string(json_get_array(type, "replace_on"), name) || !planner->request->can_update ||
+                    holds_replaced(planner, item, name);
     if (item->fate == FATE_REPLACE || (item->fate == FATE_UPDATE && !replaces))
         return; /* people see only the first reason, of the strongest kind */
     item->fate = replaces ? FATE_REPLACE : FATE_UPDATE;

@@ -14,7 +14,7 @@
  *   recorded, and not desired                                   delete
  *
  * An input that takes an output of another resource counts as changed if that resource is replaced, or the output has
- * changed.
+ * changed. If the type names this input in `holds`, and a change replaces the other resource, both are replaced.
  *
  * A resource is created, updated and started after the resources that it depends on, and stopped and deleted before
  * them. A record has the inputs as the provider got them, with outputs in place of references. So a change is seen even

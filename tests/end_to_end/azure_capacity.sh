@@ -56,6 +56,20 @@ cloud_is "$version" "['24.04.202612150']"
 cloud_steer settings '{"deprecated": []}'
 cloud_gone plain
 
+# A member's public address is in its zone. It moves too, although its interface holds it.
+printf '{topology: consensus, provider: azure, config: {region: westeurope, consensus: {min_nodes: 3}}}' >"$test_dir/members.yaml"
+# members_avoid ZONE: each of three machines has a public address in its own zone, which is another one
+members_avoid() {
+    cloud_is "len($zones), '$1' in $zones" '(3, False)'
+    cloud_is 'sorted(one["zones"][0] for one in state["publicIPAddresses"] if "ipConfiguration" in one["properties"])' \
+        "$(cloud_ask "$zones")"
+    cloud_is 'len(state["publicIPAddresses"]), len(state["networkInterfaces"])' '(3, 3)'
+}
+full '"westeurope-1"'
+cloud_deploy 0 members
+members_avoid 1
+cloud_gone members
+
 # Machines that are made together go elsewhere together or alone.
 printf '{topology: swarmed, provider: azure, config: {region: westeurope, swarm: {manager_nodes: 1, worker_nodes: 6}}}' >"$test_dir/swarm.yaml"
 full '"westeurope-2"'

@@ -38,6 +38,21 @@ static_heal
 static_remove_and_add
 static_delete
 
+# ---- A member that got the key later has an address in its zone, and gets another one when it has to move ----
+
+expect 0 memories deploy --name later "$test_dir/static.yaml" --set config.network.static_ips=false
+id=later
+keeps_addresses update later --set network.static_ips=true
+expect 0 client put colour green
+former_address=$(address_of node1) staying="$(address_of node2) $(address_of node3)"
+cloud_steer settings '{"exhausted": ["westeurope-1"]}'
+expect 0 memories heal later --node node1
+cloud_steer settings '{"exhausted": []}'
+[ "$(address_of node1)" != "$former_address" ] || fail "node1 has the address of its former zone"
+equal "$(address_of node2) $(address_of node3)" "$staying"
+all_found 3
+static_delete
+
 # ---- A standalone's node answers at the address that it gets after its creation ----
 
 cloud_config alone 'network: {static_ips: true}'

@@ -13,6 +13,7 @@
 static const char types_text[] =
     "{\"t.net\": {\"replace_on\": [\"cidr\"]},"
     " \"t.fw\": {},"
+    " \"t.port\": {\"holds\": [\"net\"]},"
     " \"t.node\": {\"is_node\": true, \"power\": true, \"replace_on\": [\"image\", \"network\"]}}";
 
 static json_object *parse(const char *text)
@@ -72,6 +73,9 @@ static struct plan *make(const char *desired, const char *recorded, bool stopped
 #define HAVE_FIREWALL                                                                                      \
     "{\"key\":\"fw\",\"type\":\"t.fw\",\"state\":\"ready\",\"generation\":1,\"depends_on\":[\"net\"],"     \
     "\"inputs\":{\"members\":[\"net-id\"]}}"
+#define PORT "{\"key\":\"port\",\"type\":\"t.port\",\"inputs\":{\"net\":{\"$output\":[\"net\",\"id\"]}}}"
+#define HAVE_PORT(inputs) \
+    "{\"key\":\"port\",\"type\":\"t.port\",\"state\":\"ready\",\"depends_on\":[\"net\"],\"inputs\":{" inputs "}}"
 #define STATIC_NODE "{\"key\":\"a\",\"type\":\"t.node\",\"inputs\":{\"access_address\":{\"$output\":[\"net\",\"id\"]}}}"
 #define HAVE_STATIC_NODE(state, address)                                            \
     "{\"key\":\"a\",\"type\":\"t.node\",\"state\":\"" state "\",\"generation\":1," \
@@ -109,6 +113,15 @@ static const struct difference {
       "[" NET("x") "," NODE("a", "1") "]",
       "[" HAVE_NET("ready", "x") "," HAVE_NODE_IN("a", "ready", "1", "old-id") "]", false, false,
       "delete a; create a <- a" },
+    { "what holds a replaced resource is replaced too", "[" NET("y") "," PORT "]",
+      "[" HAVE_NET("ready", "x") "," HAVE_PORT("\"net\":\"net-id\"") "]", false, false,
+      "delete port; delete net <- port; create net <- net; create port <- port,net" },
+    { "what held a lost resource is updated", "[" NET("x") "," PORT "]",
+      "[" HAVE_NET("lost", "x") "," HAVE_PORT("\"net\":\"net-id\"") "]", false, false,
+      "create net; update port <- net" },
+    { "what does not hold a replaced resource yet is updated", "[" NET("y") "," PORT "]",
+      "[" HAVE_NET("ready", "x") "," HAVE_PORT("") "]", false, false,
+      "delete net; create net <- net; update port <- net" },
     { "a node at its static address", "[" NET("x") "," STATIC_NODE "]",
       "[" HAVE_NET("ready", "x") "," HAVE_STATIC_NODE("ready", "net-id") "]", false, false, "" },
     { "a node that has lost its static address", "[" NET("x") "," STATIC_NODE "]",
