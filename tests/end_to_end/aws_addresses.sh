@@ -65,7 +65,16 @@ aws_is '"address" in state' False
 changed 0 update one --set network.static_ips=true
 changed 0 start one
 all_have_theirs 1
-aws_gone one
+
+echo "all is deleted by hand right after a recovery: nothing passes for too new to be shown"
+id=$(memories show one --json | sed 's/.*"deployment_id": *"\([^"]*\)".*/\1/')
+rm -f "$MEMORIES_STATE_DIR"/memories.db*
+expect 0 memories recover "$id" "$test_dir/one.yaml" --name one
+changed 0 update one --no-wait
+cloud_request -o /dev/null -X DELETE "$cloud_url/simulator/world"
+MEMORIES_CONSISTENT_AFTER_S=120 expect 0 memories show one --json
+equal "$(printf '%s' "$out" | grep -o '"state":"[a-z]*"' | sort -u)" '"state":"lost"'
+rm -f "$MEMORIES_STATE_DIR"/memories.db* # nothing is left to delete
 
 echo "too small a quota"
 aws_steer settings '{"address_limit": 2}'

@@ -75,6 +75,13 @@ has_address plain
 cloud_steer remove "$(cloud_ask 'json.dumps([state["publicIPAddresses"][0]["name"]])')"
 run update plain
 has_address plain
+
+# A recovered address is known to be gone at once, although its record is new.
+recovers plain "$test_dir/static.yaml"
+run update plain
+cloud_steer remove "$(cloud_ask 'json.dumps([state["publicIPAddresses"][0]["name"]])')"
+MEMORIES_CONSISTENT_AFTER_S=120 expect 0 memories show plain --json
+contains "$out" '"state":"lost"'
 cloud_gone plain
 
 # ---- Members that exist keep the addresses that they have ----

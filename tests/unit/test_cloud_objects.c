@@ -186,6 +186,21 @@ START_TEST(a_creation_that_failed_later_fails_with_its_reason)
 }
 END_TEST
 
+START_TEST(what_was_recovered_is_not_new)
+{
+    static const struct memories_operation operations[] = {
+        { .token = "", .inputs = "{}" },                /* recover looks for it */
+        { .token = "", .outputs = "{\"id\":\"x\"}" },   /* a refresh */
+        { .token = "t1", .outputs = "{\"id\":\"x\"}" }, /* an update */
+    };
+    for (size_t i = 0; i < sizeof operations / sizeof *operations; i++) {
+        object_answer(&objects, parse(operations[i]), MEMORIES_STATE_READY, json_tokener_parse("{\"id\":\"x\"}"), 0);
+        ck_assert_str_eq(json_get_string(answer()->outputs, "id"), "x");
+        ck_assert_ptr_null(json_get(answer()->outputs, "created_ms"));
+    }
+}
+END_TEST
+
 START_TEST(an_id_that_is_unknown_may_be_too_new)
 {
     struct object *object = parse((struct memories_operation){ .outputs = "{\"created_ms\":1799999999000}" });
@@ -209,6 +224,7 @@ int main(void)
     tcase_add_test(tests, a_refusal_after_a_change_is_tried_again_for_a_minute);
     tcase_add_test(tests, what_is_not_shown_is_gone_only_when_it_is_old);
     tcase_add_test(tests, a_creation_that_failed_later_fails_with_its_reason);
+    tcase_add_test(tests, what_was_recovered_is_not_new);
     tcase_add_test(tests, an_id_that_is_unknown_may_be_too_new);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);

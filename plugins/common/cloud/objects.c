@@ -8,6 +8,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
+#include "plugins/common/text.h"
 
 /* How long other parts of a cloud may take to learn of a change. */
 #define KNOWN_AFTER_MS 60000
@@ -116,6 +117,18 @@ const char *object_text(const struct object *object, const char *member)
 
 /* ---- Answers ---- */
 
+/* Adds the time from which the cloud may hide the object for a while. A recovered object gets none: the cloud has shown
+ * it. It is looked for without a token, or is on record without such a time. */
+static int add_creation_time(const struct objects *objects, const struct object *object, json_object *outputs)
+{
+    json_object *recorded = json_get(object->outputs, "created_ms");
+    if (recorded)
+        return json_set(outputs, "created_ms", json_ref(recorded));
+    const struct memories_operation *operation = object->operation;
+    bool is_recovered = plugin_text_equals(operation->token, "") || (operation->outputs && object->outputs);
+    return is_recovered ? 0 : json_set_int(outputs, "created_ms", plugin_host->now_ms(objects->call));
+}
+
 void object_answer(const struct objects *objects, struct object *object, uint32_t state, json_object *outputs,
                    uint32_t poll_after_ms)
 {
@@ -128,11 +141,7 @@ void object_answer(const struct objects *objects, struct object *object, uint32_
     if (!outputs && object->is_found)
         outputs = json_ref(object->outputs);
     if (outputs && !json_get(outputs, "home")) {
-        json_object *created = json_get(object->outputs, "created_ms");
-        int failed = json_set(outputs, "home", json_ref(objects->home));
-        failed |= created ? json_set(outputs, "created_ms", json_ref(created))
-                          : json_set_int(outputs, "created_ms", plugin_host->now_ms(objects->call));
-        if (failed) {
+        if (json_set(outputs, "home", json_ref(objects->home)) || add_creation_time(objects, object, outputs)) {
             json_object_put(outputs);
             object_fail_for_memory(objects, object);
             return;

@@ -133,11 +133,6 @@ static int32_t answer_look(struct objects *objects, struct object *object, const
     struct observed observed;
     const struct memories_error_detail failure = { .size = sizeof failure, .code = MEMORIES_FAILED };
     int32_t code = MEMORIES_OK;
-    /* The common code remembers by the token what was shown, and a recovered object has no token. */
-    if (!look->seen && object_was_shown(object)) {
-        object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-        return MEMORIES_OK;
-    }
     if (look->seen && object->kind->advance && object->inputs && object->outputs)
         code = object->kind->advance(objects, object, look->seen);
     if (code || object->answered)

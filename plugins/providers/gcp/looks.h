@@ -32,10 +32,6 @@ struct looking {
 /* Takes a list of each kind that is sought, and finds the objects in it. */
 int32_t objects_look_for(struct objects *objects, struct looking *looking, struct gcp_list lists[KINDS_COUNT]);
 
-/* objects.c: whether Google has shown a recorded object before. What tells more than its path was looked at before it
- * was taken for made. Others may be hidden yet, although the operation that made them has ended. */
-bool object_was_shown(const struct object *object);
-
 /* What the core keeps of an object that a look has shown. New; NULL: no memory. */
 json_object *seen_outputs(const struct kind *kind, json_object *seen);
 

@@ -13,7 +13,9 @@
 
 /* ---- Batches and paths ---- */
 
-bool object_was_shown(const struct object *object)
+/* Whether Google has shown a recorded object before. What tells more than its path was looked at before it was taken
+ * for made. Others may be hidden yet, although the operation that made them has ended. */
+static bool object_was_shown(const struct object *object)
 {
     return object->kind->service == GCP_COMPUTE && object->kind->tell && json_get(object->outputs, "path") &&
            !json_get(object->outputs, "operation");
