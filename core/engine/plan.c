@@ -215,7 +215,7 @@ static void judge(struct planner *planner, struct item *item)
             item->cause = (struct cause){ REASON_UPDATE_UNFINISHED, "its update was not finished" };
         } else if (item->fate == FATE_KEEP && planner->request->can_update && lacks_static_address(item, state)) {
             item->fate = FATE_UPDATE;
-            item->cause = (struct cause){ REASON_CHANGED, "has lost its static address" };
+            item->cause = (struct cause){ REASON_ADDRESS_LOST, "has lost its static address" };
         }
     }
 }
@@ -292,12 +292,18 @@ static int add_operation(struct planner *planner, const struct item *item, enum 
     return 0;
 }
 
-/* Only a running node has to wait for its turn: the others do not miss one that is not running. */
+static bool keeps_running(struct planner *planner, const struct item *item)
+{
+    return item->cause.why == REASON_ADDRESS_LOST &&
+           json_get_bool(type_of(planner, item->wanted), "regains_address_running", false);
+}
+
+/* Only a running node that is interrupted has to wait for its turn: the others do not miss one that is not running. */
 static uint32_t unit_of(struct planner *planner, const struct item *item)
 {
     bool node = item->wanted && json_get_bool(type_of(planner, item->wanted), "is_node", false);
     const char *state = json_get_string(item->recorded, "state");
-    if (!node || !state || strcmp(state, "ready") != 0 || planner->request->stopped)
+    if (!node || !state || strcmp(state, "ready") != 0 || planner->request->stopped || keeps_running(planner, item))
         return 0;
     return ++planner->plan->unit_count;
 }

@@ -46,6 +46,7 @@ enum plan_reason {
     REASON_BROKEN,            /* exists, and will not work again */
     REASON_CHANGED,           /* an input or the type is another one */
     REASON_UPDATE_UNFINISHED, /* an update of unknown result */
+    REASON_ADDRESS_LOST,      /* a running node is not at its static address */
     REASON_UNWANTED,          /* is not wanted any more */
     REASON_POWER,             /* is to be switched on or off */
 };

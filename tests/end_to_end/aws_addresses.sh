@@ -42,6 +42,7 @@ echo "disassociated by hand"
 aws_steer disassociate "\"$first\""
 expect 0 memories plan --json --deployment one "$test_dir/one.yaml"
 contains "$out" "has lost its static address"
+contains "$out" '"restarts":[]'
 changed 0 update one
 all_have_theirs 1
 aws_is '"StopInstances" in calls' False

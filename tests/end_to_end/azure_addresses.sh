@@ -60,6 +60,15 @@ run update plain "$test_dir/told.yaml"
 cloud_shows "$(address)" || fail "%r is not $(address)"
 recovers plain "$test_dir/told.yaml"
 reserved=$(address)
+# It gets back an address that somebody has taken from it, and runs on.
+cloud_steer dissociate "$(cloud_ask 'json.dumps([state["publicIPAddresses"][0]["name"]])')"
+expect 0 memories plan --json --deployment plain "$test_dir/told.yaml"
+contains "$out" "has lost its static address"
+contains "$out" '"restarts":[]'
+cloud_forget
+run update plain
+has_address plain
+cloud_is '[call for call in calls if call.startswith("virtualMachines.") and call not in looks]' '[]'
 run update plain "$test_dir/plain.yaml"
 recovers plain "$test_dir/plain.yaml"
 equal "$(machine) $(address)" "$first $reserved"

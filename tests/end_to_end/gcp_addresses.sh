@@ -92,8 +92,10 @@ cloud_is 'state["instances"][0]["status"]' TERMINATED
 expect 0 "$cloud_program" start --no-wait plain
 is_static
 
-# The address is still reserved, and comes back.
+# The address is still reserved, and comes back with a restart.
 gcp_detach "$(instance)"
+expect 0 memories plan --json --deployment plain "$test_dir/static.yaml"
+contains "$out" '"restarts":[{"node":"node1"'
 switch 0 plain true
 is_static
 
