@@ -47,6 +47,19 @@ is_held() { [ "$(cloud_look held)" != 0 ]; }
 cloud_config plain 'vm_size: Standard_D2s_v5'
 cloud_config static 'vm_size: Standard_D2s_v5, network: {static_ips: true}'
 
+# ---- A new node has its address before its machine is created ----
+
+cloud_deploy 0 static
+cloud_is '[call.partition(".")[0] for call in calls if call.endswith(".createOrUpdate")][-2:]' \
+    "['networkInterfaces', 'virtualMachines']"
+has_address static
+first=$(machine)
+recovers static "$test_dir/static.yaml"
+run update static "$test_dir/plain.yaml"
+recovers static "$test_dir/plain.yaml"
+equal "$(machine)" "$first"
+cloud_gone static
+
 # ---- On and off later: the same machine ----
 
 cloud_deploy 0 plain
@@ -112,11 +125,14 @@ cloud_gone members
 # ---- Killed between the steps; whoever only looks does not end them ----
 
 for action in virtualMachines.createOrUpdate networkInterfaces.createOrUpdate; do
-    killed_at $action deploy --name static "$test_dir/static.yaml"
-    expect 0 memories show static
-    run resume static
-    has_address static
-    cloud_gone static
+    cloud_deploy 0 plain
+    run update plain "$test_dir/static.yaml"
+    cloud_steer remove "$(cloud_ask 'json.dumps([state["virtualMachines"][0]["name"]])')"
+    killed_at $action resume plain --allow-data-loss
+    expect 0 memories show plain
+    run resume plain
+    has_address plain
+    cloud_gone plain
 done
 
 for action in publicIPAddresses.update networkInterfaces.createOrUpdate publicIPAddresses.delete; do

@@ -53,7 +53,7 @@ equal "$(address_of node2) $(address_of node3)" "$staying"
 all_found 3
 static_delete
 
-# ---- A standalone's node answers at the address that it gets after its creation ----
+# ---- A standalone's node answers at its reserved address ----
 
 cloud_config alone 'network: {static_ips: true}'
 expect 0 memories deploy --name alone "$test_dir/alone.yaml" --set 'config.workload={ports: [8000], health: {path: /},

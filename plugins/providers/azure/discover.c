@@ -205,8 +205,8 @@ static void add_subnets(struct discovery *discovery, const struct view *view)
     }
 }
 
-/* With a reserved address, a bootstrap's %r does not tell that the private address is a fixed one. It is not if the
- * interface has no tags: then that was created with its machine. */
+/* An interface with tags was created before its machine, and has a fixed private address. Any other was created with
+ * it. If such a machine has a reserved address, a bootstrap's %r must not make its private address a fixed one. */
 static int add_addresses(const struct discovery *discovery, const struct view *view, json_object *machine,
                          json_object *node)
 {
@@ -217,9 +217,10 @@ static int add_addresses(const struct discovery *discovery, const struct view *v
         reserved && view_find(view, &kind_address, kind_id(discovery->call, &kind_address, home, reserved));
     if (is_reserved && json_set_bool(node, "reserved_address", true))
         return MEMORIES_NO_MEMORY;
-    if (is_reserved && !tag(interface, TAG_KEY))
-        return 0;
-    return json_set_string(node, "present", json_get_string(interface_configuration(interface), "privateIPAddress"));
+    const char *private_address = json_get_string(interface_configuration(interface), "privateIPAddress");
+    if (tag(interface, TAG_KEY))
+        return json_set_string(node, "address", private_address);
+    return is_reserved ? 0 : json_set_string(node, "present", private_address);
 }
 
 static void add_nodes(struct discovery *discovery, const struct view *view)

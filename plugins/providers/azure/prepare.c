@@ -225,6 +225,7 @@ static int32_t ask_ahead(struct preparation *preparation)
 static preparation_step *const steps[] = {
     preparation_choose_region,
     preparation_read_demands,
+    addresses_demand_interfaces,
     operators_ask,
     check_disks,
     check_protocols,

@@ -62,4 +62,8 @@ int32_t network_choose(struct preparation *preparation);
 /* prepare_addresses.c: which nodes have a reserved public address. */
 int32_t addresses_choose(struct preparation *preparation);
 
+/* The same file: a new node with a static public address gets a fixed private one, and so an interface that is created
+ * before it. Only such an interface has the public address when the machine boots. */
+int32_t addresses_demand_interfaces(struct preparation *preparation);
+
 #endif

@@ -48,6 +48,16 @@ static int32_t choose(struct preparation *preparation, const struct demand *dema
     return code;
 }
 
+int32_t addresses_demand_interfaces(struct preparation *preparation)
+{
+    for (size_t i = 0; i < preparation->count; i++) {
+        struct demand *demand = &preparation->demands[i];
+        if (!demand->earlier && json_get_bool(demand->node, "static_ip", false))
+            demand->has_address = true;
+    }
+    return MEMORIES_OK;
+}
+
 int32_t addresses_choose(struct preparation *preparation)
 {
     json_object *nodes = json_get_object(preparation->choices, "nodes");
