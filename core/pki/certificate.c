@@ -16,6 +16,8 @@
 /* A certificate is valid from this long before its making on, since the clocks of nodes and of this machine may be
  * wrong by that much. */
 #define BACKDATE_S (24 * 3600)
+/* Certificates whose ends are closer than this were made right after each other. */
+#define CLOSE_ENDS_S 60
 /* The comment in a certificate that replaces another one. */
 #define FIRST_UNTIL "the first one was valid until "
 
@@ -93,14 +95,26 @@ static bool note_first(X509 *certificate, int64_t first_until_ms)
     return add_extension(certificate, certificate, NID_netscape_comment, comment);
 }
 
-X509 *certificate_make(EVP_PKEY *key, const struct profile *profile, const struct pair *issuer, int64_t first_until_ms)
+/* The engine sees by a certificate's end that a node needs a new one. So two that are made within the same second must
+ * not end together. */
+static bool outlast(X509 *certificate, X509 *replaced)
+{
+    int64_t replaced_s = certificate_until_ms(replaced) / 1000;
+    int64_t ahead_s = replaced_s - certificate_until_ms(certificate) / 1000;
+    return ahead_s < 0 || ahead_s >= CLOSE_ENDS_S ||
+           ASN1_TIME_set(X509_getm_notAfter(certificate), (time_t)(replaced_s + 1));
+}
+
+X509 *certificate_make(EVP_PKEY *key, const struct profile *profile, const struct pair *issuer, X509 *replaced,
+                       int64_t first_until_ms)
 {
     X509 *certificate = X509_new();
     X509 *signer = issuer ? issuer->certificate : certificate;
     bool made = certificate && X509_set_version(certificate, X509_VERSION_3) && set_serial(certificate) &&
                 set_name(certificate, "memories", profile->common_name) &&
                 X509_set_issuer_name(certificate, X509_get_subject_name(signer)) &&
-                set_dates(certificate, profile->days) && X509_set_pubkey(certificate, key) &&
+                set_dates(certificate, profile->days) && (!replaced || outlast(certificate, replaced)) &&
+                X509_set_pubkey(certificate, key) &&
                 add_extension(certificate, signer, NID_basic_constraints, profile->constraints) &&
                 add_extension(certificate, signer, NID_key_usage, profile->key_usage) &&
                 add_extension(certificate, signer, NID_ext_key_usage, profile->extended_usage) &&

@@ -23,10 +23,11 @@ struct profile {
     bool is_revocable; /* it belongs to one node, and can be revoked when this node leaves */
 };
 
-/* Signed by `issuer`, or by itself when that is NULL. first_until_ms: when the first certificate ends in the row of
- * those that it replaces; 0: it is the first itself. Returns NULL when it could not be made; OpenSSL's errors tell why.
- */
-X509 *certificate_make(EVP_PKEY *key, const struct profile *profile, const struct pair *issuer, int64_t first_until_ms);
+/* Signed by `issuer`, or by itself when that is NULL. It has another end than `replaced`, which may be NULL.
+ * first_until_ms: when the first certificate ends in the row of those that it replaces; 0: it is the first itself.
+ * Returns NULL when it could not be made; OpenSSL's errors tell why. */
+X509 *certificate_make(EVP_PKEY *key, const struct profile *profile, const struct pair *issuer, X509 *replaced,
+                       int64_t first_until_ms);
 
 enum fitness {
     CERTIFICATE_UNFIT, /* it has another key, issuer or address, has ended, or is not valid yet */

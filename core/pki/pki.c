@@ -256,7 +256,8 @@ static int make_pair(const struct secrets *secrets, const char *name, const stru
     if (is_new_key && !(pair->key = EVP_EC_gen("P-256")))
         return openssl_error("make the key", name, error);
     X509 *replaced = pair->certificate;
-    pair->certificate = certificate_make(pair->key, profile, issuer, first_until_ms(secrets, profile, replaced));
+    pair->certificate =
+        certificate_make(pair->key, profile, issuer, replaced, first_until_ms(secrets, profile, replaced));
     X509_free(replaced);
     if (!pair->certificate)
         return openssl_error("make the certificate", name, error);

@@ -262,6 +262,20 @@ START_TEST(in_its_last_third_a_certificate_is_renewed)
 }
 END_TEST
 
+/* Nodes get a certificate only if its end is another one. */
+START_TEST(certificates_that_follow_at_once_end_later)
+{
+    static const char *const addresses[] = { "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4" };
+    int64_t before_ms = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(addresses); i++) {
+        secrets_free(prepared("node1", addresses[i]));
+        int64_t until_ms = validity_of("secret:node/node1/certificate").until_ms;
+        ck_assert_int_gt(until_ms, before_ms);
+        before_ms = until_ms;
+    }
+}
+END_TEST
+
 /* What it signed before goes on, and whoever only knows the old one accepts what it signs now. */
 START_TEST(the_authority_outlives_what_it_signs)
 {
@@ -667,6 +681,7 @@ int main(void)
     tcase_add_test(certificates, only_the_owner_may_read);
     tcase_add_test(certificates, what_fits_stays_and_new_addresses_renew);
     tcase_add_test(certificates, in_its_last_third_a_certificate_is_renewed);
+    tcase_add_test(certificates, certificates_that_follow_at_once_end_later);
     tcase_add_test(certificates, the_authority_outlives_what_it_signs);
     tcase_add_loop_test(certificates, a_certificate_is_valid_at_once_whatever_the_clock_says, 0,
                         (int)ARRAY_COUNT(clock_errors_ms));
