@@ -561,7 +561,8 @@ START_TEST(converge_takes_in_nodes_that_are_no_members)
     ck_assert(!json_get_bool(fake_call_result(call), "done", true));
     ck_assert_str_eq(json_get_string(fake_call_result(call), "message"), joins[_i].message);
     ck_assert_str_eq(stage.changed, joins[_i].changed);
-    ck_assert_uint_eq(stage.changes, 1);
+    /* If the leader calls the cluster unhealthy, the other healthy member is asked too. */
+    ck_assert_uint_eq(stage.changes, _i && joins[_i].change.status == 503 ? 2 : 1);
 }
 END_TEST
 

@@ -106,6 +106,10 @@ bool cluster_has_learner(json_object *list);
 /* The first member that has served before, and is not healthy now although its node runs; alarms don't count. NULL:
  * none. */
 const struct member *cluster_find_fallen(const struct cluster *cluster, json_object *list);
+/* Sends a request that adds or removes the member `concerned`. If the spokesman calls the cluster unhealthy, the other
+ * healthy members get it. */
+int32_t cluster_reconfigure(struct cluster *cluster, const struct member *concerned, const char *path, const char *body,
+                            const struct memories_http_response **response);
 /* Adds a member to the cluster as a learner, which has no vote yet. */
 int32_t cluster_add_learner(struct cluster *cluster, const struct member *member,
                             const struct memories_http_response **response);

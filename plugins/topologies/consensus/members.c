@@ -339,11 +339,30 @@ int32_t cluster_post(struct cluster *cluster, const struct member *member, const
     return http_send_all(cluster->call, &request, 1, response);
 }
 
+static bool says_unhealthy(const struct memories_http_response *response)
+{
+    return response->status != 200 && response->body && strstr(response->body, "unhealthy cluster");
+}
+
+/* Each member judges by its own connections. If a request to a machine that was booting times out late, a member counts
+ * that peer as unconnected for ever, although they work together. So the other members are asked too. */
+int32_t cluster_reconfigure(struct cluster *cluster, const struct member *concerned, const char *path, const char *body,
+                            const struct memories_http_response **response)
+{
+    int32_t code = cluster_post(cluster, cluster->spokesman, path, body, response);
+    for (size_t i = 0; !code && says_unhealthy(*response) && i < cluster->count; i++) {
+        const struct member *other = &cluster->members[i];
+        if (other != cluster->spokesman && other != concerned && other->healthy && !other->learner)
+            code = cluster_post(cluster, other, path, body, response);
+    }
+    return code;
+}
+
 int32_t cluster_add_learner(struct cluster *cluster, const struct member *member,
                             const struct memories_http_response **response)
 {
     const char *body = plugin_format(cluster->call, "{\"peerURLs\":[\"%s\"],\"isLearner\":true}", member->peer_url);
-    return cluster_post(cluster, cluster->spokesman, "/v3/cluster/member/add", body, response);
+    return cluster_reconfigure(cluster, member, "/v3/cluster/member/add", body, response);
 }
 
 int32_t cluster_check(struct cluster *cluster, struct cluster_check *check)

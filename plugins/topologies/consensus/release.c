@@ -161,8 +161,8 @@ static int32_t remove_member(struct release *release, const struct member *membe
         return code;
     }
     const struct memories_http_response *response;
-    int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/cluster/member/remove",
-                                plugin_format(cluster->call, "{\"ID\":\"%s\"}", json_get_string(entry, "ID")), &response);
+    const char *body = plugin_format(cluster->call, "{\"ID\":\"%s\"}", json_get_string(entry, "ID"));
+    int32_t code = cluster_reconfigure(cluster, member, "/v3/cluster/member/remove", body, &response);
     if (!code && response->status != 200 && response->status != 404)
         wait_on(release, member->name, response);
     else if (!code)
