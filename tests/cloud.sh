@@ -174,7 +174,8 @@ clear_cloud_environment() {
     # Simulators invent addresses. Outside of a network of its own, no test may log in to them.
     if [ -z "${MEMORIES_TEST_ALONE:-}${MEMORIES_TEST_MACHINES:-}" ]; then
         mkdir -p "$test_dir/no-ssh"
-        printf '#!/bin/sh\nexit 255\n' >"$test_dir/no-ssh/ssh"
+        # With these words of ssh, memories does not wait for the node to boot.
+        printf '#!/bin/sh\necho "Host key verification failed." >&2\nexit 255\n' >"$test_dir/no-ssh/ssh"
         chmod +x "$test_dir/no-ssh/ssh"
         case $(command -v ssh) in "$test_dir"/*) ;; *) PATH=$test_dir/no-ssh:$PATH ;; esac
     fi
