@@ -163,6 +163,14 @@ cloud_count() {
     cloud_gone "$1"
 }
 
+# refuse_logins: ssh connects nowhere. With these words of it, memories does not wait for a node to boot.
+refuse_logins() {
+    mkdir -p "$test_dir/no-ssh"
+    printf '#!/bin/sh\necho "Host key verification failed." >&2\nexit 255\n' >"$test_dir/no-ssh/ssh"
+    chmod +x "$test_dir/no-ssh/ssh"
+    case $(command -v ssh) in "$test_dir"/*) ;; *) PATH=$test_dir/no-ssh:$PATH ;; esac
+}
+
 # clear_cloud_environment PREFIX…: what the user who runs the tests has set is none of the tests' business.
 clear_cloud_environment() {
     for prefix in "$@"; do
@@ -172,13 +180,7 @@ clear_cloud_environment() {
     mkdir -p "$HOME"
     export HOME AWS_EC2_METADATA_DISABLED=true NO_GCE_CHECK=true MEMORIES_ADDRESS_URL=
     # Simulators invent addresses. Outside of a network of its own, no test may log in to them.
-    if [ -z "${MEMORIES_TEST_ALONE:-}${MEMORIES_TEST_MACHINES:-}" ]; then
-        mkdir -p "$test_dir/no-ssh"
-        # With these words of ssh, memories does not wait for the node to boot.
-        printf '#!/bin/sh\necho "Host key verification failed." >&2\nexit 255\n' >"$test_dir/no-ssh/ssh"
-        chmod +x "$test_dir/no-ssh/ssh"
-        case $(command -v ssh) in "$test_dir"/*) ;; *) PATH=$test_dir/no-ssh:$PATH ;; esac
-    fi
+    [ -n "${MEMORIES_TEST_ALONE:-}${MEMORIES_TEST_MACHINES:-}" ] || refuse_logins
 }
 
 # walk PROGRAM CLOUD [ARGUMENT…]

@@ -5,6 +5,7 @@
 . "$srcdir/tests/aws.sh"
 
 aws_machines
+refuse_logins # these machines have no sshd
 start_aws
 
 launched() { # launched NAME FILE

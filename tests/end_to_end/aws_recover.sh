@@ -4,6 +4,7 @@
 . "$srcdir/tests/aws.sh"
 
 aws_machines
+refuse_logins # these machines have no sshd
 start_aws
 
 identity() { printf '%s\n' "$out" | sed -n 's/^Deployment ID: //p'; }
