@@ -55,6 +55,7 @@ NEED_PACKAGE([OPENSSL], [libcrypto >= 3.0], [libssl-dev])
 NEED_PACKAGE([XML2], [libxml-2.0 >= 2.9], [libxml2-dev])
 NEED_PACKAGE([ZLIB], [zlib >= 1.2], [zlib1g-dev])
 NEED_PACKAGE([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd-dev])
+NEED_PACKAGE([NETTLE], [nettle >= 3.8], [nettle-dev])
 dnl For the image of memories-server, which is one static program.
 AC_CHECK_TOOL([NM], [nm], [nm])
 AC_MSG_CHECKING([for libmicrohttpd.a])

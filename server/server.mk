@@ -1,3 +1,20 @@
+# All of the server but main/, for the program and its tests.
+server_sources =
+include server/api/api.mk
+include server/base/base.mk
+include server/gateway/gateway.mk
+include server/http/http.mk
+include server/log/log.mk
+include server/notes/notes.mk
+include server/page/page.mk
+include server/search/search.mk
+include server/store/store.mk
+server_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS)
+server_libs = server/libserver.a $(MICROHTTPD_LIBS) $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
+noinst_LIBRARIES = server/libserver.a
+server_libserver_a_SOURCES = $(server_sources)
+server_libserver_a_CFLAGS = $(server_cflags)
+
 # Beside the other programs that nodes run: the local provider looks for them in this directory.
 pkglibexec_PROGRAMS += server/memories-server
 server_memories_server_SOURCES = server/answers.c server/deadlines.c server/memories-server.c server/server.h

@@ -88,6 +88,7 @@ link_program "$builddir/plugins/providers/local/node/memories-node" "$libexec/me
 link_program "$builddir/core/memories-plugin-host" "$libexec/memories-plugin-host"
 link_program "$builddir/plugins/providers/local/rootless/memories-rootless" "$libexec/memories-rootless"
 link_program "$builddir/server/memories-server" "$libexec/memories-server"
+export MEMORIES_SERVER_PROGRAM="$builddir/server/memories-server"
 link_program "$srcdir/plugins/providers/local/machine/memories-machine-root" "$libexec/memories-machine-root"
 
 # Every directory that holds a plugin that `make` or `make check` has built, our own before those of the tests.

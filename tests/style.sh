@@ -42,7 +42,8 @@ upward_includes() {
         "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/screen\.c:')"
     rule "a folder of the core uses only those below it in docs/architecture.md" "$(upward_includes)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
-    rule "only core/store knows SQLite" "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -v '^core/store/')"
+    rule "only the stores know SQLite" \
+        "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "common/ uses <memories/…> and common/… only" "$(grep -nE '#include "[^"]*/' common/*.h | grep -v '"common/')"
     rule "in-tree plugins use <memories/…>, common/… and plugins/… only" "$(grep -nE '#include "(core|cli|server)/' $product | grep '^plugins/')"
 }

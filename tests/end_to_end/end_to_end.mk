@@ -9,6 +9,7 @@ include %D%/examples/examples.mk
 include %D%/gcp/gcp.mk
 include %D%/lib/lib.mk
 include %D%/local/local.mk
+include %D%/server/server.mk
 include %D%/shipping/shipping.mk
 include %D%/standalone/standalone.mk
 include %D%/swarm/swarm.mk

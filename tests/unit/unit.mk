@@ -10,10 +10,10 @@ include %D%/plugins/providers/azure/azure.mk
 include %D%/plugins/providers/gcp/gcp.mk
 include %D%/plugins/providers/local/local.mk
 include %D%/plugins/topologies/topologies.mk
+include %D%/server/server.mk
 
-check_PROGRAMS += %D%/cli/test_cli %D%/server/test_memories_server
+check_PROGRAMS += %D%/cli/test_cli
 %C%_cli_test_cli_LDADD = cli/libcli.la $(CHECK_LIBS) -lm
-%C%_server_test_memories_server_LDADD = $(CHECK_LIBS)
 
 endif
 

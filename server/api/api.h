@@ -1,0 +1,45 @@
+/* api.h - what the server answers: its routes, and what they have in common */
+#ifndef SERVER_API_API_H
+#define SERVER_API_API_H
+
+#include "server/http/request.h"
+#include "server/log/log.h"
+#include "server/search/search.h"
+
+/* The context of all routes. No request changes it. */
+struct api {
+    const char *deployment, *node, *role; /* NULL where unknown */
+    const char *data;                     /* the data directory, or NULL */
+    int64_t started_ms;                   /* of the monotonic clock */
+    const char *missing; /* NULL, or why this server keeps no notes: it has only /healthz and /v1/info then */
+    struct store *store;
+    struct search *search;
+    struct log *log;
+};
+
+/* Each table ends with a route whose path is NULL. */
+extern const struct route health_routes[];   /* health.c: /healthz, /v1/info */
+extern const struct route metrics_routes[];  /* metrics.c */
+extern const struct route memories_routes[]; /* memories.c: /v1/memories, /v1/search */
+extern const struct route changes_routes[];  /* changes.c: /v1/changes */
+extern const struct route features_routes[]; /* features.c: OGC API Features, below /ogc */
+extern const struct route mcp_routes[];      /* mcp.c */
+extern const struct route openapi_routes[];  /* openapi.c */
+extern const struct route page_routes[];     /* server/page/page.c: /ui */
+
+/* ---- parameters.c ---- */
+
+/* Comes before each read: log_catch_up with the parameter `revision`. */
+int api_catch_up(struct request *request);
+
+/* Reads bbox, datetime and tag.NAME of the query, and the request's space. Refuses parameters that are neither these,
+ * nor `revision`, nor among `others`, whose last one is NULL. */
+int api_read_filter(struct request *request, const char *const *others, struct filter *filter);
+
+/* The parameter `limit`; one that is too large is cut to LIMIT_MAX. */
+int api_read_limit(struct request *request, size_t otherwise, size_t *limit);
+
+/* Adds the absolute URL of this request as a JSON string, with this value for the parameter `name` (NULL: as it is). */
+void api_add_link(struct buffer *buffer, const struct request *request, const char *name, const char *value);
+
+#endif

@@ -1,0 +1,40 @@
+/*
+ * log.h - the log of changes, which decides their order. Each server reads from its own store, which follows the log.
+ *
+ * All functions may be called by many threads at once.
+ */
+#ifndef SERVER_LOG_LOG_H
+#define SERVER_LOG_LOG_H
+
+#include "server/store/store.h"
+
+#define CHANGES_MAX 100 /* in one transaction */
+
+struct log;
+
+/* The store, a primary, is the log itself. */
+int log_open_own(struct store *store, struct log **log, struct problem *problem);
+/* Another server has the log. The store is a replica, and a moment behind. `address` is HOST:PORT, or the path of a
+ * socket; it is reached by plain HTTP. */
+int log_open_primary(struct store *store, const char *address, const char *token, struct log **log,
+                     struct problem *problem);
+/* etcd has the log. The store is a replica, and reads are linearizable. */
+int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes, struct log **log,
+                  struct problem *problem);
+void log_close(struct log *log);
+
+/* As store_change. 503 if the log can't be reached and nothing has changed, 504 if that is unknown. */
+int log_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
+
+/* Comes before each read: waits until the store is as new as this log promises, and has at least this revision. 503 if
+ * it does not get there in time. */
+int log_catch_up(struct log *log, int64_t revision, struct problem *problem);
+
+struct log_figures {
+    int64_t lag;      /* revisions that the store is known to be behind */
+    bool is_in_touch; /* the log has answered lately */
+};
+
+struct log_figures log_figures(struct log *log);
+
+#endif

@@ -1,0 +1,58 @@
+/* note.h - a note: what the server remembers. The routes call it a memory. */
+#ifndef SERVER_NOTES_NOTE_H
+#define SERVER_NOTES_NOTE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "server/base/arena.h"
+#include "server/base/buffer.h"
+#include "server/base/problem.h"
+
+#define NOTE_ID_BYTES_MAX 256
+#define NOTE_BYTES_MAX ((size_t)64 << 10) /* text, place and tags together */
+#define NOTE_TAGS_MAX 32
+#define NOTE_DIMENSIONS_MAX 4096
+#define DEFAULT_SPACE "default"
+
+struct tag {
+    const char *name, *value;
+};
+
+/* Microseconds since 1970, both ends included. An open end is INT64_MIN or INT64_MAX. */
+struct period {
+    int64_t begins_us, ends_us;
+};
+
+/* It owns nothing. Its texts are UTF-8 without NUL. */
+struct note {
+    const char *space, *id, *text;
+    const char *place;      /* a GeoJSON geometry in the form that place.h takes; or NULL */
+    const char *time;       /* an instant or a period, as it was written; or NULL */
+    struct period period;   /* of `time` */
+    const struct tag *tags; /* sorted by name, each name once */
+    size_t tag_count;
+    const float *vector; /* finite numbers, not all zero; or NULL */
+    size_t dimensions;
+    const char *model; /* that has made the vector; "" if the client has named none */
+    int64_t revision;  /* of the transaction that has written it */
+    uint32_t position; /* among the changes of that transaction */
+};
+
+/* Reads one JSON object with id, text, place, time, tags, vector and model; of these only text is required. The note's
+ * parts lie in the arena. Its space stays NULL, as does an id that is not given. */
+int note_parse(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem);
+
+/* Gives a note without an id a new one. */
+int note_ensure_id(struct note *note, struct arena *arena, struct problem *problem);
+
+enum note_vector { VECTOR_LEFT_OUT, VECTOR_AS_NUMBERS, VECTOR_AS_BASE64 };
+
+/* Adds the members of the note's JSON object, without the braces. note_parse reads them back unchanged. */
+void note_write_members(struct buffer *buffer, const struct note *note, enum note_vector vector);
+
+/* Whether a space may have this name: 1 to 63 of a-z, A-Z, 0-9, ".", "_", "@" and "-". */
+bool space_is_name(const char *name);
+
+#endif

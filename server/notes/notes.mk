@@ -1,0 +1,3 @@
+server_sources += %D%/filter.h
+server_sources += %D%/note.h
+server_sources += %D%/place.h

@@ -1,0 +1,26 @@
+/* search.h - the best notes for a text, a vector, or both */
+#ifndef SERVER_SEARCH_SEARCH_H
+#define SERVER_SEARCH_SEARCH_H
+
+#include "server/store/store.h"
+
+struct search;
+
+/* The search follows the store's changes until it is closed, which has to be before the store. */
+int search_open(struct store *store, struct search **search, struct problem *problem);
+void search_close(struct search *search);
+
+struct hit {
+    struct note note; /* without its vector */
+    double score;     /* higher is better */
+    bool by_text, by_vector;
+};
+
+typedef int hit_taker(const struct hit *hit, void *context, struct problem *problem);
+
+/* Gives the hits, the best first, and the revision that was searched. Without text and vector they are the notes that
+ * were written last. Many threads may search at once. */
+int search_run(struct search *search, const struct query *query, hit_taker *take, void *context, int64_t *revision,
+               struct problem *problem);
+
+#endif

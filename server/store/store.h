@@ -1,0 +1,118 @@
+/*
+ * store.h - the notes of all spaces in one SQLite file
+ *
+ * All functions may be called by many threads at once. Each read sees one revision.
+ */
+#ifndef SERVER_STORE_STORE_H
+#define SERVER_STORE_STORE_H
+
+#include "server/notes/filter.h"
+
+struct store;
+
+enum store_role {
+    STORE_PRIMARY, /* the only copy: it numbers the revisions, and what it acknowledges is on disk */
+    STORE_REPLICA, /* a copy of a log that lies elsewhere: it is not synced, and begins again if it is damaged */
+};
+
+/* Opens the store in this directory, or creates it there. */
+int store_open(const char *directory, enum store_role role, struct store **store, struct problem *problem);
+void store_close(struct store *store);
+
+/* ---- Changing ---- */
+
+#define EXPECT_ANYTHING ((int64_t)-1)
+#define EXPECT_PRESENT ((int64_t)-2)
+#define EXPECT_ABSENT ((int64_t)0)
+
+struct change {
+    struct note note; /* of a deletion: space, id, revision and position only */
+    bool is_deletion;
+    int64_t expected; /* the revision that the note must have before, or one of EXPECT_… */
+    bool existed;     /* a result: there was a note with this id before */
+};
+
+/* For a primary: one transaction, all or nothing, in which each id comes once. It gets the next revision. 412 if an
+ * expectation fails, 404 for the deletion of a note that is not there, 507 if the disk is full. */
+int store_change(struct store *store, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
+
+#define HISTORY_BYTES 64
+
+/* A point in a log. Revisions of different histories can't be compared: a restored backup begins another one. */
+struct checkpoint {
+    char history[HISTORY_BYTES]; /* "" before the first change of a replica */
+    int64_t revision;
+};
+
+/* For a replica: takes changes with the revisions and positions that they have, and is at `reached` afterwards. */
+int store_apply(struct store *store, const struct change *changes, size_t count, const struct checkpoint *reached,
+                struct problem *problem);
+/* For a replica: forgets all notes, and its checkpoint. */
+int store_reset(struct store *store, struct problem *problem);
+
+/* ---- Following ---- */
+
+struct checkpoint store_checkpoint(struct store *store);
+/* Whether the store has reached this revision within that time. */
+bool store_await(struct store *store, int64_t revision, int64_t timeout_ms);
+/* Ends all waits, and those to come: the server is stopping. */
+void store_interrupt(struct store *store);
+
+/* A function that takes what is read borrows it, and returns 0, or a status with which the read ends. */
+typedef int change_taker(const struct change *change, void *context, struct problem *problem);
+typedef int note_taker(const struct note *note, void *context, struct problem *problem);
+
+/* The last change of each note that was changed after this point, in the order of revision and position; space NULL:
+ * of all spaces. It ends with the first whole revision at which there are `limit` changes, or 4 MiB. `reached` is where
+ * to go on. 410 if `after` is not a point of this store's past, or its deletions are forgotten: the caller has to begin
+ * at revision 0. An empty history stands for the present one. */
+int store_changes(struct store *store, const char *space, const struct checkpoint *after, size_t limit,
+                  change_taker *take, void *context, struct checkpoint *reached, struct problem *problem);
+
+/* ---- Reading ---- */
+
+/* 404 if there is no such note. */
+int store_get(struct store *store, const char *space, const char *id, note_taker *take, void *context,
+              struct problem *problem);
+
+struct listing {
+    struct filter filter;
+    const char *after; /* the last id of the page before; or NULL */
+    size_t limit;
+    bool with_vectors;
+    /* The results */
+    bool has_more; /* also when the page has ended before the limit, at 4 MiB */
+    int64_t revision;
+};
+
+/* The notes that pass, in the order of their ids' bytes. */
+int store_list(struct store *store, struct listing *listing, note_taker *take, void *context, struct problem *problem);
+
+struct summary {
+    int64_t count;
+    bool has_box, has_period;
+    struct box box; /* it does not cross 180° */
+    struct period period;
+};
+
+/* How many notes pass. With `with_extent` also where and when they are. */
+int store_summarize(struct store *store, const struct filter *filter, bool with_extent, struct summary *summary,
+                    struct problem *problem);
+
+/* The names of the tags that notes of this space have, sorted; at most `limit`. They lie in the arena. */
+int store_tag_names(struct store *store, const char *space, size_t limit, struct arena *arena, const char ***names,
+                    size_t *count, struct problem *problem);
+
+struct store_figures {
+    int64_t notes, bytes;
+};
+
+struct store_figures store_figures(struct store *store);
+
+/* ---- Copying ---- */
+
+/* Copies the store in `directory`, which a server may be using, as it is at one revision. The copy is a store in the
+ * directory `target`, which is created; it is on disk when this returns. */
+int store_snapshot(const char *directory, const char *target, struct problem *problem);
+
+#endif

@@ -1,0 +1,17 @@
+EXTRA_DIST += %D%/harness.py
+
+# The Memories Server. HTTP and the gateway
+
+# Notes
+
+# Durability
+
+# The quality of search
+
+# Replicas
+
+# Other people's clients
+
+# The page
+
+# In deployments
