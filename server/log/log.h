@@ -21,6 +21,8 @@ int log_open_primary(struct store *store, const char *address, const char *token
 /* etcd has the log. The store is a replica, and reads are linearizable. */
 int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes, struct log **log,
                   struct problem *problem);
+/* Ends all waits, the store's too, and those to come: the server is stopping. Each takes NULL. */
+void log_interrupt(struct log *log);
 void log_close(struct log *log);
 
 /* As store_change. 503 if the log can't be reached and nothing has changed, 504 if that is unknown. */
@@ -33,6 +35,7 @@ int log_catch_up(struct log *log, int64_t revision, struct problem *problem);
 struct log_figures {
     int64_t lag;      /* revisions that the store is known to be behind */
     bool is_in_touch; /* the log has answered lately */
+    char why[400];    /* it is not in touch */
 };
 
 struct log_figures log_figures(struct log *log);

@@ -1,1 +1,1 @@
-server_sources += %D%/log.h
+server_sources += %D%/kind.h %D%/log.c %D%/log.h %D%/own.c

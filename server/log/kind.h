@@ -1,0 +1,27 @@
+/* kind.h - what each kind of log provides, for the functions of log.h */
+#ifndef SERVER_LOG_KIND_H
+#define SERVER_LOG_KIND_H
+
+#include "server/log/log.h"
+
+/* How long a read waits for the log and the store, in all. */
+#define CATCH_UP_TIMEOUT_MS 5000
+
+struct log_kind {
+    int (*change)(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
+    int (*catch_up)(struct log *log, int64_t revision, struct problem *problem);
+    struct log_figures (*figures)(struct log *log);
+    void (*interrupt)(struct log *log);
+    void (*close)(struct log *log);
+};
+
+/* The first member of each kind's own struct. */
+struct log {
+    const struct log_kind *kind;
+    struct store *store;
+};
+
+/* 503: the store has not got to the revision that a read needs. */
+int log_is_behind(struct log *log, int64_t revision, struct problem *problem);
+
+#endif

@@ -1,0 +1,39 @@
+/* log.c - passes each call to the log's kind */
+#include <inttypes.h>
+
+#include "server/log/kind.h"
+
+int log_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem)
+{
+    return log->kind->change(log, changes, count, revision, problem);
+}
+
+int log_catch_up(struct log *log, int64_t revision, struct problem *problem)
+{
+    return log->kind->catch_up(log, revision, problem);
+}
+
+struct log_figures log_figures(struct log *log)
+{
+    return log->kind->figures(log);
+}
+
+void log_interrupt(struct log *log)
+{
+    if (log)
+        log->kind->interrupt(log);
+}
+
+void log_close(struct log *log)
+{
+    if (log)
+        log->kind->close(log);
+}
+
+int log_is_behind(struct log *log, int64_t revision, struct problem *problem)
+{
+    return problem_set(problem, 503, "behind",
+                       "this read needs revision %" PRId64 ", and this server has only reached %" PRId64
+                       "; try again. A revision from before a restore may never come",
+                       revision, store_checkpoint(log->store).revision);
+}

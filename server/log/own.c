@@ -1,0 +1,42 @@
+/* own.c - the log of a primary: its own store */
+#include <stdlib.h>
+
+#include "server/log/kind.h"
+
+static int change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem)
+{
+    return store_change(log->store, changes, count, revision, problem);
+}
+
+static int catch_up(struct log *log, int64_t revision, struct problem *problem)
+{
+    if (revision > 0 && !store_await(log->store, revision, CATCH_UP_TIMEOUT_MS))
+        return log_is_behind(log, revision, problem);
+    return 0;
+}
+
+static struct log_figures figures(struct log *log)
+{
+    (void)log;
+    return (struct log_figures){.is_in_touch = true};
+}
+
+static void interrupt(struct log *log)
+{
+    store_interrupt(log->store);
+}
+
+static void close_own(struct log *log)
+{
+    free(log);
+}
+
+int log_open_own(struct store *store, struct log **log, struct problem *problem)
+{
+    static const struct log_kind kind = {change, catch_up, figures, interrupt, close_own};
+    *log = malloc(sizeof **log);
+    if (!*log)
+        return problem_no_memory(problem);
+    **log = (struct log){&kind, store};
+    return 0;
+}
