@@ -9,7 +9,8 @@ include server/notes/notes.mk
 include server/page/page.mk
 include server/search/search.mk
 include server/store/store.mk
-server_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS)
+# The assembler finds the files of base/embedded.h by -I.
+server_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS) -Wa,-I$(top_srcdir)
 server_libs = server/libserver.a $(MICROHTTPD_LIBS) $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
 noinst_LIBRARIES = server/libserver.a
 server_libserver_a_SOURCES = $(server_sources)
