@@ -1,0 +1,55 @@
+/*
+ * database.h - one connection to SQLite, with its prepared statements
+ *
+ * One thread uses it at a time. After a failure further calls do nothing, so it is checked once, by database_problem.
+ */
+#ifndef SERVER_STORE_DATABASE_H
+#define SERVER_STORE_DATABASE_H
+
+#include <sqlite3.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "server/base/problem.h"
+
+#define STATEMENT_SLOTS 127 /* more than the server has statements */
+
+struct database {
+    sqlite3 *sqlite;
+    struct {
+        const char *sql;
+        sqlite3_stmt *statement;
+    } prepared[STATEMENT_SLOTS];
+    int failure; /* SQLite's code of the first one, or 0; SQLITE_FULL for each kind of lack of room */
+    char reason[160];
+};
+
+/* The file has to exist. The connection has to be closed also after a failure. */
+void database_open(struct database *database, const char *path, int flags);
+void database_close(struct database *database);
+
+/* The statement, at its beginning, with one parameter bound for each letter of `types`: i int64_t, f double, t a text
+ * or NULL, b a pointer or NULL and a size_t. These are borrowed. `sql` is a literal: it is prepared once, and found
+ * again by its address. NULL after a failure. */
+sqlite3_stmt *database_query(struct database *database, const char *sql, const char *types, ...);
+/* Whether the statement, which may be NULL, has another row. */
+bool database_step(struct database *database, sqlite3_stmt *statement);
+/* Runs a statement, given as for database_query. Returns the first value of its first row, or 0. */
+int64_t database_run(struct database *database, const char *sql, const char *types, ...);
+/* Runs statements that are not worth keeping. */
+void database_script(struct database *database, const char *sql);
+/* A text of the present row, until the next step; NULL only for SQL's NULL, or after a failure. */
+const char *database_text(struct database *database, sqlite3_stmt *statement, int column);
+
+/* Resets all statements, so that none keeps a transaction open. */
+void database_reset(struct database *database);
+/* Ends the transaction, if there is one, and forgets the failure. */
+void database_roll_back(struct database *database);
+
+/* Records a failure, such as SQLITE_NOMEM, unless there is one already or `code` is SQLITE_OK. */
+void database_fail(struct database *database, int code);
+/* 0, or the failure as a client is told it. */
+int database_problem(const struct database *database, struct problem *problem);
+
+#endif

@@ -1,0 +1,84 @@
+/*
+ * inside.h - what the search needs of the store beyond store.h. The tables are in schema.c.
+ *
+ * Each version of a note has a number: a note that is written gets a higher one than all before it, also when it
+ * replaces another, and no number is used twice. So what a number stands for never changes, but numbers have gaps.
+ * A generation counts the commits of the store. Unlike the revision it never goes back, not even by store_reset.
+ */
+#ifndef SERVER_STORE_INSIDE_H
+#define SERVER_STORE_INSIDE_H
+
+#include "server/store/database.h"
+#include "server/store/store.h"
+
+/* The row of the table `state`. */
+struct state {
+    struct checkpoint checkpoint;
+    int64_t generation;
+    int64_t last_number; /* no note has a higher one */
+    int64_t forgotten;   /* deletions up to this revision may be missing in the table `deletion` */
+    int64_t notes, deletions;
+};
+
+/* ---- Reading ---- */
+
+/* A connection within one read transaction. */
+struct reader {
+    struct database database;
+    struct state state; /* that it sees */
+    struct store *store;
+};
+
+/* Waits for a free reader. A thread borrows one at a time, and not for long. The observer has been told of all that the
+ * reader sees, and maybe of more. */
+int reader_borrow(struct store *store, struct reader **reader, struct problem *problem);
+/* Does nothing for NULL. */
+void reader_return(struct reader **reader);
+#define AUTO_READER __attribute__((cleanup(reader_return)))
+
+/* The note with this number, with its parts in the arena. 404 if the reader sees none. */
+int reader_note(struct reader *reader, int64_t number, bool with_vector, struct arena *arena, struct note *note,
+                struct problem *problem);
+
+/* The notes that pass a filter. All zero is an empty one. */
+struct selection {
+    int64_t space;       /* its number; 0 if it never had a note */
+    bool is_whole_space; /* the filter has no other condition; `numbers` is NULL then */
+    int64_t *numbers;    /* ascending */
+    size_t count;
+};
+
+int reader_select(struct reader *reader, const struct filter *filter, struct selection *selection,
+                  struct problem *problem);
+void selection_clear(struct selection *selection);
+#define AUTO_SELECTION __attribute__((cleanup(selection_clear)))
+
+/* ---- Observing ---- */
+
+/* What one change has done. */
+struct effect {
+    int64_t space;           /* its number */
+    int64_t removed, added;  /* the numbers of the note before and after; 0: there is none */
+    const struct note *note; /* the added one, or NULL; its revision and position may not be set */
+};
+
+struct commit {
+    int64_t generation;
+    bool is_reset; /* all notes are gone */
+    const struct effect *effects;
+    size_t count;
+};
+
+/* Is told of each commit, in their order, by one thread, before the change is acknowledged and before any reader that
+ * sees it is lent. It borrows the commit, and must not borrow a reader or change the store. */
+typedef void commit_observer(const struct commit *commit, void *context);
+
+/* Sets the one observer, or none, between two commits. It has been or will be told of all that readers which are
+ * borrowed afterwards don't see. */
+void store_observe(struct store *store, commit_observer *observe, void *context);
+
+/* No reader sees, or will see, an older generation: what was removed up to this one can be dropped. The observer may
+ * call it. */
+int64_t store_oldest_generation(struct store *store);
+
+#endif

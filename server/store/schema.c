@@ -1,0 +1,58 @@
+/* schema.c - the tables of the store, see schema.h. A change of a released format needs a new STORE_FORMAT. */
+#include "server/store/schema.h"
+
+#include <stdio.h>
+
+#include "server/store/text_index.h"
+
+static const char tables[] =
+    /* One row: struct state. */
+    "CREATE TABLE state(history TEXT NOT NULL, revision INTEGER NOT NULL, generation INTEGER NOT NULL,"
+    " last_number INTEGER NOT NULL, forgotten INTEGER NOT NULL, notes INTEGER NOT NULL, deletions INTEGER NOT NULL);"
+    "INSERT INTO state VALUES('', 0, 0, 0, 0, 0, 0);"
+
+    /* The histories before the present one, each with its last revision. */
+    "CREATE TABLE history(number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, revision INTEGER NOT NULL);"
+
+    "CREATE TABLE space(number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, notes INTEGER NOT NULL);"
+
+    /* `tags` holds names and values in turn, each with a NUL behind it. */
+    "CREATE TABLE note(number INTEGER PRIMARY KEY, space INTEGER NOT NULL, id TEXT NOT NULL,"
+    " revision INTEGER NOT NULL, position INTEGER NOT NULL, model TEXT NOT NULL,"
+    " time TEXT, begins INTEGER, ends INTEGER, tags BLOB, place TEXT, text TEXT NOT NULL);"
+    "CREATE UNIQUE INDEX note_by_id ON note(space, id);"
+    "CREATE INDEX note_by_revision ON note(revision, position, space);"
+
+    /* Little-endian float32. They lie apart, so that notes are read without them. */
+    "CREATE TABLE vector(number INTEGER PRIMARY KEY, floats BLOB NOT NULL);"
+
+    /* The indexes of the filters. grid.h explains `cell` and `level`. A place has one or two rows. */
+    "CREATE TABLE place(space INTEGER, cell INTEGER, number INTEGER, part INTEGER,"
+    " west REAL NOT NULL, south REAL NOT NULL, east REAL, north REAL,"
+    " PRIMARY KEY(space, cell, number, part)) WITHOUT ROWID;"
+    "CREATE TABLE period(space INTEGER, level INTEGER, begins INTEGER, number INTEGER, ends INTEGER NOT NULL,"
+    " PRIMARY KEY(space, level, begins, number)) WITHOUT ROWID;"
+    "CREATE TABLE tag(space INTEGER, name TEXT, value TEXT, number INTEGER,"
+    " PRIMARY KEY(space, name, value, number)) WITHOUT ROWID;"
+
+    /* For followers: the latest deletions of ids that have no note now. */
+    "CREATE TABLE deletion(space INTEGER, id TEXT, revision INTEGER NOT NULL, position INTEGER NOT NULL,"
+    " PRIMARY KEY(space, id)) WITHOUT ROWID;"
+    "CREATE INDEX deletion_by_revision ON deletion(revision, position);";
+
+void schema_create(struct database *database)
+{
+    char marks[96];
+    snprintf(marks, sizeof marks, "PRAGMA application_id = %d; PRAGMA user_version = %d", STORE_APPLICATION_ID,
+             STORE_FORMAT);
+    database_script(database, marks);
+    database_script(database, tables);
+    text_index_create(database);
+}
+
+void schema_empty(struct database *database)
+{
+    text_index_empty(database);
+    database_script(database, "DELETE FROM history; DELETE FROM note; DELETE FROM vector; DELETE FROM place;"
+                              "DELETE FROM period; DELETE FROM tag; DELETE FROM deletion; UPDATE space SET notes = 0");
+}

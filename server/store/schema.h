@@ -1,0 +1,15 @@
+/* schema.h - the tables of the store, and the number of their format */
+#ifndef SERVER_STORE_SCHEMA_H
+#define SERVER_STORE_SCHEMA_H
+
+#include "server/store/database.h"
+
+#define STORE_APPLICATION_ID 0x4d656d4e /* "MemN" */
+#define STORE_FORMAT 1
+
+/* Creates the tables in an empty database. */
+void schema_create(struct database *database);
+/* Deletes all notes, and all that is known about them, within the open transaction. */
+void schema_empty(struct database *database);
+
+#endif
