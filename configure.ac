@@ -85,8 +85,8 @@ AC_SUBST([fishcompletiondir], [$with_fish_completion_dir])
 dnl Where this system's Python looks for packages below the prefix; elsewhere PYTHONPATH has to name the directory.
 AC_ARG_WITH([python-dir], [AS_HELP_STRING([--with-python-dir=DIR], [directory of the package for Python])],
     [], [with_python_dir=])
+AC_PATH_PROG([SYSTEM_PYTHON], [python3], [], [/usr/bin:$PATH])
 AS_IF([test -z "$with_python_dir"], [
-    AC_PATH_PROG([SYSTEM_PYTHON], [python3], [], [/usr/bin:$PATH])
     python_prefix=$prefix
     test "x$python_prefix" != xNONE || python_prefix=$ac_default_prefix
     with_python_dir='${prefix}'/`"${SYSTEM_PYTHON:-false}" -c 'import site, sys
@@ -95,6 +95,31 @@ found = @<:@path for path in site.getsitepackages() if path.startswith(root + "l
 print(found@<:@0@:>@.partition(root)@<:@2@:>@ if found else "lib/python%d.%d/site-packages" % sys.version_info@<:@:2@:>@)' "$python_prefix" ||
         echo lib/python3/dist-packages`])
 AC_SUBST([pythonpackagesdir], [$with_python_dir])
+
+dnl The map of the server's page (docs/server/page.md). Leaflet is built in only together with its license.
+AC_ARG_WITH([leaflet], [AS_HELP_STRING([--with-leaflet=DIR],
+    [directory of leaflet.js and leaflet.css @<:@/usr/share/javascript/leaflet@:>@])], [], [with_leaflet=yes])
+AC_ARG_WITH([natural-earth], [AS_HELP_STRING([--with-natural-earth=DIR],
+    [directory with Natural Earth's shapefiles below it @<:@/usr/share/magics@:>@])], [], [with_natural_earth=yes])
+AS_IF([test "x$with_leaflet" = xyes], [with_leaflet=/usr/share/javascript/leaflet])
+AS_IF([test "x$with_natural_earth" = xyes], [with_natural_earth=/usr/share/magics])
+dnl FIRST_FILE(VARIABLE, FILES)
+AC_DEFUN([FIRST_FILE], [AC_SUBST([$1], [`for file in $2; do test -f "$file" && echo "$file" && break; done`])])
+FIRST_FILE([LEAFLET_SCRIPT], ["$with_leaflet/leaflet.min.js" "$with_leaflet/leaflet.js"])
+FIRST_FILE([LEAFLET_STYLE], ["$with_leaflet/leaflet.css"])
+FIRST_FILE([LEAFLET_LICENSE],
+    ["$with_leaflet/LICENSE" "$with_leaflet/../LICENSE" "$with_leaflet/../../doc/libjs-leaflet/copyright"])
+have_leaflet=no have_natural_earth=no
+AS_IF([test "x$with_leaflet" = xno], [],
+    [test -n "$LEAFLET_SCRIPT" && test -n "$LEAFLET_STYLE" && test -n "$LEAFLET_LICENSE"], [have_leaflet=yes],
+    [AC_MSG_WARN([Leaflet or its license not found in $with_leaflet, so the server's page gets no map: apt-get install libjs-leaflet])])
+AS_IF([test "x$with_natural_earth" = xno || test $have_leaflet = no], [],
+    [test -z "$SYSTEM_PYTHON"], [AC_MSG_WARN([python3 not found, so the server's map gets no outlines: apt-get install python3])],
+    [test -n "`find "$with_natural_earth/" -name ne_50m_land.shp 2>/dev/null`"], [have_natural_earth=yes],
+    [AC_MSG_WARN([ne_50m_land.shp not found below $with_natural_earth, so the server's map gets no outlines: apt-get install libmagics++-data])])
+AC_SUBST([NATURAL_EARTH], [$with_natural_earth])
+AM_CONDITIONAL([HAVE_LEAFLET], [test $have_leaflet = yes])
+AM_CONDITIONAL([HAVE_NATURAL_EARTH], [test $have_natural_earth = yes])
 
 AC_SUBST([plugindir], ['${libdir}/memories/plugins-1'])
 dnl Images that come with memories, for nodes that run containers.

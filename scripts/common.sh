@@ -20,7 +20,8 @@ if [ "$(id -u)" -eq 0 ] && [ "$(stat -c %u "$root")" -ne 0 ] && [ -z "${MEMORIES
 fi
 
 build_packages='gcc make autoconf automake libtool pkg-config libltdl-dev libcurl4-openssl-dev libjson-c-dev libssl-dev
-    libyaml-dev libsqlite3-dev libxml2-dev libmicrohttpd-dev nettle-dev zlib1g-dev libjs-leaflet haproxy'
+    libyaml-dev libsqlite3-dev libxml2-dev libmicrohttpd-dev nettle-dev zlib1g-dev libjs-leaflet haproxy
+    libmagics++-data python3'
 run_packages='ca-certificates etcd-server iproute2 netbase nftables procps'
 
 # The packages out of "$@" that are not installed.

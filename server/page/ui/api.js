@@ -1,0 +1,104 @@
+// api.js - requests to the server that the page came from, with the token of this tab
+
+const PATIENCE_MS = 60000;
+
+let credentials = { token: "", space: "" };
+let written = 0; // the revision of this tab's last change; reads wait for it, since a replica may answer them
+
+export class ApiError extends Error {
+    // The status is 0 if there was no answer.
+    constructor(status, message) {
+        super(message);
+        this.status = status;
+    }
+}
+
+export function useCredentials(token, space) {
+    credentials = { token, space };
+}
+
+async function send(url, options) {
+    try {
+        const response = await fetch(url, options);
+        return [response, await response.text()];
+    } catch {
+        throw new ApiError(0, "The server does not answer. Check the connection, and try again.");
+    }
+}
+
+function parse(text) {
+    try {
+        return JSON.parse(text);
+    } catch {
+        return null;
+    }
+}
+
+// Returns the answer's JSON, or throws an ApiError with the server's message.
+export async function ask(method, path, { parameters = {}, body, headers = {} } = {}) {
+    const url = new URL(path, location.origin);
+    for (const [name, value] of Object.entries({ ...parameters, space: credentials.space }))
+        if (value)
+            url.searchParams.set(name, value);
+    const [response, text] = await send(url, {
+        method,
+        body: body && JSON.stringify(body),
+        headers: {
+            Authorization: `Bearer ${credentials.token}`,
+            ...(body && { "Content-Type": "application/json" }),
+            ...headers,
+        },
+        cache: "no-store",
+        credentials: "omit", // or the browser would ask for a password itself when the token is refused
+        signal: AbortSignal.timeout(PATIENCE_MS),
+    });
+    const answer = parse(text);
+    if (response.ok && answer)
+        return answer;
+    const message = answer?.error?.message ?? `the server's answer has the HTTP status ${response.status}, and no reason`;
+    throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z]* )/, letter => letter.toUpperCase()));
+}
+
+// ---- Notes. A filter has query, bbox, datetime and tags. Each result is { notes, more }; more() gives the next one. ----
+
+const LIMIT_MAX = 1000;
+const FIRST_MATCHES = 50;
+
+async function list(filter, after, before = []) {
+    const tags = Object.fromEntries([...filter.tags].map(([name, value]) => [`tag.${name}`, value]));
+    const parameters = { bbox: filter.bbox, datetime: filter.datetime, limit: LIMIT_MAX, after, revision: written };
+    const answer = await ask("GET", `/v1/memories?${new URLSearchParams(tags)}`, { parameters });
+    const next = answer.links?.find(link => link.rel === "next");
+    return {
+        notes: [...before, ...answer.memories],
+        more: next && (shown => list(filter, new URL(next.href).searchParams.get("after"), shown)),
+    };
+}
+
+async function search(filter, limit) {
+    const body = { ...filter, tags: filter.tags.size ? Object.fromEntries(filter.tags) : undefined, limit };
+    const { memories } = await ask("POST", "/v1/search", { body, parameters: { revision: written } });
+    const isCut = memories.length === limit;
+    return {
+        notes: memories,
+        isCut,
+        more: isCut && limit < LIMIT_MAX && (() => search(filter, Math.min(4 * limit, LIMIT_MAX))),
+    };
+}
+
+export function findNotes(filter) {
+    return filter.query ? search(filter, FIRST_MATCHES) : list(filter);
+}
+
+// Returns the note with its id and revision.
+export async function addNote(note) {
+    const answer = await ask("POST", "/v1/memories", { body: { memories: [note] } });
+    written = answer.revision;
+    return { ...note, ...answer.memories[0] };
+}
+
+// Fails if somebody has changed the note since it was loaded.
+export async function deleteNote(note) {
+    const headers = { "If-Match": `"${note.revision}"` };
+    written = (await ask("DELETE", `/v1/memories/${encodeURIComponent(note.id)}`, { headers })).revision;
+}

@@ -1,0 +1,282 @@
+// main.js - the page of notes: asks for those that the form and the map's view describe, and keeps list and map in step
+
+import { deleteNote, findNotes } from "./api.js";
+import { Editor } from "./editor.js";
+import { NoteList, makeChip } from "./list.js";
+import { NoteMap } from "./map.js";
+import { signIn } from "./session.js";
+
+const $ = id => document.getElementById(id);
+
+const MAP_REST_MS = 250; // how long the map has to rest before the notes in its view are loaded
+
+const tags = new Map(); // to filter by
+let filter = null; // of what is shown
+let result = { notes: [] };
+let selected = null;
+let lastRequest = 0; // the answers to earlier ones are dropped
+let mapTimer;
+let list, map, editor, mayWrite;
+
+// ---- What is asked for ----
+
+// The days are those of this time zone.
+function readPeriod() {
+    const instant = (field, time) => (field.value ? new Date(`${field.value}T${time}`).toISOString() : "..");
+    const period = `${instant($("from"), "00:00")}/${instant($("to"), "23:59:59.999")}`;
+    return period === "../.." ? undefined : period;
+}
+
+function readFilter() {
+    return {
+        query: $("query").value.trim() || undefined,
+        bbox: $("in-view").checked ? map.bbox : undefined,
+        datetime: readPeriod(),
+        tags: new Map(tags),
+    };
+}
+
+function isNarrowed() {
+    return Boolean(filter.query || filter.bbox || filter.datetime || filter.tags.size);
+}
+
+function showTagFilters() {
+    $("tag-filters").replaceChildren(...[...tags].map(([name, value]) => {
+        const chip = makeChip(name, value);
+        chip.classList.add("active");
+        chip.ariaLabel = `Remove the filter ${chip.textContent}`;
+        chip.append(" ×");
+        chip.addEventListener("click", () => {
+            tags.delete(name);
+            $("query").focus();
+            search();
+        });
+        return chip;
+    }));
+}
+
+// ---- What is shown ----
+
+function summarize() {
+    const { notes, more, isCut, order } = result, count = notes.length.toLocaleString();
+    if (filter.query)
+        return isCut ? `The ${count} best matches` : notes.length === 1 ? "1 match" : `${count} matches`;
+    if (more)
+        return `The first ${count} notes, by id`;
+    return notes.length === 1 ? "1 note" : `${count} notes${notes.length && order ? `, ${order}` : ""}`;
+}
+
+function showEmptiness() {
+    const first = mayWrite ? "Add the first one, or let an agent remember something." : "This token may read, but not add any.";
+    $("empty").hidden = result.notes.length > 0;
+    $("empty-title").textContent = isNarrowed() ? "Nothing found" : "No notes yet";
+    $("empty-advice").textContent = isNarrowed() ? "Try other words, a longer time or a wider view." : first;
+}
+
+function select(note) {
+    selected = note;
+    list.select(note);
+    map?.select(note);
+}
+
+function show(news = "") {
+    list.show(result.notes);
+    map?.show(result.notes);
+    select(result.notes.find(note => note.id === selected?.id) ?? null);
+    showEmptiness();
+    $("failure").hidden = true;
+    $("more").hidden = !result.more;
+    $("summary").textContent = news + summarize();
+}
+
+// What was loaded before stays only if it belongs to the same search.
+function showFailure(error, keepsNotes) {
+    if (!keepsNotes)
+        result = { notes: [] };
+    show();
+    $("summary").textContent = keepsNotes ? summarize() : "";
+    $("empty").hidden = true;
+    $("failure").hidden = false;
+    $("failure-message").textContent = error.message;
+}
+
+// The server lists by id. If that is all there is, the order of time is of more use.
+function sortByTime(found) {
+    const begin = note => Date.parse(note.time?.split("/").find(part => part && part !== "..")) || -Infinity;
+    const notes = [...found.notes].sort((a, b) => begin(b) - begin(a) || b.revision - a.revision);
+    return { notes, order: "latest first" };
+}
+
+// Returns whether the answer is shown.
+async function load(find, { keepsNotes }) {
+    const request = ++lastRequest;
+    $("results").classList.add("loading");
+    $("summary").textContent = "Loading…";
+    $("failure-message").textContent = "";
+    const [found, error] = await find().then(value => [value], reason => [null, reason]);
+    if (request !== lastRequest)
+        return false;
+    $("results").classList.remove("loading");
+    if (error) {
+        showFailure(error, keepsNotes);
+        return false;
+    }
+    result = found;
+    show();
+    return true;
+}
+
+async function search() {
+    if (!$("search").checkValidity())
+        return;
+    filter = readFilter();
+    showTagFilters();
+    $("clear").hidden = !isNarrowed();
+    const asked = filter;
+    const find = () => findNotes(asked).then(found => (asked.query || found.more ? found : sortByTime(found)));
+    if (!await load(find, { keepsNotes: false }))
+        return;
+    $("list").scrollTop = 0;
+    if (!asked.bbox)
+        map?.fit();
+}
+
+async function loadMore() {
+    const { notes, more } = result;
+    if ($("results").classList.contains("loading") || !await load(() => more(notes), { keepsNotes: true }))
+        return;
+    const first = result.notes[notes.length] ?? result.notes.at(-1);
+    if (first)
+        list.focus(first);
+}
+
+// ---- Changes ----
+
+function showAdded(note) {
+    result.notes = [note, ...result.notes];
+    selected = note;
+    show("Note saved. ");
+    map?.revealSelected();
+    list.focus(note);
+}
+
+function showDeleted(note) {
+    const index = result.notes.findIndex(other => other.id === note.id);
+    result.notes = result.notes.filter(other => other.id !== note.id);
+    selected = result.notes[index] ?? result.notes.at(-1) ?? null;
+    show("Note deleted. ");
+    if (selected)
+        list.focus(selected);
+    else
+        $("query").focus();
+}
+
+function askToDelete(note) {
+    $("confirm-text").textContent = note.text;
+    $("confirm-error").textContent = "";
+    $("delete").onclick = async () => {
+        if ($("confirm").ariaBusy === "true")
+            return;
+        $("confirm").ariaBusy = "true";
+        try {
+            await deleteNote(note);
+            $("confirm").close();
+            showDeleted(note);
+        } catch (error) {
+            $("confirm-error").textContent = error.message;
+        } finally {
+            $("confirm").ariaBusy = "false";
+        }
+    };
+    $("confirm").showModal();
+}
+
+// ---- The parts ----
+
+function makeList() {
+    return new NoteList({
+        select(note) {
+            select(note);
+            map?.revealSelected();
+        },
+        zoom: note => map.fit(note),
+        tag(name, value) {
+            tags.set(name, value);
+            search();
+            $("tag-filters").lastElementChild?.focus();
+        },
+        remove: mayWrite ? askToDelete : null,
+    });
+}
+
+function makeMap() {
+    return new NoteMap({
+        click(position, note) {
+            if (editor.isOpen)
+                return editor.setPlace(position);
+            select(note);
+            if (note)
+                list.scrollTo(note);
+        },
+        move() {
+            clearTimeout(mapTimer);
+            mapTimer = setTimeout(() => $("in-view").checked && !editor.isOpen && search(), MAP_REST_MS);
+        },
+    });
+}
+
+function makeEditor() {
+    return new Editor({
+        toggle(isOpen) {
+            $("notes").classList.toggle("editing", isOpen);
+            select(null);
+        },
+        place: position => map?.setDraft(position),
+        saved: showAdded,
+    });
+}
+
+function clear() {
+    $("search").reset();
+    $("to").min = "";
+    $("in-view").checked = false;
+    tags.clear();
+    $("query").focus();
+    search();
+}
+
+function listen() {
+    $("search").addEventListener("submit", event => {
+        event.preventDefault();
+        search();
+    });
+    $("from").addEventListener("change", () => { $("to").min = $("from").value; });
+    for (const id of ["from", "to", "in-view"])
+        $(id).addEventListener("change", search);
+    $("clear").addEventListener("click", clear);
+    $("more").addEventListener("click", loadMore);
+    $("retry").addEventListener("click", () => {
+        $("query").focus();
+        search();
+    });
+    $("keep").addEventListener("click", () => $("confirm").close());
+    addEventListener("keydown", event => {
+        if (event.key !== "/" || event.target.matches("input:not([type=checkbox]), textarea"))
+            return;
+        event.preventDefault();
+        $("query").select();
+        $("query").focus();
+    });
+}
+
+mayWrite = (await signIn()).right === "write";
+$("add").hidden = !mayWrite;
+$("notes").classList.toggle("without-map", !window.L);
+$("notes").hidden = false;
+list = makeList();
+editor = makeEditor();
+map = window.L && makeMap();
+listen();
+if (matchMedia("(pointer: fine)").matches) // a telephone's keyboard would cover the notes
+    $("query").focus();
+search();

@@ -1,0 +1,95 @@
+// session.js - signing in and out. The token lies in sessionStorage, which is one tab's and ends with it.
+
+import { ask, useCredentials } from "./api.js";
+
+const KEY = "memories.credentials";
+const $ = id => document.getElementById(id);
+
+// A browser that is set to store nothing throws; the token then lasts until the page is left.
+function withStorage(action) {
+    try {
+        return action(sessionStorage);
+    } catch {
+        return null;
+    }
+}
+
+// Takes #token=…&space=… out of the address, and of the tab's history.
+function takeFragment() {
+    const fragment = new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B"));
+    if (!fragment.has("token"))
+        return null;
+    history.replaceState(null, "", location.pathname);
+    return { token: fragment.get("token"), space: fragment.get("space") ?? "" };
+}
+
+function showForm({ token = "", space = "" }, message = "") {
+    $("token").value = token;
+    $("space").value = space;
+    $("insecure").hidden = isSecureContext;
+    $("welcome").hidden = false;
+    $("sign-in-error").textContent = message;
+    $("token").focus();
+}
+
+async function check({ token, space }) {
+    if (!/^[!-~]+$/.test(token))
+        throw new Error("A token has only ASCII letters, digits and signs, and no spaces.");
+    useCredentials(token, space);
+    return ask("GET", "/v1/token");
+}
+
+// Returns what the token may do, or null after it has told why not.
+async function tryCredentials(credentials) {
+    $("sign-in-error").textContent = "";
+    $("sign-in").ariaBusy = "true";
+    try {
+        const grant = await check(credentials);
+        withStorage(storage => storage.setItem(KEY, JSON.stringify(credentials)));
+        return grant;
+    } catch (error) {
+        if (error.status === 401)
+            withStorage(storage => storage.removeItem(KEY));
+        showForm(error.status === 401 ? { space: credentials.space } : credentials, error.message);
+        return null;
+    } finally {
+        $("sign-in").ariaBusy = "false";
+    }
+}
+
+function nextSubmission() {
+    return new Promise(resolve => $("sign-in").addEventListener("submit", () =>
+        resolve({ token: $("token").value.trim(), space: $("space").value.trim() }), { once: true }));
+}
+
+// A new page has none of the notes.
+function signOut() {
+    withStorage(storage => storage.removeItem(KEY));
+    location.reload();
+}
+
+async function firstGrant() {
+    const linked = takeFragment();
+    const known = linked ?? withStorage(storage => JSON.parse(storage.getItem(KEY)));
+    // A link must not send its token unencrypted before the person has seen the warning.
+    if (known && (isSecureContext || !linked))
+        return tryCredentials(known);
+    showForm(known ?? {});
+    return null;
+}
+
+// Waits until the server has taken a token. Returns { right, space }.
+export async function signIn() {
+    $("sign-in").addEventListener("submit", event => event.preventDefault());
+    $("sign-out").addEventListener("click", signOut);
+    addEventListener("hashchange", () => location.hash.includes("token=") && location.reload());
+    let grant = await firstGrant();
+    while (!grant)
+        grant = await tryCredentials(await nextSubmission());
+    $("token").value = "";
+    $("welcome").hidden = true;
+    $("space-name").textContent = `Space: ${grant.space}`;
+    $("read-only").hidden = grant.right !== "read";
+    $("account").hidden = false;
+    return grant;
+}
