@@ -31,14 +31,14 @@ EMBED_FILE(page_main_js, "server/page/ui/main.js");
 EMBED_FILE(page_map_js, "server/page/ui/map.js");
 EMBED_FILE(page_session_js, "server/page/ui/session.js");
 
-/* What the build has not found is served as an empty file, and the page does without it. */
+/* A comment stands in for what the build has not found, and the page does without it. */
 #ifndef LEAFLET_SCRIPT
-#define LEAFLET_SCRIPT "/dev/null"
-#define LEAFLET_STYLE "/dev/null"
-#define LEAFLET_LICENSE "/dev/null"
+#define LEAFLET_SCRIPT "server/page/ui/missing"
+#define LEAFLET_STYLE "server/page/ui/missing"
+#define LEAFLET_LICENSE "server/page/ui/missing"
 #endif
 #ifndef OUTLINES
-#define OUTLINES "/dev/null"
+#define OUTLINES "server/page/ui/missing"
 #endif
 EMBED_FILE(page_leaflet_js, LEAFLET_SCRIPT);
 EMBED_FILE(page_leaflet_css, LEAFLET_STYLE);

@@ -1,6 +1,6 @@
 server_sources += %D%/page.c
 page_files = %D%/ui/api.js %D%/ui/basemap.js %D%/ui/editor.js %D%/ui/icon.svg %D%/ui/index.html %D%/ui/list.js \
-	%D%/ui/main.js %D%/ui/map.js %D%/ui/notes.css %D%/ui/session.js %D%/ui/theme.css
+	%D%/ui/main.js %D%/ui/map.js %D%/ui/missing %D%/ui/notes.css %D%/ui/session.js %D%/ui/theme.css
 EXTRA_DIST += $(page_files) %D%/outlines.py
 
 # What is built in from other packages, where configure has found it.

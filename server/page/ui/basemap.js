@@ -115,7 +115,7 @@ function paintTile(world, tile) {
     return canvas;
 }
 
-// A server that was built without outlines sends an empty file. The notes then lie on a plain grid.
+// A server that was built without outlines sends no JSON. The notes then lie on a plain grid.
 async function loadOutlines() {
     try {
         return await (await fetch("/ui/outlines.json")).json();
