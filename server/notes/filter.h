@@ -6,6 +6,7 @@
 #include "server/notes/place.h"
 
 #define LIMIT_MAX 1000
+#define QUERY_LIMIT_DEFAULT 10
 
 /* It owns nothing. Conditions that are NULL, or none, let all notes pass. */
 struct filter {

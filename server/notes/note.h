@@ -8,11 +8,13 @@
 
 #include "server/base/arena.h"
 #include "server/base/buffer.h"
+#include "server/base/json_reader.h"
 #include "server/base/problem.h"
 
 #define NOTE_ID_BYTES_MAX 256
 #define NOTE_BYTES_MAX ((size_t)64 << 10) /* text, place and tags together */
-#define NOTE_TAGS_MAX 32
+#define NOTE_TAGS_MAX 64
+#define NOTE_NAME_BYTES_MAX 256 /* of a tag and of a model */
 #define NOTE_DIMENSIONS_MAX 4096
 #define DEFAULT_SPACE "default"
 
@@ -44,13 +46,24 @@ struct note {
  * parts lie in the arena. Its space stays NULL, as does an id that is not given. */
 int note_parse(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem);
 
+/* The same for the next value of a longer text. An error of syntax is left to json_reader_finish. */
+int note_read(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem);
+
+/* For notes that are put together otherwise. An id is 1 to NOTE_ID_BYTES_MAX of UTF-8 without control characters. */
+int note_check_id(const char *id, struct problem *problem);
+int note_check_size(const struct note *note, struct problem *problem);
+
 /* Gives a note without an id a new one. */
 int note_ensure_id(struct note *note, struct arena *arena, struct problem *problem);
 
 enum note_vector { VECTOR_LEFT_OUT, VECTOR_AS_NUMBERS, VECTOR_AS_BASE64 };
 
-/* Adds the members of the note's JSON object, without the braces. note_parse reads them back unchanged. */
+/* Adds the members of the note's JSON object, without the braces. note_parse reads them back unchanged. Space and
+ * revision are not among them, and the model goes with the vector. */
 void note_write_members(struct buffer *buffer, const struct note *note, enum note_vector vector);
+
+/* How many bytes note_write_members adds with VECTOR_AS_BASE64. `scratch` is overwritten; check it for failure. */
+size_t note_written_bytes(const struct note *note, struct buffer *scratch);
 
 /* Whether a space may have this name: 1 to 63 of a-z, A-Z, 0-9, ".", "_", "@" and "-". */
 bool space_is_name(const char *name);

@@ -1,3 +1,15 @@
+server_sources += %D%/feature.c
+server_sources += %D%/feature.h
+server_sources += %D%/filter.c
 server_sources += %D%/filter.h
+server_sources += %D%/geometry.c
+server_sources += %D%/geometry.h
+server_sources += %D%/members.c
+server_sources += %D%/members.h
+server_sources += %D%/note.c
 server_sources += %D%/note.h
+server_sources += %D%/period.c
+server_sources += %D%/place.c
 server_sources += %D%/place.h
+server_sources += %D%/vector.c
+server_sources += %D%/vector.h

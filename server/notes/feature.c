@@ -1,0 +1,219 @@
+/* feature.c - a note as a GeoJSON Feature, see feature.h */
+#include "server/notes/feature.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <strings.h>
+
+#include "server/notes/geometry.h"
+#include "server/notes/members.h"
+#include "server/notes/vector.h"
+
+#define TAG_PREFIX "tag."
+
+enum { ID, TEXT, TIME, TAGS, VECTOR, MODEL, REVISION, PROPERTY_COUNT };
+static const char *const property_names[PROPERTY_COUNT] = {
+    "id", "text", "time", "tags", "vector", "model", "revision"
+};
+
+enum { TYPE, FEATURE_ID, GEOMETRY, PROPERTIES, CRS, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "type", "id", "geometry", "properties", "crs" };
+
+/* ---- Reading ---- */
+
+struct reading {
+    struct json_reader *reader;
+    struct arena *arena;
+    struct note *note;
+    struct problem *problem;
+    bool has_type;
+    const char *feature_id; /* often only the number of a row, so a property "id" goes before it */
+    struct tag_list tags;
+};
+
+/* Tables have an empty string where a cell is empty. */
+static bool take_empty_string(struct json_reader *reader)
+{
+    struct json_reader ahead = *reader;
+    struct json_span string;
+    if (!json_reader_string(&ahead, &string) || string.length)
+        return false;
+    *reader = ahead;
+    return true;
+}
+
+static int read_tag(struct reading *reading, struct json_span name)
+{
+    enum json_kind kind = json_reader_peek(reading->reader);
+    if (kind == JSON_KIND_ARRAY || kind == JSON_KIND_OBJECT)
+        return problem_invalid(reading->problem, NULL,
+                               "%s can't become a tag; leave the property out, as ogr2ogr does with -select",
+                               json_kind_name(kind));
+    size_t prefix = strlen(TAG_PREFIX);
+    if (name.length > prefix && !memcmp(name.bytes, TAG_PREFIX, prefix))
+        name = (struct json_span){ name.bytes + prefix, name.length - prefix };
+    return tag_list_read_one(&reading->tags, name, reading->reader, reading->arena, reading->problem);
+}
+
+static int read_property(struct reading *reading, size_t property, struct json_span name)
+{
+    struct json_reader *reader = reading->reader;
+    struct note *note = reading->note;
+    if (json_reader_null(reader) || (property < PROPERTY_COUNT && take_empty_string(reader)))
+        return 0;
+    switch (property) {
+    case ID:
+        return member_read_id(reader, reading->arena, &note->id, reading->problem);
+    case TEXT:
+        return member_read_scalar(reader, reading->arena, &note->text, reading->problem);
+    case TIME:
+        return member_read_time(reader, reading->arena, &note->time, &note->period, reading->problem);
+    case TAGS:
+        return json_reader_peek(reader) == JSON_KIND_OBJECT
+                   ? tag_list_read(&reading->tags, reader, reading->arena, reading->problem)
+                   : read_tag(reading, name);
+    case VECTOR:
+        return vector_read(reader, reading->arena, &note->vector, &note->dimensions, reading->problem);
+    case MODEL:
+        return member_read_scalar(reader, reading->arena, &note->model, reading->problem);
+    case REVISION:
+        json_reader_skip(reader, NULL);
+        return 0;
+    default:
+        return read_tag(reading, name);
+    }
+}
+
+/* Without a vector, "model" is a property like any other: that of a pump, perhaps. */
+static int settle_model(struct reading *reading)
+{
+    const char *model = reading->note->model;
+    if (!*model)
+        return 0;
+    if (reading->note->vector)
+        return name_check(model, "a model's name", NOTE_NAME_BYTES_MAX, reading->problem);
+    reading->note->model = "";
+    return tag_list_add(&reading->tags, property_names[MODEL], model, reading->problem);
+}
+
+static int read_properties(struct reading *reading)
+{
+    uint32_t seen = 0;
+    size_t property;
+    if (!json_reader_enter(reading->reader, JSON_KIND_OBJECT))
+        return member_mismatch(reading->reader, "an object", reading->problem);
+    for (struct json_span name; json_reader_member(reading->reader, &name);)
+        if (member_find(name, property_names, PROPERTY_COUNT, &seen, &property, reading->problem) ||
+            read_property(reading, property, name))
+            return problem_within(reading->problem, "%.*s", SPAN_SHOWN(name));
+    return settle_model(reading) ? problem_within(reading->problem, "model") : 0;
+}
+
+static int not_a_feature(struct problem *problem)
+{
+    return problem_invalid(problem, NULL, "a GeoJSON object of the type \"Feature\" is expected");
+}
+
+static int read_member(struct reading *reading, size_t member)
+{
+    struct json_reader *reader = reading->reader;
+    struct json_span type;
+    if (json_reader_null(reader))
+        return 0;
+    switch (member) {
+    case TYPE:
+        reading->has_type = json_reader_string(reader, &type) && json_span_is(type, "Feature");
+        return reading->has_type ? 0 : not_a_feature(reading->problem);
+    case FEATURE_ID:
+        return member_read_id(reader, reading->arena, &reading->feature_id, reading->problem);
+    case GEOMETRY:
+        return geometry_read(reader, reading->arena, &reading->note->place, reading->problem);
+    case PROPERTIES:
+        return read_properties(reading);
+    case CRS:
+        return geometry_check_crs(reader, reading->problem);
+    default: /* "bbox", and foreign members: RFC 7946, section 6.1 */
+        json_reader_skip(reader, NULL);
+        return 0;
+    }
+}
+
+int feature_read(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem)
+{
+    struct reading reading = { .reader = reader, .arena = arena, .note = note, .problem = problem };
+    uint32_t seen = 0;
+    size_t member;
+    *note = (struct note){ .text = "", .model = "" };
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return not_a_feature(problem);
+    for (struct json_span name; json_reader_member(reader, &name);)
+        if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) || read_member(&reading, member))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    if (reader->error)
+        return json_reader_finish(reader, 0, problem);
+    if (!reading.has_type)
+        return not_a_feature(problem);
+    if (!note->id)
+        note->id = reading.feature_id;
+    int status = tag_list_keep(&reading.tags, arena, &note->tags, &note->tag_count, problem);
+    return status ? status : note_check_size(note, problem);
+}
+
+/* ---- Writing ---- */
+
+/* Up to the first property. */
+static void write_head(struct buffer *buffer, const struct note *note)
+{
+    buffer_add(buffer, "\"type\":\"Feature\",\"id\":");
+    buffer_add_string(buffer, note->id);
+    buffer_add(buffer, ",\"geometry\":");
+    buffer_add(buffer, note->place ? note->place : "null");
+    buffer_add(buffer, ",\"properties\":{");
+}
+
+void feature_write_members(struct buffer *buffer, const struct note *note)
+{
+    struct note properties = *note;
+    properties.place = NULL;
+    write_head(buffer, note);
+    note_write_members(buffer, &properties, VECTOR_AS_NUMBERS);
+    buffer_printf(buffer, ",\"revision\":%" PRId64 "}", note->revision);
+}
+
+/* A GIS does not tell "Time" from "time". */
+static bool needs_prefix(const char *name)
+{
+    for (size_t i = 0; i < PROPERTY_COUNT; i++)
+        if (!strcasecmp(name, property_names[i]))
+            return true;
+    return !strncmp(name, TAG_PREFIX, strlen(TAG_PREFIX));
+}
+
+static void write_field(struct buffer *buffer, const char *name, const char *value)
+{
+    AUTO_BUFFER struct buffer prefixed = { 0 };
+    if (needs_prefix(name))
+        buffer_printf(&prefixed, TAG_PREFIX "%s", name);
+    buffer->failed |= prefixed.failed;
+    buffer_add(buffer, ",");
+    buffer_add_string(buffer, prefixed.length ? prefixed.data : name);
+    buffer_add(buffer, ":");
+    buffer_add_string(buffer, value);
+}
+
+void feature_write_flat_members(struct buffer *buffer, const struct note *note, const char *const *tag_names,
+                                size_t tag_name_count)
+{
+    write_head(buffer, note);
+    note_write_members(buffer, &(struct note){ .id = note->id, .text = note->text }, VECTOR_LEFT_OUT);
+    buffer_add(buffer, ",\"time\":");
+    buffer_add_string(buffer, note->time);
+    buffer_printf(buffer, ",\"revision\":%" PRId64, note->revision);
+    for (size_t i = 0, own = 0; i < tag_name_count; i++) {
+        while (own < note->tag_count && strcmp(note->tags[own].name, tag_names[i]) < 0)
+            own++;
+        bool has_it = own < note->tag_count && !strcmp(note->tags[own].name, tag_names[i]);
+        write_field(buffer, tag_names[i], has_it ? note->tags[own].value : NULL);
+    }
+    buffer_add(buffer, "}");
+}

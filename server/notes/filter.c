@@ -1,0 +1,157 @@
+/* filter.c - reads boxes and searches, see filter.h */
+#include "server/notes/filter.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "server/notes/geometry.h"
+#include "server/notes/members.h"
+#include "server/notes/vector.h"
+
+#define BOX_NUMBERS 4
+#define BOX_NUMBERS_WITH_HEIGHTS 6
+
+/* ---- Boxes ---- */
+
+static int not_a_box(struct problem *problem)
+{
+    return problem_invalid(problem, NULL,
+                           "a box is 4 numbers: west,south,east,north; or 6: west,south,lowest,east,north,highest");
+}
+
+static int box_of_numbers(const double *numbers, size_t count, struct box *box, struct problem *problem)
+{
+    if (count != BOX_NUMBERS && count != BOX_NUMBERS_WITH_HEIGHTS)
+        return not_a_box(problem);
+    *box = (struct box){ numbers[0], numbers[1], numbers[count / 2], numbers[count / 2 + 1] };
+    if (!geometry_fit_degrees(&box->west, 180) || !geometry_fit_degrees(&box->east, 180))
+        return problem_invalid(problem, NULL,
+                               "west (%g) and east (%g) must be from -180 to 180; across 180°, west is the greater one",
+                               box->west, box->east);
+    if (!geometry_fit_degrees(&box->south, 90) || !geometry_fit_degrees(&box->north, 90) || box->south > box->north)
+        return problem_invalid(problem, NULL,
+                               "south (%g) and north (%g) must be from -90 to 90, and south not the greater one; the "
+                               "order is west,south,east,north",
+                               box->south, box->north);
+    return 0;
+}
+
+int box_parse(const char *text, struct box *box, struct problem *problem)
+{
+    double numbers[BOX_NUMBERS_WITH_HEIGHTS];
+    for (size_t count = 0; count < BOX_NUMBERS_WITH_HEIGHTS; text++) {
+        char *end;
+        numbers[count++] = strtod(text, &end);
+        if (end == text || end > text + strspn(text, " +-.0123456789eE")) /* strtod takes "nan" and "0x1" too */
+            break;
+        text = end + strspn(end, " ");
+        if (!*text)
+            return box_of_numbers(numbers, count, box, problem);
+        if (*text != ',')
+            break;
+    }
+    return not_a_box(problem);
+}
+
+static int read_box(struct json_reader *reader, struct arena *arena, struct box *box, struct problem *problem)
+{
+    if (json_reader_peek(reader) == JSON_KIND_STRING) {
+        const char *text;
+        int status = member_read_text(reader, arena, &text, problem);
+        return status ? status : box_parse(text, box, problem);
+    }
+    double numbers[BOX_NUMBERS_WITH_HEIGHTS];
+    size_t count = 0;
+    if (!json_reader_enter(reader, JSON_KIND_ARRAY))
+        return not_a_box(problem);
+    while (json_reader_item(reader))
+        if (count == BOX_NUMBERS_WITH_HEIGHTS || !json_reader_double(reader, &numbers[count++]))
+            return not_a_box(problem);
+    return box_of_numbers(numbers, count, box, problem);
+}
+
+/* ---- Searches ---- */
+
+enum { QUERY, VECTOR, MODEL, BBOX, DATETIME, TAGS, LIMIT, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = {
+    "query", "vector", "model", "bbox", "datetime", "tags", "limit"
+};
+
+static int read_any_text(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem)
+{
+    struct json_span string;
+    if (!json_reader_string(reader, &string))
+        return member_mismatch(reader, "a string", problem);
+    return (*text = json_span_text(string, arena, NULL)) ? 0 : problem_no_memory(problem);
+}
+
+static int read_limit(struct json_reader *reader, size_t *limit, struct problem *problem)
+{
+    double value;
+    if (!json_reader_double(reader, &value) || value < 1 || value != floor(value))
+        return problem_invalid(problem, NULL, "a whole number from 1 to %d is expected", LIMIT_MAX);
+    *limit = value < LIMIT_MAX ? (size_t)value : LIMIT_MAX;
+    return 0;
+}
+
+static int read_condition(size_t member, struct json_reader *reader, struct arena *arena, struct filter *filter,
+                          struct problem *problem)
+{
+    if (member == BBOX) {
+        struct box *box = arena_take(arena, 1, sizeof *box);
+        filter->box = box;
+        return box ? read_box(reader, arena, box, problem) : problem_no_memory(problem);
+    }
+    if (member == DATETIME) {
+        struct period *period = arena_take(arena, 1, sizeof *period);
+        const char *text;
+        filter->period = period;
+        return period ? member_read_time(reader, arena, &text, period, problem) : problem_no_memory(problem);
+    }
+    struct tag_list list = { 0 };
+    int status = tag_list_read(&list, reader, arena, problem);
+    return status ? status : tag_list_keep(&list, arena, &filter->tags, &filter->tag_count, problem);
+}
+
+static int read_member(size_t member, struct json_reader *reader, struct arena *arena, struct query *query,
+                       struct problem *problem)
+{
+    if (member == MEMBER_COUNT)
+        return problem_invalid(
+            problem, NULL, "a search has no such member; it has query, vector, model, bbox, datetime, tags and limit");
+    if (json_reader_null(reader))
+        return 0;
+    switch (member) {
+    case QUERY:
+        return read_any_text(reader, arena, &query->text, problem);
+    case VECTOR:
+        return vector_read(reader, arena, &query->vector, &query->dimensions, problem);
+    case MODEL:
+        return member_read_model(reader, arena, &query->model, problem);
+    case LIMIT:
+        return read_limit(reader, &query->limit, problem);
+    default:
+        return read_condition(member, reader, arena, &query->filter, problem);
+    }
+}
+
+static int read_query(struct json_reader *reader, struct arena *arena, struct query *query, struct problem *problem)
+{
+    uint32_t seen = 0;
+    size_t member;
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return member_mismatch(reader, "an object such as {\"query\": \"hail\"}", problem);
+    for (struct json_span name; json_reader_member(reader, &name);)
+        if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) ||
+            read_member(member, reader, arena, query, problem))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    return 0;
+}
+
+int query_parse(const char *json, size_t length, struct arena *arena, struct query *query, struct problem *problem)
+{
+    struct json_reader reader = json_reader_of(json, length);
+    *query = (struct query){ .model = "", .limit = QUERY_LIMIT_DEFAULT };
+    return json_reader_finish(&reader, read_query(&reader, arena, query, problem), problem);
+}

@@ -1,0 +1,163 @@
+/* members.c - reads the members that notes, features and searches have in common, see members.h */
+#include "server/notes/members.h"
+
+#include <string.h>
+
+#include "common/utf8.h"
+#include "server/notes/filter.h"
+
+int member_mismatch(struct json_reader *reader, const char *expected, struct problem *problem)
+{
+    return problem_invalid(problem, NULL, "%s is expected, not %s", expected, json_kind_name(json_reader_peek(reader)));
+}
+
+int member_find(struct json_span name, const char *const *names, size_t count, uint32_t *seen, size_t *index,
+                struct problem *problem)
+{
+    for (*index = 0; *index < count && !json_span_is(name, names[*index]);)
+        ++*index;
+    if (*index == count)
+        return 0;
+    if (*seen & 1u << *index)
+        return problem_invalid(problem, NULL, "this member comes twice; give it once");
+    *seen |= 1u << *index;
+    return 0;
+}
+
+static int keep_string(struct json_span string, struct arena *arena, const char **text, struct problem *problem)
+{
+    bool is_mended;
+    if (!(*text = json_span_text(string, arena, &is_mended)))
+        return problem_no_memory(problem);
+    if (is_mended)
+        return problem_invalid(problem, NULL,
+                               "the string has \\u0000 or half of a surrogate pair, which can't be stored; remove it");
+    return 0;
+}
+
+int member_read_text(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem)
+{
+    struct json_span string;
+    if (!json_reader_string(reader, &string))
+        return member_mismatch(reader, "a string", problem);
+    return keep_string(string, arena, text, problem);
+}
+
+int member_read_scalar(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem)
+{
+    enum json_kind kind = json_reader_peek(reader);
+    struct json_span value;
+    if (kind == JSON_KIND_STRING)
+        return member_read_text(reader, arena, text, problem);
+    if ((kind != JSON_KIND_NUMBER && kind != JSON_KIND_BOOLEAN) || !json_reader_skip(reader, &value))
+        return member_mismatch(reader, "a string, a number or a boolean", problem);
+    return (*text = arena_copy(arena, value.bytes, value.length)) ? 0 : problem_no_memory(problem);
+}
+
+/* C0, DEL and C1, in valid UTF-8. */
+static bool has_control_character(const char *text)
+{
+    for (const unsigned char *at = (const unsigned char *)text; *at; at++)
+        if (*at < ' ' || *at == 0x7F || (*at == 0xC2 && at[1] < 0xA0))
+            return true;
+    return false;
+}
+
+int name_check(const char *name, const char *what, size_t bytes_max, struct problem *problem)
+{
+    size_t bytes = strlen(name);
+    if (!bytes || bytes > bytes_max)
+        return problem_invalid(problem, NULL, "%s must have 1 to %zu bytes; this one has %zu", what, bytes_max, bytes);
+    if (!utf8_is_valid(name, bytes) || has_control_character(name))
+        return problem_invalid(problem, NULL, "%s must be UTF-8 without control characters", what);
+    return 0;
+}
+
+/* Tables with a column of real numbers write 17 as 17.0. */
+static int read_numeric_id(struct json_reader *reader, struct arena *arena, const char **id, struct problem *problem)
+{
+    int status = member_read_scalar(reader, arena, id, problem);
+    if (status)
+        return status;
+    size_t whole = strspn(*id, "-0123456789");
+    if ((*id)[whole] && strcmp(*id + whole, ".0"))
+        return problem_invalid(problem, NULL, "%.60s is not a whole number; give the id as a string", *id);
+    return (*id = arena_copy(arena, *id, whole)) ? 0 : problem_no_memory(problem);
+}
+
+int member_read_id(struct json_reader *reader, struct arena *arena, const char **id, struct problem *problem)
+{
+    int status = json_reader_peek(reader) == JSON_KIND_NUMBER ? read_numeric_id(reader, arena, id, problem)
+                                                              : member_read_text(reader, arena, id, problem);
+    return status ? status : name_check(*id, "an id", NOTE_ID_BYTES_MAX, problem);
+}
+
+int member_read_model(struct json_reader *reader, struct arena *arena, const char **model, struct problem *problem)
+{
+    int status = member_read_text(reader, arena, model, problem);
+    return status || !**model ? status : name_check(*model, "a model's name", NOTE_NAME_BYTES_MAX, problem);
+}
+
+int member_read_time(struct json_reader *reader, struct arena *arena, const char **time, struct period *period,
+                     struct problem *problem)
+{
+    if (json_reader_peek(reader) != JSON_KIND_STRING)
+        return member_mismatch(reader, "a string such as \"2026-05-03T14:00:00Z\"", problem);
+    int status = member_read_text(reader, arena, time, problem);
+    return status ? status : period_parse(*time, period, problem);
+}
+
+/* ---- Tags ---- */
+
+int tag_list_add(struct tag_list *list, const char *name, const char *value, struct problem *problem)
+{
+    int status = name_check(name, "a tag's name", NOTE_NAME_BYTES_MAX, problem);
+    if (status)
+        return status;
+    if (list->count == NOTE_TAGS_MAX)
+        return problem_invalid(problem, NULL, "there are more than %d tags; leave some out", NOTE_TAGS_MAX);
+    size_t at = list->count;
+    while (at && strcmp(list->tags[at - 1].name, name) >= 0)
+        at--;
+    if (at < list->count && !strcmp(list->tags[at].name, name))
+        return problem_invalid(problem, NULL, "this tag comes twice; a tag has one value");
+    memmove(&list->tags[at + 1], &list->tags[at], (list->count++ - at) * sizeof *list->tags);
+    list->tags[at] = (struct tag){ name, value };
+    return 0;
+}
+
+int tag_list_read_one(struct tag_list *list, struct json_span name, struct json_reader *reader, struct arena *arena,
+                      struct problem *problem)
+{
+    if (json_reader_null(reader))
+        return 0;
+    struct tag tag = { 0 };
+    int status = keep_string(name, arena, &tag.name, problem);
+    if (!status)
+        status = member_read_scalar(reader, arena, &tag.value, problem);
+    return status ? status : tag_list_add(list, tag.name, tag.value, problem);
+}
+
+int tag_list_read(struct tag_list *list, struct json_reader *reader, struct arena *arena, struct problem *problem)
+{
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return member_mismatch(reader, "an object such as {\"parcel\": \"17\"}", problem);
+    for (struct json_span name; json_reader_member(reader, &name);)
+        if (tag_list_read_one(list, name, reader, arena, problem))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    return 0;
+}
+
+int tag_list_keep(const struct tag_list *list, struct arena *arena, const struct tag **tags, size_t *count,
+                  struct problem *problem)
+{
+    *count = list->count;
+    *tags = NULL;
+    if (!list->count)
+        return 0;
+    struct tag *copy = arena_take(arena, list->count, sizeof *copy);
+    if (!copy)
+        return problem_no_memory(problem);
+    *tags = memcpy(copy, list->tags, list->count * sizeof *copy);
+    return 0;
+}

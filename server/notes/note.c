@@ -1,0 +1,203 @@
+/* note.c - a note as JSON, see note.h */
+#include "server/notes/note.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/random.h>
+#include <time.h>
+
+#include "common/hex.h"
+#include "server/notes/geometry.h"
+#include "server/notes/members.h"
+#include "server/notes/vector.h"
+
+#define SPACE_BYTES_MAX 63
+#define UUID_BYTES sizeof "01234567-89ab-cdef-0123-456789abcdef"
+
+/* ---- Reading ---- */
+
+/* Those from REVISION on are what the server adds to a note. They are ignored, so that an answer can be sent again. */
+enum { ID, TEXT, PLACE, TIME, TAGS, VECTOR, MODEL, REVISION, SCORE, FOUND_BY, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "id",     "text",  "place",    "time",  "tags",
+                                                        "vector", "model", "revision", "score", "found_by" };
+
+static int read_tags(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem)
+{
+    struct tag_list list = { 0 };
+    int status = tag_list_read(&list, reader, arena, problem);
+    return status ? status : tag_list_keep(&list, arena, &note->tags, &note->tag_count, problem);
+}
+
+static int read_member(size_t member, struct json_reader *reader, struct arena *arena, struct note *note,
+                       struct problem *problem)
+{
+    if (json_reader_null(reader))
+        return 0;
+    switch (member) {
+    case ID:
+        return member_read_id(reader, arena, &note->id, problem);
+    case TEXT:
+        return member_read_text(reader, arena, &note->text, problem);
+    case PLACE:
+        return geometry_read(reader, arena, &note->place, problem);
+    case TIME:
+        return member_read_time(reader, arena, &note->time, &note->period, problem);
+    case TAGS:
+        return read_tags(reader, arena, note, problem);
+    case VECTOR:
+        return vector_read(reader, arena, &note->vector, &note->dimensions, problem);
+    case MODEL:
+        return member_read_model(reader, arena, &note->model, problem);
+    default:
+        json_reader_skip(reader, NULL);
+        return 0;
+    }
+}
+
+static int unknown_member(struct json_span name, struct problem *problem)
+{
+    bool is_geojson = json_span_is(name, "type") || json_span_is(name, "geometry") || json_span_is(name, "features");
+    return problem_invalid(
+        problem, NULL, "a note has no member \"%.*s\"; it has id, text, place, time, tags, vector and model. %s",
+        SPAN_SHOWN(name),
+        is_geojson ? "Send GeoJSON to POST /v1/memories as application/geo+json" : "Put values of your own into tags");
+}
+
+int note_read(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem)
+{
+    uint32_t seen = 0;
+    size_t member;
+    *note = (struct note){ .model = "" };
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return member_mismatch(reader, "a note, such as {\"text\": \"Hail\"},", problem);
+    for (struct json_span name; json_reader_member(reader, &name);)
+        if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) ||
+            (member == MEMBER_COUNT ? unknown_member(name, problem)
+                                    : read_member(member, reader, arena, note, problem)))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    if (reader->error)
+        return json_reader_finish(reader, 0, problem);
+    if (!note->text)
+        return problem_invalid(problem, "text", "a note needs a text");
+    if (!note->vector)
+        note->model = "";
+    return note_check_size(note, problem);
+}
+
+int note_parse(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem)
+{
+    struct json_reader reader = json_reader_of(json, length);
+    return json_reader_finish(&reader, note_read(&reader, arena, note, problem), problem);
+}
+
+int note_check_id(const char *id, struct problem *problem)
+{
+    return name_check(id, "an id", NOTE_ID_BYTES_MAX, problem) ? problem_within(problem, "id") : 0;
+}
+
+int note_check_size(const struct note *note, struct problem *problem)
+{
+    size_t place_bytes = note->place ? strlen(note->place) : 0, bytes = strlen(note->text) + place_bytes;
+    for (size_t i = 0; i < note->tag_count; i++)
+        bytes += strlen(note->tags[i].name) + strlen(note->tags[i].value);
+    if (bytes <= NOTE_BYTES_MAX)
+        return 0;
+    return problem_set(
+        problem, 413, "too_large", "text, place and tags have %zu bytes, and may have %zu; %s", bytes, NOTE_BYTES_MAX,
+        place_bytes > bytes / 2 ? "simplify the shape, as ogr2ogr does with -simplify 0.01 -lco COORDINATE_PRECISION=5"
+                                : "divide the note into several");
+}
+
+/* A UUID of version 7 (RFC 9562, with the finer clock of its section 6.2): notes are listed as they were written, and
+ * the index of ids grows at its end. */
+int note_ensure_id(struct note *note, struct arena *arena, struct problem *problem)
+{
+    if (note->id)
+        return 0;
+    unsigned char random[8];
+    if (getrandom(random, sizeof random, 0) != sizeof random)
+        return problem_set(problem, 500, "no_randomness", "the server can't make an id (%s); give one",
+                           strerror(errno));
+    random[0] = 0x80 | (random[0] & 0x3F); /* the variant */
+    char digits[2 * sizeof random + 1], *id = arena_take(arena, UUID_BYTES, 1);
+    if (!id)
+        return problem_no_memory(problem);
+    hex_write(random, sizeof random, digits);
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    uint64_t ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+    uint64_t fraction = (uint64_t)now.tv_nsec % 1000000 * 0x1000 / 1000000;
+    snprintf(id, UUID_BYTES, "%08x-%04x-7%03x-%.4s-%.12s", (unsigned)(ms >> 16), (unsigned)(ms & 0xFFFF),
+             (unsigned)(fraction & 0xFFF), digits, digits + 4);
+    note->id = id;
+    return 0;
+}
+
+bool space_is_name(const char *name)
+{
+    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._@-");
+    return length && length <= SPACE_BYTES_MAX && !name[length];
+}
+
+/* ---- Writing ---- */
+
+static const char vector_label[] = ",\"vector\":";
+
+static void write_tags(struct buffer *buffer, const struct note *note)
+{
+    for (size_t i = 0; i < note->tag_count; i++) {
+        buffer_add(buffer, i ? "," : ",\"tags\":{");
+        buffer_add_string(buffer, note->tags[i].name);
+        buffer_add(buffer, ":");
+        buffer_add_string(buffer, note->tags[i].value);
+    }
+    if (note->tag_count)
+        buffer_add(buffer, "}");
+}
+
+static void write_model(struct buffer *buffer, const struct note *note)
+{
+    if (note->model && *note->model) {
+        buffer_add(buffer, ",\"model\":");
+        buffer_add_string(buffer, note->model);
+    }
+}
+
+void note_write_members(struct buffer *buffer, const struct note *note, enum note_vector vector)
+{
+    if (note->id) {
+        buffer_add(buffer, "\"id\":");
+        buffer_add_string(buffer, note->id);
+        buffer_add(buffer, ",");
+    }
+    buffer_add(buffer, "\"text\":");
+    buffer_add_string(buffer, note->text);
+    if (note->place) {
+        buffer_add(buffer, ",\"place\":");
+        buffer_add(buffer, note->place);
+    }
+    if (note->time) {
+        buffer_add(buffer, ",\"time\":");
+        buffer_add_string(buffer, note->time);
+    }
+    write_tags(buffer, note);
+    if (!note->vector || vector == VECTOR_LEFT_OUT)
+        return;
+    write_model(buffer, note);
+    buffer_add(buffer, vector_label);
+    if (vector == VECTOR_AS_BASE64)
+        vector_write_base64(buffer, note->vector, note->dimensions);
+    else
+        vector_write_numbers(buffer, note->vector, note->dimensions);
+}
+
+size_t note_written_bytes(const struct note *note, struct buffer *scratch)
+{
+    scratch->length = 0;
+    note_write_members(scratch, note, VECTOR_LEFT_OUT);
+    if (!note->vector)
+        return scratch->length;
+    write_model(scratch, note);
+    return scratch->length + strlen(vector_label) + vector_base64_bytes(note->dimensions);
+}
