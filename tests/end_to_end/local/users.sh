@@ -69,7 +69,9 @@ wait_until 20 is_run_by root
 expect 0 memories delete web
 
 has_names() { [ "$(sort "$data/shared/names" | xargs)" = "$1" ]; }
-accounts=$(cat /etc/passwd /etc/group)
+# This machine's, but for the user that rootless.sh has while it runs.
+list_accounts() { grep -hv '^memories[0-9][0-9]*:' /etc/passwd /etc/group; }
+accounts=$(list_accounts)
 for isolation in process namespace; do
     expect 0 memories deploy "$test_dir/web.yaml" --set isolation=$isolation
     data=$(echo "$MEMORIES_STATE_DIR"/local/*/nodes/node1/data)
@@ -108,7 +110,7 @@ for isolation in process namespace; do
     expect 0 memories update web --rollback
     contains "$(cat "$data/who")" memories-workload
 
-    equal "$(cat /etc/passwd /etc/group)" "$accounts"
+    equal "$(list_accounts)" "$accounts"
     expect 0 memories delete web
 done
 
