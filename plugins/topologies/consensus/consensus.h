@@ -48,17 +48,17 @@ int32_t revision_raise(struct memories_call *call, const char *file, int64_t now
 /* What is known about one member. Strings live until the slot returns. */
 struct member {
     const char *name;
-    const char *state;   /* of its node: "ready", "stopped", … */
-    const char *url;     /* "https://address:port", for people; NULL when the node has no address */
-    const char *base;    /* "https://name:port"; TLS checks the name */
-    const char *connect; /* "address:port" to connect to */
+    const char *state;    /* of its node: "ready", "stopped", … */
+    const char *url;      /* "https://address:port", for people; NULL when the node has no address */
+    const char *base;     /* "https://name:port"; TLS checks the name */
+    const char *connect;  /* "address:port" to connect to */
     const char *peer_url; /* "https://address:port" for the other members; NULL when the node has no address */
     bool answered;        /* it answered with its status; only then the fields below are set */
     bool healthy;         /* it has just served a linearizable read */
     bool learner;
     uint64_t id;
     uint64_t leader; /* 0: it knows none */
-    uint64_t term;
+    uint64_t term;   /* of the last entry that it has applied */
     uint64_t index;
     uint64_t applied;
     uint64_t db_size_bytes;
@@ -212,7 +212,8 @@ int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defrag
 
 /* join.c: adds the nodes that are not members yet, one at a time. *waiting: what to wait for; NULL: nothing. */
 int32_t cluster_join(struct cluster *cluster, const struct cluster_check *check, const char **waiting);
-/* The slot `status` with the reason "join": the nodes that the cluster counts as its members, if one of them can tell. */
+/* The slot `status` with the reason "join": the nodes that the cluster counts as its members, if one of them can tell.
+ */
 int32_t cluster_tell_listed(struct cluster *cluster);
 
 #endif

@@ -246,6 +246,17 @@ static json_object *status_until(const char *wanted, const char *other)
     }
 }
 
+/* etcd tells the term of the last entry that it has applied, so a new leader has the old one for a moment. */
+static void wait_for_term_after(int64_t term)
+{
+    for (int64_t deadline = clock_monotonic_ms() + PATIENCE_MS;; wait_ms(20)) {
+        AUTO_JSON json_object *now = status();
+        if (json_get_int(now, "term", 0) > term)
+            return;
+        ck_assert_msg(clock_monotonic_ms() < deadline, "no new term: %s", json_object_to_json_string(now));
+    }
+}
+
 static size_t index_of(const char *name)
 {
     for (size_t i = 0; i < NODES; i++)
@@ -319,8 +330,8 @@ START_TEST(a_cluster_forms_and_outlives_its_leader)
     kill_node(index_of(leader));
     AUTO_JSON json_object *after = status_until("degraded", leader);
     printf("new leader after %lld ms\n", (long long)(clock_monotonic_ms() - begin));
-    ck_assert_int_gt(json_get_int(after, "term", 0), json_get_int(whole, "term", 0));
     ck_assert_str_eq(json_get_string(member(after, index_of(leader)), "role"), "unreachable");
+    wait_for_term_after(json_get_int(whole, "term", 0));
 
     start_node(index_of(leader), false);
     AUTO_JSON json_object *again = converge();
