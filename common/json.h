@@ -111,6 +111,12 @@ static inline json_object *json_ensure_object(json_object *object, const char *k
     return value ? value : json_set_new_object(object, key);
 }
 
+static inline json_object *json_ensure_array(json_object *object, const char *key)
+{
+    json_object *value = json_get_array(object, key);
+    return value ? value : json_set_new_array(object, key);
+}
+
 /* value: NULL for JSON's null. */
 static inline int json_set_string(json_object *object, const char *key, const char *value)
 {

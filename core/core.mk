@@ -35,7 +35,8 @@ include core/trial/trial.mk
 
 noinst_LTLIBRARIES += core/libcore.la
 core_libcore_la_SOURCES = $(core_sources)
-core_libcore_la_CPPFLAGS = $(AM_CPPFLAGS) -DPLUGIN_DIRECTORY='"$(plugindir)"' -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'
+core_libcore_la_CPPFLAGS = $(AM_CPPFLAGS) -DPLUGIN_DIRECTORY='"$(plugindir)"' -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"' \
+	-DIMAGE_DIRECTORY='"$(imagedir)"'
 core_libcore_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS) $(YAML_CFLAGS) $(SQLITE_CFLAGS) $(CURL_CFLAGS) $(OPENSSL_CFLAGS)
 
 # Never unmapped: plugins, which stay in the process, keep pointers into it.
@@ -50,7 +51,7 @@ EXTRA_DIST += core/memories-core.map $(core_schemas)
 
 # A JSON Schema becomes a string that the library carries: core/schemas/a-b.json -> schema_a_b[] in core/schemas/a-b.json.c
 core_schema_sources = $(core_schemas:.json=.json.c)
-nodist_core_libcore_la_SOURCES += $(core_schema_sources) core/node/units.sh.c core/node/unit_logs.sh.c core/node/node_data.sh.c
+nodist_core_libcore_la_SOURCES += $(core_schema_sources) $(core_scripts:.sh=.sh.c)
 CLEANFILES += $(core_schema_sources)
 SUFFIXES = .json .json.c .sh .sh.c .py .py.c
 .json.json.c:
@@ -59,8 +60,9 @@ SUFFIXES = .json .json.c .sh .sh.c .py .py.c
 	  -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
 
 # A script that nodes run becomes one, too: core/node/node_data.sh -> script_node_data[]
-CLEANFILES += core/node/units.sh.c core/node/unit_logs.sh.c core/node/node_data.sh.c
-EXTRA_DIST += core/node/units.sh core/node/unit_logs.sh core/node/node_data.sh
+core_scripts = core/node/units.sh core/node/unit_logs.sh core/node/node_data.sh core/bootstrap/install_haproxy.sh
+CLEANFILES += $(core_scripts:.sh=.sh.c)
+EXTRA_DIST += $(core_scripts)
 .sh.sh.c:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
 	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@

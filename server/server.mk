@@ -13,6 +13,7 @@ include server/store/store.mk
 server_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS) -Wa,-I$(top_srcdir)
 server_libs = server/libserver.a $(MICROHTTPD_LIBS) $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
 noinst_LIBRARIES = server/libserver.a
+server_libserver_a_AR = $(AR) cr
 server_libserver_a_SOURCES = $(server_sources)
 server_libserver_a_CFLAGS = $(server_cflags)
 

@@ -1,4 +1,4 @@
-"""`launch %c NAME`: waits for a service's settings, and becomes its program.
+"""`launch %c NAME [STAND-IN…]`: waits for a service's settings, and becomes its program. The stand-in runs meanwhile.
 
 It comes first in the script, so that it does not pay for the imports of the server.
 """
@@ -6,22 +6,30 @@ import _signal  # type: ignore[import]
 import _socket
 import marshal
 import os
+import select
 import sys
 import time
 
 
-def launch(configuration: str, name: str) -> None:
+def launch(configuration: str, name: str, *stand_in: str) -> None:
     directory = os.open(configuration + "/shipping", os.O_PATH)  # A socket's path may have only 107 bytes.
+    child = 0
     while True:
         connection = _socket.socket(_socket.AF_UNIX)
+        is_heard = not connection.connect_ex(f"/proc/self/fd/{directory}/{name}.socket")
+        if stand_in and not child and not (is_heard and select.select([connection], [], [], 1)[0]):
+            _signal.signal(_signal.SIGCHLD, lambda *_: sys.exit(1))
+            child = os.posix_spawnp(stand_in[0], stand_in, os.environ)
         try:
-            connection.connect(f"/proc/self/fd/{directory}/{name}.socket")
             with open(connection.detach(), "rb") as answer:
                 command, environment = marshal.loads(answer.read())
             break
         except (OSError, EOFError):  # The receiver has not started yet, or has ended.
-            connection.close()
-            time.sleep(0.02)
+            time.sleep(0.2 if child else 0.02)
+    if child:
+        _signal.signal(_signal.SIGCHLD, _signal.SIG_DFL)
+        os.kill(child, _signal.SIGKILL)
+        os.waitpid(child, 0)
     become(command, environment)
 
 

@@ -7,6 +7,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/pki/client_links.h"
+#include "core/pki/tokens.h"
 #include "core/session/static_ips.h"
 #include "core/session/topology_request.h"
 
@@ -116,6 +117,13 @@ static int add_variables(struct environment *environment, json_object *given, me
 {
     json_each_member(given, name, json) {
         const char *value = json_object_is_type(json, json_type_string) ? json_object_get_string(json) : NULL;
+        if (value && !strncmp(value, SECRET_TOKEN, strlen(SECRET_TOKEN)) && is_variable(name)) {
+            /* One that is not on this machine is unset, so that no other deployment's is sent in its place. */
+            if (json_set_string(environment->variables, name,
+                                secrets_get(environment->session->secrets, value, NULL, NULL)))
+                return error_no_memory(error);
+            continue;
+        }
         AUTO_ERROR memories_error *problem = NULL;
         AUTO_FREE char *whole = !value                          ? NULL
                                 : !strncmp(value, "secret:", 7) ? path_of(environment, value, &problem)

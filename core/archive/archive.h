@@ -14,12 +14,14 @@
 #include "core/base/child.h"
 
 /* The words of a tar command that writes a directory to a file; "-" is its standard output. Left out are other file
- * systems that are mounted there, lost+found, and what an interrupted restoration has left (node_data.sh). */
-#define ARCHIVE_COMMAND(file, directory)                                                                               \
+ * systems that are mounted there, lost+found, and what an interrupted restoration has left (node_data.sh).
+ * `exclusion` is one more option --exclude. */
+#define ARCHIVE_COMMAND(file, directory) ARCHIVE_COMMAND_WITHOUT(file, directory, "--exclude=./lost+found")
+#define ARCHIVE_COMMAND_WITHOUT(file, directory, exclusion)                                                            \
     {                                                                                                                  \
         "tar", "--create", "--file", file, "--sparse", "--numeric-owner", "--one-file-system", "--acls", "--xattrs",   \
-            "--xattrs-include=*", "--exclude=./lost+found", "--exclude=./.memories-restore", "--directory", directory, \
-            ".", NULL                                                                                                  \
+            "--xattrs-include=*", "--exclude=./lost+found", "--exclude=./.memories-restore", exclusion, "--directory", \
+            directory, ".", NULL                                                                                       \
     }
 /* Runs such a command, on this machine or through a login, whose own failure has the exit code lost_code (0: none).
  * changes: NULL if files must not change while they are read; otherwise an array, which gets a text for those that did.

@@ -87,10 +87,10 @@ static int write_data(struct session *session, struct backup_output *output, mem
 /* ---- Files ---- */
 
 /* Runs the archiver on the node itself. There, programs start in the directory with the data. */
-static int archive_there(struct session *session, json_object *changes, struct backup_writer *writer,
-                         memories_error **error)
+static int archive_there(struct session *session, const char *exclusion, json_object *changes,
+                         struct backup_writer *writer, memories_error **error)
 {
-    static const char *const command[] = ARCHIVE_COMMAND("-", ".");
+    const char *const command[] = ARCHIVE_COMMAND_WITHOUT("-", ".", exclusion);
     AUTO_LOGIN struct login login = { 0 };
     if (login_open(&login, session, &(struct node_command){ .words = command }, error))
         return MEMORIES_FAILED;
@@ -99,8 +99,8 @@ static int archive_there(struct session *session, json_object *changes, struct b
     return archive_make(&tar, login.exit_code, changes, error);
 }
 
-static int archive_here(struct session *session, json_object *changes, struct backup_writer *writer,
-                        memories_error **error)
+static int archive_here(struct session *session, const char *exclusion, json_object *changes,
+                        struct backup_writer *writer, memories_error **error)
 {
     AUTO_JSON json_object *places = restore_places(session, error);
     if (!places)
@@ -108,7 +108,8 @@ static int archive_here(struct session *session, json_object *changes, struct ba
     if (json_count(places) != 1)
         return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are in %zu places, not in one", session->id,
                          json_count(places));
-    const char *const command[] = ARCHIVE_COMMAND("-", json_get_string(json_object_array_get_idx(places, 0), "path"));
+    const char *const command[] =
+        ARCHIVE_COMMAND_WITHOUT("-", json_get_string(json_object_array_get_idx(places, 0), "path"), exclusion);
     const struct child tar = { command, .on_output = on_archive, .user_data = writer,
                                .cancel = &session->context->cancel, .has_own_environment = true };
     return archive_make(&tar, 0, changes, error);
@@ -131,9 +132,14 @@ static int archive(struct session *session, bool is_used, struct backup_output *
 {
     memories_error *problem = NULL;
     AUTO_JSON json_object *changes = is_used ? json_object_new_array() : NULL;
+    const char *left_out = is_used ? hooks_left_out(session) : NULL;
+    AUTO_FREE char *exclusion = text_format("--exclude=./%s", left_out ? left_out : "lost+found");
+    if (!exclusion)
+        return error_no_memory(error);
     session_say(session, MEMORIES_EVENT_PHASE, "backup", "reading the data");
-    int failed = restore_is_here(session->provider) ? archive_here(session, changes, output->writer, &problem)
-                                                    : archive_there(session, changes, output->writer, &problem);
+    int failed = restore_is_here(session->provider)
+                     ? archive_here(session, exclusion, changes, output->writer, &problem)
+                     : archive_there(session, exclusion, changes, output->writer, &problem);
     if (failed)
         return explain(session, output->writer, problem, error);
     warn_of_changes(output, changes);

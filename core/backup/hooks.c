@@ -21,7 +21,12 @@ static json_object *hooks_of(const struct session *session)
 
 bool hooks_are_given(const struct session *session)
 {
-    return hooks_of(session) != NULL;
+    return hooks_of(session) && (session->provider->ops.provider.enter || !hooks_left_out(session));
+}
+
+const char *hooks_left_out(const struct session *session)
+{
+    return json_get_string(hooks_of(session), "left_out");
 }
 
 /* ---- On the node ---- */

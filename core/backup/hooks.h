@@ -12,6 +12,9 @@
 #include "core/session/session.h"
 
 bool hooks_are_given(const struct session *session);
+/* The entry of the data directory of which `before` makes a copy that the backup has in its place; or NULL. Such
+ * commands only spare the workload a stop, so they count as not given where the provider can't run them. */
+const char *hooks_left_out(const struct session *session);
 
 /* Runs `before`. The caller has to call hooks_end, even after a failure. */
 int hooks_begin(struct session *session, memories_error **error);

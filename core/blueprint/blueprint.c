@@ -13,6 +13,7 @@
 #include "core/blueprint/secret_values.h"
 #include "core/bootstrap/architecture.h"
 #include "core/bootstrap/bootstrap.h"
+#include "core/bootstrap/server.h"
 #include "core/bootstrap/shipment.h"
 #include "core/config/config.h"
 #include "core/config/resolve.h"
@@ -130,6 +131,9 @@ static int add_membership(json_object *request, json_object *membership)
 static int ask_topology(const struct plugin *topology, const struct plugin *provider,
                         const struct call_environment *environment, struct blueprint *blueprint, memories_error **error)
 {
+    bool is_here = json_get_bool(json_get(provider->description, "architecture"), "of_this_machine", false);
+    if (is_here && json_set_bool(blueprint->request, "on_this_machine", true))
+        return error_no_memory(error);
     int failed = call_document(topology, environment, "plan", topology->ops.topology.plan, blueprint->request,
                                &blueprint->spec, error);
     if (!failed)
@@ -332,7 +336,8 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
 static int lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
                  struct blueprint *blueprint, json_object *settled, memories_error **error)
 {
-    if (shipments_settle_addresses(blueprint->spec, blueprint->choices))
+    if (server_place(blueprint->spec, blueprint->choices) ||
+        shipments_settle_addresses(blueprint->spec, blueprint->choices))
         return error_no_memory(error);
     json_object *resolved = bootstrap_resolve(blueprint->spec, blueprint->choices, error);
     if (!resolved)

@@ -168,8 +168,10 @@ static json_object *put(const struct place *place, json_object *value)
         return put_object(place, value);
     if (json_object_is_type(value, json_type_array))
         return put_array(place, value);
-    const char *name = json_object_is_type(value, json_type_string) ? secret_name(json_object_get_string(value)) : NULL;
-    const char *secret = name ? value_at(place, name) : NULL;
+    const char *text = json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
+    if (!secret_looks_like_one(text))
+        return json_ref(value);
+    const char *secret = secret_name(text) ? value_at(place, secret_name(text)) : json_get_string(place->values, text);
     return secret ? text_of(place, secret) : json_ref(value);
 }
 

@@ -22,7 +22,8 @@ int secret_values_copy(json_object *values, json_object *source, const char *nam
 /* Whether a secret has the same value in both, for files too. */
 bool secret_values_agree(json_object *values, json_object *others, const char *name);
 
-/* A copy of the spec with the values in place of the references. New reference; NULL without memory. */
+/* A copy of the spec with the values in place of the references. Those that are not the user's, such as
+ * "secret:token/first", stand in `values` under the whole reference. New reference; NULL without memory. */
 json_object *secret_values_put(json_object *spec, json_object *values);
 
 /* Refuses a spec that has a secret in a place which can't take its value. */

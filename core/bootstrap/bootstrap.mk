@@ -4,3 +4,4 @@ core_sources += core/bootstrap/shipment.c core/bootstrap/shipment.h
 # programs.c includes it.
 $(core_libcore_la_OBJECTS): | common/memories_server.py.c
 nodist_core_libcore_la_SOURCES += common/receiver.py.c
+core_sources += core/bootstrap/server.c core/bootstrap/server.h

@@ -10,18 +10,17 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/bootstrap/bootstrap.h"
+#include "core/bootstrap/server.h"
 
 /* The script is a C string in a generated file. The plugins have the same text under another name. */
 #define script_memories_server bootstrap_server_script
 #include "common/memories_server.py.c"
 
-#define SERVER_PACKAGE "memories-server"
-
 static bool is_brought(json_object *description)
 {
     json_object *own = json_get_array(description, "own_packages");
     for (size_t i = 0; i < json_count(own); i++)
-        if (!strcmp(json_object_get_string(json_object_array_get_idx(own, i)), SERVER_PACKAGE))
+        if (!strcmp(json_object_get_string(json_object_array_get_idx(own, i)), SERVER_NAME))
             return true;
     return false;
 }
@@ -44,7 +43,7 @@ static int add_file(json_object *bootstrap)
         json_object_put(file);
         return MEMORIES_NO_MEMORY;
     }
-    return json_add(files, file) || json_set_string(file, "path", "/usr/local/bin/" SERVER_PACKAGE) ||
+    return json_add(files, file) || json_set_string(file, "path", "/usr/local/bin/" SERVER_NAME) ||
            json_set_string(file, "content", bootstrap_server_script) || json_set_string(file, "mode", "0755");
 }
 
@@ -53,7 +52,7 @@ static int replace_package(json_object *bootstrap)
     json_object *packages = json_get_array(bootstrap, "packages");
     for (size_t i = 0; i < json_count(packages); i++) {
         const char *name = json_get_string(json_object_array_get_idx(packages, i), "name");
-        if (!name || strcmp(name, SERVER_PACKAGE))
+        if (!name || strcmp(name, SERVER_NAME))
             continue;
         json_object *python = interpreter();
         return !python || json_object_array_put_idx(packages, i, python) || add_file(bootstrap) ? MEMORIES_NO_MEMORY

@@ -20,6 +20,11 @@ json_object *shipment_of(json_object *node)
     return json_get_object(json_get_object(node, "bootstrap"), "shipment");
 }
 
+bool shipment_is_server(json_object *shipment)
+{
+    return json_get_bool(shipment, "is_server", false);
+}
+
 /* words: the last one is NULL. */
 static int set_command(json_object *service, const char *const *words)
 {
@@ -52,17 +57,20 @@ static int move_commands(json_object *bootstrap, json_object *shipment)
     return failed;
 }
 
-static int move_service(json_object *service, json_object *moved)
+static int become_launcher(json_object *service)
 {
-    static const char *const members[] = { "name", "command", "environment", "restart", "stop_timeout_ms", NULL };
     const char *name = json_get_string(service, "name");
-    json_object *settings = json_object_new_object();
-    if (json_add(moved, settings) || json_take_members(settings, service, members))
-        return MEMORIES_NO_MEMORY;
     json_object *variables = json_set_new_object(service, "environment");
     return json_set_string(variables, "MEMORIES_CONFIGURATION", "%c") ||
            json_set_string(variables, "MEMORIES_SERVICE", name) ||
            set_command(service, (const char *const[]){ SCRIPT, "launch", "%c", name, NULL });
+}
+
+static int move_service(json_object *service, json_object *moved)
+{
+    static const char *const members[] = { "name", "command", "environment", "restart", "stop_timeout_ms", NULL };
+    json_object *settings = json_object_new_object();
+    return json_add(moved, settings) || json_take_members(settings, service, members) || become_launcher(service);
 }
 
 /* ---- What comes in its place ---- */
@@ -90,9 +98,7 @@ static int add_files(json_object *files, const char *node)
 
 static int add_python(json_object *bootstrap)
 {
-    if (!json_get_array(bootstrap, "packages") && !json_set_new_array(bootstrap, "packages"))
-        return MEMORIES_NO_MEMORY;
-    json_object *packages = json_get_array(bootstrap, "packages");
+    json_object *packages = json_ensure_array(bootstrap, "packages");
     AUTO_JSON json_object *named = json_index(packages, "name");
     if (json_get(named, "python3"))
         return 0;
@@ -119,17 +125,27 @@ static int add_receiver(json_object *services, json_object *shipment)
            json_set_string(receiver, "user", "root");
 }
 
+static int equip(json_object *node)
+{
+    json_object *bootstrap = json_get_object(node, "bootstrap");
+    return add_files(json_ensure_array(bootstrap, "files"), json_get_string(node, "name")) || add_python(bootstrap) ||
+           add_receiver(json_get_array(bootstrap, "services"), shipment_of(node));
+}
+
 static int split(json_object *node)
 {
     json_object *bootstrap = json_get_object(node, "bootstrap"), *shipment = shipment_of(node);
-    if (!json_get_array(bootstrap, "services") && !json_set_new_array(bootstrap, "services"))
-        return MEMORIES_NO_MEMORY;
-    json_object *services = json_get_array(bootstrap, "services"), *moved = json_set_new_array(shipment, "services");
-    int failed = !moved || move_files(bootstrap, shipment) || move_commands(bootstrap, shipment);
+    json_object *services = json_ensure_array(bootstrap, "services"), *moved = json_set_new_array(shipment, "services");
+    int failed = !services || !moved || move_files(bootstrap, shipment) || move_commands(bootstrap, shipment);
     for (size_t i = 0; !failed && i < json_count(services); i++)
         failed = move_service(json_object_array_get_idx(services, i), moved);
-    return failed || add_files(json_get_array(bootstrap, "files"), json_get_string(node, "name")) ||
-           add_python(bootstrap) || add_receiver(services, shipment);
+    return failed || equip(node);
+}
+
+int shipment_add_stand_in(json_object *node, json_object *service)
+{
+    AUTO_JSON json_object *stand_in = json_ref(json_get_array(service, "command"));
+    return become_launcher(service) || json_add_all(json_get_array(service, "command"), stand_in) || equip(node);
 }
 
 static bool has_source(json_object *node)

@@ -8,6 +8,7 @@
 #define CORE_BOOTSTRAP_SHIPMENT_H
 
 #include <json-c/json.h>
+#include <stdbool.h>
 
 #include <memories/memories.h>
 
@@ -20,6 +21,13 @@
 
 /* The shipment of a node of a spec; NULL: it has none. Borrowed. */
 json_object *shipment_of(json_object *node);
+
+/* Whether it is that of the Memories Server (server.h). shipment: may be NULL. */
+bool shipment_is_server(json_object *shipment);
+
+/* For a node whose shipment is filled, and has a program for this service: adds the receiver, and makes the service a
+ * launcher that runs its present command until that program has arrived. 0 or MEMORIES_NO_MEMORY. */
+int shipment_add_stand_in(json_object *node, json_object *service);
 
 /* For a spec as the topology has planned it: fills the shipments, and puts launchers and the receiver in their place.
  */

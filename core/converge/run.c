@@ -55,6 +55,7 @@ static int converge(struct session *session, bool releases_data, json_object **a
     if ((releases_data && json_set_bool(request, "release_data", true)) ||
         (restart && json_set(request, "restart", json_ref(restart))) ||
         certificates_tell_authority(session->secrets, request) ||
+        (session->shipped && json_set(request, "shipped", json_ref(session->shipped))) ||
         (watch_ms && json_set_int(request, "watch_ms", watch_ms)) ||
         (pending_is_restoring(session->record, "check") && json_set_bool(request, "restored", true)))
         return error_no_memory(error);

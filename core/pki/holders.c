@@ -7,6 +7,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/pki/pki.h"
+#include "core/pki/tokens.h"
 
 static char *join_addresses(json_object *choice)
 {
@@ -99,6 +100,8 @@ int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object 
         names[at] = name;
         addresses[at++] = json_object_get_string(value);
     }
-    int failed = secrets_renew(secrets, names, addresses, count, renewal, error);
+    int failed = tokens_of(spec) ? tokens_make(secrets_directory(secrets), tokens_of(spec), error) : 0;
+    if (!failed)
+        failed = secrets_renew(secrets, names, addresses, count, renewal, error);
     return !failed && secrets_revocations_are_read(spec) ? secrets_prepare_revocations(secrets, error) : failed;
 }

@@ -3,7 +3,7 @@
  *
  *     DIRECTORY/ca.crt ca.key client.crt client.key nodes/NAME.crt nodes/NAME.key groups/NAME.crt groups/NAME.key
  *
- * and those of rotation.c and revocation.c.
+ * and those of rotation.c, revocation.c and tokens.c.
  *
  * Certificates are X.509v3 (RFC 5280) with EC P-256 keys. A node's certificate serves both sides of TLS: etcd's JSON
  * gateway dials its own port with it, and peers dial each other. Where nodes are clients of nobody, it is a server's
@@ -33,6 +33,7 @@
 #include "core/base/text.h"
 #include "core/pki/certificate.h"
 #include "core/pki/revocation.h"
+#include "core/pki/tokens.h"
 
 /* The authority has to outlive what it signs: it is renewed, with its key, before the remaining time is too short. */
 #define CA_DAYS 3650
@@ -124,6 +125,11 @@ void secrets_free(struct secrets *secrets)
     free(secrets->deployment);
     free(secrets->directory);
     free(secrets);
+}
+
+const char *secrets_directory(const struct secrets *secrets)
+{
+    return secrets->directory;
 }
 
 int secrets_remove(struct secrets *secrets, memories_error **error)
@@ -468,6 +474,18 @@ int secrets_renew(struct secrets *secrets, const char *const *holders, const cha
     return failed;
 }
 
+int secrets_renew_holder(struct secrets *secrets, const char *holder, const char *addresses,
+                         enum secrets_renewal renewal, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    int failed = ca.key && ca.certificate ? obtain_holder(secrets, holder, addresses, &ca, renewal, error)
+                                          : no_authority(secrets, holder, error);
+    pair_clear(&ca);
+    forget(secrets);
+    return failed;
+}
+
 int secrets_prepare(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
                     memories_error **error)
 {
@@ -572,11 +590,16 @@ static char *file_of(const char *reference)
         const char *reference, *file;
     } fixed[] = { { "secret:ca/certificate", "ca.crt" },
                   { SECRET_REVOCATIONS, REVOCATION_FILE },
+                  { SECRET_DIGESTS, DIGESTS_FILE },
                   { "secret:client/certificate", "client.crt" },
                   { "secret:client/key", "client.key" } };
     for (size_t i = 0; i < ARRAY_COUNT(fixed); i++)
         if (!strcmp(reference, fixed[i].reference))
             return strdup(fixed[i].file);
+    if (!strncmp(reference, SECRET_TOKEN, strlen(SECRET_TOKEN))) {
+        const char *token = reference + strlen(SECRET_TOKEN);
+        return is_node_name(token) ? text_format(TOKENS_DIRECTORY "/%s", token) : NULL;
+    }
     static const char prefix[] = "secret:";
     bool is_secret = !strncmp(reference, prefix, strlen(prefix));
     const struct kind *kind = is_secret ? kind_of(reference + strlen(prefix)) : NULL;

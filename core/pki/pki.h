@@ -24,6 +24,7 @@ struct secrets;
 /* Opens (does not create) the secrets kept in `directory`. */
 struct secrets *secrets_open(const char *directory, const char *deployment, memories_error **error);
 void secrets_free(struct secrets *secrets);
+const char *secrets_directory(const struct secrets *secrets);
 
 /* Makes what is missing: the CA, the client pair, and a pair for each holder: "node/NAME", "server/NAME" for a node
  * that is a client of nobody, or "group/NAME", which several nodes share. holders[i] has the comma-separated
@@ -43,7 +44,12 @@ enum secrets_renewal {
 int secrets_renew(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
                   enum secrets_renewal renewal, memories_error **error);
 
-/* For all nodes of a spec, and for the groups that the files of nodes name; addresses are those of choices.nodes. */
+/* The same for one holder alone. The authority must be there, with its key. */
+int secrets_renew_holder(struct secrets *secrets, const char *holder, const char *addresses,
+                         enum secrets_renewal renewal, memories_error **error);
+
+/* For all nodes of a spec, and for the groups that the files of nodes name; addresses are those of choices.nodes. It
+ * also makes the tokens that the spec names. */
 int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object *choices, enum secrets_renewal renewal,
                         memories_error **error);
 

@@ -19,9 +19,11 @@
 #include "core/realize/restarts.h"
 #include "core/realize/revive.h"
 #include "core/realize/ship.h"
+#include "core/realize/ship_server.h"
 #include "core/realize/strays.h"
 #include "core/realize/switching.h"
 #include "core/session/secrets.h"
+#include "core/session/server_secrets.h"
 #include "core/status/programs.h"
 
 /* ---- Steps that have no file of their own ---- */
@@ -66,6 +68,12 @@ static int note_working(struct session *session, memories_error **error)
         (failure && pending_put(changes, record, PENDING_ROLLED_BACK, json_ref(failure))))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);
+}
+
+/* The nodes have their addresses only now. */
+static int certify_gateways(struct session *session, memories_error **error)
+{
+    return server_secrets_certify(session, RENEW_NOTHING, error);
 }
 
 static int settle_running(struct session *session, memories_error **error)
@@ -117,12 +125,16 @@ static const struct step to_running[] = {
     { session_revive, IF_WAITING | IF_HEAL },
     { restore_fill, ALWAYS },
     { ship_all, IF_WAITING },
+    { ship_server_update, IF_WAITING },
     { restarts_take_turns, IF_WAITING },
+    { certify_gateways, ALWAYS },
     { session_converge, IF_WAITING },
+    { ship_server, IF_WAITING },
     { hooks_catch_up, IF_WAITING },
     { restore_end, ALWAYS },
     { renew_finish_rotation, IF_WAITING },
     { note_working, IF_WAITING },
+    { server_secrets_drop_revoked, IF_WAITING },
     { strays_remove, ALWAYS },
     { settle_unseen, IF_NOT_WAITING },
     { settle_running, IF_WAITING },

@@ -14,3 +14,4 @@ core_sources += \
 	core/realize/strays.c core/realize/strays.h \
 	core/realize/switching.c core/realize/switching.h \
 	core/realize/turns.c core/realize/turns.h
+core_sources += core/realize/ship_server.c core/realize/ship_server.h

@@ -7,7 +7,9 @@
 #include "core/converge/run.h"
 #include "core/realize/create.h"
 #include "core/realize/power.h"
+#include "core/realize/ship_server.h"
 #include "core/session/secrets.h"
+#include "core/session/server_secrets.h"
 
 int renew_staying(struct session *session, bool *all, memories_error **error)
 {
@@ -67,7 +69,12 @@ int renew_finish_rotation(struct session *session, memories_error **error)
         if (!failed)
             failed = create_all(session, error);
         if (!failed)
+            failed = server_secrets_certify(session, RENEW_NOTHING, error);
+        if (!failed)
             failed = session_converge(session, error);
+        json_object_put(STEAL(session->shipped)); /* they have the certificate of the round before */
+        if (!failed)
+            failed = ship_server(session, error);
     }
     return failed;
 }

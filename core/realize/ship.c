@@ -27,8 +27,9 @@
 
 struct delivery {
     struct receiver receiver;
+    const struct shipping *shipping;
     json_object *resources, *settings;
-    int64_t began_ms, transfers;
+    int64_t began_ms, answered_ms, transfers;
 };
 
 /* ---- One node ---- */
@@ -63,6 +64,11 @@ static int offer(json_object **answer, void *user_data, memories_error **error)
         return failed == MEMORIES_CANCELLED ? session_cancelled(delivery->receiver.session, error)
                                             : error_move(error, STEAL(problem));
     }
+    int64_t patience_ms = delivery->shipping->reach_within_ms;
+    if (!failed)
+        delivery->answered_ms = clock_monotonic_ms();
+    else if (patience_ms && clock_monotonic_ms() - delivery->answered_ms >= patience_ms)
+        return error_set(error, MEMORIES_FAILED, "gave up %s", memories_error_message(problem));
     if (failed && refuse_broken_receiver(delivery, error))
         return MEMORIES_FAILED;
     bool is_progress = has_got_on(delivery, *answer);
@@ -134,10 +140,11 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
     AUTO_JSON json_object *settings = settings_of(shipment, session->provider);
     AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL;
     AUTO_FREE char *doing = text_format("bringing %s its files", name);
-    if (!settings || !doing)
+    json_object *file = delivery->shipping->file;
+    if (!settings || !doing || (file && json_add(json_ensure_array(settings, "files"), json_ref(file))))
         return error_no_memory(error);
     delivery->settings = settings;
-    delivery->began_ms = clock_monotonic_ms();
+    delivery->began_ms = delivery->answered_ms = clock_monotonic_ms();
     delivery->transfers = 0;
     const struct session_steps steps = { .slot_name = "ship",
                                          .ask = offer,
@@ -155,11 +162,13 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
 
 /* ---- All of them ---- */
 
-static bool has_shipments(json_object *record)
+static bool has_own_shipments(json_object *record)
 {
-    for (size_t i = 0; i < json_count(record_nodes(record)); i++)
-        if (shipment_of(json_object_array_get_idx(record_nodes(record), i)))
+    for (size_t i = 0; i < json_count(record_nodes(record)); i++) {
+        json_object *shipment = shipment_of(json_object_array_get_idx(record_nodes(record), i));
+        if (shipment && !shipment_is_server(shipment))
             return true;
+    }
     return false;
 }
 
@@ -174,27 +183,45 @@ static int64_t sum_generations(json_object *resources)
     return sum;
 }
 
-int ship_all(struct session *session, memories_error **error)
+int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error)
 {
-    if (!has_shipments(session->record))
-        return 0;
     AUTO_JSON json_object *resources = session_recorded(session, error);
     AUTO_JSON json_object *request = resources ? session_topology_request(session, "ship", resources, error) : NULL;
-    AUTO_JSON json_object *generations = json_object_new_int64(sum_generations(resources));
-    if (!request || !generations)
-        return request ? error_no_memory(error) : MEMORIES_FAILED;
-    if (record_has_worked(session->record) && json_equal(generations, pending_get(session->record, PENDING_SHIPPED)))
-        return 0;
+    if (!request)
+        return MEMORIES_FAILED;
     __attribute__((cleanup(shipper_clear))) struct shipper shipper = { 0 };
-    struct delivery delivery = { .receiver = { .session = session, .shipper = &shipper }, .resources = resources };
+    struct delivery delivery = { { .session = session, .shipper = &shipper }, shipping, .resources = resources };
     /* The request's spec has the values of the secrets. */
     AUTO_JSON json_object *wanted = json_index(json_get_array(json_get_object(request, "spec"), "nodes"), "name");
     json_object *nodes = json_get_array(request, "nodes");
+    bool is_whole = true;
     int failed = wanted ? secrets_make_shipper(session->secrets, &shipper, error) : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i);
-        json_object *shipment = shipment_of(json_get(wanted, json_get_string(node, "name")));
-        failed = shipment ? deliver(&delivery, node, shipment, error) : 0;
+        const char *name = json_get_string(node, "name");
+        json_object *shipment = shipment_of(json_get(wanted, name));
+        memories_error *problem = NULL;
+        if (shipment && deliver(&delivery, node, shipment, &problem)) {
+            failed = shipping->excuse ? shipping->excuse(session, name, problem, error) : error_move(error, problem);
+            is_whole = false;
+        } else if (shipment && shipping->reached && json_set_bool(shipping->reached, name, true)) {
+            failed = error_no_memory(error);
+        }
     }
-    return failed ? failed : session_set_pending(session, PENDING_SHIPPED, STEAL(generations), error);
+    if (failed || !is_whole)
+        return failed;
+    return session_set_pending(session, PENDING_SHIPPED, json_object_new_int64(sum_generations(resources)), error);
+}
+
+int ship_all(struct session *session, memories_error **error)
+{
+    if (!has_own_shipments(session->record))
+        return 0;
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    json_object *noted = pending_get(session->record, PENDING_SHIPPED);
+    if (!resources)
+        return MEMORIES_FAILED;
+    if (record_has_worked(session->record) && noted && json_object_get_int64(noted) == sum_generations(resources))
+        return 0;
+    return ship_nodes(session, &(struct shipping){ 0 }, error);
 }

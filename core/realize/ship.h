@@ -8,4 +8,16 @@
  * start then works from a machine that the receivers' firewall does not let in. */
 int ship_all(struct session *session, memories_error **error);
 
+struct shipping {
+    json_object *file;       /* is added to the files of each shipment; or NULL */
+    int64_t reach_within_ms; /* a receiver that has not answered by then is given up; 0: the usual time */
+    /* Takes over the problem of one node. Unless it fails, the next node has its turn. NULL: a problem ends the work.
+     */
+    int (*excuse)(struct session *session, const char *node, memories_error *problem, memories_error **error);
+    json_object *reached; /* gets {node: true} of those that have their shipments; or NULL */
+};
+
+/* Brings each node its shipment, whatever is noted. */
+int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error);
+
 #endif

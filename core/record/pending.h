@@ -12,17 +12,18 @@
 #include <json-c/json.h>
 
 enum pending {
-    PENDING_REPLACING,   /* [names] of nodes to be deleted and created again (core/realize/release.h) */
-    PENDING_SURVIVOR,    /* the name of the node with which a new cluster begins, as memories_heal has it */
-    PENDING_ABANDONED,   /* true: all nodes are replaced and lose their data, so none of them can take over */
-    PENDING_HELD,        /* true: the workload holds its files still for a backup (core/backup/hooks.h) */
-    PENDING_RESTORING,   /* {"phase", …}, see core/backup/restoration.h */
-    PENDING_RESTART,     /* {"service", "nodes", …}, see core/realize/restarts.h */
-    PENDING_UNTRIED,     /* {"roll_back", …}: the configuration has not worked yet (core/change/last_good.h) */
-    PENDING_ROLLED_BACK, /* why the last update was rolled back: to be told until the next one */
-    PENDING_SOURCES,     /* files that the next update reads if they have changed (core/context/sources.h) */
-    PENDING_SHIPPED,     /* the reverse: goes when the nodes may lack their shipments (core/realize/ship.h) */
-    PENDING_ORIGIN,      /* {"number", …}: to be kept with the configuration as a release (core/change/releases.h) */
+    PENDING_REPLACING,      /* [names] of nodes to be deleted and created again (core/realize/release.h) */
+    PENDING_SURVIVOR,       /* the name of the node with which a new cluster begins, as memories_heal has it */
+    PENDING_ABANDONED,      /* true: all nodes are replaced and lose their data, so none of them can take over */
+    PENDING_HELD,           /* true: the workload holds its files still for a backup (core/backup/hooks.h) */
+    PENDING_RESTORING,      /* {"phase", …}, see core/backup/restoration.h */
+    PENDING_RESTART,        /* {"service", "nodes", …}, see core/realize/restarts.h */
+    PENDING_UNTRIED,        /* {"roll_back", …}: the configuration has not worked yet (core/change/last_good.h) */
+    PENDING_ROLLED_BACK,    /* why the last update was rolled back: to be told until the next one */
+    PENDING_SOURCES,        /* files that the next update reads if they have changed (core/context/sources.h) */
+    PENDING_SHIPPED,        /* the reverse: goes when the nodes may lack their shipments (core/realize/ship.h) */
+    PENDING_SERVER_ARRIVED, /* true: nodes have got the Memories Server (core/realize/ship_server.h) */
+    PENDING_ORIGIN, /* {"number", …}: to be kept with the configuration as a release (core/change/releases.h) */
 };
 
 /* NULL: nothing of this kind is pending. Borrowed. */

@@ -8,6 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/blueprint/certificates.h"
+#include "core/session/server_secrets.h"
 #include "core/session/static_ips.h"
 
 /* Whether there is a client's certificate, or one can be signed. */
@@ -74,6 +75,8 @@ int session_prepare_secrets(struct session *session, memories_error **error)
         failed = session_issue_certificates(session, json_get_object(session->record, "spec"),
                                             json_get_object(session->record, "choices"),
                                             rotates ? RENEW_ALL : RENEW_NOTHING, error);
+    if (!failed)
+        failed = server_secrets_certify(session, rotates ? RENEW_ALL : RENEW_NOTHING, error);
     if (!failed && rotates)
         failed = secrets_rotation_advance(session->secrets, error);
     if (!failed)

@@ -246,6 +246,7 @@ void session_free(struct session *session)
     secrets_free(session->secrets);
     json_object_put(session->record);
     json_object_put(session->bootstrapped);
+    json_object_put(session->shipped);
     free(session->name);
     admission_clear(&session->admission);
     free(session->id);

@@ -38,6 +38,8 @@ struct session {
     int64_t seen_ms; /* when the records were last refreshed, if nothing was done since; 0: they may be out of date */
     /* {node: inputs} of the nodes that are known to have stored their bootstrap; NULL: unknown */
     json_object *bootstrapped;
+    /* {node: true} of the nodes that have got the Memories Server in this run of the main path; NULL: not tried yet */
+    json_object *shipped;
     enum reason reason; /* has to be set before the work begins */
     int64_t began_ms;
     int64_t timeout_ms;          /* the time limit of the whole call, counted from began_ms; 0: none */

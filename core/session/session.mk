@@ -6,3 +6,4 @@ core_sources += \
 	core/session/session.c core/session/session.h \
 	core/session/static_ips.c core/session/static_ips.h \
 	core/session/topology_request.c core/session/topology_request.h
+core_sources += core/session/server_secrets.c core/session/server_secrets.h

@@ -8,6 +8,7 @@
 #include "core/blueprint/secret_values.h"
 #include "core/context/packing.h"
 #include "core/session/secrets.h"
+#include "core/session/server_secrets.h"
 
 static const char *role_of(json_object *spec_nodes_by_name, const char *name)
 {
@@ -68,7 +69,8 @@ json_object *session_topology_request_of(struct session *session, json_object *r
     json_object *spec = json_get_object(record, "spec"), *mtu = json_get(json_get_object(record, "choices"), "mtu");
     AUTO_JSON json_object *request = json_object_new_object();
     json_object *nodes = topology_nodes(session, spec, resources);
-    AUTO_JSON json_object *whole = secret_values_put(spec, json_get_object(record, "secrets"));
+    AUTO_JSON json_object *values = server_secrets_values(session, record);
+    AUTO_JSON json_object *whole = values ? secret_values_put(spec, values) : NULL;
     if (!nodes || json_set(request, "nodes", nodes) || json_set_int(request, "version", 1) ||
         json_set_string(request, "deployment", session->id) || json_set_string(request, "reason", reason) ||
         json_set_int(request, "elapsed_ms", clock_monotonic_ms() - session->began_ms) || !whole ||

@@ -27,6 +27,9 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/program.h \
 	plugins/common/quote.c \
 	plugins/common/quote.h \
+	plugins/common/server.h \
+	plugins/common/server_plan.c \
+	plugins/common/server_status.c \
 	plugins/common/spec.c \
 	plugins/common/spec.h \
 	plugins/common/spec_network.c \

@@ -104,6 +104,8 @@ static int32_t choose_isolation(struct preparation *preparation)
     if (earlier && strcmp(earlier, isolation) != 0)
         preparation->earlier = NULL;
     int failed = json_set_string(preparation->choices, "isolation", isolation);
+    if (!is_machine)
+        failed |= json_set_bool(preparation->choices, "own_programs", true);
     preparation->has_relays = preparation->has_namespaces && rootless();
     if (preparation->has_relays)
         failed |=

@@ -49,6 +49,7 @@ int32_t revision_raise(struct memories_call *call, const char *file, int64_t now
 struct member {
     const char *name;
     const char *state;    /* of its node: "ready", "stopped", … */
+    const char *address;  /* at which this machine reaches its node; or NULL */
     const char *url;      /* "https://address:port", for people; NULL when the node has no address */
     const char *base;     /* "https://name:port"; TLS checks the name */
     const char *connect;  /* "address:port" to connect to */
@@ -99,6 +100,11 @@ int32_t cluster_read(struct cluster *cluster, struct memories_call *call, const 
 int32_t cluster_ask(struct cluster *cluster);
 void cluster_release(struct cluster *cluster);
 #define AUTO_CLUSTER __attribute__((cleanup(cluster_release)))
+
+/* servers.c. Both do nothing without config.server. *waiting, *problem: set if a server does not work yet, or any more.
+ * servers_report also adds warnings and variables to the document of `status`. */
+int32_t servers_await(struct cluster *cluster, const char **waiting);
+int32_t servers_report(struct cluster *cluster, json_object *document, const char **problem);
 
 /* A number in an answer of etcd, which writes them as strings and leaves zeros out. */
 uint64_t cluster_number(json_object *object, const char *key);

@@ -19,6 +19,7 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/requests.c \
 	plugins/topologies/consensus/restore.c \
 	plugins/topologies/consensus/revision.c \
+	plugins/topologies/consensus/servers.c \
 	plugins/topologies/consensus/space.c \
 	plugins/topologies/consensus/status.c
 nodist_plugins_topologies_consensus_libconsensus_la_SOURCES = $(consensus_json:.json=.description.c)

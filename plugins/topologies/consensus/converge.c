@@ -300,6 +300,8 @@ int32_t consensus_converge(struct memories_call *call, const char *request)
     if (cluster_is_for(&cluster, "defragment"))
         return defragment(&cluster);
     code = gather(&cluster, &waiting);
+    if (!code && !waiting)
+        code = servers_await(&cluster, &waiting);
     if (code || cluster.out_of_memory)
         return code ? code : plugin_no_memory(call);
     return waiting ? wait_on(&cluster, waiting, poll_after_ms(&cluster)) : finish(&cluster);

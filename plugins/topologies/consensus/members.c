@@ -38,6 +38,7 @@ static int32_t read_member(struct cluster *cluster, struct member *member, json_
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has a node without name or state");
     if (!address)
         return MEMORIES_OK;
+    member->address = address;
     member->connect = http_authority(call, address, port);
     member->url = plugin_format(call, "https://%s", member->connect ? member->connect : "");
     member->base = plugin_format(call, "https://%s:%d", member->name, port);

@@ -5,7 +5,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/common/spec.h"
+#include "plugins/common/server.h"
 #include "plugins/topologies/consensus/consensus.h"
 
 #define NODES_MAX 7
@@ -39,6 +39,8 @@ struct wish {
     json_object *founders; /* names of the members that the cluster was formed of; NULL: all */
     json_object *joined;   /* {name: names of the members at that time} of members that were added later; NULL: none */
     bool revokes;          /* members have left, and the others are to refuse their certificates */
+    bool has_server;
+    struct server_plan server;
 };
 
 static int majority(int count)
@@ -127,6 +129,13 @@ static int32_t check_quorum(const struct wish *wish)
 
 static int32_t check_ports(const struct wish *wish)
 {
+    static const int taken[] = { SERVER_PORT, RECEIVER_PORT };
+    for (size_t i = 0; wish->has_server && i < ARRAY_COUNT(taken); i++)
+        if (wish->client_port == taken[i] || wish->peer_port == taken[i])
+            return plugin_fail(wish->spec->call, MEMORIES_INVALID,
+                               wish->client_port == taken[i] ? "config.consensus.client_port"
+                                                             : "config.consensus.peer_port",
+                               "choose another port for etcd", "port %d belongs to config.server", taken[i]);
     if (wish->client_port != wish->peer_port)
         return MEMORIES_OK;
     return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.consensus.peer_port",
@@ -230,6 +239,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         .founders = json_get_array(spec->request, "founders"),
         .joined = json_get_object(spec->request, "joined"),
         .revokes = json_get_bool(spec->request, "revokes", false),
+        .has_server = json_get(spec->config, "server"),
         .client_port = (int)json_get_int(consensus, "client_port", CONSENSUS_CLIENT_PORT),
         .peer_port = (int)json_get_int(consensus, "peer_port", CONSENSUS_PEER_PORT),
         .count = node_specs ? (int)json_count(node_specs) : min_nodes,
@@ -373,6 +383,20 @@ static void add_file(struct wish *wish, json_object *files, const char *path, co
     wish->spec->failed |= json_set_string(file, "mode", "0600");
 }
 
+/* Its log of changes is in the member beside it, whose client it is with the node's certificate. */
+static void add_server(struct wish *wish, json_object *bootstrap)
+{
+    struct memories_call *call = wish->spec->call;
+    json_object *arguments = server_add_to_node(&wish->server, bootstrap, "member");
+    add_option(wish, arguments, "--etcd", plugin_format(call, "%%a:%d", wish->client_port));
+    add_option(wish, arguments, "--etcd-quota-mib", plugin_format(call, "%" PRId64, quota_mib(wish)));
+    add_option(wish, arguments, "--upstream-name", "%n");
+    add_option(wish, arguments, "--authority", "%c/tls/ca.crt");
+    add_option(wish, arguments, "--client-certificate", "%c/tls/node.crt");
+    add_option(wish, arguments, "--client-key", "%c/tls/node.key");
+    wish->spec->failed |= json_add(json_get_array(bootstrap, "ports"), json_object_new_int(SERVER_PORT));
+}
+
 static void add_node(struct wish *wish, int index)
 {
     struct spec *spec = wish->spec;
@@ -404,6 +428,8 @@ static void add_node(struct wish *wish, int index)
     json_object *ports = json_set_new_array(bootstrap, "ports");
     spec->failed |= json_add(ports, json_object_new_int(wish->client_port));
     spec->failed |= json_add(ports, json_object_new_int(wish->peer_port));
+    if (wish->has_server)
+        add_server(wish, bootstrap);
 }
 
 /* All nodes of a spec have the same ports, in the order of add_node. */
@@ -442,8 +468,10 @@ static int32_t add_network(struct wish *wish)
     const struct spec_opening openings[] = {
         { "memories-members", "tcp", "network", inside, 2 },
         { "memories-clients", "tcp", SPEC_OPERATORS, inside, 1 },
+        { "memories-server", "tcp", SPEC_ANYWHERE, (const int[]){ SERVER_PORT }, 1 },
+        { "memories-receiver", "tcp", SPEC_OPERATORS, (const int[]){ RECEIVER_PORT }, 1 },
     };
-    return spec_network(wish->spec, openings, ARRAY_COUNT(openings));
+    return spec_network(wish->spec, openings, wish->has_server ? 4 : 2);
 }
 
 int32_t consensus_plan(struct memories_call *call, const char *request)
@@ -455,6 +483,8 @@ int32_t consensus_plan(struct memories_call *call, const char *request)
         code = read_wish(&wish, &spec);
     if (!code)
         code = check(&wish);
+    if (!code && wish.has_server)
+        code = server_plan_read(&wish.server, &spec, false);
     if (!code)
         code = add_network(&wish);
     if (code)

@@ -185,5 +185,13 @@ int32_t consensus_status(struct memories_call *call, const char *request)
         failed |= add_member(members, &cluster, &cluster.members[i]);
     failed |= add_warnings(&cluster, document);
     failed |= add_environment(&cluster, document);
+    const char *problem = NULL;
+    code = servers_report(&cluster, document, &problem);
+    if (code)
+        return code;
+    if (problem && !strcmp(judgement.status, "running"))
+        failed |= json_set_string(document, "status", "degraded") |
+                  json_set_string(document, "message",
+                                  cluster_keep(&cluster, plugin_format(call, "%s; %s", judgement.message, problem)));
     return plugin_result(call, failed || cluster.out_of_memory ? NULL : STEAL(document));
 }

@@ -3,13 +3,15 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/common/spec.h"
+#include "plugins/common/server.h"
 #include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
 
 #define NODE "node1"
-#define SERVER_PORT 8000
 #define PORTS_MAX 64
+#define SNAPSHOT_TIMEOUT_S 3600
+/* Before this revision of the bootstrap, the server has only /healthz and /v1/info. */
+#define REVISION_WITH_NOTES 1
 
 struct wish {
     struct spec *spec;
@@ -19,6 +21,8 @@ struct wish {
     int ports[PORTS_MAX];
     size_t port_count;
     bool ships; /* files of the deploying machine go to the node */
+    bool keeps_notes;
+    struct server_plan server;
 };
 
 static int32_t add_port(struct wish *wish, int port)
@@ -92,8 +96,13 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (!wish->workload) {
         wish->health_path = "/healthz";
         wish->health_port = SERVER_PORT;
-        return add_port(wish, SERVER_PORT);
+        wish->keeps_notes = spec_revision(spec, REVISION_WITH_NOTES) >= REVISION_WITH_NOTES;
+        int32_t code = wish->keeps_notes ? server_plan_read(&wish->server, spec, false) : MEMORIES_OK;
+        return code ? code : add_port(wish, SERVER_PORT);
     }
+    if (json_get(spec->config, "server"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server", "leave one out, or make two deployments",
+                           "expected either server or workload, found both");
     wish->ships = shipment_is_wanted(wish->workload);
     int32_t code = check_workload(wish);
     if (!code)
@@ -138,34 +147,35 @@ static void add_service(struct wish *wish, json_object *services, json_object *f
     copy(wish, from, service, "stop_timeout_ms");
 }
 
-/* memories-server comes with memories. A provider that can't install packages only checks that the program is there. */
+/* A backup has a snapshot in place of the files that the server is writing to. One without notes is left out, so that
+ * the backup of a node that has lost them counts as empty. */
+static void add_snapshot(struct spec *spec)
+{
+#define RUN "[ -d notes ] || exit 0; run() { \"${MEMORIES_SERVER_PROGRAM:-memories-server}\" --data . \"$1\"; }; "
+    static const char *const scripts[][2] = {
+        { "before", RUN "notes=$(run --snapshot) && { [ \"$notes\" != 0 ] || run --drop-snapshot; }" },
+        { "after", RUN "run --drop-snapshot" },
+    };
+#undef RUN
+    json_object *backup = json_set_new_object(spec->document, "backup");
+    for (size_t i = 0; i < ARRAY_COUNT(scripts); i++) {
+        json_object *command = json_set_new_array(backup, scripts[i][0]);
+        spec->failed |=
+            json_add_string(command, "sh") | json_add_string(command, "-c") | json_add_string(command, scripts[i][1]);
+    }
+    spec->failed |=
+        json_set_string(backup, "left_out", "notes") | json_set_int(backup, "timeout_s", SNAPSHOT_TIMEOUT_S);
+}
+
 static void add_server(struct wish *wish, json_object *bootstrap)
 {
-    const char *const command[] = {
-        "memories-server",
-        "--listen",
-        "%a",
-        "--port",
-        MEMORIES_STRINGIFY(SERVER_PORT),
-        "--deployment",
-        wish->spec->deployment,
-        "--node",
-        "%n",
-        "--role",
-        "standalone",
-        "--data",
-        "%d",
-    };
-    json_object *package = json_add_new_object(json_set_new_array(bootstrap, "packages"));
-    wish->spec->failed |= json_set_string(package, "name", "memories-server");
-    wish->spec->failed |= json_add_string(json_set_new_array(package, "commands"), "memories-server");
-    json_object *service = json_add_new_object(json_set_new_array(bootstrap, "services"));
-    wish->spec->failed |= json_set_string(service, "name", "memories-server");
-    json_object *arguments = json_set_new_array(service, "command");
-    for (size_t i = 0; i < ARRAY_COUNT(command); i++)
-        wish->spec->failed |= json_add_string(arguments, command[i]);
-    wish->spec->failed |= json_set_string(service, "restart", "always");
-    spec_set_user(wish->spec, service, NULL);
+    if (!wish->keeps_notes) {
+        server_add_bare(wish->spec, bootstrap, "standalone");
+        return;
+    }
+    server_add_to_node(&wish->server, bootstrap, "standalone");
+    spec_limit_certificate(wish->spec);
+    add_snapshot(wish->spec);
 }
 
 static void add_workload(struct wish *wish, json_object *bootstrap)
@@ -232,7 +242,7 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
         { "memories-workload", "tcp", SPEC_ANYWHERE, wish.ports, wish.port_count },
         { "memories-receiver", "tcp", SPEC_OPERATORS, (const int[]){ RECEIVER_PORT }, 1 },
     };
-    code = spec_network(&spec, openings, wish.ships ? 2 : 1);
+    code = spec_network(&spec, openings, wish.ships || wish.keeps_notes ? 2 : 1);
     if (code)
         return code;
     add_node(&wish);

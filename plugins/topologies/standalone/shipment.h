@@ -2,9 +2,7 @@
 #ifndef PLUGINS_TOPOLOGIES_STANDALONE_SHIPMENT_H
 #define PLUGINS_TOPOLOGIES_STANDALONE_SHIPMENT_H
 
-#include "plugins/common/spec.h"
-
-#define RECEIVER_PORT 8437
+#include "plugins/common/server.h"
 
 bool shipment_is_wanted(json_object *workload);
 /* Refuses a workload that takes the port or the name of the receiver. */

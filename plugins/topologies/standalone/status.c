@@ -5,6 +5,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
+#include "plugins/common/server.h"
 #include "plugins/topologies/standalone/standalone.h"
 
 /* A workload without a health check must have run for so long. */
@@ -26,6 +27,9 @@ struct probe {
     int64_t start_period_s; /* -1: not configured */
     int64_t up_ms;          /* of the program that was started last; -1: unknown */
     bool is_asked;          /* there is a health check */
+    bool is_server;         /* the workload is the Memories Server */
+    struct server_health server;
+    const char *authority; /* of the health check; or NULL */
 };
 
 static void probe_release(struct probe *probe)
@@ -49,9 +53,13 @@ static int32_t probe_http(struct probe *probe, const char *authority, const char
     int32_t code = http_send_all(call, &request, 1, &response);
     if (code)
         return code;
-    if (response->status >= 200 && response->status <= 299)
+    if (probe->is_server)
+        probe->server = server_judge(call, response);
+    if (probe->is_server && probe->server.state != SERVER_WAITING)
         return MEMORIES_OK;
-    const char *reason = http_problem(call, response);
+    if (!probe->is_server && response->status >= 200 && response->status <= 299)
+        return MEMORIES_OK;
+    const char *reason = probe->is_server ? probe->server.reason : http_problem(call, response);
     return set_problem(probe, reason ? plugin_format(call, "%s: %s", request.url, reason) : NULL);
 }
 
@@ -83,6 +91,7 @@ static int32_t probe_workload(struct probe *probe)
     probe->address = path ? plugin_format(probe->call, "http://%s", authority ? authority : "") : authority;
     if (!authority || !probe->address)
         return plugin_no_memory(probe->call);
+    probe->authority = authority;
     if (path)
         return probe_http(probe, authority, path);
     const char *reason = tcp_problem(address, port, NODE_TIMEOUT_MS);
@@ -102,6 +111,7 @@ static int32_t probe_node(struct probe *probe, struct memories_call *call, const
     probe->elapsed_ms = json_get_int(probe->request, "elapsed_ms", 0);
     json_object *health = json_get_object(json_get_object(probe->request, "spec"), "health");
     probe->is_asked = json_get(health, "port");
+    probe->is_server = server_is_planned(json_get_object(probe->request, "spec"));
     probe->start_period_s = json_get_int(health, "start_period_s", -1);
     probe->up_ms = json_get_int(node, "up_ms", -1);
     if (!probe->name || !probe->state)
@@ -152,8 +162,11 @@ int32_t standalone_converge(struct memories_call *call, const char *request)
     int32_t code = probe_node(&probe, call, request);
     if (code)
         return code;
+    if (!probe.problem && probe.is_server && server_is_awaited(probe.request, probe.name, &probe.server))
+        probe.problem = "the server is about to start";
     if (probe.problem)
         return wait_on(&probe);
+    server_log_lack(call, probe.request, probe.name, &probe.server);
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_bool(document, "done", true) | add_patience(&probe, document);
     json_object *result = json_set_new_object(document, "result");
@@ -193,5 +206,8 @@ int32_t standalone_status(struct memories_call *call, const char *request)
     failed |= json_set_bool(member, "bootstrapped", probe.is_asked && !probe.problem);
     failed |= json_set_string(member, "address", probe.address);
     failed |= json_set_string(member, "message", probe.problem);
+    if (probe.is_server)
+        failed |= server_add_warning(call, probe.request, probe.name, &probe.server, document) |
+                  server_add_environment(call, json_get(probe.request, "spec"), probe.authority, document);
     return plugin_result(call, failed ? NULL : STEAL(document));
 }

@@ -1,0 +1,103 @@
+/* server.c - how the Memories Server gets to a node, see server.h */
+#include "core/bootstrap/server.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+#include "core/bootstrap/shipment.h"
+
+#define GATEWAY_PAIR "secret:gateway/"
+
+/* The text of core/bootstrap/install_haproxy.sh. */
+extern const char script_install_haproxy[];
+
+/* ---- On this machine ---- */
+
+/* The node's own certificate has all of its addresses, so that it can be the gateway's. */
+static int add_own_file(json_object *files, json_object *given, const char *node)
+{
+    json_object *file = json_copy(given);
+    const char *secret = json_get_string(given, "secret");
+    if (json_add(files, file) || !secret || strncmp(secret, GATEWAY_PAIR, strlen(GATEWAY_PAIR)))
+        return file ? 0 : MEMORIES_NO_MEMORY;
+    AUTO_FREE char *own = text_format("secret:node/%s/%s", node, secret + strlen(GATEWAY_PAIR));
+    return !own || json_set_string(file, "secret", own);
+}
+
+static int run_directly(json_object *node, json_object *service, json_object *server)
+{
+    json_object *files = json_ensure_array(json_get(node, "bootstrap"), "files"), *given = json_get(server, "files");
+    int failed = !files || json_add_all(json_get(service, "command"), json_get_array(server, "arguments"));
+    for (size_t i = 0; !failed && i < json_count(given); i++)
+        failed = add_own_file(files, json_object_array_get_idx(given, i), json_get_string(node, "name"));
+    return failed;
+}
+
+/* ---- On other machines ---- */
+
+/* In a shipment the references of a file's content get their values. */
+static int add_shipped_file(json_object *files, json_object *given)
+{
+    json_object *file = json_copy(given), *secret = json_get(given, "secret");
+    if (json_add(files, file))
+        return MEMORIES_NO_MEMORY;
+    json_object_object_del(file, "secret");
+    return secret ? json_set(file, "content", json_ref(secret)) : 0;
+}
+
+static int add_shipped_service(json_object *shipment, json_object *service, json_object *server)
+{
+    json_object *shipped = json_object_new_object(), *command = json_copy(json_get(service, "command"));
+    return json_add(json_set_new_array(shipment, "services"), shipped) ||
+           json_set_string(shipped, "name", SERVER_NAME) || json_set_new(shipped, "command", command) ||
+           json_object_array_put_idx(command, 0, json_object_new_string(SERVER_SHIPPED_PATH)) ||
+           json_add_all(command, json_get_array(server, "arguments")) ||
+           json_set_string(json_set_new_object(shipped, "environment"), "MEMORIES_SERVER_PROGRAM",
+                           SERVER_SHIPPED_PATH) ||
+           json_set_string(shipped, "restart", "always");
+}
+
+/* HAProxy is no package of the bootstrap, because a node that reaches no mirror would then start nothing at all. */
+static int add_installation(json_object *shipment)
+{
+    json_object *command = json_object_new_array();
+    return json_add(json_set_new_array(shipment, "commands"), command) || json_add_string(command, "sh") ||
+           json_add_string(command, "-c") || json_add_string(command, script_install_haproxy);
+}
+
+static int ship(json_object *node, json_object *service, json_object *server)
+{
+    json_object *shipment = json_set_new_object(json_get(node, "bootstrap"), "shipment");
+    json_object *given = json_get_array(server, "files");
+    int failed = json_set_int(shipment, "port", json_get_int(server, "receiver_port", 0)) ||
+                 json_set_bool(shipment, "is_server", true) || add_installation(shipment) ||
+                 add_shipped_service(shipment, service, server);
+    json_object *files = failed ? NULL : json_set_new_array(shipment, "files");
+    for (size_t i = 0; files && !failed && i < json_count(given); i++)
+        failed = add_shipped_file(files, json_object_array_get_idx(given, i));
+    return failed || !files || shipment_add_stand_in(node, service);
+}
+
+/* ---- Either ---- */
+
+int server_place(json_object *spec, json_object *choices)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i), *bootstrap = json_get(node, "bootstrap");
+        AUTO_JSON json_object *server = json_ref(json_get_object(bootstrap, "memories_server"));
+        AUTO_JSON json_object *services = server ? json_index(json_get_array(bootstrap, "services"), "name") : NULL;
+        json_object *service = json_get(services, SERVER_NAME);
+        if (server && !services)
+            return MEMORIES_NO_MEMORY;
+        if (!service)
+            continue;
+        json_object_object_del(bootstrap, "memories_server");
+        failed = json_get_bool(choices, "own_programs", false) ? run_directly(node, service, server)
+                                                               : ship(node, service, server);
+    }
+    return failed ? MEMORIES_NO_MEMORY : 0;
+}

@@ -1,0 +1,22 @@
+/*
+ * server.h - how the Memories Server gets to a node
+ *
+ * A topology plans the service memories-server with the options that any such program takes, and names the others, with
+ * their files, in "memories_server" of the bootstrap. What becomes of these depends on the provider.
+ */
+#ifndef CORE_BOOTSTRAP_SERVER_H
+#define CORE_BOOTSTRAP_SERVER_H
+
+#include <json-c/json.h>
+
+/* The name of the package, the program and the service. */
+#define SERVER_NAME "memories-server"
+/* Where a node has the program that was shipped. */
+#define SERVER_SHIPPED_PATH "%c/server/" SERVER_NAME
+
+/* If the choices say that the nodes run the programs of this installation, options and files join the bootstrap.
+ * Otherwise they become a shipment, which core/realize/ship_server.c completes with the program; until that has
+ * arrived, the service as it was planned stands in. 0 or MEMORIES_NO_MEMORY. */
+int server_place(json_object *spec, json_object *choices);
+
+#endif

@@ -1,0 +1,62 @@
+/* gateway.c - the certificate of a deployment's gateways, see gateway.h */
+#include "core/pki/gateway.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+
+static X509 *read_present(struct secrets *secrets)
+{
+    const char *text = secrets_get(secrets, "secret:" GATEWAY_HOLDER "/certificate", NULL, NULL);
+    BIO *memory = text ? BIO_new_mem_buf(text, -1) : NULL;
+    X509 *certificate = memory ? PEM_read_bio_X509(memory, NULL, NULL, NULL) : NULL;
+    BIO_free(memory);
+    return certificate;
+}
+
+static bool has_all(X509 *certificate, json_object *addresses)
+{
+    for (size_t i = 0; i < json_count(addresses); i++)
+        if (X509_check_ip_asc(certificate, json_object_get_string(json_object_array_get_idx(addresses, i)), 0) != 1)
+            return false;
+    return true;
+}
+
+static void append_own(struct text *list, X509 *certificate)
+{
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+        const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
+        int bytes = name->type == GEN_IPADD ? ASN1_STRING_length(name->d.iPAddress) : 0;
+        char address[INET6_ADDRSTRLEN];
+        if ((bytes == 4 || bytes == 16) && inet_ntop(bytes == 4 ? AF_INET : AF_INET6,
+                                                     ASN1_STRING_get0_data(name->d.iPAddress), address, sizeof address))
+            text_printf(list, "%s,", address);
+    }
+    GENERAL_NAMES_free(names);
+}
+
+int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
+                    memories_error **error)
+{
+    struct text list = TEXT_INIT;
+    ERR_set_mark(); /* the queue of errors belongs to the program that uses the library */
+    X509 *present = read_present(secrets);
+    if (present && has_all(present, addresses))
+        append_own(&list, present);
+    else
+        for (size_t i = 0; i < json_count(addresses); i++)
+            text_printf(&list, "%s,", json_object_get_string(json_object_array_get_idx(addresses, i)));
+    X509_free(present);
+    ERR_pop_to_mark();
+    AUTO_FREE char *text = text_take(&list);
+    return text ? secrets_renew_holder(secrets, GATEWAY_HOLDER, text, renewal, error) : error_no_memory(error);
+}

@@ -1,0 +1,18 @@
+/*
+ * gateway.h - the certificate of a deployment's gateways
+ *
+ * A node's own certificate is made before the node, when a cloud has not told its public address yet. This one is made
+ * afterwards, so that clients can check the address at which they reach a gateway. It proves no client.
+ */
+#ifndef CORE_PKI_GATEWAY_H
+#define CORE_PKI_GATEWAY_H
+
+#include "core/pki/pki.h"
+
+#define GATEWAY_HOLDER "group/memories-server"
+
+/* Makes or renews it. Its addresses stay as long as all of these are among them. */
+int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
+                    memories_error **error);
+
+#endif

@@ -1,0 +1,107 @@
+/* server_secrets.c - the tokens and the gateways' certificate, see server_secrets.h */
+#include "core/session/server_secrets.h"
+
+#include <arpa/inet.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+#include "core/pki/gateway.h"
+#include "core/pki/tokens.h"
+
+/* Clients refuse certificates that are much longer. */
+#define CERTIFIED_NODES_MAX 100
+
+/* ---- The certificate ---- */
+
+/* Others' providers may tell a host name. */
+static int add_address(json_object *addresses, const char *address)
+{
+    struct in6_addr parsed;
+    bool is_ip = address && (inet_pton(AF_INET, address, &parsed) == 1 || inet_pton(AF_INET6, address, &parsed) == 1);
+    return is_ip && !json_has_string(addresses, address) ? json_add_string(addresses, address) : 0;
+}
+
+/* Of the first nodes of the spec. New reference; NULL without memory. */
+static json_object *list_addresses(json_object *nodes, json_object *resources)
+{
+    AUTO_JSON json_object *addresses = json_object_new_array(), *outputs = json_object_new_object();
+    int failed = !addresses || !outputs;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i), *its = json_get(resource, "outputs");
+        if (json_get_string(resource, "node") && json_get(its, "address"))
+            failed = json_set(outputs, json_get_string(resource, "node"), json_ref(its));
+    }
+    for (size_t i = 0; !failed && i < json_count(nodes) && i < CERTIFIED_NODES_MAX; i++) {
+        json_object *its = json_get(outputs, json_get_string(json_object_array_get_idx(nodes, i), "name"));
+        failed = add_address(addresses, json_get_string(its, "address")) ||
+                 add_address(addresses, json_get_string(its, "private_address"));
+    }
+    return failed ? NULL : STEAL(addresses);
+}
+
+/* Another certificate would replace a swarm's tasks, which these commands promise to leave alone. */
+static bool keeps_addresses(const struct session *session)
+{
+    bool restarts_service = pending_get(session->record, PENDING_RESTART) && !pending_restarts_nodes(session->record);
+    return json_get(json_get(session->record, "spec"), "services") &&
+           (session->reason == FOR_SCALE || restarts_service);
+}
+
+int server_secrets_certify(struct session *session, enum secrets_renewal renewal, memories_error **error)
+{
+    if (!tokens_of(json_get(session->record, "spec")) || !secrets_have_authority(session->secrets))
+        return 0;
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    if (!resources)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *addresses =
+        list_addresses(keeps_addresses(session) ? NULL : record_nodes(session->record), resources);
+    return addresses ? gateway_prepare(session->secrets, addresses, renewal, error) : error_no_memory(error);
+}
+
+/* ---- The tokens ---- */
+
+int server_secrets_drop_revoked(struct session *session, memories_error **error)
+{
+    return tokens_keep_only(secrets_directory(session->secrets), tokens_of(json_get(session->record, "spec")), error);
+}
+
+/* ---- The values ---- */
+
+/* What is not on this machine is left out. */
+static int add_value(json_object *values, struct secrets *secrets, const char *key, const char *reference)
+{
+    const char *text = secrets_get(secrets, reference, NULL, NULL);
+    return text ? json_set_string(values, key, text) : 0;
+}
+
+static int add_pem(json_object *values)
+{
+    const char *certificate = json_get_string(values, "secret:gateway/certificate");
+    const char *key = json_get_string(values, "secret:gateway/key");
+    if (!certificate || !key)
+        return 0;
+    AUTO_FREE char *pem = text_format("%s%s", certificate, key);
+    return !pem || json_set_string(values, "secret:gateway/pem", pem);
+}
+
+json_object *server_secrets_values(struct session *session, json_object *record)
+{
+    json_object *recorded = json_get_object(record, "secrets"), *tokens = tokens_of(json_get(record, "spec"));
+    struct secrets *secrets = session->secrets;
+    AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
+    if (!values || !tokens)
+        return STEAL(values);
+    int failed = add_value(values, secrets, SECRET_DIGESTS, SECRET_DIGESTS) ||
+                 add_value(values, secrets, "secret:gateway/authority", "secret:ca/certificate") ||
+                 add_value(values, secrets, "secret:gateway/certificate", "secret:" GATEWAY_HOLDER "/certificate") ||
+                 add_value(values, secrets, "secret:gateway/key", "secret:" GATEWAY_HOLDER "/key") || add_pem(values);
+    for (size_t i = 0; !failed && i < json_count(tokens); i++) {
+        AUTO_FREE char *reference =
+            text_format(SECRET_TOKEN "%s", json_object_get_string(json_object_array_get_idx(tokens, i)));
+        failed = !reference || add_value(values, secrets, reference, reference);
+    }
+    return failed ? NULL : STEAL(values);
+}

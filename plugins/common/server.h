@@ -1,0 +1,66 @@
+/* server.h - the Memories Server in a topology: the key `server`, and what a running one says of itself */
+#ifndef PLUGINS_COMMON_SERVER_H
+#define PLUGINS_COMMON_SERVER_H
+
+#include "plugins/common/spec.h"
+
+#define SERVER_PORT 8000
+/* The port by which a node gets programs and files (docs/shipping.md). */
+#define RECEIVER_PORT 8437
+
+/* ---- Planning ---- */
+
+/* What config.server asks for. Its texts last until the slot returns. */
+struct server_plan {
+    struct spec *spec;
+    const char *tokens;           /* the content of the file for --tokens */
+    const char *site_certificate; /* that of the file for --site-certificate; or NULL */
+};
+
+/* Checks config.server, which may be missing, and names in the spec the tokens that the core is to make. With
+ * `has_replicas` there is also the token "replica", whose value is "secret:token/replica". */
+int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_replicas);
+
+/* Adds to a command --gateway and those of its options that name no file. */
+void server_add_gateway_options(const struct server_plan *plan, json_object *command);
+
+/* Adds the server to a node's bootstrap as a service of its own. Returns the array that takes further arguments. */
+json_object *server_add_to_node(const struct server_plan *plan, json_object *bootstrap, const char *role);
+/* Adds only the service, with /healthz and /v1/info. */
+void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role);
+
+/* ---- Looking ---- */
+
+/* Whether the nodes of this spec are to keep notes. */
+bool server_is_planned(json_object *spec);
+
+enum server_state {
+    SERVER_READY,
+    SERVER_WAITING,  /* it does not answer, or is not in touch with its log */
+    SERVER_MISSING,  /* it lacks something, and answers only /healthz and /v1/info */
+    SERVER_STAND_IN, /* another program answers these two in its place */
+};
+
+struct server_health {
+    enum server_state state;
+    const char *reason; /* NULL if it is ready; otherwise when memory has run out */
+};
+
+/* Judges the answer to GET /healthz. */
+struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response);
+
+/* For `converge`: whether the server of this node has to be waited for. */
+bool server_is_awaited(json_object *request, const char *node, const struct server_health *health);
+/* For its last answer: logs as a warning what the server says that it lacks. */
+void server_log_lack(struct memories_call *call, json_object *request, const char *node,
+                     const struct server_health *health);
+
+/* For `status`: adds to the warnings of the document what a node lacks, if its server answers but keeps no notes. */
+int server_add_warning(struct memories_call *call, json_object *request, const char *node,
+                       const struct server_health *health, json_object *document);
+
+/* For `status`: adds MEMORIES_SERVER_URL and the tokens to the document's environment. authority: "address:port" of a
+ * gateway; or NULL. */
+int server_add_environment(struct memories_call *call, json_object *spec, const char *authority, json_object *document);
+
+#endif

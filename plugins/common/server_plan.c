@@ -1,0 +1,159 @@
+/* server_plan.c - turns config.server into tokens, options and a service, see server.h */
+#include <inttypes.h>
+#include <string.h>
+
+#include "plugins/common/cleanup.h"
+#include "plugins/common/json.h"
+#include "plugins/common/server.h"
+
+#define SERVICE "memories-server"
+#define PLACE "%c/server/"
+#define FIRST_TOKEN "first"
+#define REPLICA_TOKEN "replica"
+
+static json_object *gateway_of(const struct spec *spec)
+{
+    return json_get_object(json_get_object(spec->config, "server"), "gateway");
+}
+
+static void add_words(struct spec *spec, json_object *array, const char *const *words)
+{
+    for (; *words; words++)
+        spec->failed |= json_add_string(array, *words);
+}
+
+/* ---- Tokens ---- */
+
+/* sha256: NULL for a token that the core makes. */
+static void grant(struct server_plan *plan, const char *name, const char *right, const char *space, const char *sha256)
+{
+    struct spec *spec = plan->spec;
+    const char *tokens = plugin_format(spec->call, "%s%s %s %s%s%s\n", plan->tokens, name, right, space,
+                                       sha256 ? " " : "", sha256 ? sha256 : "");
+    spec->failed |= !tokens;
+    plan->tokens = tokens ? tokens : "";
+    if (!sha256)
+        spec->failed |= json_add_string(json_get(json_get(spec->document, "memories_server"), "tokens"), name);
+}
+
+static int32_t check_token(struct memories_call *call, json_object *tokens, size_t index)
+{
+    json_object *token = json_at(tokens, index);
+    const char *name = json_get_string(token, "name"), *sha256 = json_get_string(token, "sha256");
+    const char *where = plugin_format(call, "config.server.gateway.tokens[%zu]", index);
+    if (!name && !sha256)
+        return plugin_fail(call, MEMORIES_INVALID, where, "give it a name, and memories makes the token",
+                           "expected name or sha256, found neither");
+    if (name && (!strcmp(name, FIRST_TOKEN) || !strcmp(name, REPLICA_TOKEN)))
+        return plugin_fail(call, MEMORIES_INVALID, where, "choose another name",
+                           "\"%s\" is the name of a token that memories makes itself", name);
+    for (size_t i = 0; i < index; i++) {
+        json_object *other = json_at(tokens, i);
+        bool has_its_name = name && json_object_equal(json_get(token, "name"), json_get(other, "name"));
+        if (has_its_name || (sha256 && json_object_equal(json_get(token, "sha256"), json_get(other, "sha256"))))
+            return plugin_fail(call, MEMORIES_INVALID, where, "list each token once",
+                               "config.server.gateway.tokens[%zu] has the same %s", i,
+                               has_its_name ? "name" : "sha256");
+    }
+    return MEMORIES_OK;
+}
+
+static int32_t read_tokens(struct server_plan *plan, json_object *tokens)
+{
+    struct memories_call *call = plan->spec->call;
+    for (size_t i = 0; i < json_count(tokens); i++) {
+        int32_t code = check_token(call, tokens, i);
+        if (code)
+            return code;
+        json_object *token = json_at(tokens, i);
+        const char *name = json_get_string(token, "name"), *sha256 = json_get_string(token, "sha256");
+        const char *right = json_get_string(token, "right"), *space = json_get_string(token, "space");
+        name = name ? name : plugin_format(call, "sha256-%.16s", sha256);
+        if (!name)
+            return plugin_no_memory(call);
+        grant(plan, name, right ? right : "read", space ? space : "default", sha256);
+    }
+    return MEMORIES_OK;
+}
+
+int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_replicas)
+{
+    json_object *gateway = gateway_of(spec), *tokens = json_get_array(gateway, "tokens");
+    bool has_first = json_get_bool(gateway, "first_token", true);
+    *plan = (struct server_plan){ spec, "", json_get_string(gateway, "certificate") };
+    if (!has_replicas && json_get(json_get(spec->config, "server"), "replicas"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "leave it out",
+                           "only a swarm has a number of replicas; here each node runs one server");
+    if (!has_first && !json_count(tokens))
+        return plugin_fail(
+            spec->call, MEMORIES_INVALID, "config.server.gateway.first_token",
+            "add one to config.server.gateway.tokens, such as {name: second, right: write, space: \"*\"}",
+            "without the first token nobody could use the server");
+    spec->failed |= !json_set_new_array(json_set_new_object(spec->document, "memories_server"), "tokens");
+    if (has_first)
+        grant(plan, FIRST_TOKEN, "write", "*", NULL);
+    if (has_replicas)
+        grant(plan, REPLICA_TOKEN, "replicate", "*", NULL);
+    return read_tokens(plan, tokens);
+}
+
+/* ---- Commands ---- */
+
+void server_add_gateway_options(const struct server_plan *plan, json_object *command)
+{
+    static const char *const rates[][2] = { { "rate", "--rate" }, { "write_rate", "--write-rate" } };
+    struct spec *spec = plan->spec;
+    spec->failed |= json_add_string(command, "--gateway");
+    if (json_get_bool(spec->request, "on_this_machine", false))
+        spec->failed |= json_add_string(command, "--plain");
+    for (size_t i = 0; i < ARRAY_COUNT(rates); i++) {
+        int64_t rate = json_get_int(gateway_of(spec), rates[i][0], 0);
+        if (rate)
+            spec->failed |= json_add_string(command, rates[i][1]) |
+                            json_add_string(command, plugin_format(spec->call, "%" PRId64, rate));
+    }
+}
+
+void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role)
+{
+    json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
+    spec->failed |= json_set_string(package, "name", SERVICE);
+    spec->failed |= json_add_string(json_set_new_array(package, "commands"), SERVICE);
+    json_object *service = json_add_new_object(json_ensure_array(bootstrap, "services"));
+    spec->failed |= json_set_string(service, "name", SERVICE);
+    add_words(spec, json_set_new_array(service, "command"),
+              (const char *const[]){ SERVICE, "--listen", "%a", "--port", MEMORIES_STRINGIFY(SERVER_PORT),
+                                     "--deployment", spec->deployment, "--node", "%n", "--role", role, "--data", "%d",
+                                     NULL });
+    spec->failed |= json_set_string(service, "restart", "always");
+    spec_set_user(spec, service, NULL);
+}
+
+json_object *server_add_to_node(const struct server_plan *plan, json_object *bootstrap, const char *role)
+{
+    const struct {
+        const char *option, *path, *member, *value;
+    } files[] = {
+        { "--tokens", PLACE "tokens", "content", plan->tokens },
+        { "--digests", PLACE "digests", "secret", "secret:tokens/digests" },
+        { "--certificate", PLACE "gateway.crt", "secret", "secret:gateway/certificate" },
+        { "--key", PLACE "gateway.key", "secret", "secret:gateway/key" },
+        { "--site-certificate", PLACE "site.pem", "content", plan->site_certificate },
+    };
+    struct spec *spec = plan->spec;
+    server_add_bare(spec, bootstrap, role);
+    json_object *server = json_set_new_object(bootstrap, "memories_server");
+    spec->failed |= json_set_int(server, "receiver_port", RECEIVER_PORT);
+    json_object *arguments = json_set_new_array(server, "arguments"), *list = json_set_new_array(server, "files");
+    server_add_gateway_options(plan, arguments);
+    for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
+        if (!files[i].value)
+            continue;
+        json_object *file = json_add_new_object(list);
+        spec->failed |= json_set_string(file, "path", files[i].path);
+        spec->failed |= json_set_string(file, files[i].member, files[i].value);
+        spec->failed |= json_set_string(file, "mode", "0600");
+        add_words(spec, arguments, (const char *const[]){ files[i].option, files[i].path, NULL });
+    }
+    return arguments;
+}

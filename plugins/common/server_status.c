@@ -1,0 +1,97 @@
+/* server_status.c - what a running server says of itself, and how clients reach it, see server.h */
+#include <ctype.h>
+#include <string.h>
+
+#include "plugins/common/http.h"
+#include "plugins/common/json.h"
+#include "plugins/common/server.h"
+
+bool server_is_planned(json_object *spec)
+{
+    return json_get(spec, "memories_server");
+}
+
+/* What follows the prefix; NULL if the text does not begin with it. */
+static const char *after(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) ? NULL : text + strlen(prefix);
+}
+
+struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response)
+{
+    const char *said = NULL, *reason;
+    if (response->status < 200 || response->status > 299)
+        return (struct server_health){ SERVER_WAITING, http_problem(call, response) };
+    for (const char *const *header = response->headers; !said && header && *header; header++)
+        said = after(*header, "memories-notes: ");
+    if (!said)
+        return (struct server_health){ SERVER_STAND_IN, "the server has not arrived" };
+    if ((reason = after(said, "missing: ")))
+        return (struct server_health){ SERVER_MISSING, reason };
+    if ((reason = after(said, "waiting: ")))
+        return (struct server_health){ SERVER_WAITING, reason };
+    return (struct server_health){ SERVER_READY, NULL };
+}
+
+static const char *describe_lack(struct memories_call *call, json_object *request, const char *node,
+                                 const struct server_health *health)
+{
+    const char *id = json_get_string(request, "deployment");
+    if (health->state == SERVER_STAND_IN)
+        return plugin_format(call,
+                             "%s keeps no notes, and answers only /healthz and /v1/info: %s; `memories start %s` "
+                             "brings it, or says why it can't",
+                             node, health->reason, id);
+    return plugin_format(
+        call, "%s keeps no notes, and answers only /healthz and /v1/info: %s; afterwards: memories restart %s", node,
+        health->reason, id);
+}
+
+bool server_is_awaited(json_object *request, const char *node, const struct server_health *health)
+{
+    bool takes_over = health->state == SERVER_STAND_IN && json_get(json_get_object(request, "shipped"), node);
+    return takes_over || health->state == SERVER_WAITING;
+}
+
+/* Why a server has not arrived is the core's to tell. */
+void server_log_lack(struct memories_call *call, json_object *request, const char *node,
+                     const struct server_health *health)
+{
+    const char *lack = health->state == SERVER_MISSING ? describe_lack(call, request, node, health) : NULL;
+    if (lack)
+        plugin_log(call, MEMORIES_LOG_WARNING, "%s", lack);
+}
+
+int server_add_warning(struct memories_call *call, json_object *request, const char *node,
+                       const struct server_health *health, json_object *document)
+{
+    if (health->state != SERVER_MISSING && health->state != SERVER_STAND_IN)
+        return 0;
+    return json_add_string(json_ensure_array(document, "warnings"), describe_lack(call, request, node, health));
+}
+
+/* MEMORIES_SERVER_TOKEN for the first token, MEMORIES_SERVER_TOKEN_FIELD_APP for field-app. */
+static const char *variable_of(struct memories_call *call, const char *token)
+{
+    if (!strcmp(token, "first"))
+        return "MEMORIES_SERVER_TOKEN";
+    char *variable = plugin_format(call, "MEMORIES_SERVER_TOKEN_%s", token);
+    for (char *at = variable; at && *at; at++)
+        *at = *at == '-' ? '_' : (char)toupper((unsigned char)*at);
+    return variable;
+}
+
+int server_add_environment(struct memories_call *call, json_object *spec, const char *authority, json_object *document)
+{
+    json_object *tokens = json_get_array(json_get(spec, "memories_server"), "tokens");
+    json_object *environment = json_ensure_object(document, "environment");
+    const char *url = authority ? plugin_format(call, "https://%s", authority) : NULL;
+    int failed = (authority && !url) || json_set_string(environment, "MEMORIES_SERVER_URL", url);
+    for (size_t i = 0; !failed && i < json_count(tokens); i++) {
+        const char *name = json_object_get_string(json_at(tokens, i));
+        const char *variable = variable_of(call, name), *reference = plugin_format(call, "secret:token/%s", name);
+        if (strcmp(name, "replica"))
+            failed = !variable || !reference || json_set_string(environment, variable, reference);
+    }
+    return failed;
+}

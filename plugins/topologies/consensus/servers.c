@@ -1,0 +1,83 @@
+/* servers.c - the Memories Server beside each member, if the configuration asks for it */
+#include "plugins/common/http.h"
+#include "plugins/common/json.h"
+#include "plugins/common/server.h"
+#include "plugins/topologies/consensus/consensus.h"
+
+/* The servers of the members that answer: the others are told of already. */
+struct servers {
+    size_t count;
+    const char **names, **authorities;
+    struct server_health *health;
+};
+
+static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
+{
+    struct memories_call *call = cluster->call;
+    size_t room = cluster->count + 1;
+    struct memories_http_request *requests = plugin_host->allocate(call, room * sizeof *requests);
+    *servers = (struct servers){ .names = plugin_host->allocate(call, room * sizeof *servers->names),
+                                 .authorities = plugin_host->allocate(call, room * sizeof *servers->authorities),
+                                 .health = plugin_host->allocate(call, room * sizeof *servers->health) };
+    const struct memories_http_response **responses = plugin_host->allocate(call, room * sizeof *responses);
+    if (!requests || !servers->names || !servers->authorities || !servers->health || !responses)
+        return plugin_no_memory(call);
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        if (!member->answered)
+            continue;
+        const char *authority = cluster_keep(cluster, http_authority(call, member->address, SERVER_PORT));
+        servers->names[servers->count] = member->name;
+        servers->authorities[servers->count] = authority;
+        requests[servers->count++] =
+            http_node_request(plugin_format(call, "http://%s/healthz", authority), authority, NULL);
+    }
+    int32_t code = http_send_all(call, requests, servers->count, responses);
+    for (size_t i = 0; !code && i < servers->count; i++)
+        servers->health[i] = server_judge(call, responses[i]);
+    return code;
+}
+
+static const char *describe(struct cluster *cluster, const struct servers *servers, size_t index)
+{
+    return cluster_keep(cluster, plugin_format(cluster->call, "the server on %s: %s", servers->names[index],
+                                               cluster_keep(cluster, servers->health[index].reason)));
+}
+
+int32_t servers_await(struct cluster *cluster, const char **waiting)
+{
+    struct servers servers;
+    if (!server_is_planned(json_get(cluster->request, "spec")))
+        return MEMORIES_OK;
+    int32_t code = ask_servers(cluster, &servers);
+    for (size_t i = 0; !code && !*waiting && i < servers.count; i++)
+        if (server_is_awaited(cluster->request, servers.names[i], &servers.health[i]))
+            *waiting =
+                cluster_keep(cluster, plugin_format(cluster->call, "waiting for %s", describe(cluster, &servers, i)));
+    for (size_t i = 0; !code && !*waiting && i < servers.count; i++)
+        server_log_lack(cluster->call, cluster->request, servers.names[i], &servers.health[i]);
+    return code;
+}
+
+int32_t servers_report(struct cluster *cluster, json_object *document, const char **problem)
+{
+    struct servers servers;
+    json_object *spec = json_get(cluster->request, "spec");
+    const char *first = NULL, *ready = NULL;
+    if (!server_is_planned(spec))
+        return MEMORIES_OK;
+    int32_t code = ask_servers(cluster, &servers);
+    if (code)
+        return code;
+    int failed = 0;
+    for (size_t i = 0; i < servers.count; i++) {
+        first = first ? first : servers.authorities[i];
+        if (!ready && servers.health[i].state == SERVER_READY)
+            ready = servers.authorities[i];
+        if (!*problem && servers.health[i].state == SERVER_WAITING)
+            *problem = describe(cluster, &servers, i);
+        failed |= server_add_warning(cluster->call, cluster->request, servers.names[i], &servers.health[i], document);
+    }
+    failed |= server_add_environment(cluster->call, spec, ready ? ready : first, document);
+    return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
+}
