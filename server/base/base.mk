@@ -5,6 +5,7 @@ server_sources += %D%/buffer.h
 server_sources += %D%/clock.h
 server_sources += %D%/decimal.c
 server_sources += %D%/decimal.h
+server_sources += %D%/failure.h
 server_sources += %D%/embedded.h
 server_sources += %D%/json_reader.c
 server_sources += %D%/json_reader.h

@@ -1,1 +1,2 @@
-# To be filled.
+server_sources += %D%/endpoint.c
+server_sources += %D%/endpoint.h

@@ -1,1 +1,16 @@
+server_sources += %D%/admission.c
+server_sources += %D%/answer.c
+server_sources += %D%/body.c
+server_sources += %D%/deadlines.c
+server_sources += %D%/deadlines.h
+server_sources += %D%/error.c
+server_sources += %D%/error.h
+server_sources += %D%/exchange.h
+server_sources += %D%/request.c
 server_sources += %D%/request.h
+server_sources += %D%/service.c
+server_sources += %D%/service.h
+server_sources += %D%/tally.c
+server_sources += %D%/tally.h
+server_sources += %D%/tokens.c
+server_sources += %D%/tokens.h

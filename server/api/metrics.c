@@ -1,0 +1,98 @@
+/* metrics.c - /metrics: the server's figures in the text format of Prometheus */
+#include <inttypes.h>
+
+#include "server/api/api.h"
+#include "server/base/clock.h"
+#include "server/http/tally.h"
+
+#define REQUESTS "memories_http_requests_total"
+#define DURATION "memories_http_request_duration_seconds"
+
+static void add_heading(struct buffer *text, const char *name, const char *type, const char *help)
+{
+    buffer_printf(text, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, type);
+}
+
+static void add_gauge(struct buffer *text, const char *name, const char *help, int64_t value)
+{
+    add_heading(text, name, "gauge", help);
+    buffer_printf(text, "%s %" PRId64 "\n", name, value);
+}
+
+/* Leaves the braces open. The labels come from the tables of routes, never from a client. */
+static void begin_sample(struct buffer *text, const char *name, const struct route *route)
+{
+    buffer_printf(text, "%s{method=\"%s\",route=\"%s\"", name, route ? route->method : "other",
+                  route ? route->path : "other");
+}
+
+static void add_counter(struct buffer *text, const struct tally_row *row)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < TALLY_BUCKETS; i++)
+        count += row->buckets[i];
+    begin_sample(text, REQUESTS, row->route);
+    buffer_printf(text, ",status=\"%d\"} %" PRIu64 "\n", row->status, count);
+}
+
+static void add_histogram(struct buffer *text, const struct tally_row *sum)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < TALLY_BUCKETS; i++) {
+        count += sum->buckets[i];
+        begin_sample(text, DURATION "_bucket", sum->route);
+        if (i < TALLY_BUCKETS - 1)
+            buffer_printf(text, ",le=\"%g\"} %" PRIu64 "\n", (double)tally_limits_us[i] / 1e6, count);
+        else
+            buffer_printf(text, ",le=\"+Inf\"} %" PRIu64 "\n", count);
+    }
+    begin_sample(text, DURATION "_sum", sum->route);
+    buffer_printf(text, "} %.6f\n", (double)sum->total_us / 1e6);
+    begin_sample(text, DURATION "_count", sum->route);
+    buffer_printf(text, "} %" PRIu64 "\n", count);
+}
+
+static void add_requests(struct buffer *text, const struct tally_row *rows, size_t count)
+{
+    const struct tally_row *end = rows + count;
+    add_heading(text, REQUESTS, "counter", "Requests that the server has answered; not those that a gateway refused.");
+    for (const struct tally_row *row = rows; row < end; row++)
+        add_counter(text, row);
+    add_heading(text, DURATION, "histogram", "Time from the head of a request to the beginning of its answer.");
+    for (const struct tally_row *row = rows; row < end;) {
+        struct tally_row sum = { .route = row->route };
+        for (; row < end && row->route == sum.route; row++) {
+            sum.total_us += row->total_us;
+            for (size_t i = 0; i < TALLY_BUCKETS; i++)
+                sum.buckets[i] += row->buckets[i];
+        }
+        add_histogram(text, &sum);
+    }
+}
+
+static int answer_metrics(struct request *request)
+{
+    const struct api *api = request->context;
+    struct buffer *text = &request->answer;
+    size_t count;
+    const struct tally_row *rows = tally_read(request_tally(request), &request->arena, &count);
+    if (!rows)
+        return problem_no_memory(&request->problem);
+    struct store_figures store = store_figures(api->store);
+    struct log_figures log = log_figures(api->log);
+    request->content_type = "text/plain; version=0.0.4; charset=utf-8";
+    add_gauge(text, "memories_notes", "Notes in all spaces.", store.notes);
+    add_gauge(text, "memories_store_bytes", "Size of the store on disk.", store.bytes);
+    add_gauge(text, "memories_revision", "Revision that the store has reached.", store_checkpoint(api->store).revision);
+    add_gauge(text, "memories_lag_revisions", "Revisions that the store is known to be behind its log.", log.lag);
+    add_gauge(text, "memories_log_up", "1 if the log of changes has answered lately, else 0.", log.is_in_touch);
+    add_gauge(text, "memories_uptime_seconds", "Time since the server began to listen.",
+              (monotonic_ms() - api->started_ms) / 1000);
+    add_requests(text, rows, count);
+    return 0;
+}
+
+const struct route metrics_routes[] = {
+    { .method = "GET", .path = "/metrics", .right = RIGHT_READ, .answer = answer_metrics },
+    { 0 },
+};

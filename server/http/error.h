@@ -1,0 +1,11 @@
+/* error.h - a problem as the body of an answer, in the shape of OpenAI's API */
+#ifndef SERVER_HTTP_ERROR_H
+#define SERVER_HTTP_ERROR_H
+
+#include "server/base/buffer.h"
+#include "server/base/problem.h"
+
+/* Adds {"error": {"type", "code", "message", "param"}}. */
+void error_write(struct buffer *buffer, const struct problem *problem);
+
+#endif

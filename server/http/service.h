@@ -1,0 +1,36 @@
+/* service.h - serves tables of routes on a socket, with a thread for each connection */
+#ifndef SERVER_HTTP_SERVICE_H
+#define SERVER_HTTP_SERVICE_H
+
+#include "server/http/request.h"
+#include "server/http/tokens.h"
+
+/* Requests at one time. A gateway has to queue further ones. */
+#define SERVICE_REQUESTS_MAX 256u
+
+/* What it points to has to last as long as the service. */
+struct service_settings {
+    /* Routes for monitors. They answer whatever the Host, Origin, query and body are. */
+    const struct route *probes;
+    const struct route *const *tables; /* all others; the last one is NULL */
+    void *context;
+    const struct tokens *tokens;
+    bool is_behind_gateway;  /* nobody else can connect, so X-Forwarded-Proto is true */
+    bool takes_plain_tokens; /* from other addresses than loopback too */
+    const char *spool;       /* the directory for bulk bodies */
+    int64_t timeout_ms;      /* for a request to arrive; for a large body, for each step of progress */
+};
+
+struct service;
+
+/* Takes the socket, which listens. */
+int service_start(const struct service_settings *settings, int listener, struct service **service,
+                  struct problem *problem);
+
+/* Ends the connections of clients that are too slow. Returns in how many milliseconds it has to be called again. */
+int64_t service_enforce_deadlines(struct service *service);
+
+/* Gives the requests that have arrived a moment to be answered, closes all connections, and waits for the routes. */
+void service_stop(struct service *service);
+
+#endif

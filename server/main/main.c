@@ -1,0 +1,39 @@
+/* main.c - memories-server: keeps notes with text, place and time, and finds them again, over HTTP */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "server/base/failure.h"
+#include "server/main/directories.h"
+#include "server/main/serve.h"
+#include "server/main/sockets.h"
+
+static int snapshot(const char *data, struct problem *problem)
+{
+    int64_t notes;
+    if (data_make_snapshot(data, &notes, problem))
+        return problem->status;
+    return printf("%" PRId64 "\n", notes) < 0 || fflush(stdout) ? FAIL(problem, "can't print: %m") : 0;
+}
+
+static int act(const struct options *options, struct problem *problem)
+{
+    if (options->check)
+        return socket_check_health(options->address, options->port, problem);
+    if (options->snapshot)
+        return snapshot(options->data, problem);
+    if (options->drop_snapshot)
+        return data_drop_snapshot(options->data, problem);
+    return serve(options, problem);
+}
+
+int main(int count, char **arguments)
+{
+    struct options options;
+    struct problem problem;
+    options_parse(count, arguments, &options);
+    if (!act(&options, &problem))
+        return EXIT_SUCCESS;
+    fprintf(stderr, "memories-server: %s\n", problem.message);
+    return EXIT_FAILURE;
+}

@@ -1,0 +1,44 @@
+/* options.h - the command line of memories-server */
+#ifndef SERVER_MAIN_OPTIONS_H
+#define SERVER_MAIN_OPTIONS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define OPTION_VALUES_MAX 32
+
+struct option_values {
+    const char *items[OPTION_VALUES_MAX];
+    size_t count;
+};
+
+/* Texts that were not given are NULL. */
+struct options {
+    const char *address;
+    long port, request_timeout_s;
+    const char *deployment, *node, *role, *data;
+    const char *tokens, *digests;
+    bool plain;
+    bool check, snapshot, drop_snapshot;
+
+    const char *primary, *primary_token, *etcd;
+    long etcd_quota_mib;
+
+    bool gateway;
+    const char *certificate, *key, *site_certificate;
+    long rate, write_rate; /* 0 if not given */
+    const char *authority, *upstream_name, *client_certificate, *client_key;
+    struct option_values gateway_for;
+    const char *health_path;
+};
+
+/* Ends the program after --help and --version, and with status 2 for options that are wrong or don't fit together. */
+void options_parse(int count, char **arguments, struct options *options);
+
+/* HOST:PORT of the log that this server follows; NULL if it has its own. */
+static inline const char *options_upstream(const struct options *options)
+{
+    return options->primary ? options->primary : options->etcd;
+}
+
+#endif

@@ -1,0 +1,8 @@
+/* routes.c - all that the server answers when it keeps notes, see routes.h */
+#include "server/main/routes.h"
+
+#include "server/api/api.h"
+
+const struct route *route_tables[] = {
+    memories_routes, changes_routes, features_routes, mcp_routes, metrics_routes, openapi_routes, page_routes, NULL,
+};

@@ -1,0 +1,10 @@
+/* serve.h - puts the server together, runs it until SIGTERM or SIGINT, and takes it apart */
+#ifndef SERVER_MAIN_SERVE_H
+#define SERVER_MAIN_SERVE_H
+
+#include "server/base/problem.h"
+#include "server/main/options.h"
+
+int serve(const struct options *options, struct problem *problem);
+
+#endif

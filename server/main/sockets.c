@@ -1,0 +1,92 @@
+/* sockets.c - the sockets on which the server listens, and the request of --check; see sockets.h */
+#include "server/main/sockets.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include "common/cleanup.h"
+#include "server/base/failure.h"
+
+#define CHECK_TIMEOUT_S 3
+
+/* Large enough for each family. */
+union address {
+    struct sockaddr any;
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+    struct sockaddr_un path;
+};
+
+/* Returns its size; 0 if the text is not an address. */
+static socklen_t make_address(const char *text, long port, union address *address)
+{
+    memset(address, 0, sizeof *address);
+    if (inet_pton(AF_INET, text, &address->v4.sin_addr) == 1) {
+        address->v4.sin_family = AF_INET;
+        address->v4.sin_port = htons((uint16_t)port);
+        return sizeof address->v4;
+    }
+    if (inet_pton(AF_INET6, text, &address->v6.sin6_addr) == 1) {
+        address->v6.sin6_family = AF_INET6;
+        address->v6.sin6_port = htons((uint16_t)port);
+        return sizeof address->v6;
+    }
+    return 0;
+}
+
+bool socket_is_address(const char *text)
+{
+    union address address;
+    return make_address(text, 0, &address);
+}
+
+static bool listen_at(union address *address, socklen_t size, int *fd)
+{
+    int yes = 1;
+    *fd = socket(address->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (*fd >= 0 && !setsockopt(*fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) && !bind(*fd, &address->any, size) &&
+        !listen(*fd, SOMAXCONN) && !getsockname(*fd, &address->any, &size))
+        return true;
+    cleanup_fd(fd);
+    *fd = -1;
+    return false;
+}
+
+int socket_listen(const char *text, long *port, int *fd, struct problem *problem)
+{
+    union address address;
+    if (!listen_at(&address, make_address(text, *port, &address), fd))
+        return FAIL(problem, "can't listen on %s port %ld: %m", text, *port);
+    *port = ntohs(address.any.sa_family == AF_INET ? address.v4.sin_port : address.v6.sin6_port);
+    return 0;
+}
+
+int socket_listen_at_path(const char *path, int *fd, struct problem *problem)
+{
+    union address address = { .path.sun_family = AF_UNIX };
+    if (strlen(path) >= sizeof address.path.sun_path)
+        return FAIL(problem, "can't listen on %s: the path is too long for a socket", path);
+    memcpy(address.path.sun_path, path, strlen(path));
+    return listen_at(&address, sizeof address.path, fd) ? 0 : FAIL(problem, "can't listen on %s: %m", path);
+}
+
+int socket_check_health(const char *text, long port, struct problem *problem)
+{
+    static const char request[] = "GET /healthz HTTP/1.0\r\n\r\n";
+    static const struct timeval patience = { .tv_sec = CHECK_TIMEOUT_S };
+    union address address;
+    char answer[64] = "";
+    socklen_t size = make_address(text, port, &address);
+    AUTO_FD int fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience) ||
+        connect(fd, &address.any, size) || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0 ||
+        recv(fd, answer, sizeof answer - 1, MSG_WAITALL) < 0)
+        return FAIL(problem, "no answer from %s port %ld: %m", text, port);
+    int status = 0;
+    if (sscanf(answer, "HTTP/%*d.%*d %d", &status) == 1 && status == 200)
+        return 0;
+    return FAIL(problem, "%s port %ld is not well: %.*s", text, port, (int)strcspn(answer, "\r\n"), answer);
+}

@@ -1,0 +1,19 @@
+/* sockets.h - the sockets on which the server listens, and the request of --check */
+#ifndef SERVER_MAIN_SOCKETS_H
+#define SERVER_MAIN_SOCKETS_H
+
+#include <stdbool.h>
+
+#include "server/base/problem.h"
+
+/* Whether this is an IP address. The others take only such. */
+bool socket_is_address(const char *text);
+
+/* *port becomes the one that it really has. */
+int socket_listen(const char *address, long *port, int *fd, struct problem *problem);
+int socket_listen_at_path(const char *path, int *fd, struct problem *problem);
+
+/* Fails unless the server there answers /healthz with 200. */
+int socket_check_health(const char *address, long port, struct problem *problem);
+
+#endif
