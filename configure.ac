@@ -142,6 +142,7 @@ AS_IF([test "x$enable_fuzzing" = xyes],
     [SANITIZE="-fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer"])
 AC_SUBST([SANITIZE])
 AC_SUBST([SANITIZE_LDFLAGS])
+AM_CONDITIONAL([INSTRUMENTED], [case "$SANITIZE $CFLAGS" in (*-fsanitize*) ;; (*) false ;; esac])
 AM_CONDITIONAL([SANITIZERS], [test "x$enable_sanitizers" != xno])
 
 AC_CONFIG_FILES([Makefile include/memories/version.h core/memories-core.pc

@@ -1,15 +1,21 @@
 #!/bin/sh
-# image.sh - an image of one program and nothing else, as an archive that `docker load` takes
+# image.sh - an image of one static program, as an archive that `docker load` takes
 #
-#   image.sh PROGRAM OUTPUT NAME:TAG [ARGUMENT...]
+#   image.sh [--with OTHER] PROGRAM OUTPUT NAME:TAG [ARGUMENT...]
 #
 # The program gets the ARGUMENTs where a container is given none. They may not hold quotes or backslashes.
+# OTHER is a program of this machine. It lies beside the first, and brings its libraries and their packages' licenses.
 #
-# No base image, no registry, no engine. The same program gives the same bytes: times, owners and order are fixed. The
+# No base image, no registry, no engine. The same files give the same bytes: times, owners and order are fixed. The
 # format is that of `docker save` (github.com/moby/docker-image-spec, v1.2): layers as tar files, and a configuration
 # whose digest is the image's id.
 set -eu
 umask 022 # modes of what is made here are part of the image
+other=
+if [ "$1" = --with ]; then
+    other=$2
+    shift 2
+fi
 program=$1 output=$2 reference=$3
 name=$(basename "$program")
 shift 3
@@ -25,8 +31,23 @@ aarch64) architecture=arm64 ;;
 *) architecture=$(uname -m) ;;
 esac
 
+# add_other PROGRAM - each library goes where the loader has found it
+add_other() {
+    libraries=$(env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$1" | grep -o '/[^ ]*' || true)
+    install -m 0755 "$1" "$work/root/"
+    for library in $libraries; do install -D -m 0755 "$library" "$work/root$library"; done
+    # dpkg knows a file below /usr by either name.
+    # shellcheck disable=SC2086 # a list of paths without spaces
+    packages=$(realpath "$1" $libraries | sed 'p; s,^/usr,,' | xargs dpkg-query -S 2>/dev/null | sed -n 's/^\([^ :]*\):.*/\1/p')
+    for package in $packages; do
+        license=/usr/share/doc/$package/copyright
+        [ ! -f "$license" ] || install -D -m 0644 "$license" "$work/root$license"
+    done
+}
+
 mkdir "$work/root" "$work/root/data" "$work/root/tmp" "$work/image"
 install -m 0755 "$program" "$work/root/$name"
+[ -z "$other" ] || add_other "$other"
 chmod 1777 "$work/root/tmp"
 archive "$work/root" "$work/layer.tar" .
 layer=$(digest "$work/layer.tar")

@@ -19,30 +19,45 @@ server_libserver_a_CFLAGS = $(server_cflags)
 
 # Beside the other programs that nodes run: the local provider looks for them in this directory.
 pkglibexec_PROGRAMS += server/memories-server
-server_memories_server_SOURCES = server/answers.c server/deadlines.c server/memories-server.c server/server.h
-server_memories_server_CFLAGS = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS)
-server_memories_server_LDADD = $(MICROHTTPD_LIBS) $(JSON_C_LIBS)
+include server/main/main.mk
+server_memories_server_SOURCES = $(server_main_sources)
+server_memories_server_CFLAGS = $(server_cflags)
+server_memories_server_LDADD = $(server_libs)
 dist_man_MANS += docs/man/memories-server.1
 
-# The same server as an image for nodes that run containers: one static program, no base image (docs/topologies/swarmed.md).
+# The same server as one static program, which needs nothing on a node.
 # Debian's libmicrohttpd.a can do HTTPS too and refers to gnutls, of which there is no static library. This server speaks
 # plain HTTP: but for two (without_tls.c) none of these functions is ever called, and each stands for abort.
-EXTRA_DIST += server/image.sh server/without_tls.c
-image_archive = server/image/memories-server.tar
-image_DATA = $(image_archive)
-image_sources = $(srcdir)/server/answers.c $(srcdir)/server/deadlines.c $(srcdir)/server/memories-server.c \
-	$(srcdir)/server/without_tls.c
-$(image_archive): server/answers.c server/deadlines.c server/memories-server.c server/server.h server/without_tls.c \
-  server/image.sh
-	$(AM_V_GEN)$(MKDIR_P) server/image && \
+static_server = server/image/memories-server
+image_SCRIPTS = $(static_server)
+EXTRA_DIST += server/main/without_tls.c
+# It is linked from the program's objects, unless these have sanitizers, which can't be linked statically.
+if INSTRUMENTED
+static_server_inputs = $(addprefix $(srcdir)/,$(filter %.c,$(server_main_sources) $(server_sources)))
+static_server_flags = $(filter -O%,$(CFLAGS)) $(filter-out $(SANITIZE),$(server_cflags))
+else
+static_server_inputs = $(server_memories_server_OBJECTS) server/libserver.a
+static_server_flags = $(CFLAGS)
+endif
+$(static_server): $(server_memories_server_OBJECTS) server/libserver.a server/main/without_tls.c
+	$(AM_V_CCLD)$(MKDIR_P) server/image && \
 	stubs=`$(NM) -A -u "$(MICROHTTPD_STATIC)" 2>/dev/null | \
 	  sed -n 's/.* U \(gnutls_[a-z0-9_]*\)$$/-Wl,--defsym=\1=abort/p' | \
 	  grep -v 'gnutls_global_' | sort -u` && \
-	$(CC) $(DEFS) $(AM_CPPFLAGS) $(CPPFLAGS) -std=gnu17 $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) -Os -static -s \
-	  -o server/image/memories-server $(image_sources) $$stubs "$(MICROHTTPD_STATIC)" -ljson-c -lpthread && \
-	$(SHELL) $(srcdir)/server/image.sh server/image/memories-server $@ memories-server:$(VERSION) --listen 0.0.0.0 \
-	  >server/image/id
+	$(CC) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) $(static_server_flags) -static -s -o $@ \
+	  $(static_server_inputs) $(srcdir)/server/main/without_tls.c $$stubs "$(MICROHTTPD_STATIC)" \
+	  $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
+
+# An image for nodes that run containers, without a base image (docs/topologies/swarmed.md): that program, and this
+# machine's HAProxy if it has one.
+EXTRA_DIST += server/image.sh
+image_archive = server/image/memories-server.tar
+image_DATA = $(image_archive)
+image_haproxy = $(firstword $(wildcard /usr/sbin/haproxy /usr/local/sbin/haproxy /usr/bin/haproxy))
+$(image_archive): $(static_server) $(image_haproxy) server/image.sh
+	$(AM_V_GEN)$(SHELL) $(srcdir)/server/image.sh $(addprefix --with ,$(image_haproxy)) $(static_server) $@ \
+	  memories-server:$(VERSION) --listen 0.0.0.0 >server/image/id
 image: $(image_archive)
 	@cat server/image/id
 .PHONY: image
-CLEANFILES += $(image_archive) server/image/memories-server server/image/id
+CLEANFILES += $(image_archive) $(static_server) server/image/id

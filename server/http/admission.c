@@ -107,8 +107,8 @@ static bool came_by_tls(const struct exchange *exchange)
     return exchange->service->settings.is_behind_gateway && scheme && !strcmp(scheme, "https");
 }
 
-/* Only the server's own pages may call it from a browser. Without TLS a name proves nothing: it may be that of a foreign
- * site, which has pointed it here (DNS rebinding). */
+/* Only the server's own pages may call it from a browser. Without TLS a name proves nothing: it may be that of a
+ * foreign site, which has pointed it here (DNS rebinding). */
 static int check_site(struct exchange *exchange)
 {
     struct request *request = &exchange->request;

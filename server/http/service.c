@@ -17,7 +17,8 @@
 #define STOP_GRACE_MS 3000
 #define STOP_POLL_MS 5
 
-/* A gateway sends whole heads only, and closes idle connections itself. If the server did, a request might cross that. */
+/* A gateway sends whole heads only, and closes idle connections itself. If the server did, a request might cross that.
+ */
 static void await_request(const struct service *service, struct client *client)
 {
     if (service->settings.is_behind_gateway)

@@ -33,7 +33,8 @@ int tokens_check(const struct tokens *tokens, struct problem *problem);
 /* Adds a token that writes in all spaces, unless the list has it already. */
 int tokens_add_secret(struct tokens *tokens, const char *name, const char *secret, struct problem *problem);
 
-/* The token in the value of a header Authorization, Bearer or Basic; or NULL. The time does not depend on the hashes. */
+/* The token in the value of a header Authorization, Bearer or Basic; or NULL. The time does not depend on the hashes.
+ */
 const struct token *tokens_find(const struct tokens *tokens, const char *authorization);
 
 const char *right_name(enum right right);

@@ -16,7 +16,8 @@ static int read_text(const char *path, char **text, struct problem *problem)
     AUTO_FD int fd = open(path, O_RDONLY | O_CLOEXEC);
     char piece[4096];
     ssize_t count = -1;
-    while (fd >= 0 && content.length <= FILE_BYTES_MAX && !content.failed && (count = read(fd, piece, sizeof piece)) > 0)
+    while (fd >= 0 && content.length <= FILE_BYTES_MAX && !content.failed &&
+           (count = read(fd, piece, sizeof piece)) > 0)
         buffer_add_bytes(&content, piece, (size_t)count);
     if (count < 0)
         return FAIL(problem, "%m");

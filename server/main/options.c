@@ -141,8 +141,9 @@ static void read_arguments(int count, char **arguments, struct options *options,
         { "version", .flag = version },
     };
     /* Abbreviations that worked before other options began with the same letters. */
-    static const char *const abbreviations[][2] = { { "p", "port" }, { "c", "check" }, { "h", "help" },
-                                                    { "he", "help" } };
+    static const char *const abbreviations[][2] = {
+        { "p", "port" }, { "c", "check" }, { "h", "help" }, { "he", "help" }
+    };
     struct option known[ARRAY_COUNT(rules) + ARRAY_COUNT(abbreviations) + 1] = { 0 }, *next = known;
     for (size_t i = 0; i < ARRAY_COUNT(rules); i++) {
         struct option option = { rules[i].name, rules[i].flag ? no_argument : required_argument, NULL, (int)i };

@@ -140,6 +140,8 @@ static void stop(struct server *server)
     struct api *api = &server->api;
     if (api->store)
         store_interrupt(api->store);
+    if (api->log)
+        log_interrupt(api->log);
     if (server->service)
         service_stop(server->service);
     if (api->log)
@@ -160,7 +162,10 @@ int serve(const struct options *options, struct problem *problem)
         .options = options,
         .listener = -1,
         .port = options->port,
-        .api = { .deployment = options->deployment, .node = options->node, .role = options->role, .data = options->data },
+        .api = { .deployment = options->deployment,
+                 .node = options->node,
+                 .role = options->role,
+                 .data = options->data },
     };
     block_signals(&server.signals);
     int received = 0, status = start(&server, problem);

@@ -1,0 +1,15 @@
+server_main_sources =
+server_main_sources += %D%/absent.c
+server_main_sources += %D%/credentials.c
+server_main_sources += %D%/credentials.h
+server_main_sources += %D%/directories.c
+server_main_sources += %D%/directories.h
+server_main_sources += %D%/main.c
+server_main_sources += %D%/options.c
+server_main_sources += %D%/options.h
+server_main_sources += %D%/routes.c
+server_main_sources += %D%/routes.h
+server_main_sources += %D%/serve.c
+server_main_sources += %D%/serve.h
+server_main_sources += %D%/sockets.c
+server_main_sources += %D%/sockets.h
