@@ -8,12 +8,15 @@
 
 static void tell_of_notes(struct request *request, const struct api *api)
 {
-    if (api->missing)
+    if (api->missing) {
         request_add_header(request, "Memories-Notes", "missing: %s", api->missing);
-    else if (log_figures(api->log).is_in_touch)
+        return;
+    }
+    struct log_figures log = log_figures(api->log);
+    if (log.is_in_touch)
         request_add_header(request, "Memories-Notes", "ready");
     else
-        request_add_header(request, "Memories-Notes", "waiting: the log of changes does not answer");
+        request_add_header(request, "Memories-Notes", "waiting: %s", log.why);
 }
 
 /* A server that can't write to its data directory is no good to anybody. */

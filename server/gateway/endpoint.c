@@ -2,6 +2,7 @@
 #include "server/gateway/endpoint.h"
 
 #include <arpa/inet.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 

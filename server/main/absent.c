@@ -12,10 +12,6 @@
 COMMON const struct route memories_routes[1], changes_routes[1], features_routes[1], mcp_routes[1], openapi_routes[1];
 
 /* These may hide the library's functions: delete the lines of a part when it is there. */
-WEAK bool space_is_name(const char *name)
-{
-    return *name && strlen(name) < 64;
-}
 WEAK int store_open(const char *d, enum store_role r, struct store **s, struct problem *problem)
 {
     *s = NULL;
@@ -66,5 +62,5 @@ WEAK void log_close(struct log *l)
 }
 WEAK struct log_figures log_figures(struct log *l)
 {
-    return (struct log_figures){ 0, true };
+    return (struct log_figures){ .is_in_touch = true };
 }

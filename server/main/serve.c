@@ -138,14 +138,10 @@ static int run(struct server *server, int *received)
 static void stop(struct server *server)
 {
     struct api *api = &server->api;
-    if (api->store)
-        store_interrupt(api->store);
-    if (api->log)
-        log_interrupt(api->log);
+    log_interrupt(api->log);
     if (server->service)
         service_stop(server->service);
-    if (api->log)
-        log_close(api->log);
+    log_close(api->log);
     if (api->search)
         search_close(api->search);
     if (api->store)
