@@ -6,8 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define BUSY_TIMEOUT_MS 10000 /* only another process can hold a lock, such as one that takes a snapshot */
-
 /* SQLite takes a quota, a limit on the size of files, and a disk without room for its shared memory for I/O errors. It
  * does not keep errno for a commit, so that is cleared before each call and read here. */
 static bool is_lack_of_room(int code)
@@ -57,7 +55,7 @@ void database_open(struct database *database, const char *path, int flags)
     database_fail(database, sqlite3_open_v2(path, &database->sqlite, flags | SQLITE_OPEN_NOMUTEX, NULL));
     if (database->failure)
         return;
-    sqlite3_busy_timeout(database->sqlite, BUSY_TIMEOUT_MS);
+    sqlite3_busy_timeout(database->sqlite, DATABASE_PATIENCE_MS);
     /* The file may have come from a backup, and the server writes to no other. */
     sqlite3_db_config(database->sqlite, SQLITE_DBCONFIG_DEFENSIVE, 1, NULL);
     sqlite3_db_config(database->sqlite, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0, NULL);

@@ -13,7 +13,8 @@
 
 #include "server/base/problem.h"
 
-#define STATEMENT_SLOTS 127 /* more than the server has statements */
+#define STATEMENT_SLOTS 127        /* more than the server has statements */
+#define DATABASE_PATIENCE_MS 10000 /* for a lock of another process, such as one that takes a snapshot */
 
 struct database {
     sqlite3 *sqlite;

@@ -16,17 +16,19 @@ static const char tables[] =
 
     "CREATE TABLE space(number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, notes INTEGER NOT NULL);"
 
-    /* `tags` holds names and values in turn, each with a NUL behind it. */
+    /* `tags` holds names and values in turn, each with a NUL behind it. The cells lead to its rows in `place`. */
     "CREATE TABLE note(number INTEGER PRIMARY KEY, space INTEGER NOT NULL, id TEXT NOT NULL,"
     " revision INTEGER NOT NULL, position INTEGER NOT NULL, model TEXT NOT NULL,"
-    " time TEXT, begins INTEGER, ends INTEGER, tags BLOB, place TEXT, text TEXT NOT NULL);"
+    " time TEXT, begins INTEGER, ends INTEGER, cell INTEGER, second_cell INTEGER, tags BLOB, place TEXT,"
+    " text TEXT NOT NULL);"
     "CREATE UNIQUE INDEX note_by_id ON note(space, id);"
     "CREATE INDEX note_by_revision ON note(revision, position, space);"
 
     /* Little-endian float32. They lie apart, so that notes are read without them. */
     "CREATE TABLE vector(number INTEGER PRIMARY KEY, floats BLOB NOT NULL);"
 
-    /* The indexes of the filters. grid.h explains `cell` and `level`. A place has one or two rows. */
+    /* The indexes of the filters; grid.h explains `cell` and `level`. A place has the bounds of its whole (part 0), or
+     * those of parts 1 and 2. A point has no `east` and `north`. */
     "CREATE TABLE place(space INTEGER, cell INTEGER, number INTEGER, part INTEGER,"
     " west REAL NOT NULL, south REAL NOT NULL, east REAL, north REAL,"
     " PRIMARY KEY(space, cell, number, part)) WITHOUT ROWID;"

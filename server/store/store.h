@@ -65,7 +65,8 @@ typedef int note_taker(const struct note *note, void *context, struct problem *p
 /* The last change of each note that was changed after this point, in the order of revision and position; space NULL:
  * of all spaces. It ends with the first whole revision at which there are `limit` changes, or 4 MiB. `reached` is where
  * to go on. 410 if `after` is not a point of this store's past, or its deletions are forgotten: the caller has to begin
- * at revision 0. An empty history stands for the present one. */
+ * at revision 0. An empty history stands for the present one. The caller passes `reached.history` back as it is, and
+ * draws no conclusion from it: it changes with each start of the primary, and from page to page. */
 int store_changes(struct store *store, const char *space, const struct checkpoint *after, size_t limit,
                   change_taker *take, void *context, struct checkpoint *reached, struct problem *problem);
 

@@ -1,0 +1,124 @@
+/* changing.c - the ways to change the store, as jobs for its writer, see store.h */
+#include <inttypes.h>
+#include <string.h>
+
+#include "server/store/history.h"
+#include "server/store/rows.h"
+#include "server/store/schema.h"
+#include "server/store/writer.h"
+
+static int check_role(const struct store *store, enum store_role role, struct problem *problem)
+{
+    if (store->role == role)
+        return 0;
+    return problem_set(problem, 500, "store_failed", "only the store of a %s can be changed in this way",
+                       role == STORE_PRIMARY ? "primary" : "replica");
+}
+
+static void write_changes(struct transaction *transaction, const struct job *job)
+{
+    for (size_t i = 0; i < job->count; i++)
+        transaction->effects[transaction->effect_count++] =
+            rows_write_change(transaction->database, &transaction->state, &job->changes[i]);
+    transaction->is_changed = true;
+}
+
+/* ---- A primary ---- */
+
+static int check_expectation(struct database *database, struct change *change, struct problem *problem)
+{
+    const char *id = change->note.id;
+    int64_t revision = database_run(
+        database, "SELECT revision FROM note WHERE space = (SELECT number FROM space WHERE name = ?) AND id = ?", "tt",
+        change->note.space, id);
+    change->existed = revision != 0;
+    if (change->expected == EXPECT_ANYTHING || change->expected == revision ||
+        (change->expected == EXPECT_PRESENT && revision))
+        return change->is_deletion && !revision
+                   ? problem_set(problem, 404, "not_found", "there is no memory \"%s\"", id)
+                   : 0;
+    if (!revision)
+        return problem_set(problem, 412, "precondition_failed", "there is no memory \"%s\", but one was expected", id);
+    if (change->expected == EXPECT_ABSENT)
+        return problem_set(problem, 412, "precondition_failed", "there is a memory \"%s\" already; choose another id",
+                           id);
+    return problem_set(problem, 412, "precondition_failed",
+                       "the memory \"%s\" has revision %" PRId64 ", not %" PRId64 "; read it again", id, revision,
+                       change->expected);
+}
+
+static int run_change(struct transaction *transaction, const struct job *job)
+{
+    struct change *changes = job->context;
+    for (size_t i = 0; i < job->count; i++)
+        if (check_expectation(transaction->database, &changes[i], job->problem))
+            return job->problem->status;
+    if (!transaction->has_own_history)
+        history_begin(transaction->database, &transaction->state);
+    transaction->has_own_history = true;
+    int64_t revision = ++transaction->state.checkpoint.revision;
+    for (size_t i = 0; i < job->count; i++) {
+        changes[i].note.revision = revision;
+        changes[i].note.position = (uint32_t)i;
+    }
+    write_changes(transaction, job);
+    return 0;
+}
+
+static int check_ids(const struct change *changes, size_t count, struct problem *problem)
+{
+    for (size_t i = 0; i < count; i++)
+        for (size_t j = 0; j < i; j++)
+            if (!strcmp(changes[i].note.id, changes[j].note.id) &&
+                !strcmp(changes[i].note.space, changes[j].note.space))
+                return problem_invalid(problem, NULL, "the id \"%s\" comes twice in one transaction",
+                                       changes[i].note.id);
+    return 0;
+}
+
+int store_change(struct store *store, struct change *changes, size_t count, int64_t *revision, struct problem *problem)
+{
+    if (check_role(store, STORE_PRIMARY, problem) || check_ids(changes, count, problem))
+        return problem->status;
+    struct job job = { .run = run_change, .context = changes, .changes = changes, .count = count, .problem = problem };
+    if (count && writer_submit(store, &job))
+        return problem->status;
+    *revision = count ? changes[0].note.revision : store_checkpoint(store).revision;
+    return 0;
+}
+
+/* ---- A replica ---- */
+
+static int run_apply(struct transaction *transaction, const struct job *job)
+{
+    const struct checkpoint *reached = job->context, *present = &transaction->state.checkpoint;
+    if (!job->count && reached->revision == present->revision && !strcmp(reached->history, present->history))
+        return 0;
+    write_changes(transaction, job);
+    history_follow(transaction->database, &transaction->state, reached);
+    return 0;
+}
+
+int store_apply(struct store *store, const struct change *changes, size_t count, const struct checkpoint *reached,
+                struct problem *problem)
+{
+    struct checkpoint copy = *reached;
+    struct job job = { .run = run_apply, .context = &copy, .changes = changes, .count = count, .problem = problem };
+    return check_role(store, STORE_REPLICA, problem) ? problem->status : writer_submit(store, &job);
+}
+
+static int run_reset(struct transaction *transaction, const struct job *job)
+{
+    (void)job;
+    struct state *state = &transaction->state;
+    schema_empty(transaction->database);
+    *state = (struct state){ .generation = state->generation, .last_number = state->last_number };
+    transaction->is_changed = transaction->is_reset = true;
+    return 0;
+}
+
+int store_reset(struct store *store, struct problem *problem)
+{
+    struct job job = { .run = run_reset, .stands_alone = true, .problem = problem };
+    return check_role(store, STORE_REPLICA, problem) ? problem->status : writer_submit(store, &job);
+}

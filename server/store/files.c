@@ -1,0 +1,234 @@
+/* files.c - the store's directory, and the database in it, see files.h */
+#include "server/store/files.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include "common/cleanup.h"
+#include "server/store/history.h"
+#include "server/store/rows.h"
+#include "server/store/schema.h"
+
+#define NEW_SUFFIX ".new"
+
+int files_problem(struct problem *problem, const char *verb, const char *path)
+{
+    bool is_full = errno == ENOSPC || errno == EDQUOT || errno == EFBIG;
+    return problem_set(problem, is_full ? 507 : 500, is_full ? "disk_full" : "store_failed", "cannot %s %s: %m", verb,
+                       path);
+}
+
+int files_database_problem(const struct database *database, const char *verb, const char *path, struct problem *problem)
+{
+    int failure = database->failure;
+    if (!database_problem(database, problem))
+        return 0;
+    if (failure == SQLITE_CORRUPT || failure == SQLITE_NOTADB)
+        return problem_set(
+            problem, 500, "store_damaged",
+            "%s is damaged, or is not a store of notes: %s; restore a backup, or move its directory away", path,
+            database->reason);
+    return problem_set(problem, problem->status, problem->code, "cannot %s %s: %s; %s", verb, path, database->reason,
+                       failure == SQLITE_FULL ? "make room on the disk" : "check the disk, and who owns the files");
+}
+
+int files_path(const char *directory, const char *name, char path[PATH_MAX])
+{
+    AUTO_FREE char *real = realpath(directory, NULL);
+    if (!real)
+        return -1;
+    if (snprintf(path, PATH_MAX, "%s/%s", real, name) < PATH_MAX)
+        return 0;
+    errno = ENAMETOOLONG;
+    return -1;
+}
+
+int files_sync_parent(int directory)
+{
+    AUTO_FD int parent = openat(directory, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (parent < 0)
+        return errno == EACCES ? 0 : -1; /* somebody else has made the entry then */
+    return fsync(parent);
+}
+
+int files_lock(struct files *files, const char *directory, struct problem *problem)
+{
+    files->directory = -1;
+    if (mkdir(directory, 0700) && errno != EEXIST)
+        return files_problem(problem, "create the directory", directory);
+    files->directory = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (files->directory < 0 || files_path(directory, DATABASE_FILE, files->database_path))
+        return files_problem(problem, "open the directory", directory);
+    if (!flock(files->directory, LOCK_EX | LOCK_NB))
+        return 0;
+    if (errno != EWOULDBLOCK)
+        return files_problem(problem, "lock", directory);
+    return problem_set(problem, 503, "store_in_use",
+                       "another server uses the store in %s; stop it, or choose another directory", directory);
+}
+
+void files_close(struct files *files)
+{
+    if (files->directory >= 0)
+        close(files->directory);
+    files->directory = -1;
+}
+
+int64_t files_bytes(const struct files *files, const char *name)
+{
+    struct stat file;
+    return fstatat(files->directory, name, &file, 0) ? 0 : file.st_size;
+}
+
+int files_check_format(struct database *database, const char *path, struct problem *problem)
+{
+    int64_t application = database_run(database, "PRAGMA application_id", "");
+    int64_t format = database_run(database, "PRAGMA user_version", "");
+    if (database->failure)
+        return files_database_problem(database, "read", path, problem);
+    if (application != STORE_APPLICATION_ID || format < 1)
+        return problem_set(problem, 500, "store_foreign",
+                           "%s is not a store of notes; restore a backup, or choose another directory", path);
+    if (format > STORE_FORMAT)
+        return problem_set(problem, 500, "store_too_new",
+                           "%s has format %" PRId64 ", and this server knows format %d; run the later release that has "
+                           "written it",
+                           path, format, STORE_FORMAT);
+    return 0;
+}
+
+/* ---- Creating ---- */
+
+static int fill_new_file(const char *path, enum store_role role, struct problem *problem)
+{
+    struct database database;
+    struct state state = { 0 };
+    database_open(&database, path, SQLITE_OPEN_READWRITE);
+    database_script(&database, "PRAGMA journal_mode = MEMORY; PRAGMA synchronous = FULL; BEGIN");
+    schema_create(&database);
+    if (role == STORE_PRIMARY)
+        history_begin(&database, &state);
+    state_write(&database, &state);
+    database_script(&database, "COMMIT");
+    int status = files_database_problem(&database, "create", path, problem);
+    database_close(&database);
+    return status;
+}
+
+/* The file gets its name when it is complete, so one that is empty or cut short is known to be damaged. */
+static int create_database(const struct files *files, enum store_role role, struct problem *problem)
+{
+    char path[sizeof files->database_path + sizeof NEW_SUFFIX];
+    snprintf(path, sizeof path, "%s" NEW_SUFFIX, files->database_path);
+    unlink(path);
+    int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600); /* SQLite gives its other files this mode */
+    if (file < 0)
+        return files_problem(problem, "create", path);
+    close(file);
+    int status = fill_new_file(path, role, problem);
+    if (!status && rename(path, files->database_path))
+        status = files_problem(problem, "create", files->database_path);
+    if (status)
+        unlink(path);
+    return status;
+}
+
+static int ensure_database(const struct files *files, enum store_role role, struct problem *problem)
+{
+    struct stat file;
+    if (!fstatat(files->directory, DATABASE_FILE, &file, 0)) {
+        if (file.st_size) /* SQLite would delete the log of an empty one */
+            return 0;
+        return problem_set(problem, 500, "store_damaged",
+                           "%s is damaged: it is empty; restore a backup, or move its directory away",
+                           files->database_path);
+    }
+    if (errno != ENOENT)
+        return files_problem(problem, "open", files->database_path);
+    if (!fstatat(files->directory, WAL_FILE, &file, 0))
+        return problem_set(problem, 500, "store_damaged",
+                           "%s is missing, but its log is there; restore a backup, or move its directory away",
+                           files->database_path);
+    return create_database(files, role, problem);
+}
+
+/* ---- Opening ---- */
+
+static void check_content(struct database *database, struct state *state)
+{
+    sqlite3_stmt *row = database_query(database, "PRAGMA quick_check(1)", "");
+    const char *verdict = database_step(database, row) ? database_text(database, row, 0) : NULL;
+    if (!verdict || strcmp(verdict, "ok"))
+        database_fail(database, SQLITE_CORRUPT);
+    sqlite3_reset(row);
+    state_read(database, state);
+    if (database->failure == SQLITE_ERROR) /* a table or a column is missing */
+        database->failure = SQLITE_CORRUPT;
+}
+
+static void configure(struct database *database, enum store_role role)
+{
+    sqlite3_stmt *row = database_query(database, "PRAGMA journal_mode = WAL", "");
+    const char *mode = database_step(database, row) ? database_text(database, row, 0) : NULL;
+    if (!mode || strcmp(mode, "wal"))
+        database_fail(database, SQLITE_CANTOPEN);
+    sqlite3_reset(row);
+    /* With NORMAL a power failure takes the last transactions, but leaves the file sound. */
+    database_script(database, role == STORE_PRIMARY ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+    database_script(database, "PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -8192;"
+                              "SELECT * FROM state"); /* opens the log */
+    if (database->failure)
+        return;
+    /* The next start may find the disk full, and needs these files to read. */
+    sqlite3_file_control(database->sqlite, "main", SQLITE_FCNTL_PERSIST_WAL, &(int){ 1 });
+    sqlite3_db_config(database->sqlite, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 0, NULL);
+    sqlite3_db_release_memory(database->sqlite);
+}
+
+static int try_database(const struct files *files, enum store_role role, struct database *database, struct state *state,
+                        struct problem *problem)
+{
+    const char *path = files->database_path;
+    if (ensure_database(files, role, problem))
+        return problem->status;
+    if (faccessat(files->directory, DATABASE_FILE, R_OK | W_OK, AT_EACCESS)) /* SQLite would open it to read only */
+        return files_problem(problem, "open", path);
+    database_open(database, path, SQLITE_OPEN_READWRITE);
+    if (files_check_format(database, path, problem))
+        return problem->status;
+    check_content(database, state);
+    configure(database, role);
+    if (database->failure)
+        return files_database_problem(database, "open", path, problem);
+    if (fsync(files->directory) || files_sync_parent(files->directory))
+        return files_problem(problem, "sync the directory of", path);
+    return 0;
+}
+
+/* Removes what stands in the way of a second try, if it may. */
+static bool clear_the_way(const struct files *files, enum store_role role, const struct problem *problem)
+{
+    if (problem->status == 507)
+        return !unlinkat(files->directory, RESERVE_FILE, 0);
+    if (role != STORE_REPLICA || (strcmp(problem->code, "store_damaged") && strcmp(problem->code, "store_too_new") &&
+                                  strcmp(problem->code, "store_foreign")))
+        return false;
+    unlinkat(files->directory, DATABASE_FILE, 0);
+    unlinkat(files->directory, WAL_FILE, 0);
+    unlinkat(files->directory, DATABASE_FILE "-shm", 0);
+    return true;
+}
+
+int files_open_database(const struct files *files, enum store_role role, struct database *database, struct state *state,
+                        struct problem *problem)
+{
+    if (!try_database(files, role, database, state, problem))
+        return 0;
+    database_close(database);
+    return clear_the_way(files, role, problem) ? try_database(files, role, database, state, problem) : problem->status;
+}

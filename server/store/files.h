@@ -1,0 +1,41 @@
+/* files.h - the store's directory, and the database in it */
+#ifndef SERVER_STORE_FILES_H
+#define SERVER_STORE_FILES_H
+
+#include <limits.h>
+
+#include "server/store/inside.h"
+
+#define DATABASE_FILE "notes.db"
+#define WAL_FILE DATABASE_FILE "-wal"
+#define RESERVE_FILE "reserve"
+
+struct files {
+    int directory; /* open and locked; or -1 */
+    char database_path[PATH_MAX];
+};
+
+/* Locks the directory, which is created if need be. The files have to be closed also after a failure. */
+int files_lock(struct files *files, const char *directory, struct problem *problem);
+void files_close(struct files *files);
+/* The size of a file in the directory; 0 if there is none. */
+int64_t files_bytes(const struct files *files, const char *name);
+
+/* Opens the database for the writer, after checking it, or creates it. It has to be closed also after a failure. */
+int files_open_database(const struct files *files, enum store_role role, struct database *database, struct state *state,
+                        struct problem *problem);
+
+/* Whether the open database, which messages call `path`, is a store of the format that this program knows. */
+int files_check_format(struct database *database, const char *path, struct problem *problem);
+
+/* The absolute path, without symbolic links, of a file in a directory. These two return 0, or -1 with errno. */
+int files_path(const char *directory, const char *name, char path[PATH_MAX]);
+int files_sync_parent(int directory);
+
+/* The problem that errno is, for "cannot VERB PATH". */
+int files_problem(struct problem *problem, const char *verb, const char *path);
+/* The same for the failure of a database; 0 if it has none. */
+int files_database_problem(const struct database *database, const char *verb, const char *path,
+                           struct problem *problem);
+
+#endif

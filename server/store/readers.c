@@ -1,0 +1,88 @@
+/* readers.c - lends connections for reading, see inside.h */
+#include <inttypes.h>
+
+#include "server/store/private.h"
+#include "server/store/rows.h"
+
+/* The first that is free, so that no more are opened than are needed at once. */
+static struct reader_slot *take_slot(struct store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    size_t i = 0;
+    while (store->readers[i].is_lent) {
+        if (++i == READERS_MAX) {
+            pthread_cond_wait(&store->reader_returned, &store->lock);
+            i = 0;
+        }
+    }
+    store->readers[i].is_lent = true;
+    store->readers[i].generation = store->state.generation;
+    pthread_mutex_unlock(&store->lock);
+    return &store->readers[i];
+}
+
+/* SQLite shows a commit a moment before the observer is told of it. */
+static void await_observer(struct store *store, int64_t generation)
+{
+    pthread_mutex_lock(&store->lock);
+    while (store->is_committing && store->state.generation < generation)
+        pthread_cond_wait(&store->committed, &store->lock);
+    pthread_mutex_unlock(&store->lock);
+}
+
+int reader_borrow(struct store *store, struct reader **borrowed, struct problem *problem)
+{
+    struct reader *reader = &take_slot(store)->reader;
+    struct database *database = &reader->database;
+    reader->store = store;
+    if (!database->sqlite) {
+        database_open(database, store->files.database_path, SQLITE_OPEN_READONLY);
+        database_script(database, "PRAGMA cache_size = -512; PRAGMA temp_store = MEMORY");
+    }
+    database_run(database, "BEGIN", "");
+    state_read(database, &reader->state);
+    if (database_problem(database, problem)) {
+        reader_return(&reader);
+        return problem->status;
+    }
+    await_observer(store, reader->state.generation);
+    *borrowed = reader;
+    return 0;
+}
+
+void reader_return(struct reader **borrowed)
+{
+    struct reader *reader = *borrowed;
+    if (!reader)
+        return;
+    *borrowed = NULL;
+    database_reset(&reader->database);
+    database_run(&reader->database, "COMMIT", "");
+    if (reader->database.failure)
+        database_close(&reader->database);
+
+    struct store *store = reader->store;
+    pthread_mutex_lock(&store->lock);
+    ((struct reader_slot *)reader)->is_lent = false;
+    pthread_cond_signal(&store->reader_returned);
+    pthread_mutex_unlock(&store->lock);
+}
+
+int reader_note(struct reader *reader, int64_t number, bool with_vector, struct arena *arena, struct note *note,
+                struct problem *problem)
+{
+    if (!rows_read_note(&reader->database, number, with_vector, arena, note) && !reader->database.failure)
+        return problem_set(problem, 404, "not_found", "there is no memory with the number %" PRId64, number);
+    return database_problem(&reader->database, problem);
+}
+
+int64_t store_oldest_generation(struct store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    int64_t oldest = store->state.generation;
+    for (size_t i = 0; i < READERS_MAX; i++)
+        if (store->readers[i].is_lent && store->readers[i].generation < oldest)
+            oldest = store->readers[i].generation;
+    pthread_mutex_unlock(&store->lock);
+    return oldest;
+}

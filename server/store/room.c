@@ -1,0 +1,125 @@
+/* room.c - the store's room on the disk, see room.h */
+#include "server/store/room.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/resource.h>
+#include <sys/statvfs.h>
+
+#include "common/cleanup.h"
+
+#define RESERVE_BYTES_MAX ((int64_t)32 << 20)
+#define RESERVE_SHARE 8 /* of a small disk it takes an eighth */
+#define READER_PATIENCE_MS 1000
+
+static int64_t choose_reserve_bytes(int directory)
+{
+    int64_t bytes = RESERVE_BYTES_MAX;
+    struct statvfs disk;
+    if (!fstatvfs(directory, &disk) && disk.f_blocks &&
+        (uint64_t)disk.f_blocks * disk.f_frsize / RESERVE_SHARE < (uint64_t)bytes)
+        bytes = (int64_t)((uint64_t)disk.f_blocks * disk.f_frsize / RESERVE_SHARE);
+    struct rlimit limit;
+    if (!getrlimit(RLIMIT_FSIZE, &limit) && limit.rlim_cur / RESERVE_SHARE < (rlim_t)bytes)
+        bytes = (int64_t)(limit.rlim_cur / RESERVE_SHARE);
+    return bytes;
+}
+
+/* Stands in for SQLite's own checkpoints, which would come before the acknowledgement. */
+static int note_wal_pages(void *context, sqlite3 *sqlite, const char *name, int pages)
+{
+    (void)sqlite;
+    (void)name;
+    ((struct room *)context)->wal_pages = pages;
+    return SQLITE_OK;
+}
+
+void room_open(struct room *room, struct database *database, const struct files *files, enum store_role role)
+{
+    int64_t bytes = choose_reserve_bytes(files->directory), page_bytes = database_run(database, "PRAGMA page_size", "");
+    *room = (struct room){ .database = database,
+                           .directory = files->directory,
+                           .reserve_bytes = role == STORE_PRIMARY ? bytes : 0,
+                           .needs_reserve = role == STORE_PRIMARY,
+                           .wal_pages_max = page_bytes ? (int)(bytes / 2 / page_bytes) : 0 };
+    char pragma[64];
+    snprintf(pragma, sizeof pragma, "PRAGMA journal_size_limit = %lld", (long long)bytes);
+    database_script(database, pragma);
+    sqlite3_wal_hook(database->sqlite, note_wal_pages, room);
+}
+
+/* ---- The reserve ---- */
+
+static bool take_reserve(const struct room *room)
+{
+    AUTO_FD int file = openat(room->directory, RESERVE_FILE, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    if (file < 0)
+        return false;
+    if (lseek(file, 0, SEEK_END) >= room->reserve_bytes)
+        return true;
+    /* It is of no use to take all that is free: the next transaction would give it up again. */
+    struct statvfs disk;
+    bool is_tight = !fstatvfs(file, &disk) && disk.f_blocks &&
+                    (uint64_t)disk.f_bavail * disk.f_frsize < (uint64_t)(room->reserve_bytes + room->reserve_bytes / 4);
+    if (!is_tight && !posix_fallocate(file, 0, (off_t)room->reserve_bytes))
+        return true;
+    unlinkat(room->directory, RESERVE_FILE, 0);
+    return false;
+}
+
+void room_before_transaction(struct room *room, bool adds_notes)
+{
+    if (room->needs_reserve)
+        room->needs_reserve = !take_reserve(room);
+    bool bars_growth = adds_notes && room->needs_reserve;
+    if (bars_growth == room->is_growth_barred)
+        return;
+    /* SQLite raises a maximum to the present size. */
+    database_script(room->database, bars_growth ? "PRAGMA max_page_count = 1" : "PRAGMA max_page_count = 2147483646");
+    if (!room->database->failure)
+        room->is_growth_barred = bars_growth;
+}
+
+/* ---- The log ---- */
+
+/* A failure loses nothing: the pages stay in the log. */
+static bool checkpoint(struct room *room, int mode, int patience_ms)
+{
+    sqlite3_busy_timeout(room->database->sqlite, patience_ms);
+    int code = sqlite3_wal_checkpoint_v2(room->database->sqlite, "main", mode, NULL, NULL);
+    sqlite3_busy_timeout(room->database->sqlite, DATABASE_PATIENCE_MS);
+    return code == SQLITE_OK;
+}
+
+void room_after_commit(struct room *room)
+{
+    if (room->wal_pages < room->wal_pages_max) {
+        room->wal_pages_to_wait = room->wal_pages_max;
+        return;
+    }
+    if (room->wal_pages < room->wal_pages_to_wait)
+        return;
+    /* The log begins again only when no reader uses it, which under steady reads never happens by itself. A reader
+     * that outlasts the patience, such as a snapshot, must not delay each commit. */
+    if (!checkpoint(room, SQLITE_CHECKPOINT_RESTART, READER_PATIENCE_MS))
+        room->wal_pages_to_wait = room->wal_pages + room->wal_pages_max;
+}
+
+void room_make(struct room *room)
+{
+    if (room->reserve_bytes) {
+        unlinkat(room->directory, RESERVE_FILE, 0);
+        room->needs_reserve = true;
+    }
+    /* The log keeps its blocks, which another process might take. */
+    checkpoint(room, SQLITE_CHECKPOINT_RESTART, READER_PATIENCE_MS);
+}
+
+bool room_wipe_log(struct room *room)
+{
+    if (room->needs_reserve)
+        room->needs_reserve = !take_reserve(room);
+    return checkpoint(room, room->needs_reserve ? SQLITE_CHECKPOINT_PASSIVE : SQLITE_CHECKPOINT_TRUNCATE,
+                      READER_PATIENCE_MS / 10) &&
+           !room->needs_reserve;
+}

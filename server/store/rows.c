@@ -1,0 +1,281 @@
+/* rows.c - notes, deletions and the state as rows of the tables, see rows.h */
+#include "server/store/rows.h"
+
+#include <endian.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "server/store/grid.h"
+#include "server/store/text_index.h"
+
+#define NO_CELL ((int64_t)-1)
+
+void state_read(struct database *database, struct state *state)
+{
+    sqlite3_stmt *row = database_query(
+        database, "SELECT history, revision, generation, last_number, forgotten, notes, deletions FROM state", "");
+    const char *history = database_step(database, row) ? database_text(database, row, 0) : NULL;
+    if (!history) {
+        database_fail(database, SQLITE_CORRUPT);
+        return;
+    }
+    *state = (struct state){
+        .checkpoint.revision = sqlite3_column_int64(row, 1),
+        .generation = sqlite3_column_int64(row, 2),
+        .last_number = sqlite3_column_int64(row, 3),
+        .forgotten = sqlite3_column_int64(row, 4),
+        .notes = sqlite3_column_int64(row, 5),
+        .deletions = sqlite3_column_int64(row, 6),
+    };
+    snprintf(state->checkpoint.history, HISTORY_BYTES, "%s", history);
+    sqlite3_reset(row);
+}
+
+void state_write(struct database *database, const struct state *state)
+{
+    database_run(database,
+                 "UPDATE state SET history = ?, revision = ?, generation = ?, last_number = ?, forgotten = ?,"
+                 " notes = ?, deletions = ? WHERE rowid = 1",
+                 "tiiiiii", state->checkpoint.history, state->checkpoint.revision, state->generation,
+                 state->last_number, state->forgotten, state->notes, state->deletions);
+}
+
+int64_t rows_find_space(struct database *database, const char *name)
+{
+    return database_run(database, "SELECT number FROM space WHERE name = ?", "t", name);
+}
+
+int64_t rows_find_note(struct database *database, int64_t space, const char *id)
+{
+    return database_run(database, "SELECT number FROM note WHERE space = ? AND id = ?", "it", space, id);
+}
+
+size_t rows_note_bytes(const struct note *note)
+{
+    size_t bytes = strlen(note->id) + (note->text ? strlen(note->text) : 0) + (note->place ? strlen(note->place) : 0);
+    for (size_t i = 0; i < note->tag_count; i++)
+        bytes += strlen(note->tags[i].name) + strlen(note->tags[i].value);
+    return bytes + note->dimensions * sizeof(float);
+}
+
+/* Turns the processor's order of bytes into that of the file, or back. */
+static void order_floats(void *floats, size_t count)
+{
+    if (BYTE_ORDER == LITTLE_ENDIAN)
+        return;
+    for (char *at = floats; count--; at += sizeof(uint32_t)) {
+        uint32_t bits;
+        memcpy(&bits, at, sizeof bits);
+        bits = htole32(bits);
+        memcpy(at, &bits, sizeof bits);
+    }
+}
+
+/* ---- Reading ---- */
+
+/* A copy of the value's bytes, with a NUL behind them; NULL for SQL's NULL, and after a failure. */
+static void *copy_column(struct database *database, sqlite3_stmt *row, int column, struct arena *arena)
+{
+    if (sqlite3_column_type(row, column) == SQLITE_NULL)
+        return NULL;
+    const void *bytes = sqlite3_column_blob(row, column);
+    size_t count = (size_t)sqlite3_column_bytes(row, column);
+    void *copy = bytes || !count ? arena_copy(arena, bytes, count) : NULL;
+    if (!copy)
+        database_fail(database, SQLITE_NOMEM);
+    return copy;
+}
+
+static void read_tags(struct database *database, sqlite3_stmt *row, int column, struct arena *arena, struct note *note)
+{
+    const char *texts = copy_column(database, row, column, arena);
+    if (!texts)
+        return;
+    size_t ends = 0;
+    for (int i = 0, bytes = sqlite3_column_bytes(row, column); i < bytes; i++)
+        ends += !texts[i];
+    struct tag *tags = arena_take(arena, ends / 2, sizeof *tags);
+    if (!tags) {
+        database_fail(database, SQLITE_NOMEM);
+        return;
+    }
+    for (note->tags = tags; note->tag_count < ends / 2; note->tag_count++) {
+        const char *value = strchr(texts, '\0') + 1;
+        tags[note->tag_count] = (struct tag){ texts, value };
+        texts = strchr(value, '\0') + 1;
+    }
+}
+
+static void read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note)
+{
+    sqlite3_stmt *row = database_query(database, "SELECT floats FROM vector WHERE number = ?", "i", number);
+    float *vector = database_step(database, row) ? copy_column(database, row, 0, arena) : NULL;
+    if (vector) {
+        note->vector = vector;
+        note->dimensions = (size_t)sqlite3_column_bytes(row, 0) / sizeof *vector;
+        order_floats(vector, note->dimensions);
+    }
+    sqlite3_reset(row);
+}
+
+bool rows_read_note(struct database *database, int64_t number, bool with_vector, struct arena *arena, struct note *note)
+{
+    sqlite3_stmt *row =
+        database_query(database,
+                       "SELECT name, id, text, model, place, time, begins, ends, revision, position, tags"
+                       " FROM note JOIN space ON space.number = note.space WHERE note.number = ?",
+                       "i", number);
+    if (!database_step(database, row))
+        return false;
+    *note = (struct note){
+        .space = copy_column(database, row, 0, arena),
+        .id = copy_column(database, row, 1, arena),
+        .text = copy_column(database, row, 2, arena),
+        .model = copy_column(database, row, 3, arena),
+        .place = copy_column(database, row, 4, arena),
+        .time = copy_column(database, row, 5, arena),
+        .period = { sqlite3_column_int64(row, 6), sqlite3_column_int64(row, 7) },
+        .revision = sqlite3_column_int64(row, 8),
+        .position = (uint32_t)sqlite3_column_int64(row, 9),
+    };
+    read_tags(database, row, 10, arena, note);
+    sqlite3_reset(row);
+    if (!note->space || !note->id || !note->text || !note->model)
+        database_fail(database, SQLITE_CORRUPT);
+    if (with_vector)
+        read_vector(database, number, arena, note);
+    return !database->failure;
+}
+
+bool rows_read_indexed_note(struct database *database, int64_t number, bool with_vector, struct arena *arena,
+                            struct note *note)
+{
+    if (!rows_read_note(database, number, with_vector, arena, note))
+        database_fail(database, SQLITE_CORRUPT);
+    return !database->failure;
+}
+
+/* ---- Writing ---- */
+
+static void add_place(struct database *database, int64_t space, int64_t number, const char *place, int64_t cells[2])
+{
+    struct box bounds[2];
+    size_t count = place_bounds(place, bounds);
+    for (size_t i = 0; i < count; i++) {
+        const struct box *box = &bounds[i];
+        int64_t part = count == 1 ? 0 : (int64_t)i + 1;
+        cells[i] = grid_cell(box);
+        database_run(database, "INSERT INTO place VALUES(?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ?5), nullif(?8, ?6))",
+                     "iiiiffff", space, cells[i], number, part, box->west, box->south, box->east, box->north);
+    }
+}
+
+static void add_vector(struct database *database, int64_t number, const struct note *note)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    size_t bytes = note->dimensions * sizeof(float);
+    void *floats = arena_copy(&arena, note->vector, bytes);
+    if (!floats) {
+        database_fail(database, SQLITE_NOMEM);
+        return;
+    }
+    order_floats(floats, note->dimensions);
+    database_run(database, "INSERT INTO vector VALUES(?, ?)", "ib", number, floats, bytes);
+}
+
+static void add_tags(struct database *database, int64_t space, int64_t number, const struct note *note,
+                     struct buffer *packed)
+{
+    for (const struct tag *tag = note->tags; tag != note->tags + note->tag_count; tag++) {
+        buffer_add_bytes(packed, tag->name, strlen(tag->name) + 1);
+        buffer_add_bytes(packed, tag->value, strlen(tag->value) + 1);
+        database_run(database, "INSERT INTO tag VALUES(?, ?, ?, ?)", "itti", space, tag->name, tag->value, number);
+    }
+    if (packed->failed)
+        database_fail(database, SQLITE_NOMEM);
+}
+
+static void add_note(struct database *database, int64_t space, int64_t number, const struct note *note)
+{
+    AUTO_BUFFER struct buffer tags = { 0 };
+    int64_t cells[2] = { NO_CELL, NO_CELL };
+    struct period period = note->time ? note->period : (struct period){ 0 };
+    if (note->tag_count)
+        add_tags(database, space, number, note, &tags);
+    if (note->place)
+        add_place(database, space, number, note->place, cells);
+    if (note->time)
+        database_run(database, "INSERT INTO period VALUES(?, ?, ?, ?, ?)", "iiiii", space,
+                     (int64_t)period_level(&period), period.begins_us, number, period.ends_us);
+    if (note->vector)
+        add_vector(database, number, note);
+    database_run(database, "INSERT INTO note VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "iitiittiiiibtt",
+                 number, space, note->id, note->revision, (int64_t)note->position, note->model ? note->model : "",
+                 note->time, period.begins_us, period.ends_us, cells[0], cells[1], tags.data, tags.length, note->place,
+                 note->text);
+    text_index_add(database, number, note);
+}
+
+static void remove_place(struct database *database, int64_t space, int64_t number)
+{
+    int64_t cells[] = { database_run(database, "SELECT cell FROM note WHERE number = ?", "i", number),
+                        database_run(database, "SELECT second_cell FROM note WHERE number = ?", "i", number) };
+    for (size_t i = 0; i < 2 && cells[i] != NO_CELL; i++)
+        database_run(database, "DELETE FROM place WHERE space = ? AND cell = ? AND number = ?", "iii", space, cells[i],
+                     number);
+}
+
+static void remove_note(struct database *database, int64_t space, int64_t number)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    struct note note;
+    if (!rows_read_indexed_note(database, number, false, &arena, &note))
+        return;
+    text_index_remove(database, number, &note);
+    for (size_t i = 0; i < note.tag_count; i++)
+        database_run(database, "DELETE FROM tag WHERE space = ? AND name = ? AND value = ? AND number = ?", "itti",
+                     space, note.tags[i].name, note.tags[i].value, number);
+    if (note.place)
+        remove_place(database, space, number);
+    if (note.time)
+        database_run(database, "DELETE FROM period WHERE space = ? AND level = ? AND begins = ? AND number = ?", "iiii",
+                     space, (int64_t)period_level(&note.period), note.period.begins_us, number);
+    database_run(database, "DELETE FROM vector WHERE number = ?", "i", number);
+    database_run(database, "DELETE FROM note WHERE number = ?", "i", number);
+}
+
+static int64_t ensure_space(struct database *database, const char *name)
+{
+    int64_t space = rows_find_space(database, name);
+    if (space)
+        return space;
+    database_run(database, "INSERT INTO space(name, notes) VALUES(?, 0)", "t", name);
+    return sqlite3_last_insert_rowid(database->sqlite);
+}
+
+struct effect rows_write_change(struct database *database, struct state *state, const struct change *change)
+{
+    const struct note *note = &change->note;
+    struct effect effect = { .space = ensure_space(database, note->space) };
+    effect.removed = rows_find_note(database, effect.space, note->id);
+    if (effect.removed) {
+        remove_note(database, effect.space, effect.removed);
+    } else if (state->deletions) {
+        database_run(database, "DELETE FROM deletion WHERE space = ? AND id = ?", "it", effect.space, note->id);
+        state->deletions -= sqlite3_changes(database->sqlite);
+    }
+    if (change->is_deletion) {
+        database_run(database, "INSERT INTO deletion VALUES(?, ?, ?, ?)", "itii", effect.space, note->id,
+                     note->revision, (int64_t)note->position);
+        state->deletions++;
+    } else {
+        effect.added = ++state->last_number;
+        effect.note = note;
+        add_note(database, effect.space, effect.added, note);
+    }
+    int64_t growth = (effect.added != 0) - (effect.removed != 0);
+    if (growth)
+        database_run(database, "UPDATE space SET notes = notes + ? WHERE number = ?", "ii", growth, effect.space);
+    state->notes += growth;
+    return effect;
+}

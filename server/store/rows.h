@@ -1,0 +1,27 @@
+/* rows.h - notes, deletions and the state as rows of the tables. Failures are recorded in the database. */
+#ifndef SERVER_STORE_ROWS_H
+#define SERVER_STORE_ROWS_H
+
+#include "server/store/inside.h"
+
+void state_read(struct database *database, struct state *state);
+void state_write(struct database *database, const struct state *state);
+
+/* Each gives a number, or 0 if there is no such thing. */
+int64_t rows_find_space(struct database *database, const char *name);
+int64_t rows_find_note(struct database *database, int64_t space, const char *id);
+
+/* Whether there is a note with this number. Its parts lie in the arena. */
+bool rows_read_note(struct database *database, int64_t number, bool with_vector, struct arena *arena,
+                    struct note *note);
+/* The same for a number that an index has: without its note the store is damaged. */
+bool rows_read_indexed_note(struct database *database, int64_t number, bool with_vector, struct arena *arena,
+                            struct note *note);
+
+/* Writes the note, or the deletion, in place of what the store has for its id, and counts it in the state. */
+struct effect rows_write_change(struct database *database, struct state *state, const struct change *change);
+
+#define PAGE_BYTES ((size_t)4 << 20) /* a page of notes or changes ends when their sizes have reached this */
+size_t rows_note_bytes(const struct note *note);
+
+#endif

@@ -1,0 +1,313 @@
+/*
+ * select.c - finds the notes that pass a filter, see select.h
+ *
+ * Nothing tells beforehand which condition is the narrowest. So the index of each is read in turn, with a budget that
+ * grows, until one comes to its end. The work stays in proportion to that one.
+ */
+#include "server/store/select.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/cleanup.h"
+#include "server/store/grid.h"
+#include "server/store/rows.h"
+
+#define FIRST_BUDGET 512 /* rows of an index */
+#define BUDGET_GROWTH 4
+#define NOTE_COST 16 /* reading a note costs as much as this many rows of an index */
+
+/* The reading of one condition's index. */
+struct scan {
+    struct database *database;
+    int64_t space;
+    size_t budget; /* what is left of it; 0: the scan has given up */
+    int64_t *numbers;
+    size_t count, capacity;
+};
+
+static void spend(struct scan *scan, size_t cost)
+{
+    scan->budget -= cost < scan->budget ? cost : scan->budget;
+}
+
+static bool next_row(struct scan *scan, sqlite3_stmt *rows)
+{
+    if (!scan->budget || !database_step(scan->database, rows))
+        return false;
+    spend(scan, 1);
+    return true;
+}
+
+static void keep(struct scan *scan, int64_t number)
+{
+    if (scan->count == scan->capacity) {
+        size_t capacity = scan->capacity ? 2 * scan->capacity : 256;
+        int64_t *numbers = reallocarray(scan->numbers, capacity, sizeof *numbers);
+        if (!numbers) {
+            database_fail(scan->database, SQLITE_NOMEM);
+            return;
+        }
+        scan->numbers = numbers;
+        scan->capacity = capacity;
+    }
+    scan->numbers[scan->count++] = number;
+}
+
+/* ---- The indexes ---- */
+
+static void scan_tag(struct scan *scan, const struct tag *tag)
+{
+    sqlite3_stmt *rows =
+        database_query(scan->database, "SELECT number FROM tag WHERE space = ? AND name = ? AND value = ?", "itt",
+                       scan->space, tag->name, tag->value);
+    while (next_row(scan, rows))
+        keep(scan, sqlite3_column_int64(rows, 0));
+}
+
+static void scan_period(struct scan *scan, const struct period *period)
+{
+    for (int64_t level = -1;;) {
+        sqlite3_stmt *rows =
+            database_query(scan->database, "SELECT level FROM period WHERE space = ? AND level > ? ORDER BY level",
+                           "ii", scan->space, level);
+        if (!next_row(scan, rows))
+            return;
+        level = sqlite3_column_int64(rows, 0);
+        rows = database_query(
+            scan->database, "SELECT number, ends FROM period WHERE space = ? AND level = ? AND begins BETWEEN ? AND ?",
+            "iiii", scan->space, level, period_earliest_us(period, (int)level), period->ends_us);
+        while (next_row(scan, rows))
+            if (sqlite3_column_int64(rows, 1) >= period->begins_us)
+                keep(scan, sqlite3_column_int64(rows, 0));
+    }
+}
+
+static bool shape_meets(struct scan *scan, int64_t number, const struct box *box)
+{
+    spend(scan, NOTE_COST);
+    sqlite3_stmt *row = database_query(scan->database, "SELECT place FROM note WHERE number = ?", "i", number);
+    const char *place = database_step(scan->database, row) ? database_text(scan->database, row, 0) : NULL;
+    return place && place_meets(place, box);
+}
+
+static double column_or(sqlite3_stmt *row, int column, double otherwise)
+{
+    return sqlite3_column_type(row, column) == SQLITE_NULL ? otherwise : sqlite3_column_double(row, column);
+}
+
+static void scan_cells(struct scan *scan, const struct box *box, const struct cell_range *range)
+{
+    sqlite3_stmt *rows = database_query(
+        scan->database,
+        "SELECT west, south, east, north, part, number FROM place WHERE space = ? AND cell BETWEEN ? AND ?", "iii",
+        scan->space, range->first, range->last);
+    while (next_row(scan, rows)) {
+        double west = sqlite3_column_double(rows, 0), south = sqlite3_column_double(rows, 1);
+        if (west > box->east || south > box->north)
+            continue;
+        double east = column_or(rows, 2, west), north = column_or(rows, 3, south);
+        if (east < box->west || north < box->south)
+            continue;
+        bool is_within = west >= box->west && east <= box->east && south >= box->south && north <= box->north;
+        int64_t number = sqlite3_column_int64(rows, 5);
+        if ((is_within && sqlite3_column_int(rows, 4) == 0) || shape_meets(scan, number, box))
+            keep(scan, number);
+    }
+}
+
+static void scan_box(struct scan *scan, const struct box *box)
+{
+    struct box parts[2];
+    size_t part_count = box_split(box, parts);
+    for (int level = 0;; level++) {
+        sqlite3_stmt *row =
+            database_query(scan->database, "SELECT cell FROM place WHERE space = ? AND cell >= ? ORDER BY cell", "ii",
+                           scan->space, grid_first_cell(level));
+        if (!next_row(scan, row))
+            return;
+        level = grid_level(sqlite3_column_int64(row, 0));
+        for (size_t part = 0; part < part_count; part++) {
+            struct cell_range ranges[GRID_RANGES_MAX];
+            for (size_t i = 0, count = grid_cover(&parts[part], level, ranges); i < count && scan->budget; i++)
+                scan_cells(scan, &parts[part], &ranges[i]);
+        }
+    }
+}
+
+/* ---- Sets of numbers ---- */
+
+static int compare_numbers(const void *left, const void *right)
+{
+    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+    return (a > b) - (a < b);
+}
+
+/* Sorts in linear time, if the numbers lie close enough together. */
+static bool sort_by_bits(struct scan *scan)
+{
+    int64_t least = INT64_MAX, greatest = 0;
+    for (size_t i = 0; i < scan->count; i++) {
+        least = scan->numbers[i] < least ? scan->numbers[i] : least;
+        greatest = scan->numbers[i] > greatest ? scan->numbers[i] : greatest;
+    }
+    uint64_t words = ((uint64_t)greatest - (uint64_t)least) / 64 + 1;
+    AUTO_FREE uint64_t *bits = words / 8 < scan->count ? calloc((size_t)words, sizeof *bits) : NULL;
+    if (!bits)
+        return false;
+    for (size_t i = 0; i < scan->count; i++)
+        bits[(scan->numbers[i] - least) / 64] |= UINT64_C(1) << (scan->numbers[i] - least) % 64;
+    scan->count = 0;
+    for (size_t word = 0; word < words; word++)
+        for (uint64_t rest = bits[word]; rest; rest &= rest - 1)
+            scan->numbers[scan->count++] = least + 64 * (int64_t)word + __builtin_ctzll(rest);
+    return true;
+}
+
+/* Leaves each number once: a place or a box may have two parts. */
+static void sort_numbers(struct scan *scan)
+{
+    if (scan->count < 2 || sort_by_bits(scan))
+        return;
+    qsort(scan->numbers, scan->count, sizeof *scan->numbers, compare_numbers);
+    size_t kept = 1;
+    for (size_t i = 1; i < scan->count; i++)
+        if (scan->numbers[i] != scan->numbers[kept - 1])
+            scan->numbers[kept++] = scan->numbers[i];
+    scan->count = kept;
+}
+
+static void intersect(struct selection *selection, const struct scan *scan)
+{
+    size_t kept = 0;
+    for (size_t i = 0, j = 0; i < selection->count && j < scan->count;) {
+        if (selection->numbers[i] < scan->numbers[j])
+            i++;
+        else if (selection->numbers[i] > scan->numbers[j])
+            j++;
+        else
+            selection->numbers[kept++] = selection->numbers[i++];
+    }
+    selection->count = kept;
+}
+
+/* ---- Conditions together ---- */
+
+static size_t count_conditions(const struct filter *filter)
+{
+    return filter->tag_count + (filter->period != NULL) + (filter->box != NULL);
+}
+
+/* Whether the budget was enough. The conditions are numbered: the tags, the period, the box. */
+static bool scan_condition(struct scan *scan, const struct filter *filter, size_t condition, size_t budget)
+{
+    scan->budget = budget;
+    scan->count = 0;
+    if (condition < filter->tag_count)
+        scan_tag(scan, &filter->tags[condition]);
+    else if (condition == filter->tag_count && filter->period)
+        scan_period(scan, filter->period);
+    else
+        scan_box(scan, filter->box);
+    if (!scan->budget)
+        return false;
+    sort_numbers(scan);
+    return true;
+}
+
+static bool scan_narrowest(struct scan *scan, const struct filter *filter, size_t budget_max, size_t *condition)
+{
+    size_t count = count_conditions(filter);
+    for (size_t budget = count == 1 ? budget_max : FIRST_BUDGET;; budget *= BUDGET_GROWTH) {
+        if (budget > budget_max / BUDGET_GROWTH)
+            budget = budget_max;
+        for (*condition = 0; *condition < count; ++*condition)
+            if (scan_condition(scan, filter, *condition, budget))
+                return true;
+        if (budget == budget_max)
+            return false;
+    }
+}
+
+static bool has_tag(const struct note *note, const struct tag *tag)
+{
+    for (size_t i = 0; i < note->tag_count; i++)
+        if (!strcmp(note->tags[i].name, tag->name))
+            return !strcmp(note->tags[i].value, tag->value);
+    return false;
+}
+
+bool select_passes(const struct filter *filter, const struct note *note)
+{
+    for (size_t i = 0; i < filter->tag_count; i++)
+        if (!has_tag(note, &filter->tags[i]))
+            return false;
+    const struct period *period = filter->period;
+    if (period && (!note->time || note->period.begins_us > period->ends_us || note->period.ends_us < period->begins_us))
+        return false;
+    return !filter->box || (note->place && place_meets(note->place, filter->box));
+}
+
+static void test_each_note(struct database *database, const struct filter *filter, struct selection *selection)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < selection->count; i++) {
+        AUTO_ARENA struct arena arena = { 0 };
+        struct note note;
+        if (rows_read_indexed_note(database, selection->numbers[i], false, &arena, &note) &&
+            select_passes(filter, &note))
+            selection->numbers[kept++] = selection->numbers[i];
+    }
+    selection->count = kept;
+}
+
+/* Applies all conditions but one: by their indexes, as long as that is cheaper than reading the notes. */
+static void apply_others(struct scan *scan, const struct filter *filter, size_t applied, struct selection *selection)
+{
+    for (size_t condition = 0; condition < count_conditions(filter) && selection->count; condition++) {
+        if (condition == applied)
+            continue;
+        if (!scan_condition(scan, filter, condition, selection->count * (NOTE_COST / 2))) {
+            test_each_note(scan->database, filter, selection);
+            return;
+        }
+        intersect(selection, scan);
+    }
+}
+
+bool select_within(struct database *database, const struct filter *filter, size_t budget, struct selection *selection)
+{
+    *selection = (struct selection){ .space = rows_find_space(database, filter->space),
+                                     .is_whole_space = !count_conditions(filter) };
+    if (selection->is_whole_space) {
+        selection->count =
+            (size_t)database_run(database, "SELECT notes FROM space WHERE number = ?", "i", selection->space);
+        return true;
+    }
+    struct scan scan = { .database = database, .space = selection->space };
+    size_t narrowest;
+    bool is_found = scan_narrowest(&scan, filter, budget, &narrowest);
+    if (is_found) {
+        selection->numbers = STEAL(scan.numbers);
+        selection->count = scan.count;
+        scan.capacity = 0;
+        apply_others(&scan, filter, narrowest, selection);
+    }
+    free(scan.numbers);
+    return is_found;
+}
+
+int reader_select(struct reader *reader, const struct filter *filter, struct selection *selection,
+                  struct problem *problem)
+{
+    select_within(&reader->database, filter, SIZE_MAX, selection);
+    if (reader->database.failure)
+        selection_clear(selection);
+    return database_problem(&reader->database, problem);
+}
+
+void selection_clear(struct selection *selection)
+{
+    free(selection->numbers);
+    *selection = (struct selection){ 0 };
+}

@@ -1,0 +1,100 @@
+/*
+ * snapshot.c - copies a store that a server may be using, see store.h
+ *
+ * The copy is made under another name and renamed when it is complete, since half a copy could be taken for a store.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "common/cleanup.h"
+#include "server/store/files.h"
+
+#define PARTIAL_SUFFIX ".partial"
+
+static int copy_pages(struct database *source, const char *path, struct problem *problem)
+{
+    struct database copy;
+    database_open(&copy, path, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOFOLLOW);
+    database_script(&copy, "PRAGMA journal_mode = MEMORY; PRAGMA synchronous = FULL");
+    sqlite3_backup *backup = copy.failure ? NULL : sqlite3_backup_init(copy.sqlite, "main", source->sqlite, "main");
+    if (backup) {
+        errno = 0;
+        int code = sqlite3_backup_step(backup, -1); /* all pages within one read transaction */
+        database_fail(&copy, code == SQLITE_DONE ? SQLITE_OK : code);
+        database_fail(&copy, sqlite3_backup_finish(backup));
+    } else {
+        database_fail(&copy, SQLITE_ERROR);
+    }
+    int status = files_database_problem(&copy, "copy the store to", path, problem);
+    database_close(&copy);
+    return status;
+}
+
+/* Root's copy is for the account of the server. SQLite does the same for the files that it adds to the source. */
+static int hand_over(int file, const struct stat *owner)
+{
+    return geteuid() == 0 && fchown(file, owner->st_uid, owner->st_gid) ? -1 : fsync(file);
+}
+
+static int fill_directory(struct database *source, const struct stat *owner, int directory, const char *name,
+                          struct problem *problem)
+{
+    char path[PATH_MAX];
+    AUTO_FD int file = openat(directory, DATABASE_FILE, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (file < 0 || files_path(name, DATABASE_FILE, path))
+        return files_problem(problem, "create a file in", name);
+    if (copy_pages(source, path, problem))
+        return problem->status;
+    return hand_over(file, owner) || hand_over(directory, owner) ? files_problem(problem, "write", path) : 0;
+}
+
+static void remove_partial(const char *partial)
+{
+    AUTO_FD int directory = open(partial, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (directory >= 0)
+        unlinkat(directory, DATABASE_FILE, 0);
+    rmdir(partial);
+}
+
+static int write_copy(struct database *source, const struct stat *owner, const char *target, struct problem *problem)
+{
+    size_t length = strlen(target);
+    while (length > 1 && target[length - 1] == '/')
+        length--;
+    AUTO_BUFFER struct buffer name = { 0 };
+    buffer_add_bytes(&name, target, length);
+    buffer_add(&name, PARTIAL_SUFFIX);
+    if (name.failed)
+        return problem_no_memory(problem);
+
+    const char *partial = name.data;
+    remove_partial(partial); /* of a snapshot that was killed */
+    if (mkdir(partial, 0700))
+        return files_problem(problem, "create the directory", partial);
+    AUTO_FD int directory = open(partial, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    int status = directory < 0 ? files_problem(problem, "open the directory", partial)
+                               : fill_directory(source, owner, directory, partial, problem);
+    if (!status && (rename(partial, target) || files_sync_parent(directory)))
+        status = files_problem(problem, "create the directory", target);
+    if (status)
+        remove_partial(partial);
+    return status;
+}
+
+int store_snapshot(const char *directory, const char *target, struct problem *problem)
+{
+    char path[PATH_MAX];
+    struct stat owner;
+    if (files_path(directory, DATABASE_FILE, path) || lstat(path, &owner))
+        return files_problem(problem, "find a store in", directory);
+    struct database source;
+    database_open(&source, path, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOFOLLOW);
+    int status = files_check_format(&source, path, problem);
+    if (!status)
+        status = write_copy(&source, &owner, target, problem);
+    database_close(&source);
+    return status;
+}

@@ -1,0 +1,109 @@
+/* store.c - opens and closes a store, and tells how far it is, see store.h */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "common/condition.h"
+#include "server/store/writer.h"
+
+static void free_store(struct store *store)
+{
+    for (size_t i = 0; i < READERS_MAX; i++)
+        database_close(&store->readers[i].reader.database);
+    database_close(&store->writer.database); /* the last connection empties the log */
+    files_close(&store->files);
+    pthread_cond_destroy(&store->reader_returned);
+    pthread_cond_destroy(&store->job_done);
+    pthread_cond_destroy(&store->job_added);
+    pthread_cond_destroy(&store->committed);
+    pthread_mutex_destroy(&store->lock);
+    free(store);
+}
+
+static int start(struct store *store, const char *directory, struct problem *problem)
+{
+    struct writer *writer = &store->writer;
+    if (files_lock(&store->files, directory, problem))
+        return problem->status;
+    writer->has_own_history = !files_bytes(&store->files, DATABASE_FILE); /* it is created with one */
+    if (files_open_database(&store->files, store->role, &writer->database, &store->state, problem))
+        return problem->status;
+    room_open(&writer->room, &writer->database, &store->files, store->role);
+    if (files_database_problem(&writer->database, "open", store->files.database_path, problem))
+        return problem->status;
+    errno = writer_start(store);
+    return errno ? files_problem(problem, "start a thread for the store in", directory) : 0;
+}
+
+int store_open(const char *directory, enum store_role role, struct store **opened, struct problem *problem)
+{
+    struct store *store = calloc(1, sizeof *store);
+    if (!store)
+        return problem_no_memory(problem);
+    store->role = role;
+    pthread_mutex_init(&store->lock, NULL);
+    condition_init(&store->committed);
+    condition_init(&store->job_added);
+    condition_init(&store->job_done);
+    condition_init(&store->reader_returned);
+    if (start(store, directory, problem)) {
+        free_store(store);
+        return problem->status;
+    }
+    *opened = store;
+    return 0;
+}
+
+void store_close(struct store *store)
+{
+    if (!store)
+        return;
+    writer_stop(store);
+    free_store(store);
+}
+
+struct checkpoint store_checkpoint(struct store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    struct checkpoint checkpoint = store->state.checkpoint;
+    pthread_mutex_unlock(&store->lock);
+    return checkpoint;
+}
+
+bool store_await(struct store *store, int64_t revision, int64_t timeout_ms)
+{
+    struct timespec deadline = condition_deadline(timeout_ms > 0 ? timeout_ms : 0);
+    pthread_mutex_lock(&store->lock);
+    while (store->state.checkpoint.revision < revision && !store->is_interrupted)
+        if (pthread_cond_timedwait(&store->committed, &store->lock, &deadline))
+            break;
+    bool is_reached = store->state.checkpoint.revision >= revision;
+    pthread_mutex_unlock(&store->lock);
+    return is_reached;
+}
+
+void store_interrupt(struct store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    store->is_interrupted = true;
+    pthread_cond_broadcast(&store->committed);
+    pthread_mutex_unlock(&store->lock);
+}
+
+void store_observe(struct store *store, commit_observer *observe, void *context)
+{
+    pthread_mutex_lock(&store->lock);
+    while (store->is_committing)
+        pthread_cond_wait(&store->committed, &store->lock);
+    store->observe = observe;
+    store->observer = context;
+    pthread_mutex_unlock(&store->lock);
+}
+
+struct store_figures store_figures(struct store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    int64_t notes = store->state.notes;
+    pthread_mutex_unlock(&store->lock);
+    return (struct store_figures){ notes,
+                                   files_bytes(&store->files, DATABASE_FILE) + files_bytes(&store->files, WAL_FILE) };
+}
