@@ -3,7 +3,7 @@
  *
  * The store keeps only the last change of each note. A follower that has not read to the end therefore lacks the notes
  * of its revision that were changed later, and its revision alone does not say what it has. The history in its
- * checkpoint then reads NAME~BEGAN~SEEN, with two more revisions of the store:
+ * checkpoint then reads NAME.BEGAN.SEEN, with two more revisions of the store:
  *
  *   BEGAN  when the follower started at revision 0. It never got a note that was deleted by then, so it does not matter
  *          to it whether these deletions are forgotten.
@@ -37,11 +37,11 @@ static struct point read_point(const struct checkpoint *checkpoint)
 {
     struct point point = { .revision = checkpoint->revision };
     snprintf(point.name, sizeof point.name, "%s", checkpoint->history);
-    char *mark = strchr(point.name, '~'), *end;
+    char *mark = strchr(point.name, '.'), *end;
     if (mark) {
         *mark = '\0';
         point.began = strtoll(mark + 1, &end, 10);
-        point.seen = *end == '~' ? strtoll(end + 1, NULL, 10) : INT64_MAX;
+        point.seen = *end == '.' ? strtoll(end + 1, NULL, 10) : INT64_MAX;
     }
     point.seen = later(point.seen, later(point.began, point.revision));
     return point;
@@ -50,7 +50,7 @@ static struct point read_point(const struct checkpoint *checkpoint)
 static struct checkpoint write_point(const struct point *point)
 {
     struct checkpoint checkpoint = { .revision = point->revision };
-    if (point->revision >= point->seen || snprintf(checkpoint.history, HISTORY_BYTES, "%s~%" PRId64 "~%" PRId64,
+    if (point->revision >= point->seen || snprintf(checkpoint.history, HISTORY_BYTES, "%s.%" PRId64 ".%" PRId64,
                                                    point->name, point->began, point->seen) >= HISTORY_BYTES)
         memcpy(checkpoint.history, point->name, HISTORY_BYTES);
     return checkpoint;
