@@ -1,0 +1,35 @@
+/* best.h - keeps the best few of many notes. Of two with the same score, the one that was written later is better. */
+#ifndef SERVER_SEARCH_BEST_H
+#define SERVER_SEARCH_BEST_H
+
+#include <math.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "server/notes/filter.h"
+
+struct scored {
+    double score;
+    uint32_t position; /* in the view */
+    bool by_text, by_vector;
+};
+
+/* An empty one has a limit, from 1 to LIMIT_MAX, and the count 0. */
+struct best {
+    size_t limit, count;
+    struct scored notes[LIMIT_MAX]; /* a heap with the worst in front, until it is sorted */
+};
+
+/* A note with a lower score would not be kept. */
+static inline double best_threshold(const struct best *best)
+{
+    return best->count < best->limit ? -INFINITY : best->notes[0].score;
+}
+
+void best_offer(struct best *best, struct scored note);
+
+/* Puts the best first. */
+void scored_sort(struct scored *notes, size_t count);
+
+#endif

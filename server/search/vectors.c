@@ -1,0 +1,102 @@
+/* vectors.c - the codes of one space's vectors, see vectors.h */
+#include "server/search/vectors.h"
+
+#include <nettle/sha2.h>
+
+#include "server/search/array.h"
+
+/* A digest, so that a name of any length needs no allocation. */
+struct set_name {
+    uint8_t bytes[SHA256_DIGEST_SIZE];
+};
+
+static struct key name_set(const char *model, size_t dimensions, struct set_name *name)
+{
+    struct sha256_ctx digest;
+    sha256_init(&digest);
+    sha256_update(&digest, sizeof dimensions, (const uint8_t *)&dimensions);
+    sha256_update(&digest, strlen(model), (const uint8_t *)model);
+    sha256_digest(&digest, sizeof name->bytes, name->bytes);
+    return (struct key){ (const char *)name->bytes, sizeof name->bytes };
+}
+
+static void set_clear(struct vector_set *set)
+{
+    free(set->model);
+    free(set->rows);
+    free(set->codes);
+    *set = (struct vector_set){ 0 };
+}
+
+void vectors_clear(struct vectors *vectors)
+{
+    for (size_t i = 0; i < vectors->count; i++)
+        set_clear(&vectors->sets[i]);
+    free(vectors->sets);
+    dictionary_clear(&vectors->names);
+    *vectors = (struct vectors){ 0 };
+}
+
+const struct vector_set *vectors_find(const struct vectors *vectors, const char *model, size_t dimensions)
+{
+    struct set_name name;
+    uint32_t number = dictionary_find(&vectors->names, name_set(model, dimensions, &name));
+    return number == NO_KEY ? NULL : &vectors->sets[number];
+}
+
+/* Creates it if there is none. NULL if memory runs out. */
+static struct vector_set *set_of(struct vectors *vectors, const char *model, size_t dimensions)
+{
+    struct set_name name;
+    uint32_t number = dictionary_add(&vectors->names, name_set(model, dimensions, &name));
+    if (number == NO_KEY || !ARRAY_RESERVE(vectors->sets, vectors->capacity, number + 1))
+        return NULL;
+    if (number == vectors->count)
+        vectors->sets[vectors->count++] = (struct vector_set){ .model = strdup(model), .dimensions = dimensions };
+    return vectors->sets[number].model ? &vectors->sets[number] : NULL;
+}
+
+/* Makes room for one more row. */
+static bool set_reserve(struct vector_set *set)
+{
+    return ARRAY_RESERVE(set->rows, set->rows_capacity, set->count + 1) &&
+           array_reserve(&set->codes, &set->codes_capacity, set->count + 1, codes_bytes(set->dimensions));
+}
+
+bool vectors_add(struct vectors *vectors, const char *model, const float *vector, size_t dimensions, uint32_t slot)
+{
+    struct vector_set *set = set_of(vectors, model, dimensions);
+    if (!set || !set_reserve(set))
+        return false;
+    set->rows[set->count] = (struct vector_row){ slot, codes_make(vector, dimensions, vector_codes(set, set->count)) };
+    set->count++;
+    return true;
+}
+
+static bool copy_set(const struct vector_set *from, const uint32_t *new_slots, struct vectors *to)
+{
+    struct vector_set *set = NULL;
+    for (size_t row = 0; row < from->count; row++) {
+        uint32_t slot = new_slots[from->rows[row].slot];
+        if (slot == NO_SLOT)
+            continue;
+        if ((!set && !(set = set_of(to, from->model, from->dimensions))) || !set_reserve(set))
+            return false;
+        memcpy(vector_codes(set, set->count), vector_codes(from, row), codes_bytes(set->dimensions));
+        set->rows[set->count++] = (struct vector_row){ slot, from->rows[row].coding };
+    }
+    return true;
+}
+
+bool vectors_renumber(struct vectors *vectors, const uint32_t *new_slots)
+{
+    struct vectors renumbered = { 0 };
+    bool ok = true;
+    for (size_t i = 0; ok && i < vectors->count; i++) {
+        ok = copy_set(&vectors->sets[i], new_slots, &renumbered);
+        set_clear(&vectors->sets[i]);
+    }
+    vectors_clear(vectors);
+    *vectors = renumbered;
+    return ok;
+}
