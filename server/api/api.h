@@ -29,6 +29,12 @@ extern const struct route page_routes[];     /* server/page/page.c: /ui */
 
 /* ---- parameters.c ---- */
 
+/* Refuses parameters that come twice, or are not among `known`, whose last one is NULL. NULL: there are none. */
+int api_check_parameters(struct request *request, const char *const *known);
+
+/* A parameter that is a whole number; one that is too large is INT64_MAX. Without it the number stays as it is. */
+int api_read_number(struct request *request, const char *name, int64_t least, int64_t *number);
+
 /* Comes before each read: log_catch_up with the parameter `revision`. */
 int api_catch_up(struct request *request);
 

@@ -1,6 +1,11 @@
 server_sources += %D%/api.h
 
 # The notes
+server_sources += %D%/bulk.h
+server_sources += %D%/export.c
+server_sources += %D%/import.c
+server_sources += %D%/memories.c
+server_sources += %D%/parameters.c
 
 # The log
 

@@ -11,3 +11,5 @@ server_sources += %D%/json_reader.c
 server_sources += %D%/json_reader.h
 server_sources += %D%/problem.c
 server_sources += %D%/problem.h
+server_sources += %D%/text_window.c
+server_sources += %D%/text_window.h

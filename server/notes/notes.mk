@@ -1,3 +1,5 @@
+server_sources += %D%/bulk.c
+server_sources += %D%/bulk.h
 server_sources += %D%/feature.c
 server_sources += %D%/feature.h
 server_sources += %D%/filter.c

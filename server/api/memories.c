@@ -1,0 +1,346 @@
+/* memories.c - the routes /v1/memories and /v1/search (docs/server/api.md) */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "common/cleanup.h"
+#include "server/api/bulk.h"
+#include "server/notes/members.h"
+
+#define PAGE_NOTES_DEFAULT 100
+#define REVISION_DIGITS_MAX 18
+
+static const char *const only_revision[] = { "revision", NULL };
+
+static void add_note_members(struct buffer *answer, const struct note *note, enum note_vector vector)
+{
+    note_write_members(answer, note, vector);
+    buffer_printf(answer, ",\"revision\":%" PRId64, note->revision);
+}
+
+static void add_receipt_members(struct buffer *answer, const char *id, int64_t revision)
+{
+    buffer_add(answer, "\"id\":");
+    buffer_add_string(answer, id);
+    buffer_printf(answer, ",\"revision\":%" PRId64, revision);
+}
+
+/* ---- One note ---- */
+
+/* The revision in an entity tag, which may be weak or lack its quotes; EXPECT_PRESENT for "*"; otherwise 0. */
+static int64_t revision_of_tag(const char *tag)
+{
+    if (!strcmp(tag, "*"))
+        return EXPECT_PRESENT;
+    tag += strncmp(tag, "W/", 2) ? 0 : 2;
+    bool is_quoted = *tag == '"';
+    tag += is_quoted;
+    size_t digits = strspn(tag, "0123456789");
+    return digits <= REVISION_DIGITS_MAX && !strcmp(tag + digits, is_quoted ? "\"" : "") ? strtoll(tag, NULL, 10) : 0;
+}
+
+static int read_expectation(struct request *request, int64_t *expected)
+{
+    const char *match = request_header(request, "If-Match"), *none_match = request_header(request, "If-None-Match");
+    *expected = match ? revision_of_tag(match) : none_match ? EXPECT_ABSENT : EXPECT_ANYTHING;
+    if (none_match && (match || strcmp(none_match, "*")))
+        return problem_invalid(&request->problem, "If-None-Match", "a change takes only *, and no If-Match with it");
+    if (match && !*expected)
+        return problem_invalid(&request->problem, "If-Match", "one revision is expected, such as \"812\", or *");
+    return 0;
+}
+
+/* Makes the change to the note that the path names, and begins the answer. */
+static int change_one(struct request *request, struct change *change)
+{
+    const struct api *api = request->context;
+    int64_t revision;
+    int status;
+    change->note.space = request->space;
+    change->note.id = request->argument;
+    if ((status = api_check_parameters(request, NULL)) ||
+        (status = note_check_id(request->argument, &request->problem)) ||
+        (status = read_expectation(request, &change->expected)) ||
+        (status = log_change(api->log, change, 1, &revision, &request->problem)))
+        return status;
+    if (!change->is_deletion)
+        request_add_header(request, "ETag", "\"%" PRId64 "\"", revision);
+    buffer_add(&request->answer, "{");
+    add_receipt_members(&request->answer, request->argument, revision);
+    buffer_add(&request->answer, change->is_deletion ? ",\"deleted\":true}" : "}");
+    return 0;
+}
+
+static int put_note(struct request *request)
+{
+    struct change change = { 0 };
+    int status = note_parse(request->body, request->body_bytes, &request->arena, &change.note, &request->problem);
+    if (status)
+        return status;
+    if (change.note.id && strcmp(change.note.id, request->argument))
+        return problem_invalid(&request->problem, "id", "the body has another id than the URL; leave it out there");
+    status = change_one(request, &change);
+    if (!status && !change.existed)
+        request->status = 201;
+    return status;
+}
+
+static int delete_note(struct request *request)
+{
+    return change_one(request, &(struct change){ .is_deletion = true });
+}
+
+static int answer_note(const struct note *note, void *context, struct problem *problem)
+{
+    struct request *request = context;
+    const char *none_match = request_header(request, "If-None-Match");
+    int64_t known = none_match ? revision_of_tag(none_match) : 0;
+    request_add_header(request, "ETag", "\"%" PRId64 "\"", note->revision);
+    if (known == note->revision || known == EXPECT_PRESENT) {
+        request->status = 304;
+        return 0;
+    }
+    buffer_add(&request->answer, "{");
+    add_note_members(&request->answer, note, VECTOR_AS_NUMBERS);
+    buffer_add(&request->answer, "}");
+    return 0;
+}
+
+static int get_note(struct request *request)
+{
+    const struct api *api = request->context;
+    int status;
+    if ((status = api_check_parameters(request, only_revision)) ||
+        (status = note_check_id(request->argument, &request->problem)) || (status = api_catch_up(request)))
+        return status;
+    return store_get(api->store, request->space, request->argument, answer_note, request, &request->problem);
+}
+
+/* ---- Listing ---- */
+
+/* Whether a header that lists media types begins with one of a file of notes. */
+static bool names_bulk_format(const char *header, enum bulk_format *format)
+{
+    static const struct {
+        const char *name;
+        enum bulk_format format;
+    } types[] = {
+        { "application/x-ndjson", BULK_JSON_LINES },
+        { "application/jsonl", BULK_JSON_LINES },
+        { "application/geo+json", BULK_GEOJSON },
+    };
+    size_t length = header ? strcspn(header, ",; \t") : 0;
+    for (size_t i = 0; i < ARRAY_COUNT(types); i++) {
+        if (length == strlen(types[i].name) && !strncasecmp(header, types[i].name, length)) {
+            *format = types[i].format;
+            return true;
+        }
+    }
+    return false;
+}
+
+struct page {
+    struct buffer *answer;
+    size_t count;
+    char last_id[NOTE_ID_BYTES_MAX + 1];
+};
+
+static int add_to_page(const struct note *note, void *context, struct problem *problem)
+{
+    struct page *page = context;
+    buffer_add(page->answer, page->count++ ? ",{" : "{");
+    add_note_members(page->answer, note, VECTOR_LEFT_OUT);
+    buffer_add(page->answer, "}");
+    snprintf(page->last_id, sizeof page->last_id, "%s", note->id);
+    return 0;
+}
+
+static int answer_page(struct request *request, struct listing *listing)
+{
+    const struct api *api = request->context;
+    struct page page = { .answer = &request->answer };
+    buffer_add(page.answer, "{\"memories\":[");
+    int status = store_list(api->store, listing, add_to_page, &page, &request->problem);
+    if (status)
+        return status;
+    buffer_printf(page.answer, "],\"revision\":%" PRId64 ",\"links\":[", listing->revision);
+    if (listing->has_more) {
+        buffer_add(page.answer, "{\"rel\":\"next\",\"href\":");
+        api_add_link(page.answer, request, "after", page.last_id);
+        buffer_add(page.answer, "}");
+    }
+    buffer_add(page.answer, "]}");
+    return 0;
+}
+
+static int list_notes(struct request *request)
+{
+    struct listing listing = { .after = request_parameter(request, "after") };
+    const char *name = request_parameter(request, "f");
+    int64_t count = INT64_MAX;
+    int status;
+    if (name && strcmp(name, "json") && strcmp(name, "jsonl") && strcmp(name, "geojson"))
+        return problem_invalid(&request->problem, "f", "\"%.60s\" is not a format; they are json, jsonl, geojson",
+                               name);
+    if ((status = api_read_filter(request, (const char *[]){ "limit", "after", "f", NULL }, &listing.filter)) ||
+        (status = api_read_limit(request, PAGE_NOTES_DEFAULT, &listing.limit)) ||
+        (status = api_read_number(request, "limit", 1, &count)) || (status = api_catch_up(request)))
+        return status;
+
+    request_add_header(request, "Vary", "Accept");
+    enum bulk_format format = name && !strcmp(name, "geojson") ? BULK_GEOJSON : BULK_JSON_LINES;
+    bool is_bulk = name ? strcmp(name, "json") : names_bulk_format(request_header(request, "Accept"), &format);
+    return is_bulk ? bulk_export(request, format, &listing, count) : answer_page(request, &listing);
+}
+
+/* ---- Several notes at once ---- */
+
+#define BULK_HINT "send any number as JSON Lines, with Content-Type: application/x-ndjson"
+
+struct transaction {
+    struct change changes[CHANGES_MAX];
+    size_t count;
+};
+
+static int read_change(struct json_reader *reader, struct request *request, struct transaction *transaction)
+{
+    struct change *change = &transaction->changes[transaction->count];
+    *change = (struct change){ .expected = EXPECT_ANYTHING };
+    int status = note_read(reader, &request->arena, &change->note, &request->problem);
+    if (status || (status = note_ensure_id(&change->note, &request->arena, &request->problem)))
+        return status;
+    change->note.space = request->space;
+    for (size_t i = 0; i < transaction->count; i++)
+        if (!strcmp(transaction->changes[i].note.id, change->note.id))
+            return problem_invalid(&request->problem, "id", "memories[%zu] has the same id; give each note once", i);
+    return 0;
+}
+
+static int read_changes(struct json_reader *reader, struct request *request, struct transaction *transaction)
+{
+    if (!json_reader_enter(reader, JSON_KIND_ARRAY))
+        return member_mismatch(reader, "an array of notes", &request->problem);
+    for (; json_reader_item(reader); transaction->count++) {
+        if (transaction->count == CHANGES_MAX)
+            return problem_invalid(&request->problem, NULL, "there are more than %d notes; " BULK_HINT, CHANGES_MAX);
+        if (read_change(reader, request, transaction))
+            return problem_within(&request->problem, "[%zu]", transaction->count);
+    }
+    return 0;
+}
+
+static int not_a_transaction(struct problem *problem)
+{
+    return problem_invalid(problem, "memories",
+                           "the body must be {\"memories\": [...]} with 1 to %d notes; or " BULK_HINT
+                           ", or as GeoJSON, with application/geo+json",
+                           CHANGES_MAX);
+}
+
+/* The other members of a page are ignored, so that it can be sent again. */
+static int read_transaction(struct json_reader *reader, struct request *request, struct transaction *transaction)
+{
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return not_a_transaction(&request->problem);
+    for (struct json_span name; json_reader_member(reader, &name);) {
+        if (json_span_is(name, "revision") || json_span_is(name, "links"))
+            json_reader_skip(reader, NULL);
+        else if (!json_span_is(name, "memories") || transaction->count)
+            return not_a_transaction(&request->problem);
+        else if (read_changes(reader, request, transaction))
+            return problem_within(&request->problem, "memories");
+    }
+    return transaction->count ? 0 : not_a_transaction(&request->problem);
+}
+
+/* A vector of short numbers grows when it is written as base64. */
+static int check_transaction_size(const struct transaction *transaction, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer scratch = { 0 };
+    size_t bytes = 0;
+    for (size_t i = 0; i < transaction->count; i++)
+        bytes += note_written_bytes(&transaction->changes[i].note, &scratch);
+    if (scratch.failed)
+        return problem_no_memory(problem);
+    if (bytes > TRANSACTION_BYTES_MAX)
+        return problem_set(problem, 413, "too_large",
+                           "with their vectors as base64 the notes have %zu bytes, and may have %zu; " BULK_HINT, bytes,
+                           TRANSACTION_BYTES_MAX);
+    return 0;
+}
+
+static int post_transaction(struct request *request)
+{
+    const struct api *api = request->context;
+    struct problem *problem = &request->problem;
+    if (request->body_bytes > BODY_BYTES_MAX)
+        return problem_set(problem, 413, "too_large", "a body of JSON may have %zu bytes; " BULK_HINT, BODY_BYTES_MAX);
+    struct json_reader reader = json_reader_of(request->body, request->body_bytes);
+    struct transaction transaction = { 0 };
+    int64_t revision;
+    int status;
+    if ((status = json_reader_finish(&reader, read_transaction(&reader, request, &transaction), problem)) ||
+        (status = check_transaction_size(&transaction, problem)) ||
+        (status = log_change(api->log, transaction.changes, transaction.count, &revision, problem)))
+        return status;
+    for (size_t i = 0; i < transaction.count; i++) {
+        buffer_add(&request->answer, i ? ",{" : "{\"memories\":[{");
+        add_receipt_members(&request->answer, transaction.changes[i].note.id, revision);
+        buffer_add(&request->answer, "}");
+    }
+    buffer_printf(&request->answer, "],\"revision\":%" PRId64 "}", revision);
+    return 0;
+}
+
+static int post_notes(struct request *request)
+{
+    enum bulk_format format;
+    int status = api_check_parameters(request, NULL);
+    if (status)
+        return status;
+    return names_bulk_format(request_header(request, "Content-Type"), &format) ? bulk_import(request, format)
+                                                                               : post_transaction(request);
+}
+
+/* ---- Searching ---- */
+
+static int add_hit(const struct hit *hit, void *context, struct problem *problem)
+{
+    struct page *page = context;
+    buffer_add(page->answer, page->count++ ? ",{" : "{");
+    add_note_members(page->answer, &hit->note, VECTOR_LEFT_OUT);
+    buffer_printf(page->answer, ",\"score\":%.7g,\"found_by\":[%s%s%s]}", hit->score, hit->by_text ? "\"text\"" : "",
+                  hit->by_text && hit->by_vector ? "," : "", hit->by_vector ? "\"vector\"" : "");
+    return 0;
+}
+
+static int search_notes(struct request *request)
+{
+    const struct api *api = request->context;
+    struct page page = { .answer = &request->answer };
+    struct query query;
+    int64_t revision;
+    int status;
+    if ((status = api_check_parameters(request, only_revision)) ||
+        (status = query_parse(request->body, request->body_bytes, &request->arena, &query, &request->problem)) ||
+        (status = api_catch_up(request)))
+        return status;
+    query.filter.space = request->space;
+    buffer_add(page.answer, "{\"memories\":[");
+    if ((status = search_run(api->search, &query, add_hit, &page, &revision, &request->problem)))
+        return status;
+    buffer_printf(page.answer, "],\"revision\":%" PRId64 "}", revision);
+    return 0;
+}
+
+const struct route memories_routes[] = {
+    { .method = "GET", .path = "/v1/memories", .right = RIGHT_READ, .answer = list_notes },
+    { .method = "POST", .path = "/v1/memories", .right = RIGHT_WRITE, .answer = post_notes, .is_bulk = true },
+    { .method = "GET", .path = "/v1/memories/*", .right = RIGHT_READ, .answer = get_note },
+    { .method = "PUT", .path = "/v1/memories/*", .right = RIGHT_WRITE, .answer = put_note },
+    { .method = "DELETE", .path = "/v1/memories/*", .right = RIGHT_WRITE, .answer = delete_note },
+    { .method = "POST", .path = "/v1/search", .right = RIGHT_READ, .answer = search_notes },
+    { 0 },
+};

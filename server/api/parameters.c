@@ -1,0 +1,159 @@
+/* parameters.c - the parameters of a query that several routes have, and links that repeat them, see api.h */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/utf8.h"
+#include "server/api/api.h"
+#include "server/notes/members.h"
+
+#define TAG_PREFIX "tag."
+
+static bool is_among(const char *name, const char *const *names)
+{
+    while (names && *names && strcmp(name, *names))
+        names++;
+    return names && *names;
+}
+
+static bool is_of_filter(const char *name)
+{
+    return !strcmp(name, "bbox") || !strcmp(name, "datetime") || !strcmp(name, "revision") ||
+           !strncmp(name, TAG_PREFIX, strlen(TAG_PREFIX));
+}
+
+static int unknown_parameter(struct request *request, const char *name, bool with_filter, const char *const *others)
+{
+    AUTO_BUFFER struct buffer known = { 0 };
+    buffer_add(&known, with_filter ? "bbox, datetime, " TAG_PREFIX "NAME, revision, " : "");
+    for (; others && *others; others++)
+        buffer_printf(&known, "%s, ", *others);
+    if (known.failed)
+        return problem_no_memory(&request->problem);
+    return problem_invalid(&request->problem, name, "this route has no parameter \"%.60s\"; it has %sspace", name,
+                           known.data);
+}
+
+static int check_parameters(struct request *request, bool with_filter, const char *const *others)
+{
+    for (size_t i = 0; i < request->parameter_count; i++) {
+        const char *name = request->parameters[i].name, *value = request->parameters[i].value;
+        if (!is_among(name, others) && !(with_filter && is_of_filter(name)))
+            return unknown_parameter(request, name, with_filter, others);
+        if (!utf8_is_valid(value, strlen(value)))
+            return problem_invalid(&request->problem, name, "the value is not percent-encoded UTF-8");
+        for (size_t earlier = 0; earlier < i; earlier++)
+            if (!strcmp(name, request->parameters[earlier].name))
+                return problem_invalid(&request->problem, name, "this parameter comes twice; give it once");
+    }
+    return 0;
+}
+
+int api_check_parameters(struct request *request, const char *const *known)
+{
+    return check_parameters(request, false, known);
+}
+
+int api_read_number(struct request *request, const char *name, int64_t least, int64_t *number)
+{
+    const char *text = request_parameter(request, name);
+    if (!text)
+        return 0;
+    int64_t value = strtoll(text, NULL, 10);
+    if (!*text || text[strspn(text, "0123456789")] || value < least)
+        return problem_invalid(&request->problem, name, "\"%.60s\" is not a whole number of at least %lld", text,
+                               (long long)least);
+    *number = value;
+    return 0;
+}
+
+int api_catch_up(struct request *request)
+{
+    const struct api *api = request->context;
+    int64_t revision = 0;
+    int status = api_read_number(request, "revision", 0, &revision);
+    return status ? status : log_catch_up(api->log, revision, &request->problem);
+}
+
+int api_read_limit(struct request *request, size_t otherwise, size_t *limit)
+{
+    int64_t number = (int64_t)otherwise;
+    int status = api_read_number(request, "limit", 1, &number);
+    *limit = number < LIMIT_MAX ? (size_t)number : LIMIT_MAX;
+    return status;
+}
+
+/* ---- The filter ---- */
+
+static int read_condition(struct request *request, const struct parameter *parameter, struct filter *filter,
+                          struct tag_list *tags)
+{
+    struct problem *problem = &request->problem;
+    if (!strcmp(parameter->name, "bbox")) {
+        struct box *box = arena_take(&request->arena, 1, sizeof *box);
+        filter->box = box;
+        return box ? box_parse(parameter->value, box, problem) : problem_no_memory(problem);
+    }
+    if (!strcmp(parameter->name, "datetime")) {
+        struct period *period = arena_take(&request->arena, 1, sizeof *period);
+        filter->period = period;
+        return period ? period_parse(parameter->value, period, problem) : problem_no_memory(problem);
+    }
+    if (!strncmp(parameter->name, TAG_PREFIX, strlen(TAG_PREFIX)))
+        return tag_list_add(tags, parameter->name + strlen(TAG_PREFIX), parameter->value, problem);
+    return 0;
+}
+
+int api_read_filter(struct request *request, const char *const *others, struct filter *filter)
+{
+    struct tag_list tags = { 0 };
+    *filter = (struct filter){ .space = request->space };
+    int status = check_parameters(request, true, others);
+    if (status)
+        return status;
+    for (size_t i = 0; i < request->parameter_count; i++)
+        if (read_condition(request, &request->parameters[i], filter, &tags))
+            return problem_within(&request->problem, "%s", request->parameters[i].name);
+    return tag_list_keep(&tags, &request->arena, &filter->tags, &filter->tag_count, &request->problem);
+}
+
+/* ---- Links ---- */
+
+/* Percent-encodes all but the unreserved characters of RFC 3986 and those in `kept`. */
+static void add_encoded(struct buffer *url, const char *text, size_t length, const char *kept)
+{
+    static const char unreserved[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+    for (size_t i = 0; i < length; i++) {
+        if (strchr(unreserved, text[i]) || strchr(kept, text[i]))
+            buffer_add_bytes(url, &text[i], 1);
+        else
+            buffer_printf(url, "%%%02X", (unsigned char)text[i]);
+    }
+}
+
+static void add_parameter(struct buffer *url, const char **separator, const char *name, const char *value)
+{
+    buffer_add(url, *separator);
+    add_encoded(url, name, strlen(name), "");
+    buffer_add(url, "=");
+    add_encoded(url, value, strlen(value), ",:");
+    *separator = "&";
+}
+
+void api_add_link(struct buffer *buffer, const struct request *request, const char *name, const char *value)
+{
+    AUTO_BUFFER struct buffer url = { 0 };
+    const char *separator = "?", *argument = request->argument ? request->argument : "";
+    bool replaces = name && value;
+    buffer_add(&url, request->base_url);
+    add_encoded(&url, request->path, strlen(request->path) - strlen(argument), "/");
+    add_encoded(&url, argument, strlen(argument), "");
+    if (request->is_space_parameter)
+        add_parameter(&url, &separator, "space", request->space);
+    for (size_t i = 0; i < request->parameter_count; i++)
+        if (!replaces || strcmp(request->parameters[i].name, name))
+            add_parameter(&url, &separator, request->parameters[i].name, request->parameters[i].value);
+    if (replaces)
+        add_parameter(&url, &separator, name, value);
+    buffer->failed |= url.failed;
+    buffer_add_string(buffer, url.data);
+}
