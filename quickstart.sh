@@ -1,5 +1,5 @@
 #!/bin/sh
-# quickstart.sh - installs what is missing, builds memories, and deploys examples/consensus.yaml on this machine
+# quickstart.sh - installs what is missing, builds memories, and deploys examples/server.yaml on this machine, and stores a note
 #
 # For Debian 12, as root or as a user with sudo. Running it again changes nothing that is already there.
 . "$(dirname "$0")/scripts/common.sh"
@@ -17,18 +17,32 @@ memories=$build/install/bin/memories
 if "$memories" show quickstart >/dev/null 2>&1; then
     say "The deployment \"quickstart\" is there already"
     run "$memories" start quickstart
+    "$memories" env quickstart | grep -q MEMORIES_SERVER_URL || run "$memories" update quickstart --set 'server={}'
 else
-    say "Deploying examples/consensus.yaml on this machine"
-    run "$memories" deploy "$root/examples/consensus.yaml" --provider local --name quickstart
+    say "Deploying examples/server.yaml on this machine"
+    run "$memories" deploy "$root/examples/server.yaml" --name quickstart
 fi
 run "$memories" status quickstart
+
+say "Storing a note, and finding it again"
+eval "$("$memories" env quickstart)"
+# call METHOD PATH JSON; the token stays out of curl's arguments
+call() {
+    printf '    %s %s %s\n    ' "$@"
+    printf 'Authorization: Bearer %s' "$MEMORIES_SERVER_TOKEN" | curl -sS --fail-with-body --noproxy '*' -H @- \
+        --cacert "$MEMORIES_CA_CERTIFICATE" -X "$1" --json "$3" "$MEMORIES_SERVER_URL$2" || fail "the server has refused"
+    echo
+}
+call PUT /v1/memories/hail \
+    '{"text": "Hail; a third of the maize is down", "place": {"type": "Point", "coordinates": [15.10, 48.66]}}'
+call POST /v1/search '{"query": "What happened to the maize?"}'
 
 field() { "$memories" status quickstart --json | sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p"; }
 leader=$(field leader)
 id=$(field deployment_id)
 cat <<EOF
 
-That is a Raft cluster of three etcd members: planned, created and journalled by libmemories-core.
+That is the Memories Server on a Raft cluster of three etcd members: planned, created and journalled by libmemories-core.
 
 To use the command, and to build programs with the library:
             export PATH=$build/install/bin:\$PATH
@@ -42,4 +56,7 @@ Break it:   pkill -9 -f 'etcd --name $leader .*$id'
             memories status quickstart      # within seconds: another leader, a higher term
 Stop it:    memories stop quickstart; memories start quickstart
 Delete it:  memories delete quickstart
+
+The page:   http://${MEMORIES_SERVER_URL#https://}/ui
+            Its token is MEMORIES_SERVER_TOKEN of: memories env quickstart
 EOF

@@ -26,7 +26,7 @@ config() { cat >"$test_dir/config.yaml"; }
 config <<'END'
 {region: us-west-2, network: {security: {rules: [{name: office, protocol: tcp, ports: ["22"], source_ranges: [203.0.113.0/24]}, {name: web, protocol: tcp, ports: ["80", "443"], source_ranges: [0.0.0.0/0]}]}}}
 END
-contains "$(notes "$test_dir/config.yaml")" "firewall: everybody can reach: tcp 80, 443 (web); tcp 8000 (memories-workload). Who may is said by rules"
+contains "$(notes "$test_dir/config.yaml")" "firewall: everybody can reach: tcp 80, 443 (web); tcp 8000 (memories-workload); tcp 8437 (memories-receiver). Who may is said by rules"
 
 config <<'END'
 {region: us-west-2, hardware: {cpu: {vcpus: 4}, memory: {ram: 16}}}

@@ -15,3 +15,4 @@ EXTRA_DIST += %D%/harness.py
 # The page
 
 # In deployments
+sanitized_tests += %D%/cloud.sh %D%/consensus.sh %D%/standalone.sh

@@ -1,0 +1,76 @@
+#!/bin/sh
+# cloud.sh - the server is brought to a node of a simulated cloud, and the old routes answer where it can't be
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/aws.sh"
+. "$srcdir/tests/end_to_end/lib/server.sh"
+
+aws_machines
+refuse_logins # these machines have no sshd
+start_aws
+cloud_seen_as 203.0.113.1
+
+cd "$test_dir" || exit 1
+echo "{topology: standalone, provider: aws, config: {region: $cloud_region, update: {watch_s: 0}}}" >one.yaml
+stands_in() {
+    connect one
+    [ "$(plainly /healthz 2>/dev/null)" = '{"status":"ok"}' ] && memories status one 2>&1 | grep -q 'the server has not arrived'
+}
+
+echo "until it has arrived"
+expect 0 memories deploy one.yaml --name one --no-wait
+wait_until 120 stands_in
+contains "$(plainly /v1/info)" '"node":"node1","role":"standalone"'
+
+echo "a program for another processor"
+mkdir other
+cp "$MEMORIES_IMAGE_DIR/memories-server" other
+case $(uname -m) in x86_64) machine='\267' ;; *) machine='\076' ;; esac
+# shellcheck disable=SC2059 # an octal escape
+printf "$machine" | dd of=other/memories-server bs=1 seek=18 conv=notrunc 2>/dev/null
+expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/other" memories start one
+contains "$err" "could not be brought to node1, which answers only /healthz and /v1/info"
+contains "$err" "is for another processor"
+stands_in || fail "nothing stands in"
+
+echo "the real one, with a certificate for the public address"
+expect 0 memories start one
+connect one
+remember hail 'Hail on the maize'
+contains "$(plainly /v1/info)" '"node":"node1","role":"standalone"'
+cloud_hides "$MEMORIES_SERVER_TOKEN" "$(printf %s "$MEMORIES_SERVER_TOKEN" | sha256sum | cut -d ' ' -f 1)"
+case $(url=http://${MEMORIES_SERVER_URL#https://} call GET /v1/memories/hail) in
+40[0-3] | 426) contains "$(cat answer)" https ;;
+*) fail "a token was taken in the clear" ;;
+esac
+
+echo "a token changes nothing at the cloud"
+aws_forget
+expect 0 memories update one --set 'server.gateway.tokens=[{name: agent}]'
+aws_is '[call for call in calls if not call.startswith(("Describe", "Get", "List"))]' '[]'
+connect one
+equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 200
+
+echo "an update that can't revoke a token fails; a start that reaches no receiver does not"
+nft -f - <<'END'
+table ip closed { chain out { type filter hook output priority 0; tcp dport 8437 reject with tcp reset; }; }
+END
+expect 0 memories start one
+contains "$err" "could not be brought to node1, which goes on with what it has"
+memories update one --set 'server.gateway.tokens=[]' --timeout 3 --no-rollback 2>err && fail "the update counts as done"
+contains "$(cat err)" "waiting for the receiver of node1"
+nft delete table ip closed
+expect 0 memories resume one
+equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401
+
+echo "another address, and another authority"
+former=$MEMORIES_SERVER_URL
+expect 0 memories stop one
+expect 0 memories start one
+connect one
+[ "$MEMORIES_SERVER_URL" != "$former" ] || fail "the simulator has kept the address"
+recalls maize hail
+expect 0 memories rotate one --ca
+connect one
+recalls maize hail
+expect 0 memories delete one
+aws_is state '{}'

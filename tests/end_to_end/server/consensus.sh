@@ -1,0 +1,44 @@
+#!/bin/sh
+# consensus.sh - the server beside each member of a cluster on this machine
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/server.sh"
+command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
+
+cd "$test_dir" || exit 1
+echo '{topology: consensus, provider: local, config: {server: {}, update: {watch_s: 0}}}' >three.yaml
+servers() { memories status three --json | grep -o '"address":"https://[^"]*:2379"' | cut -d '"' -f 4 | sed 's/2379$/8000/'; }
+all_recall() { for url in $(servers); do recalls "$1" "$2"; done; url=; }
+
+expect 3 memories validate three.yaml --set consensus.client_port=8000
+contains "$err" "port 8000 belongs to config.server"
+expect 3 memories validate three.yaml --set server.replicas=2
+
+echo "what one has acknowledged, all have"
+expect 0 memories deploy three.yaml --name three
+connect three
+equal "$(servers | wc -l)" 3
+remember hail 'Hail on the maize'
+all_recall maize hail
+
+echo "a new member has the notes"
+expect 0 memories heal three --node node2
+all_recall maize hail
+
+echo "a restore takes them all back"
+expect 0 memories backup three three.backup
+remember frost 'Frost on the maize'
+all_recall maize 'frost hail'
+expect 0 memories restore three three.backup --yes
+all_recall maize hail
+
+echo "a server that hangs is told of, and clients are sent to another"
+pid=$(pgrep -of "memories-server .*--deployment $MEMORIES_DEPLOYMENT --node node1")
+hanging=$MEMORIES_SERVER_URL
+kill -STOP "$pid"
+expect 0 memories status three
+connect three
+kill -CONT "$pid"
+contains "$out" "Status: degraded"
+contains "$out" node1
+[ "$MEMORIES_SERVER_URL" != "$hanging" ] || fail "env names the server that hangs"
+recalls maize hail

@@ -1,0 +1,102 @@
+#!/bin/sh
+# standalone.sh - the default deployment on this machine: its tokens, certificates and backups
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/server.sh"
+
+cd "$test_dir" || exit 1
+echo '{topology: standalone, provider: local, config: {update: {watch_s: 0}}}' >one.yaml
+with_gateway() { expect "$1" memories update one --set "server={gateway: $2}"; }
+
+echo "the first token works at once, and the old routes without one"
+expect 0 memories deploy one.yaml --name one --trace-plugin local --trace-plugin standalone --trace-file trace
+connect one
+first=$MEMORIES_SERVER_TOKEN
+remember hail 'Hail; a third of the maize is down'
+recalls 'what happened to the maize?' hail
+equal "$(plainly /healthz)" '{"status":"ok"}'
+equal "$(plainly /)" '{"error":"not found"}'
+equal "$(token=wrong call GET /v1/memories/hail)" 401
+expect 0 memories plan --deployment one --json
+contains "$out" '"operations":[]'
+expect 0 memories status one --json
+case $out in *warnings* | *"$first"*) fail "a warning, or the token: $out" ;; esac
+if grep -rlF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/local"; then fail "these have the token"; fi
+
+echo "tokens come and go"
+own=$(printf 'made by myself' | sha256sum | cut -d ' ' -f 1)
+with_gateway 0 "{tokens: [{name: field-app, right: write, space: ann}, {sha256: '$own'}]}"
+connect one
+equal "$MEMORIES_SERVER_TOKEN" "$first"
+ann=$MEMORIES_SERVER_TOKEN_FIELD_APP
+equal "$(token=$ann call GET /v1/memories/hail)" 404
+equal "$(token=$ann call PUT /v1/memories/hail '{"text": "of another space"}')" 201
+equal "$(token='made by myself' call GET /v1/memories/hail)" 200
+equal "$(token='made by myself' call DELETE /v1/memories/hail)" 403
+with_gateway 3 '{first_token: false}'
+contains "$err" "nobody could use the server"
+with_gateway 3 '{tokens: [{name: twice}, {name: twice}]}'
+contains "$err" "has the same name"
+
+echo "an update that fails revokes nothing"
+echo 'no certificate' >site.pem
+expect 1 memories update one --set 'server={gateway: {certificate: "secret:site"}}' --secret site=site.pem
+equal "$(token=$ann call GET /v1/memories/hail)" 200
+
+echo "the user's certificate is for its names, and the deployment's for the address"
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=notes.example -days 2 \
+    -addext subjectAltName=DNS:notes.example -keyout site.key -out site.crt 2>/dev/null
+cat site.crt site.key >site.pem
+expect 0 memories update one --set 'server={gateway: {certificate: "secret:site"}}' --secret site=site.pem
+equal "$(curl -sS --noproxy '*' --cacert site.crt --connect-to "notes.example:8000:${MEMORIES_SERVER_URL#https://}" \
+    https://notes.example:8000/healthz)" '{"status":"ok"}'
+equal "$(token=$ann call GET /v1/memories/hail)" 401
+with_gateway 0 '{tokens: [{name: field-app}]}'
+connect one
+[ "$MEMORIES_SERVER_TOKEN_FIELD_APP" != "$ann" ] || fail "a revoked token has come back"
+
+echo "a backup stops nothing"
+pid_of() { pgrep -of "memories-server .*--deployment $MEMORIES_DEPLOYMENT"; }
+before=$(pid_of)
+expect 0 memories backup one one.backup
+case $err in *warning*) fail "$err" ;; esac
+equal "$(pid_of)" "$before"
+equal "$(memories exec one -- ls)" notes
+remember frost 'Frost on the maize'
+expect 0 memories restore one one.backup --yes
+recalls maize hail
+
+echo "a new authority keeps notes and tokens"
+expect 0 memories rotate one --ca
+connect one
+equal "$MEMORIES_SERVER_TOKEN" "$first"
+recalls maize hail
+expect 0 memories delete one
+
+echo "another machine needs no key for the notes, and has its own token"
+rm -r "$MEMORIES_STATE_DIR"
+expect 0 memories deploy --from one.backup --name two --set isolation=process
+connect two
+[ "$MEMORIES_SERVER_TOKEN" != "$first" ] || fail "the same token"
+recalls maize hail
+
+echo "the backup of a server without notes does not replace one with notes"
+expect 0 memories heal two --node node1 --allow-data-loss
+connect two
+recalls maize ''
+expect 1 memories backup two one.backup
+contains "$err" "has no data"
+expect 0 memories delete two
+
+echo "without HAProxy the old routes answer"
+hidden="mount --bind /dev/null $(PATH=$PATH:/usr/sbin command -v haproxy)"
+if unshare -m sh -c "$hidden" 2>/dev/null; then
+    expect 0 unshare -m sh -c "$hidden && exec memories deploy one.yaml --name bare --set isolation=process"
+    contains "$err" "node1 keeps no notes, and answers only /healthz and /v1/info: "
+    connect bare
+    equal "$(plainly /healthz)" '{"status":"ok"}'
+    expect 0 memories status bare
+    contains "$out" "Status: running"
+    contains "$out$err" haproxy
+else
+    echo "skipped: HAProxy can't be hidden without root"
+fi
