@@ -25,13 +25,14 @@ static void write_changes(struct transaction *transaction, const struct job *job
 
 /* ---- A primary ---- */
 
-static int check_expectation(struct database *database, struct change *change, struct problem *problem)
+static int check_expectation(struct database *database, const struct change *change, struct problem *problem)
 {
+    if (change->expected == EXPECT_ANYTHING && !change->is_deletion)
+        return 0;
     const char *id = change->note.id;
     int64_t revision = database_run(
         database, "SELECT revision FROM note WHERE space = (SELECT number FROM space WHERE name = ?) AND id = ?", "tt",
         change->note.space, id);
-    change->existed = revision != 0;
     if (change->expected == EXPECT_ANYTHING || change->expected == revision ||
         (change->expected == EXPECT_PRESENT && revision))
         return change->is_deletion && !revision
@@ -61,7 +62,10 @@ static int run_change(struct transaction *transaction, const struct job *job)
         changes[i].note.revision = revision;
         changes[i].note.position = (uint32_t)i;
     }
+    const struct effect *effects = &transaction->effects[transaction->effect_count];
     write_changes(transaction, job);
+    for (size_t i = 0; i < job->count; i++)
+        changes[i].existed = effects[i].removed != 0;
     return 0;
 }
 

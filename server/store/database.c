@@ -2,6 +2,7 @@
 #include "server/store/database.h"
 
 #include <errno.h>
+#include <pthread.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -48,8 +49,16 @@ int database_problem(const struct database *database, struct problem *problem)
     }
 }
 
+/* SQLite would count its memory, for which all threads take one lock at each allocation. */
+static void configure_sqlite(void)
+{
+    sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+}
+
 void database_open(struct database *database, const char *path, int flags)
 {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, configure_sqlite);
     *database = (struct database){ 0 };
     errno = 0;
     database_fail(database, sqlite3_open_v2(path, &database->sqlite, flags | SQLITE_OPEN_NOMUTEX, NULL));

@@ -109,7 +109,9 @@ static int fill_new_file(const char *path, enum store_role role, struct problem 
     struct database database;
     struct state state = { 0 };
     database_open(&database, path, SQLITE_OPEN_READWRITE);
-    database_script(&database, "PRAGMA journal_mode = MEMORY; PRAGMA synchronous = FULL; BEGIN");
+    /* Vectors of the usual lengths leave a quarter of a smaller page empty. */
+    database_script(&database,
+                    "PRAGMA page_size = 8192; PRAGMA journal_mode = MEMORY; PRAGMA synchronous = FULL; BEGIN");
     schema_create(&database);
     if (role == STORE_PRIMARY)
         history_begin(&database, &state);

@@ -59,7 +59,7 @@ void selection_clear(struct selection *selection);
 struct effect {
     int64_t space;           /* its number */
     int64_t removed, added;  /* the numbers of the note before and after; 0: there is none */
-    const struct note *note; /* the added one, or NULL; its revision and position may not be set */
+    const struct note *note; /* the added one, or NULL */
 };
 
 struct commit {

@@ -160,7 +160,7 @@ static void extend_by_space(struct database *database, int64_t space, struct sum
     sqlite3_stmt *row =
         database_query(database,
                        "SELECT min(west), min(south), max(ifnull(east, west)), max(ifnull(north, south))"
-                       " FROM place WHERE space = ?",
+                       " FROM place WHERE is_recent IN (0, 1) AND space = ?",
                        "i", space);
     if (database_step(database, row) && sqlite3_column_type(row, 0) != SQLITE_NULL)
         extend_box(summary, (struct box){ sqlite3_column_double(row, 0), sqlite3_column_double(row, 1),

@@ -9,6 +9,7 @@
 #include "server/store/text_index.h"
 
 #define NO_CELL ((int64_t)-1)
+#define RECENT_PLACES_MAX 4096
 
 void state_read(struct database *database, struct state *state)
 {
@@ -165,9 +166,18 @@ static void add_place(struct database *database, int64_t space, int64_t number, 
         const struct box *box = &bounds[i];
         int64_t part = count == 1 ? 0 : (int64_t)i + 1;
         cells[i] = grid_cell(box);
-        database_run(database, "INSERT INTO place VALUES(?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ?5), nullif(?8, ?6))",
+        database_run(database, "INSERT INTO place VALUES(1, ?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ?5), nullif(?8, ?6))",
                      "iiiiffff", space, cells[i], number, part, box->west, box->south, box->east, box->north);
     }
+}
+
+/* In one large index each new place would dirty a page of its own, which doubles the cost of loading. So recent ones
+ * lie together in a small part of the index, and move to the rest all at once. */
+static void settle_places(struct database *database)
+{
+    database_script(database,
+                    "INSERT INTO place SELECT 0, space, cell, number, part, west, south, east, north FROM place"
+                    " WHERE is_recent = 1; DELETE FROM place WHERE is_recent = 1");
 }
 
 static void add_vector(struct database *database, int64_t number, const struct note *note)
@@ -202,6 +212,8 @@ static void add_note(struct database *database, int64_t space, int64_t number, c
     struct period period = note->time ? note->period : (struct period){ 0 };
     if (note->tag_count)
         add_tags(database, space, number, note, &tags);
+    if (number % RECENT_PLACES_MAX == 0)
+        settle_places(database);
     if (note->place)
         add_place(database, space, number, note->place, cells);
     if (note->time)
@@ -221,8 +233,8 @@ static void remove_place(struct database *database, int64_t space, int64_t numbe
     int64_t cells[] = { database_run(database, "SELECT cell FROM note WHERE number = ?", "i", number),
                         database_run(database, "SELECT second_cell FROM note WHERE number = ?", "i", number) };
     for (size_t i = 0; i < 2 && cells[i] != NO_CELL; i++)
-        database_run(database, "DELETE FROM place WHERE space = ? AND cell = ? AND number = ?", "iii", space, cells[i],
-                     number);
+        database_run(database, "DELETE FROM place WHERE is_recent IN (0, 1) AND space = ? AND cell = ? AND number = ?",
+                     "iii", space, cells[i], number);
 }
 
 static void remove_note(struct database *database, int64_t space, int64_t number)

@@ -28,10 +28,10 @@ static const char tables[] =
     "CREATE TABLE vector(number INTEGER PRIMARY KEY, floats BLOB NOT NULL);"
 
     /* The indexes of the filters; grid.h explains `cell` and `level`. A place has the bounds of its whole (part 0), or
-     * those of parts 1 and 2. A point has no `east` and `north`. */
-    "CREATE TABLE place(space INTEGER, cell INTEGER, number INTEGER, part INTEGER,"
+     * those of parts 1 and 2. A point has no `east` and `north`. rows.c explains `is_recent`. */
+    "CREATE TABLE place(is_recent INTEGER, space INTEGER, cell INTEGER, number INTEGER, part INTEGER,"
     " west REAL NOT NULL, south REAL NOT NULL, east REAL, north REAL,"
-    " PRIMARY KEY(space, cell, number, part)) WITHOUT ROWID;"
+    " PRIMARY KEY(is_recent, space, cell, number, part)) WITHOUT ROWID;"
     "CREATE TABLE period(space INTEGER, level INTEGER, begins INTEGER, number INTEGER, ends INTEGER NOT NULL,"
     " PRIMARY KEY(space, level, begins, number)) WITHOUT ROWID;"
     "CREATE TABLE tag(space INTEGER, name TEXT, value TEXT, number INTEGER,"

@@ -91,47 +91,48 @@ static bool shape_meets(struct scan *scan, int64_t number, const struct box *box
     return place && place_meets(place, box);
 }
 
-static double column_or(sqlite3_stmt *row, int column, double otherwise)
+static void scan_cells(struct scan *scan, int64_t is_recent, const struct box *box, const struct cell_range *range)
 {
-    return sqlite3_column_type(row, column) == SQLITE_NULL ? otherwise : sqlite3_column_double(row, column);
-}
-
-static void scan_cells(struct scan *scan, const struct box *box, const struct cell_range *range)
-{
+    /* Each row is the note's number if its bounds lie within the box, its negative if only the shape can tell, or 0. */
     sqlite3_stmt *rows = database_query(
         scan->database,
-        "SELECT west, south, east, north, part, number FROM place WHERE space = ? AND cell BETWEEN ? AND ?", "iii",
-        scan->space, range->first, range->last);
+        "SELECT CASE WHEN west > ?7 OR south > ?8 THEN 0"
+        " WHEN west >= ?5 AND south >= ?6 AND part = 0 AND (east IS NULL OR east <= ?7) AND (north IS NULL OR north <= "
+        "?8)"
+        " THEN number WHEN ifnull(east, west) >= ?5 AND ifnull(north, south) >= ?6 THEN -number ELSE 0 END"
+        " FROM place WHERE is_recent = ?1 AND space = ?2 AND cell BETWEEN ?3 AND ?4",
+        "iiiiffff", is_recent, scan->space, range->first, range->last, box->west, box->south, box->east, box->north);
     while (next_row(scan, rows)) {
-        double west = sqlite3_column_double(rows, 0), south = sqlite3_column_double(rows, 1);
-        if (west > box->east || south > box->north)
-            continue;
-        double east = column_or(rows, 2, west), north = column_or(rows, 3, south);
-        if (east < box->west || north < box->south)
-            continue;
-        bool is_within = west >= box->west && east <= box->east && south >= box->south && north <= box->north;
-        int64_t number = sqlite3_column_int64(rows, 5);
-        if ((is_within && sqlite3_column_int(rows, 4) == 0) || shape_meets(scan, number, box))
+        int64_t number = sqlite3_column_int64(rows, 0);
+        if (number > 0)
             keep(scan, number);
+        else if (number < 0 && shape_meets(scan, -number, box))
+            keep(scan, -number);
+    }
+}
+
+/* The box does not cross 180°. */
+static void scan_places(struct scan *scan, int64_t is_recent, const struct box *box)
+{
+    for (int level = 0;; level++) {
+        sqlite3_stmt *row = database_query(
+            scan->database, "SELECT cell FROM place WHERE is_recent = ? AND space = ? AND cell >= ? ORDER BY cell",
+            "iii", is_recent, scan->space, grid_first_cell(level));
+        if (!next_row(scan, row))
+            return;
+        level = grid_level(sqlite3_column_int64(row, 0));
+        struct cell_range ranges[GRID_RANGES_MAX];
+        for (size_t i = 0, count = grid_cover(box, level, ranges); i < count && scan->budget; i++)
+            scan_cells(scan, is_recent, box, &ranges[i]);
     }
 }
 
 static void scan_box(struct scan *scan, const struct box *box)
 {
     struct box parts[2];
-    size_t part_count = box_split(box, parts);
-    for (int level = 0;; level++) {
-        sqlite3_stmt *row =
-            database_query(scan->database, "SELECT cell FROM place WHERE space = ? AND cell >= ? ORDER BY cell", "ii",
-                           scan->space, grid_first_cell(level));
-        if (!next_row(scan, row))
-            return;
-        level = grid_level(sqlite3_column_int64(row, 0));
-        for (size_t part = 0; part < part_count; part++) {
-            struct cell_range ranges[GRID_RANGES_MAX];
-            for (size_t i = 0, count = grid_cover(&parts[part], level, ranges); i < count && scan->budget; i++)
-                scan_cells(scan, &parts[part], &ranges[i]);
-        }
+    for (size_t i = 0, count = box_split(box, parts); i < count; i++) {
+        scan_places(scan, false, &parts[i]);
+        scan_places(scan, true, &parts[i]);
     }
 }
 
