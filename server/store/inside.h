@@ -77,8 +77,4 @@ typedef void commit_observer(const struct commit *commit, void *context);
  * borrowed afterwards don't see. */
 void store_observe(struct store *store, commit_observer *observe, void *context);
 
-/* No reader sees, or will see, an older generation: what was removed up to this one can be dropped. The observer may
- * call it. */
-int64_t store_oldest_generation(struct store *store);
-
 #endif

@@ -11,7 +11,6 @@
 struct reader_slot {
     struct reader reader; /* its database is opened when it is first lent */
     bool is_lent;
-    int64_t generation; /* while it is lent: it sees no older one */
 };
 
 /* The one thread that changes the database, and what only it uses. */

@@ -16,7 +16,6 @@ static struct reader_slot *take_slot(struct store *store)
         }
     }
     store->readers[i].is_lent = true;
-    store->readers[i].generation = store->state.generation;
     pthread_mutex_unlock(&store->lock);
     return &store->readers[i];
 }
@@ -74,15 +73,4 @@ int reader_note(struct reader *reader, int64_t number, bool with_vector, struct 
     if (!rows_read_note(&reader->database, number, with_vector, arena, note) && !reader->database.failure)
         return problem_set(problem, 404, "not_found", "there is no memory with the number %" PRId64, number);
     return database_problem(&reader->database, problem);
-}
-
-int64_t store_oldest_generation(struct store *store)
-{
-    pthread_mutex_lock(&store->lock);
-    int64_t oldest = store->state.generation;
-    for (size_t i = 0; i < READERS_MAX; i++)
-        if (store->readers[i].is_lent && store->readers[i].generation < oldest)
-            oldest = store->readers[i].generation;
-    pthread_mutex_unlock(&store->lock);
-    return oldest;
 }

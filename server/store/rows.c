@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "server/store/grid.h"
-#include "server/store/text_index.h"
 
 #define NO_CELL ((int64_t)-1)
 #define RECENT_PLACES_MAX 4096
@@ -225,7 +224,6 @@ static void add_note(struct database *database, int64_t space, int64_t number, c
                  number, space, note->id, note->revision, (int64_t)note->position, note->model ? note->model : "",
                  note->time, period.begins_us, period.ends_us, cells[0], cells[1], tags.data, tags.length, note->place,
                  note->text);
-    text_index_add(database, number, note);
 }
 
 static void remove_place(struct database *database, int64_t space, int64_t number)
@@ -243,7 +241,6 @@ static void remove_note(struct database *database, int64_t space, int64_t number
     struct note note;
     if (!rows_read_indexed_note(database, number, false, &arena, &note))
         return;
-    text_index_remove(database, number, &note);
     for (size_t i = 0; i < note.tag_count; i++)
         database_run(database, "DELETE FROM tag WHERE space = ? AND name = ? AND value = ? AND number = ?", "itti",
                      space, note.tags[i].name, note.tags[i].value, number);

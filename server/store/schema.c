@@ -3,8 +3,6 @@
 
 #include <stdio.h>
 
-#include "server/store/text_index.h"
-
 static const char tables[] =
     /* One row: struct state. */
     "CREATE TABLE state(history TEXT NOT NULL, revision INTEGER NOT NULL, generation INTEGER NOT NULL,"
@@ -49,12 +47,10 @@ void schema_create(struct database *database)
              STORE_FORMAT);
     database_script(database, marks);
     database_script(database, tables);
-    text_index_create(database);
 }
 
 void schema_empty(struct database *database)
 {
-    text_index_empty(database);
     database_script(database, "DELETE FROM history; DELETE FROM note; DELETE FROM vector; DELETE FROM place;"
                               "DELETE FROM period; DELETE FROM tag; DELETE FROM deletion; UPDATE space SET notes = 0");
 }
