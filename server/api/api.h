@@ -6,6 +6,8 @@
 #include "server/log/log.h"
 #include "server/search/search.h"
 
+#define OPENAPI_MEDIA_TYPE "application/vnd.oai.openapi+json;version=3.0"
+
 /* The context of all routes. No request changes it. */
 struct api {
     const char *deployment, *node, *role; /* NULL where unknown */

@@ -14,3 +14,14 @@ server_sources += %D%/health.c
 server_sources += %D%/metrics.c
 
 # The standards of other programs
+server_sources += %D%/features.c
+server_sources += %D%/features.h
+server_sources += %D%/features_memories.c
+server_sources += %D%/mcp.c
+server_sources += %D%/openapi.c
+server_sources += %D%/tools.c
+server_sources += %D%/tools.h
+tool_descriptions = %D%/tools/forget.json %D%/tools/recall.json %D%/tools/remember.json
+EXTRA_DIST += %D%/openapi.json $(tool_descriptions)
+%D%/libserver_a-openapi.$(OBJEXT): %D%/openapi.json
+%D%/libserver_a-tools.$(OBJEXT): $(tool_descriptions)

@@ -10,6 +10,7 @@
 #include "server/notes/vector.h"
 
 #define TAG_PREFIX "tag."
+#define STRING_OR_NULL "{\"type\":[\"string\",\"null\"]}"
 
 enum { ID, TEXT, TIME, TAGS, VECTOR, MODEL, REVISION, PROPERTY_COUNT };
 static const char *const property_names[PROPERTY_COUNT] = {
@@ -189,7 +190,7 @@ static bool needs_prefix(const char *name)
     return !strncmp(name, TAG_PREFIX, strlen(TAG_PREFIX));
 }
 
-static void write_field(struct buffer *buffer, const char *name, const char *value)
+static void write_field_name(struct buffer *buffer, const char *name)
 {
     AUTO_BUFFER struct buffer prefixed = { 0 };
     if (needs_prefix(name))
@@ -198,7 +199,6 @@ static void write_field(struct buffer *buffer, const char *name, const char *val
     buffer_add(buffer, ",");
     buffer_add_string(buffer, prefixed.length ? prefixed.data : name);
     buffer_add(buffer, ":");
-    buffer_add_string(buffer, value);
 }
 
 void feature_write_flat_members(struct buffer *buffer, const struct note *note, const char *const *tag_names,
@@ -213,7 +213,18 @@ void feature_write_flat_members(struct buffer *buffer, const struct note *note, 
         while (own < note->tag_count && strcmp(note->tags[own].name, tag_names[i]) < 0)
             own++;
         bool has_it = own < note->tag_count && !strcmp(note->tags[own].name, tag_names[i]);
-        write_field(buffer, tag_names[i], has_it ? note->tags[own].value : NULL);
+        write_field_name(buffer, tag_names[i]);
+        buffer_add_string(buffer, has_it ? note->tags[own].value : NULL);
     }
     buffer_add(buffer, "}");
+}
+
+void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count)
+{
+    buffer_add(buffer, "\"id\":{\"type\":\"string\"},\"text\":{\"type\":\"string\"},\"time\":" STRING_OR_NULL
+                       ",\"revision\":{\"type\":\"integer\"}");
+    for (size_t i = 0; i < tag_name_count; i++) {
+        write_field_name(buffer, tag_names[i]);
+        buffer_add(buffer, STRING_OR_NULL);
+    }
 }

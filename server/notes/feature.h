@@ -18,4 +18,7 @@ void feature_write_members(struct buffer *buffer, const struct note *note);
 void feature_write_flat_members(struct buffer *buffer, const struct note *note, const char *const *tag_names,
                                 size_t tag_name_count);
 
+/* The names of those properties with their JSON Schemas, as the members of an object. */
+void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count);
+
 #endif

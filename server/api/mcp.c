@@ -1,0 +1,341 @@
+/*
+ * mcp.c - the Model Context Protocol by streamable HTTP, without sessions: one JSON-RPC request, one JSON answer
+ *
+ * Up to the revision 2025-11-25 a client begins with `initialize`. From 2026-07-28 on, each request names its revision
+ * and repeats its method in headers. The specification calls these eras legacy and modern (basic/versioning).
+ */
+#include <memories/version.h>
+#include <nettle/base64.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/cleanup.h"
+#include "server/api/tools.h"
+
+#define MODERN_REVISION "2026-07-28"
+#define LEGACY_REVISION "2025-11-25"
+#define OLDEST_REVISION "2025-06-18" /* the one before it has batches */
+#define REVISIONS "[\"" MODERN_REVISION "\",\"" LEGACY_REVISION "\",\"" OLDEST_REVISION "\"]"
+
+#define REVISION_HEADER "MCP-Protocol-Version"
+#define META "io.modelcontextprotocol/"
+#define SERVER_INFO "{\"name\":\"memories-server\",\"title\":\"Memories\",\"version\":\"" MEMORIES_VERSION "\"}"
+/* The tools change only with the program, but depend on the token. */
+#define CACHING "\"ttlMs\":300000,\"cacheScope\":\"private\""
+
+enum error_code {
+    PARSE_ERROR = -32700,
+    INVALID_REQUEST = -32600,
+    METHOD_NOT_FOUND = -32601,
+    INVALID_PARAMS = -32602,
+    HEADER_MISMATCH = -32020,
+    UNSUPPORTED_REVISION = -32022,
+};
+
+enum era { LEGACY = 1, MODERN = 2 };
+
+/* Its spans are whole JSON values, and empty for what is not there. */
+struct call {
+    struct request *request;
+    struct json_span id, params;
+    const char *method;
+    enum era era;
+};
+
+/* ---- Values in a body whose syntax has been checked ---- */
+
+static enum json_kind kind_of(struct json_span value)
+{
+    struct json_reader reader = json_reader_of(value.bytes, value.length);
+    return json_reader_peek(&reader);
+}
+
+static struct json_span member_of(struct json_span object, const char *wanted)
+{
+    struct json_reader reader = json_reader_of(object.bytes, object.length);
+    if (json_reader_enter(&reader, JSON_KIND_OBJECT))
+        for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);)
+            if (json_span_is(name, wanted))
+                return value;
+    return (struct json_span){ 0 };
+}
+
+/* NULL if the member is not a string. */
+static const char *text_of(struct call *call, struct json_span object, const char *name)
+{
+    struct json_span value = member_of(object, name), string;
+    struct json_reader reader = json_reader_of(value.bytes, value.length);
+    if (!json_reader_string(&reader, &string))
+        return NULL;
+    const char *text = json_span_text(string, &call->request->arena, NULL);
+    call->request->answer.failed |= !text;
+    return text;
+}
+
+static bool is_same(const char *text, const char *other)
+{
+    return text && other && !strcmp(text, other);
+}
+
+static bool is_id(struct json_span value)
+{
+    return kind_of(value) == JSON_KIND_STRING ||
+           (kind_of(value) == JSON_KIND_NUMBER && strspn(value.bytes, "-0123456789") == value.length);
+}
+
+/* ---- Answers ---- */
+
+static struct buffer *begin_answer(struct call *call)
+{
+    struct buffer *answer = &call->request->answer;
+    buffer_add(answer, "{\"jsonrpc\":\"2.0\",");
+    if (is_id(call->id))
+        buffer_printf(answer, "\"id\":%.*s,", (int)call->id.length, call->id.bytes);
+    return answer;
+}
+
+/* The members of a result follow, and then end_result. */
+static struct buffer *begin_result(struct call *call)
+{
+    struct buffer *answer = begin_answer(call);
+    buffer_add(answer, "\"result\":{");
+    if (call->era == MODERN)
+        buffer_add(answer, "\"resultType\":\"complete\",\"_meta\":{\"" META "serverInfo\":" SERVER_INFO "},");
+    return answer;
+}
+
+static void end_result(struct call *call)
+{
+    buffer_add(&call->request->answer, "}}\n");
+}
+
+/* A text that may hold a client's bytes, as a JSON string of bounded length. */
+static void add_message(struct buffer *answer, const char *text)
+{
+    struct problem mended;
+    problem_invalid(&mended, NULL, "%s", text);
+    buffer_add_string(answer, mended.message);
+}
+
+/* Answers with an error of the protocol. Returns false, for the checks to pass on. */
+__attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int status, enum error_code code,
+                                                         const char *format, ...)
+{
+    char message[sizeof call->request->problem.message];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+
+    struct buffer *answer = begin_answer(call);
+    call->request->status = status;
+    buffer_printf(answer, "\"error\":{\"code\":%d,\"message\":", code);
+    add_message(answer, message);
+    if (code == UNSUPPORTED_REVISION) {
+        buffer_add(answer, ",\"data\":{\"supported\":" REVISIONS ",\"requested\":");
+        add_message(answer, request_header(call->request, REVISION_HEADER));
+        buffer_add(answer, "}");
+    }
+    buffer_add(answer, "}}\n");
+    return false;
+}
+
+/* ---- Methods ---- */
+
+static void add_introduction(struct buffer *answer)
+{
+    buffer_add(answer, "\"capabilities\":{\"tools\":{}},\"instructions\":");
+    buffer_add_string(answer, tool_instructions);
+}
+
+static void initialize(struct call *call)
+{
+    bool is_oldest = is_same(text_of(call, call->params, "protocolVersion"), OLDEST_REVISION);
+    struct buffer *answer = begin_result(call);
+    buffer_printf(answer, "\"protocolVersion\":\"%s\",\"serverInfo\":" SERVER_INFO ",",
+                  is_oldest ? OLDEST_REVISION : LEGACY_REVISION);
+    add_introduction(answer);
+    end_result(call);
+}
+
+static void discover(struct call *call)
+{
+    struct buffer *answer = begin_result(call);
+    buffer_add(answer, CACHING ",\"supportedVersions\":" REVISIONS ",");
+    add_introduction(answer);
+    end_result(call);
+}
+
+static void ping(struct call *call)
+{
+    begin_result(call);
+    end_result(call);
+}
+
+static void list_tools(struct call *call)
+{
+    struct buffer *answer = begin_result(call);
+    buffer_add(answer, call->era == MODERN ? CACHING ",\"tools\":[" : "\"tools\":[");
+    size_t count = 0;
+    for (const struct tool *tool = tools; tool->name; tool++)
+        if (call->request->right >= tool->right)
+            buffer_printf(answer, "%s%s", count++ ? "," : "", tool->description);
+    buffer_add(answer, "]");
+    end_result(call);
+}
+
+static int run_tool(const struct tool *tool, struct request *request, struct json_span arguments, struct buffer *result)
+{
+    if (request->right < tool->right)
+        return problem_set(&request->problem, 403, "insufficient_right",
+                           "this token may only read; for %s, ask the user for a token that may write", tool->name);
+    int status = tool->call(request, arguments, result);
+    return !status && result->failed ? problem_no_memory(&request->problem) : status;
+}
+
+/* A tool's failure is a result, not an error of the protocol: only so does the model see it. */
+static void answer_with_tool(struct call *call, const struct tool *tool, struct json_span arguments)
+{
+    const struct problem *problem = &call->request->problem;
+    AUTO_BUFFER struct buffer text = { 0 };
+    bool has_failed = run_tool(tool, call->request, arguments, &text);
+    if (has_failed) {
+        buffer_clear(&text);
+        buffer_printf(&text, "%s%s%s", problem->where, *problem->where ? ": " : "", problem->message);
+    }
+    struct buffer *answer = begin_result(call);
+    answer->failed |= text.failed;
+    buffer_add(answer, "\"content\":[{\"type\":\"text\",\"text\":");
+    buffer_add_string(answer, text.data);
+    buffer_add(answer, has_failed ? "}],\"isError\":true" : "}],\"isError\":false,\"structuredContent\":");
+    if (!has_failed)
+        buffer_add_bytes(answer, text.data, text.length);
+    end_result(call);
+}
+
+static void call_tool(struct call *call)
+{
+    const char *name = text_of(call, call->params, "name");
+    const struct tool *tool = tools;
+    while (tool->name && !is_same(tool->name, name))
+        tool++;
+    struct json_span arguments = member_of(call->params, "arguments");
+    if (!arguments.length || kind_of(arguments) == JSON_KIND_NULL)
+        arguments = (struct json_span){ "{}", strlen("{}") };
+
+    if (!tool->name)
+        refuse(call, 200, INVALID_PARAMS, "there is no tool \"%.60s\"; tools/list names them", name ? name : "");
+    else if (kind_of(arguments) != JSON_KIND_OBJECT)
+        refuse(call, 200, INVALID_PARAMS, "the arguments must be an object, not %s",
+               json_kind_name(kind_of(arguments)));
+    else
+        answer_with_tool(call, tool, arguments);
+}
+
+static const struct method {
+    const char *name;
+    unsigned eras;
+    void (*answer)(struct call *call);
+} methods[] = {
+    { "initialize", LEGACY, initialize },         { "ping", LEGACY, ping },
+    { "server/discover", MODERN, discover },      { "tools/list", LEGACY | MODERN, list_tools },
+    { "tools/call", LEGACY | MODERN, call_tool },
+};
+
+static void dispatch(struct call *call)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(methods); i++)
+        if ((methods[i].eras & call->era) && is_same(methods[i].name, call->method)) {
+            methods[i].answer(call);
+            return;
+        }
+    /* To a legacy client, 404 says that its session is over. */
+    refuse(call, call->era == MODERN ? 404 : 200, METHOD_NOT_FOUND,
+           "there is no method \"%.60s\" in this revision; the server offers tools/list and tools/call", call->method);
+}
+
+/* ---- Checks: each has answered if it returns false ---- */
+
+static bool read_message(struct call *call)
+{
+    struct request *request = call->request;
+    struct json_reader reader = json_reader_of(request->body, request->body_bytes);
+    struct json_span message;
+    json_reader_skip(&reader, &message);
+    if (json_reader_finish(&reader, 0, &request->problem))
+        return refuse(call, 400, PARSE_ERROR, "%s", request->problem.message);
+    call->id = member_of(message, "id");
+    call->params = member_of(message, "params");
+    call->method = text_of(call, message, "method");
+    if (!call->method || !is_same(text_of(call, message, "jsonrpc"), "2.0"))
+        return refuse(call, 400, INVALID_REQUEST, "send one object with \"jsonrpc\": \"2.0\" and a method");
+    if (call->id.length && !is_id(call->id))
+        return refuse(call, 400, INVALID_REQUEST, "the id must be a string or an integer");
+    if (call->params.length && kind_of(call->params) != JSON_KIND_OBJECT)
+        return refuse(call, 400, INVALID_REQUEST, "the params must be an object");
+    return true;
+}
+
+/* Whether a header's value is the text in the form "=?base64?…?=". */
+static bool is_encoded(struct call *call, const char *value, const char *text)
+{
+    static const char prefix[] = "=?base64?", suffix[] = "?=";
+    size_t length = strlen(text), digit_count = BASE64_ENCODE_RAW_LENGTH(length);
+    if (strncmp(value, prefix, strlen(prefix)) || strlen(value) != strlen(prefix) + digit_count + strlen(suffix))
+        return false;
+    char *digits = arena_take(&call->request->arena, digit_count + 1, 1);
+    call->request->answer.failed |= !digits;
+    if (!digits)
+        return false;
+    base64_encode_raw(digits, length, (const uint8_t *)text);
+    value += strlen(prefix);
+    return !memcmp(value, digits, digit_count) && !strcmp(value + digit_count, suffix);
+}
+
+/* A proxy may have judged the request by its headers. A body that lacks the value is refused elsewhere. */
+static bool check_header(struct call *call, const char *name, const char *in_body, bool may_be_encoded)
+{
+    const char *value = request_header(call->request, name);
+    if (!in_body || is_same(value, in_body) || (value && may_be_encoded && is_encoded(call, value, in_body)))
+        return true;
+    return refuse(call, 400, HEADER_MISMATCH, "the header %s must be \"%.60s\", as in the body", name, in_body);
+}
+
+static bool find_era(struct call *call)
+{
+    struct json_span meta = member_of(call->params, "_meta");
+    const char *in_body = text_of(call, meta, META "protocolVersion");
+    const char *revision = request_header(call->request, REVISION_HEADER);
+    if (!check_header(call, REVISION_HEADER, in_body, false))
+        return false;
+    call->era = LEGACY;
+    if (!revision || is_same(revision, LEGACY_REVISION) || is_same(revision, OLDEST_REVISION) ||
+        (!in_body && is_same(call->method, "initialize")))
+        return true;
+    if (!is_same(revision, MODERN_REVISION))
+        return refuse(call, 400, UNSUPPORTED_REVISION, "the server speaks the revisions %s", REVISIONS);
+    call->era = MODERN;
+    if (!in_body || kind_of(member_of(meta, META "clientCapabilities")) != JSON_KIND_OBJECT)
+        return refuse(call, 400, INVALID_PARAMS,
+                      "params._meta must have " META "protocolVersion and " META "clientCapabilities");
+    const char *tool = is_same(call->method, "tools/call") ? text_of(call, call->params, "name") : NULL;
+    return check_header(call, "Mcp-Method", call->method, false) && check_header(call, "Mcp-Name", tool, true);
+}
+
+static int answer_message(struct request *request)
+{
+    struct call call = { .request = request };
+    if (!read_message(&call))
+        return 0;
+    if (!call.id.length)
+        request->status = 202; /* a notification: without a session, none means anything */
+    else if (find_era(&call) && !request->answer.failed)
+        dispatch(&call);
+    return 0;
+}
+
+const struct route mcp_routes[] = {
+    { .method = "POST", .path = "/mcp", .right = RIGHT_READ, .answer = answer_message },
+    { 0 },
+};
