@@ -8,6 +8,7 @@ server_sources += %D%/memories.c
 server_sources += %D%/parameters.c
 
 # The log
+server_sources += %D%/changes.c
 
 # Health and metrics
 server_sources += %D%/health.c

@@ -22,6 +22,9 @@ struct log {
 };
 
 /* 503: the store has not got to the revision that a read needs. */
-int log_is_behind(struct log *log, int64_t revision, struct problem *problem);
+int log_is_behind(int64_t needed, int64_t reached, struct problem *problem);
+
+/* 504, for the reason that is in the problem. */
+int log_outcome_is_unknown(struct problem *problem);
 
 #endif

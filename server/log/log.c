@@ -30,10 +30,18 @@ void log_close(struct log *log)
         log->kind->close(log);
 }
 
-int log_is_behind(struct log *log, int64_t revision, struct problem *problem)
+int log_is_behind(int64_t needed, int64_t reached, struct problem *problem)
 {
     return problem_set(problem, 503, "behind",
                        "this read needs revision %" PRId64 ", and this server has only reached %" PRId64
                        "; try again. A revision from before a restore may never come",
-                       revision, store_checkpoint(log->store).revision);
+                       needed, reached);
+}
+
+int log_outcome_is_unknown(struct problem *problem)
+{
+    return problem_set(
+        problem, 504, "outcome_unknown",
+        "the change may or may not have been made; read the note, or write it again with the same id: %s",
+        problem->message);
 }

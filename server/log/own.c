@@ -11,14 +11,14 @@ static int change(struct log *log, struct change *changes, size_t count, int64_t
 static int catch_up(struct log *log, int64_t revision, struct problem *problem)
 {
     if (revision > 0 && !store_await(log->store, revision, CATCH_UP_TIMEOUT_MS))
-        return log_is_behind(log, revision, problem);
+        return log_is_behind(revision, store_checkpoint(log->store).revision, problem);
     return 0;
 }
 
 static struct log_figures figures(struct log *log)
 {
     (void)log;
-    return (struct log_figures){.is_in_touch = true};
+    return (struct log_figures){ .is_in_touch = true };
 }
 
 static void interrupt(struct log *log)
@@ -33,10 +33,10 @@ static void close_own(struct log *log)
 
 int log_open_own(struct store *store, struct log **log, struct problem *problem)
 {
-    static const struct log_kind kind = {change, catch_up, figures, interrupt, close_own};
+    static const struct log_kind kind = { change, catch_up, figures, interrupt, close_own };
     *log = malloc(sizeof **log);
     if (!*log)
         return problem_no_memory(problem);
-    **log = (struct log){&kind, store};
+    **log = (struct log){ &kind, store };
     return 0;
 }

@@ -25,14 +25,9 @@ static void write_changes(struct transaction *transaction, const struct job *job
 
 /* ---- A primary ---- */
 
-static int check_expectation(struct database *database, const struct change *change, struct problem *problem)
+int store_check_expectation(const struct change *change, int64_t revision, struct problem *problem)
 {
-    if (change->expected == EXPECT_ANYTHING && !change->is_deletion)
-        return 0;
     const char *id = change->note.id;
-    int64_t revision = database_run(
-        database, "SELECT revision FROM note WHERE space = (SELECT number FROM space WHERE name = ?) AND id = ?", "tt",
-        change->note.space, id);
     if (change->expected == EXPECT_ANYTHING || change->expected == revision ||
         (change->expected == EXPECT_PRESENT && revision))
         return change->is_deletion && !revision
@@ -46,6 +41,16 @@ static int check_expectation(struct database *database, const struct change *cha
     return problem_set(problem, 412, "precondition_failed",
                        "the memory \"%s\" has revision %" PRId64 ", not %" PRId64 "; read it again", id, revision,
                        change->expected);
+}
+
+static int check_expectation(struct database *database, const struct change *change, struct problem *problem)
+{
+    if (change->expected == EXPECT_ANYTHING && !change->is_deletion)
+        return 0;
+    int64_t revision = database_run(
+        database, "SELECT revision FROM note WHERE space = (SELECT number FROM space WHERE name = ?) AND id = ?", "tt",
+        change->note.space, change->note.id);
+    return store_check_expectation(change, revision, problem);
 }
 
 static int run_change(struct transaction *transaction, const struct job *job)

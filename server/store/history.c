@@ -56,6 +56,11 @@ static struct checkpoint write_point(const struct point *point)
     return checkpoint;
 }
 
+bool checkpoint_is_partial(const struct checkpoint *checkpoint)
+{
+    return strchr(checkpoint->history, '.');
+}
+
 /* ---- Remembering ---- */
 
 static void end_history(struct database *database, const struct point *end)

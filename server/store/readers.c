@@ -29,6 +29,11 @@ static void await_observer(struct store *store, int64_t generation)
     pthread_mutex_unlock(&store->lock);
 }
 
+void store_refuse_reads_while_loading(struct store *store)
+{
+    store->refuses_reads_while_loading = true;
+}
+
 int reader_borrow(struct store *store, struct reader **borrowed, struct problem *problem)
 {
     struct reader *reader = &take_slot(store)->reader;
@@ -43,6 +48,10 @@ int reader_borrow(struct store *store, struct reader **borrowed, struct problem 
     if (database_problem(database, problem)) {
         reader_return(&reader);
         return problem->status;
+    }
+    if (store->refuses_reads_while_loading && !*reader->state.checkpoint.history) {
+        reader_return(&reader);
+        return problem_set(problem, 503, "loading", "this server is loading the notes; try again soon");
     }
     await_observer(store, reader->state.generation);
     *borrowed = reader;

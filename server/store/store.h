@@ -35,6 +35,8 @@ struct change {
 /* For a primary: one transaction, all or nothing, in which each id comes once. It gets the next revision. 412 if an
  * expectation fails, 404 for the deletion of a note that is not there, 507 if the disk is full. */
 int store_change(struct store *store, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
+/* The 412 or 404 of store_change, for a note that has this revision; 0: there is none. */
+int store_check_expectation(const struct change *change, int64_t revision, struct problem *problem);
 
 #define HISTORY_BYTES 64
 
@@ -44,11 +46,16 @@ struct checkpoint {
     int64_t revision;
 };
 
+/* Whether store_changes has given it for a page that does not reach the end. */
+bool checkpoint_is_partial(const struct checkpoint *checkpoint);
+
 /* For a replica: takes changes with the revisions and positions that they have, and is at `reached` afterwards. */
 int store_apply(struct store *store, const struct change *changes, size_t count, const struct checkpoint *reached,
                 struct problem *problem);
 /* For a replica: forgets all notes, and its checkpoint. */
 int store_reset(struct store *store, struct problem *problem);
+/* For a replica: from now on, a read that sees a checkpoint without a history fails with 503. */
+void store_refuse_reads_while_loading(struct store *store);
 
 /* ---- Following ---- */
 

@@ -1,0 +1,157 @@
+/* changes.c - /v1/changes: what has changed since a revision, and the transactions that replicas pass on */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#include "common/cleanup.h"
+#include "server/api/api.h"
+#include "server/base/clock.h"
+#include "server/log/wire.h"
+
+#define DEFAULT_LIMIT 100
+#define WAIT_MAX_S 25 /* less than proxies commonly wait for an answer */
+#define WAIT_STEP_MS 1000
+
+/* ---- GET ---- */
+
+struct poll {
+    const char *space; /* NULL: all */
+    struct checkpoint after;
+    size_t limit;
+    int64_t wait_s;
+
+    struct buffer *answer;
+    size_t count;
+    struct checkpoint reached;
+};
+
+static int read_number(struct request *request, const char *name, int64_t *number)
+{
+    const char *text = request_parameter(request, name);
+    if (!text)
+        return 0;
+    errno = 0;
+    *number = strtoll(text, NULL, 10);
+    if (*text && !text[strspn(text, "0123456789")] && !errno && *number < INT64_MAX)
+        return 0;
+    return problem_invalid(&request->problem, name, "expected a whole number from 0 on, found \"%.40s\"", text);
+}
+
+static int check_names(struct request *request)
+{
+    static const char *const known[] = { "after", "history", "limit", "wait", "revision" };
+    for (size_t i = 0; i < request->parameter_count; i++) {
+        size_t index = 0;
+        while (index < ARRAY_COUNT(known) && strcmp(request->parameters[i].name, known[index]))
+            index++;
+        if (index == ARRAY_COUNT(known))
+            return problem_invalid(&request->problem, request->parameters[i].name,
+                                   "unknown parameter; expected after, history, limit, wait or revision");
+    }
+    return 0;
+}
+
+static int read_poll(struct request *request, struct poll *poll)
+{
+    if (check_names(request) || read_number(request, "after", &poll->after.revision) ||
+        read_number(request, "wait", &poll->wait_s) || api_read_limit(request, DEFAULT_LIMIT, &poll->limit))
+        return request->problem.status;
+    const char *history = request_parameter(request, "history");
+    if (history && *history && !wire_is_history(history))
+        return problem_invalid(&request->problem, "history", "expected the \"history\" of an earlier answer");
+    snprintf(poll->after.history, sizeof poll->after.history, "%s", history ? history : "");
+    if (poll->wait_s > WAIT_MAX_S)
+        poll->wait_s = WAIT_MAX_S;
+    poll->space = request->right == RIGHT_REPLICATE && !request->is_space_parameter ? NULL : request->space;
+    poll->answer = &request->answer;
+    return 0;
+}
+
+static int add_change(const struct change *change, void *context, struct problem *problem)
+{
+    struct poll *poll = context;
+    if (poll->count++)
+        buffer_add(poll->answer, ",");
+    wire_write_change(poll->answer, change);
+    return poll->answer->failed ? problem_no_memory(problem) : 0;
+}
+
+/* Returns false if the time is over, or the server stops. It waits in steps, since a replica that begins again may
+ * never reach the revision. */
+static bool await_step(struct store *store, int64_t revision, int64_t deadline_ms)
+{
+    int64_t now_ms = monotonic_ms(),
+            step_ms = deadline_ms - now_ms < WAIT_STEP_MS ? deadline_ms - now_ms : WAIT_STEP_MS;
+    return step_ms > 0 && (store_await(store, revision, step_ms) || monotonic_ms() - now_ms >= step_ms);
+}
+
+static int collect(struct store *store, struct poll *poll, struct problem *problem)
+{
+    int64_t deadline_ms = monotonic_ms() + poll->wait_s * 1000;
+    do {
+        if (store_changes(store, poll->space, &poll->after, poll->limit, add_change, poll, &poll->reached, problem))
+            return problem->status;
+        poll->after = poll->reached;
+    } while (!poll->count && await_step(store, poll->after.revision + 1, deadline_ms));
+    return 0;
+}
+
+static int get_changes(struct request *request)
+{
+    const struct api *api = request->context;
+    struct poll poll = { 0 };
+    if (read_poll(request, &poll) || api_catch_up(request))
+        return request->problem.status;
+    /* The client may come from a replica that is ahead of this one. A replica that is ahead of its primary is wrong. */
+    if (request->right != RIGHT_REPLICATE && !strcmp(poll.after.history, store_checkpoint(api->store).history))
+        store_await(api->store, poll.after.revision, WAIT_STEP_MS);
+    buffer_add(&request->answer, "{\"changes\":[");
+    if (collect(api->store, &poll, &request->problem))
+        return request->problem.status;
+    int64_t latest = store_checkpoint(api->store).revision;
+    buffer_printf(
+        &request->answer, "],\"history\":\"%s\",\"revision\":%" PRId64 ",\"latest\":%" PRId64 ",\"has_more\":%s}\n",
+        poll.reached.history, poll.reached.revision, latest, checkpoint_is_partial(&poll.reached) ? "true" : "false");
+    return 0;
+}
+
+/* ---- POST ---- */
+
+static int read_transaction(struct request *request, struct batch *batch)
+{
+    if (request->body)
+        return wire_read_transaction(request->body, request->body_bytes, batch, &request->problem);
+    if (request->body_bytes > WIRE_BYTES_MAX)
+        return problem_set(&request->problem, 413, "too_large", "a transaction has up to %zu MiB",
+                           WIRE_BYTES_MAX >> 20);
+    char *lines = mmap(NULL, request->body_bytes, PROT_READ, MAP_PRIVATE, request->body_fd, 0);
+    if (lines == MAP_FAILED)
+        return problem_no_memory(&request->problem);
+    int status = wire_read_transaction(lines, request->body_bytes, batch, &request->problem);
+    munmap(lines, request->body_bytes);
+    return status;
+}
+
+static int post_changes(struct request *request)
+{
+    const struct api *api = request->context;
+    AUTO_BATCH struct batch batch = { 0 };
+    int64_t revision;
+    if (read_transaction(request, &batch) ||
+        log_change(api->log, batch.changes, batch.count, &revision, &request->problem))
+        return request->problem.status;
+    buffer_printf(&request->answer, "{\"history\":\"%s\",\"revision\":%" PRId64 ",\"existed\":[",
+                  store_checkpoint(api->store).history, revision);
+    for (size_t i = 0; i < batch.count; i++)
+        buffer_printf(&request->answer, "%s%s", i ? "," : "", batch.changes[i].existed ? "true" : "false");
+    buffer_add(&request->answer, "]}\n");
+    return 0;
+}
+
+const struct route changes_routes[] = {
+    { .method = "GET", .path = "/v1/changes", .right = RIGHT_READ, .answer = get_changes },
+    { .method = "POST", .path = "/v1/changes", .right = RIGHT_REPLICATE, .answer = post_changes, .is_bulk = true },
+    { 0 },
+};

@@ -1,0 +1,69 @@
+/* etcd.c - the log in etcd, and what a read waits for; see etcd.h */
+#include "server/log/etcd.h"
+
+#include "common/condition.h"
+#include "server/base/clock.h"
+
+#define DEFAULT_QUOTA_BYTES ((int64_t)2 << 30) /* etcd's */
+/* A member without a leader then refuses requests at once, and ends its watches. */
+#define REQUIRE_LEADER "Grpc-Metadata-Hasleader: true\r\n"
+
+static int catch_up(struct log *log, int64_t revision, struct problem *problem)
+{
+    struct etcd *etcd = (struct etcd *)log;
+    struct follower *follower = &etcd->follower;
+    int64_t deadline_ms = monotonic_ms() + CATCH_UP_TIMEOUT_MS;
+    struct etcd_present present;
+    struct goal goal;
+    int status;
+    do {
+        status = follower_await(follower, &(struct goal){ 0 }, deadline_ms, problem);
+        if (status)
+            return status;
+        goal = (struct goal){ .checkpoint = follower_reached(follower) };
+        status = etcd_ask_present(etcd, deadline_ms, &present, problem);
+    } while (status && follower_pause(follower, deadline_ms));
+    if (status)
+        return problem_set(problem, 503, "unavailable", "can't tell whether this server has the latest notes: %s",
+                           problem->message);
+    /* etcd's own revision may be that of another key, for which no event comes. */
+    goal.checkpoint.revision = revision > present.revision ? revision : etcd_needed_revision(&present);
+    return follower_await(follower, &goal, deadline_ms, problem);
+}
+
+static void release(struct etcd *etcd)
+{
+    pthread_cond_destroy(&etcd->questions.answered);
+    pthread_mutex_destroy(&etcd->questions.mutex);
+    free(etcd);
+}
+
+static void close_etcd(struct log *log)
+{
+    follower_stop((struct follower *)log);
+    release((struct etcd *)log);
+}
+
+int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes, struct log **log,
+                  struct problem *problem)
+{
+    static const struct log_kind kind = { etcd_change, catch_up, follower_figures, follower_interrupt, close_etcd };
+    struct etcd *etcd = malloc(sizeof *etcd);
+    if (!etcd)
+        return problem_no_memory(problem);
+    int64_t revision = store_checkpoint(store).revision;
+    *etcd = (struct etcd){
+        .follower = { .log = { &kind, store }, .name = "etcd", .follow = etcd_follow },
+        .questions.mutex = PTHREAD_MUTEX_INITIALIZER,
+        .head_revision = revision,
+        .watch_revision = revision,
+        .quota_bytes = quota_bytes > 0 ? quota_bytes : DEFAULT_QUOTA_BYTES,
+    };
+    condition_init(&etcd->questions.answered);
+    int status = follower_start(&etcd->follower, address, REQUIRE_LEADER, problem);
+    if (status)
+        release(etcd);
+    else
+        *log = &etcd->follower.log;
+    return status;
+}

@@ -1,0 +1,87 @@
+/*
+ * etcd.h - the log in etcd: what its files share. The keys are described in docs/server/replication.md.
+ *
+ * Each transaction also writes the key ETCD_HEAD. So one small linearizable read tells which revision the store needs,
+ * however far other keys have moved etcd's own.
+ *
+ * An etcd that is full takes no write, not even that one. A deletion then removes the head first. While there are notes
+ * without a head, followers watch all keys, and reads wait for etcd's own revision.
+ *
+ * The requests are those of etcd's rpc.proto as its JSON gateway takes them: bytes in base64, 64-bit numbers as
+ * strings, and members that are 0, false or empty left out.
+ */
+#ifndef SERVER_LOG_ETCD_H
+#define SERVER_LOG_ETCD_H
+
+#include <stdatomic.h>
+
+#include "common/cleanup.h"
+#include "server/log/follower.h"
+
+/* The number is that of the format. */
+#define ETCD_PREFIX "/memories-server/1/"
+#define ETCD_PREFIX_END "/memories-server/10" /* the first key behind those with the prefix */
+#define ETCD_HEAD ETCD_PREFIX "head"          /* sorts before the notes */
+#define ETCD_NOTES ETCD_PREFIX "notes/"
+
+#define ETCD_TIMEOUT_MS 5000
+#define ETCD_REPLY_BYTES_MAX ((size_t)64 << 20)
+
+/* What etcd held at one moment between a question and its answer. */
+struct etcd_present {
+    uint64_t cluster;
+    int64_t revision;      /* etcd's own */
+    int64_t head_revision; /* 0: there is no head */
+    bool is_headless;      /* etcd or the store has notes all the same */
+};
+
+/* Reads that arrive during one question share the next. */
+struct etcd_questions {
+    pthread_mutex_t mutex;
+    pthread_cond_t answered;
+    uint64_t begun, ended;
+    struct etcd_present present; /* of the one that has ended last */
+    struct problem problem;      /* or why there is none */
+};
+
+struct etcd {
+    struct follower follower;
+    struct etcd_questions questions;
+    _Atomic int64_t head_revision; /* at which the follower has last seen the head change */
+    int64_t watch_revision;        /* the follower's own: it misses nothing if it watches from here */
+
+    int64_t quota_bytes;
+    _Atomic int64_t used_bytes, measured_ms;
+    _Atomic int64_t written_revision;
+};
+
+/* ---- etcd_gateway.c ---- */
+
+/* Adds `"name":"BASE64"`. */
+void etcd_add_bytes(struct buffer *buffer, const char *name, const char *bytes, size_t count);
+void etcd_add_text(struct buffer *buffer, const char *name, const char *text);
+/* A member's bytes, with a NUL behind them; NULL without memory, or if it is not base64. */
+char *etcd_get_bytes(json_object *object, const char *name, struct arena *arena, size_t *count);
+int64_t etcd_get_number(json_object *object, const char *name);
+
+/* Fails as client_call, and for etcd's errors: with 503 if it has done nothing, 504 if that is unknown, 410 for a
+ * compacted revision, 413 and 507. */
+int etcd_call(struct etcd *etcd, struct call *call, json_object **reply, struct problem *problem);
+/* The same for a whole reply, or a line of a stream, that has been received. */
+int etcd_read_reply(const char *text, size_t length, json_object **reply, struct problem *problem);
+
+/* ---- etcd_present.c ---- */
+
+/* 503 without a majority. 410 if this cluster's past is not the one that the store has followed. */
+int etcd_ask_present(struct etcd *etcd, int64_t deadline_ms, struct etcd_present *present, struct problem *problem);
+/* The revision from which on the store has all that was there. */
+int64_t etcd_needed_revision(const struct etcd_present *present);
+/* A name for what is loaded from this cluster now. */
+void etcd_name_history(uint64_t cluster, char history[HISTORY_BYTES]);
+
+/* ---- etcd_follow.c, etcd_change.c ---- */
+
+int etcd_follow(struct follower *follower, struct problem *problem);
+int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
+
+#endif

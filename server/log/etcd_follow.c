@@ -1,0 +1,340 @@
+/* etcd_follow.c - loads the notes from etcd at one revision, then watches them; see etcd.h */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/json.h"
+#include "server/base/clock.h"
+#include "server/log/etcd.h"
+#include "server/log/wire.h"
+
+/* etcd limits a page by its keys only, so the next one's number follows from the size of the last. */
+#define PAGE_BYTES ((size_t)4 << 20)
+#define FIRST_PAGE_KEYS 64
+#define PAGE_GROWTH 8
+#define PAGE_TIMEOUT_MS 60000
+/* A watch does not tell that its member hangs. */
+#define CHECK_INTERVAL_MS 2000
+#define BATCH_CHANGES 1000
+
+/* ---- Keys and values ---- */
+
+struct pair {
+    char *key;
+    size_t key_bytes;
+    int64_t revision;
+    json_object *json;
+};
+
+static int read_pair(json_object *json, struct arena *arena, struct pair *pair, struct problem *problem)
+{
+    *pair = (struct pair){ .json = json, .revision = etcd_get_number(json, "mod_revision") };
+    pair->key = etcd_get_bytes(json, "key", arena, &pair->key_bytes);
+    return pair->key ? 0 : problem_no_memory(problem);
+}
+
+static bool is_head(const struct pair *pair)
+{
+    return pair->key_bytes == strlen(ETCD_HEAD) && !strcmp(pair->key, ETCD_HEAD);
+}
+
+static bool is_below(const struct pair *pair, const char *prefix)
+{
+    return !strncmp(pair->key, prefix, strlen(prefix));
+}
+
+static void report_damage(const struct pair *pair, const char *why)
+{
+    AUTO_FREE char *key = utf8_repair(pair->key);
+    AUTO_BUFFER struct buffer quoted = { 0 };
+    buffer_add_string(&quoted, key);
+    fprintf(stderr, "memories-server: skipping etcd's key %.400s of revision %" PRId64 ": %s\n",
+            quoted.failed ? "?" : quoted.data, pair->revision, why);
+}
+
+static bool split_key(const struct pair *pair, struct arena *arena, struct note *note)
+{
+    const char *space = pair->key + strlen(ETCD_NOTES), *slash = strchr(space, '/');
+    if (!slash || strlen(pair->key) != pair->key_bytes)
+        return false;
+    note->space = arena_copy(arena, space, (size_t)(slash - space));
+    note->id = slash + 1;
+    return !note->space || wire_names_note(note);
+}
+
+/* A damaged value counts as a deletion, so that servers which have seen the one before agree with those which load. */
+static int add_pair(const struct pair *pair, bool is_deletion, struct batch *batch, struct problem *problem)
+{
+    if (!is_below(pair, ETCD_NOTES))
+        return 0;
+    struct change change = { .is_deletion = true, .note.revision = pair->revision };
+    if (!split_key(pair, &batch->arena, &change.note)) {
+        if (!is_deletion)
+            report_damage(pair, "expected SPACE/ID behind " ETCD_NOTES);
+        return 0;
+    }
+    if (!change.note.space)
+        return problem_no_memory(problem);
+    const struct note *last = batch->count ? &batch->changes[batch->count - 1].note : NULL;
+    change.note.position = last && last->revision == pair->revision ? last->position + 1 : 0;
+    if (!is_deletion) {
+        AUTO_ARENA struct arena scratch = { 0 };
+        size_t bytes;
+        const char *value = etcd_get_bytes(pair->json, "value", &scratch, &bytes);
+        int status =
+            value ? wire_read_value(value, bytes, &batch->arena, &change.note, problem) : problem_no_memory(problem);
+        if (status >= 500)
+            return status;
+        if (status)
+            report_damage(pair, problem->message);
+        change.is_deletion = status != 0;
+    }
+    return batch_add(batch, &change, problem);
+}
+
+/* ---- Loading ---- */
+
+struct load {
+    struct buffer from; /* the first key of the next page */
+    size_t page_keys;
+    int64_t revision;      /* at which all pages are read */
+    int64_t last_revision; /* of any key so far */
+    int64_t head_revision;
+    bool has_more;
+};
+
+static int take_page(struct etcd *etcd, json_object *reply, struct load *load, struct problem *problem)
+{
+    AUTO_BATCH struct batch batch = { 0 };
+    json_object *pairs = json_get_array(reply, "kvs");
+    for (size_t i = 0; i < json_count(pairs); i++) {
+        struct pair pair;
+        if (read_pair(json_object_array_get_idx(pairs, i), &batch.arena, &pair, problem) ||
+            add_pair(&pair, false, &batch, problem))
+            return problem->status;
+        if (is_head(&pair))
+            load->head_revision = pair.revision;
+        if (pair.revision > load->last_revision)
+            load->last_revision = pair.revision;
+        load->from.length = 0;
+        buffer_add_bytes(&load->from, pair.key, pair.key_bytes + 1);
+    }
+    load->has_more = json_count(pairs) && json_get_bool(reply, "more", false);
+    if (load->from.failed)
+        return problem_no_memory(problem);
+    return store_apply(etcd->follower.log.store, batch.changes, batch.count, &(struct checkpoint){ 0 }, problem);
+}
+
+static int load_page(struct etcd *etcd, struct load *load, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer body = { 0 };
+    buffer_printf(&body, "{\"revision\":\"%" PRId64 "\",\"limit\":\"%zu\",", load->revision, load->page_keys);
+    etcd_add_bytes(&body, "key", load->from.data, load->from.length);
+    buffer_add(&body, ",");
+    etcd_add_text(&body, "range_end", ETCD_PREFIX_END);
+    buffer_add(&body, "}");
+    AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = monotonic_ms() + PAGE_TIMEOUT_MS,
+                                   .reply_bytes_max = 4 * PAGE_BYTES, .is_repeatable = true };
+    AUTO_JSON json_object *reply = NULL;
+    int status = etcd_call(etcd, &call, &reply, problem);
+    if (call.is_too_large && load->page_keys > 1) {
+        load->page_keys = load->page_keys / PAGE_GROWTH + 1;
+        return 0;
+    }
+    if (status)
+        return status;
+    size_t bytes = call.reply.body.length;
+    if (bytes < PAGE_BYTES / PAGE_GROWTH)
+        load->page_keys *= PAGE_GROWTH;
+    else
+        load->page_keys = (size_t)((uint64_t)load->page_keys * PAGE_BYTES / bytes) + 1;
+    return take_page(etcd, reply, load, problem);
+}
+
+static int load_all(struct etcd *etcd, const struct etcd_present *present, struct problem *problem)
+{
+    struct store *store = etcd->follower.log.store;
+    struct load load = { .page_keys = FIRST_PAGE_KEYS, .revision = present->revision, .has_more = true };
+    buffer_add(&load.from, ETCD_PREFIX);
+    int status = store_reset(store, problem);
+    while (!status && load.has_more)
+        status = load_page(etcd, &load, problem);
+    buffer_clear(&load.from);
+    if (status)
+        return status;
+
+    /* Without a head, the last change may be a deletion, of which nothing is left. */
+    struct checkpoint reached = { .revision = present->is_headless ? load.revision : load.last_revision };
+    etcd_name_history(present->cluster, reached.history);
+    status = store_apply(store, NULL, 0, &reached, problem);
+    if (status)
+        return status;
+    etcd->head_revision = load.head_revision ? load.head_revision : reached.revision;
+    etcd->watch_revision = load.revision;
+    etcd->written_revision = 0;
+    follower_advance(&etcd->follower, &reached);
+    return 0;
+}
+
+/* ---- Watching ---- */
+
+struct watch {
+    struct etcd *etcd;
+    struct etcd_present present; /* at the last check */
+    bool is_of_all_keys;
+    bool is_over; /* another one has to take its place */
+
+    struct checkpoint reached;
+    struct batch batch;
+    int64_t batch_revision, head_revision; /* of the last event, and of the head's */
+    bool is_batch_ours;                    /* one of its events is of a key with the prefix */
+};
+
+/* Only between two revisions. */
+static int apply_batch(struct watch *watch, struct problem *problem)
+{
+    struct etcd *etcd = watch->etcd;
+    if (watch->batch_revision == watch->reached.revision)
+        return 0;
+    watch->reached.revision = watch->batch_revision;
+    int status = 0;
+    if (watch->is_batch_ours)
+        status =
+            store_apply(etcd->follower.log.store, watch->batch.changes, watch->batch.count, &watch->reached, problem);
+    batch_clear(&watch->batch);
+    watch->is_batch_ours = false;
+    if (status)
+        return status;
+    etcd->head_revision = watch->head_revision;
+    if (watch->reached.revision > etcd->watch_revision)
+        etcd->watch_revision = watch->reached.revision;
+    follower_advance(&etcd->follower, &watch->reached);
+    return 0;
+}
+
+static int take_event(struct watch *watch, json_object *event, struct problem *problem)
+{
+    json_object *json = json_get_object(event, "kv");
+    int64_t revision = etcd_get_number(json, "mod_revision");
+    if (revision <= watch->reached.revision)
+        return 0;
+    if (revision != watch->batch_revision && watch->batch.count >= BATCH_CHANGES && apply_batch(watch, problem))
+        return problem->status;
+    struct pair pair;
+    if (read_pair(json, &watch->batch.arena, &pair, problem))
+        return problem->status;
+    const char *type = json_get_string(event, "type");
+    bool is_deletion = type && !strcmp(type, "DELETE");
+    watch->batch_revision = revision;
+    watch->is_batch_ours |= is_below(&pair, ETCD_PREFIX);
+    if (is_head(&pair)) {
+        watch->head_revision = revision;
+        watch->is_over |= is_deletion != watch->is_of_all_keys;
+    }
+    return add_pair(&pair, is_deletion, &watch->batch, problem);
+}
+
+static int take_message(struct watch *watch, const char *line, size_t length, struct problem *problem)
+{
+    AUTO_JSON json_object *message = NULL;
+    if (etcd_read_reply(line, length, &message, problem))
+        return problem->status;
+    if (etcd_get_number(message, "compact_revision"))
+        return problem_set(problem, 410, "gone", "etcd has compacted changes that this server has not seen");
+    const char *reason = json_get_string(message, "cancel_reason");
+    if (json_get_bool(message, "canceled", false))
+        return problem_set(problem, 503, "unavailable", "etcd has ended the watch: %s", reason ? reason : "");
+    if (json_get_bool(message, "created", false))
+        follower_is_in_touch(&watch->etcd->follower, etcd_needed_revision(&watch->present));
+    json_object *events = json_get_array(message, "events");
+    for (size_t i = 0; i < json_count(events); i++)
+        if (take_event(watch, json_object_array_get_idx(events, i), problem))
+            return problem->status;
+    return json_get_bool(message, "fragment", false) ? 0 : apply_batch(watch, problem);
+}
+
+static int check(struct watch *watch, struct problem *problem)
+{
+    struct etcd *etcd = watch->etcd;
+    /* If the store has all that the last check found, the revisions up to then were those of other keys. The next watch
+     * needs none of them, so their compaction does no harm. */
+    if (watch->reached.revision >= etcd_needed_revision(&watch->present) &&
+        watch->present.revision > etcd->watch_revision)
+        etcd->watch_revision = watch->present.revision;
+    int status = etcd_ask_present(etcd, monotonic_ms() + ETCD_TIMEOUT_MS, &watch->present, problem);
+    if (status)
+        return status;
+    follower_is_in_touch(&etcd->follower, etcd_needed_revision(&watch->present));
+    watch->is_over |= watch->present.is_headless != watch->is_of_all_keys;
+    return 0;
+}
+
+static int read_messages(struct watch *watch, struct call *call, struct problem *problem)
+{
+    int64_t check_ms = monotonic_ms() + CHECK_INTERVAL_MS;
+    int status = 0;
+    while (!status && (!watch->is_over || watch->batch_revision != watch->reached.revision)) {
+        const char *line;
+        size_t length;
+        status = client_read_line(watch->etcd->follower.client, call, check_ms, &line, &length, problem);
+        if (!status && line) {
+            status = take_message(watch, line, length, problem);
+        } else if (!status) {
+            status = check(watch, problem);
+            check_ms = monotonic_ms() + CHECK_INTERVAL_MS;
+        }
+    }
+    return status;
+}
+
+static void write_watch_request(const struct watch *watch, struct buffer *body)
+{
+    /* It begins with a revision that the store has already: up to 3.4.33 and 3.5.15 a watch silently misses a deletion
+     * at its first revision if that is also the last compacted one (etcd-io/etcd#18089). */
+    buffer_printf(body, "{\"create_request\":{\"fragment\":true,\"start_revision\":\"%" PRId64 "\",",
+                  watch->etcd->watch_revision ? watch->etcd->watch_revision : 1);
+    const char *first = watch->is_of_all_keys ? "" : ETCD_PREFIX, *end = watch->is_of_all_keys ? "" : ETCD_PREFIX_END;
+    /* From NUL to NUL are all keys. */
+    etcd_add_bytes(body, "key", first, *first ? strlen(first) : 1);
+    buffer_add(body, ",");
+    etcd_add_bytes(body, "range_end", end, *end ? strlen(end) : 1);
+    buffer_add(body, "}}");
+}
+
+static int watch_keys(struct etcd *etcd, const struct etcd_present *present, struct problem *problem)
+{
+    struct watch watch = { .etcd = etcd,
+                           .present = *present,
+                           .is_of_all_keys = present->is_headless,
+                           .reached = follower_reached(&etcd->follower),
+                           .head_revision = etcd->head_revision };
+    watch.batch_revision = watch.reached.revision;
+    /* A restore may have taken back revisions of other keys only, which are used again. */
+    int64_t needed = etcd_needed_revision(present);
+    if (present->revision < etcd->watch_revision || (watch.reached.revision < needed && needed <= etcd->watch_revision))
+        etcd->watch_revision = watch.reached.revision;
+    AUTO_BUFFER struct buffer body = { 0 };
+    write_watch_request(&watch, &body);
+    AUTO_CALL struct call call = { "/v3/watch", &body, .deadline_ms = monotonic_ms() + ETCD_TIMEOUT_MS,
+                                   .reply_bytes_max = ETCD_REPLY_BYTES_MAX, .is_repeatable = true };
+    int status = client_begin_stream(etcd->follower.client, &call, problem);
+    if (!status && call.reply.status != 200)
+        status = take_message(&watch, call.reply.body.data, call.reply.body.length, problem);
+    if (!status)
+        status = read_messages(&watch, &call, problem);
+    batch_clear(&watch.batch);
+    return status;
+}
+
+int etcd_follow(struct follower *follower, struct problem *problem)
+{
+    struct etcd *etcd = (struct etcd *)follower;
+    struct etcd_present present;
+    int status = etcd_ask_present(etcd, monotonic_ms() + ETCD_TIMEOUT_MS, &present, problem);
+    if (status)
+        return status;
+    if (*follower_reached(follower).history)
+        return watch_keys(etcd, &present, problem);
+    follower_is_in_touch(follower, etcd_needed_revision(&present));
+    return load_all(etcd, &present, problem);
+}

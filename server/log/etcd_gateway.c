@@ -1,0 +1,111 @@
+/* etcd_gateway.c - requests to etcd's JSON gateway, and its errors; see etcd.h */
+#include <nettle/base64.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/json.h"
+#include "server/log/etcd.h"
+
+#define PIECE_BYTES 3072 /* a multiple of 3, so that only the last piece is padded */
+
+void etcd_add_bytes(struct buffer *buffer, const char *name, const char *bytes, size_t count)
+{
+    buffer_printf(buffer, "\"%s\":\"", name);
+    for (size_t at = 0; at < count; at += PIECE_BYTES) {
+        char encoded[BASE64_ENCODE_RAW_LENGTH(PIECE_BYTES)];
+        size_t piece = count - at < PIECE_BYTES ? count - at : PIECE_BYTES;
+        base64_encode_raw(encoded, piece, (const uint8_t *)bytes + at);
+        buffer_add_bytes(buffer, encoded, BASE64_ENCODE_RAW_LENGTH(piece));
+    }
+    buffer_add(buffer, "\"");
+}
+
+void etcd_add_text(struct buffer *buffer, const char *name, const char *text)
+{
+    etcd_add_bytes(buffer, name, text, strlen(text));
+}
+
+char *etcd_get_bytes(json_object *object, const char *name, struct arena *arena, size_t *count)
+{
+    const char *encoded = json_get_string(object, name);
+    size_t length = encoded ? strlen(encoded) : 0;
+    *count = BASE64_DECODE_LENGTH(length);
+    char *bytes = arena_take(arena, *count + 1, 1);
+    struct base64_decode_ctx decoder;
+    base64_decode_init(&decoder);
+    if (!bytes || !base64_decode_update(&decoder, count, (uint8_t *)bytes, length, encoded) ||
+        !base64_decode_final(&decoder))
+        return NULL;
+    bytes[*count] = '\0';
+    return bytes;
+}
+
+int64_t etcd_get_number(json_object *object, const char *name)
+{
+    const char *digits = json_get_string(object, name);
+    return digits ? strtoll(digits, NULL, 10) : 0;
+}
+
+/* The texts are those of etcd's rpctypes/error.go. Their codes of gRPC don't tell them apart. */
+static const struct {
+    const char *text;
+    int status;
+    const char *code, *advice;
+} errors[] = {
+    { "no leader", 503, "unavailable", "; a majority of the members has to run, and to reach this one" },
+    { "too many requests", 503, "unavailable", "; try again later" },
+    { "raft proposal dropped", 503, "unavailable", "; try again" },
+    { "not supported for learner", 503, "unavailable", "; this member is still joining" },
+    { "CommonName of client", 503, "unavailable", "; the server can't keep notes in an etcd that has users" },
+    { "user name is empty", 503, "unavailable", "; the server can't keep notes in an etcd that has users" },
+    { "has been compacted", 410, "gone", "" },
+    { "request is too large", 413, "too_large", "; send fewer notes at once" },
+    { "too many operations", 413, "too_large", "; send fewer notes at once" },
+    { "database space exceeded", 507, "no_space",
+      "; delete notes or other keys and run `memories defragment`, or raise etcd's quota" },
+};
+
+static int take_error(const char *message, struct problem *problem)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(errors); i++)
+        if (strstr(message, errors[i].text))
+            return problem_set(problem, errors[i].status, errors[i].code, "etcd says \"%.200s\"%s", message,
+                               errors[i].advice);
+    return problem_set(problem, 504, "outcome_unknown", "etcd says \"%.200s\"", message);
+}
+
+static json_object *parse(const char *text, size_t length)
+{
+    json_tokener *tokener = length ? json_tokener_new() : NULL;
+    if (!tokener)
+        return NULL;
+    json_object *json = json_tokener_parse_ex(tokener, text, (int)length);
+    json_tokener_free(tokener);
+    return json;
+}
+
+int etcd_read_reply(const char *text, size_t length, json_object **reply, struct problem *problem)
+{
+    AUTO_JSON json_object *json = parse(text, length);
+    /* A stream wraps its messages, and its errors. */
+    json_object *result = json_get_object(json, "result"), *error = json_get_object(json, "error");
+    if (json_get_object(result ? result : json, "header")) {
+        *reply = json_ref(result ? result : json);
+        return 0;
+    }
+    const char *message = json_get_string(error ? error : json, "message");
+    if (message)
+        return take_error(message, problem);
+    char first_line[200] = "";
+    if (length)
+        snprintf(first_line, sizeof first_line, "%.*s", (int)strcspn(text, "\r\n"), text);
+    return take_error(first_line, problem);
+}
+
+int etcd_call(struct etcd *etcd, struct call *call, json_object **reply, struct problem *problem)
+{
+    if (!call->reply_bytes_max)
+        call->reply_bytes_max = ETCD_REPLY_BYTES_MAX;
+    int status = client_call(etcd->follower.client, call, problem);
+    return status ? status : etcd_read_reply(call->reply.body.data, call->reply.body.length, reply, problem);
+}

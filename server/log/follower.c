@@ -1,0 +1,197 @@
+/* follower.c - the thread that keeps a replica's store up with a log elsewhere, see follower.h */
+#include "server/log/follower.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/condition.h"
+#include "server/base/clock.h"
+
+#define PAUSE_MIN_MS 50
+#define PAUSE_MAX_MS 1000
+
+/* With the mutex. Returns false if the time is over, or the server stops. */
+static bool wait_for_change(struct follower *follower, int64_t until_ms)
+{
+    int64_t left_ms = until_ms - monotonic_ms();
+    if (left_ms <= 0 || follower->is_stopping)
+        return false;
+    struct timespec deadline = condition_deadline(left_ms);
+    pthread_cond_timedwait(&follower->changed, &follower->mutex, &deadline);
+    return true;
+}
+
+/* With the mutex. */
+static void take_failure(struct follower *follower, const struct problem *problem)
+{
+    if (problem->status == 410) {
+        fprintf(stderr, "memories-server: loading all notes from %s again: %s\n", follower->name, problem->message);
+        follower->reached = (struct checkpoint){ 0 };
+        follower->latest = follower->failing_since_ms = 0;
+    } else {
+        if (!follower->failing_since_ms || strcmp(problem->message, follower->failure.message))
+            fprintf(stderr, "memories-server: can't follow %s: %s\n", follower->name, problem->message);
+        if (!follower->failing_since_ms)
+            follower->failing_since_ms = monotonic_ms();
+        follower->failure = *problem;
+    }
+    follower->is_in_touch = false;
+    pthread_cond_broadcast(&follower->changed);
+}
+
+static void *run(void *argument)
+{
+    struct follower *follower = argument;
+    pthread_mutex_lock(&follower->mutex);
+    while (!follower->is_stopping) {
+        struct problem problem;
+        pthread_mutex_unlock(&follower->mutex);
+        int status = follower->follow(follower, &problem);
+        pthread_mutex_lock(&follower->mutex);
+        if (!status || follower->is_stopping)
+            continue;
+        take_failure(follower, &problem);
+        for (int64_t until_ms = monotonic_ms() + follower->pause_ms; wait_for_change(follower, until_ms);)
+            continue;
+        follower->pause_ms = follower->pause_ms < PAUSE_MAX_MS / 2 ? 2 * follower->pause_ms : PAUSE_MAX_MS;
+    }
+    pthread_mutex_unlock(&follower->mutex);
+    return NULL;
+}
+
+static void release(struct follower *follower)
+{
+    client_close(follower->client);
+    pthread_cond_destroy(&follower->changed);
+    pthread_mutex_destroy(&follower->mutex);
+}
+
+int follower_start(struct follower *follower, const char *address, const char *headers, struct problem *problem)
+{
+    int status = client_open(follower->name, address, headers, &follower->client, problem);
+    if (status)
+        return status;
+    follower->reached = store_checkpoint(follower->log.store);
+    if (checkpoint_is_partial(&follower->reached))
+        follower->reached.revision = 0;
+    store_refuse_reads_while_loading(follower->log.store);
+    follower->pause_ms = PAUSE_MIN_MS;
+    pthread_mutex_init(&follower->mutex, NULL);
+    condition_init(&follower->changed);
+    int error = pthread_create(&follower->thread, NULL, run, follower);
+    if (!error)
+        return 0;
+    release(follower);
+    return problem_set(problem, 503, "unavailable", "can't start to follow %s: %s", follower->name, strerror(error));
+}
+
+void follower_interrupt(struct log *log)
+{
+    struct follower *follower = (struct follower *)log;
+    pthread_mutex_lock(&follower->mutex);
+    follower->is_stopping = true;
+    pthread_cond_broadcast(&follower->changed);
+    pthread_mutex_unlock(&follower->mutex);
+    client_interrupt(follower->client);
+    store_interrupt(log->store);
+}
+
+void follower_stop(struct follower *follower)
+{
+    follower_interrupt(&follower->log);
+    pthread_join(follower->thread, NULL);
+    release(follower);
+}
+
+struct checkpoint follower_reached(struct follower *follower)
+{
+    pthread_mutex_lock(&follower->mutex);
+    struct checkpoint reached = follower->reached;
+    pthread_mutex_unlock(&follower->mutex);
+    return reached;
+}
+
+void follower_advance(struct follower *follower, const struct checkpoint *reached)
+{
+    pthread_mutex_lock(&follower->mutex);
+    follower->reached = *reached;
+    pthread_cond_broadcast(&follower->changed);
+    pthread_mutex_unlock(&follower->mutex);
+}
+
+void follower_is_in_touch(struct follower *follower, int64_t latest)
+{
+    pthread_mutex_lock(&follower->mutex);
+    if (follower->failing_since_ms)
+        fprintf(stderr, "memories-server: following %s again\n", follower->name);
+    follower->is_in_touch = true;
+    follower->failing_since_ms = 0;
+    follower->pause_ms = PAUSE_MIN_MS;
+    follower->latest = latest;
+    pthread_cond_broadcast(&follower->changed);
+    pthread_mutex_unlock(&follower->mutex);
+}
+
+/* With the mutex. Returns 0 if nothing is amiss. */
+static int explain(const struct follower *follower, struct problem *problem)
+{
+    bool is_whole = *follower->reached.history;
+    if (follower->is_stopping)
+        return problem_set(problem, 503, "unavailable", "this server is stopping");
+    if (follower->failing_since_ms)
+        return problem_set(problem, 503, "unavailable", "this server %s: %s",
+                           is_whole ? "gets no changes" : "has not loaded the notes yet", follower->failure.message);
+    if (!is_whole)
+        return problem_set(problem, 503, "loading", "this server is loading the notes from %s; try again soon",
+                           follower->name);
+    if (!follower->is_in_touch)
+        return problem_set(problem, 503, "unavailable", "%s has not answered yet", follower->name);
+    return 0;
+}
+
+struct log_figures follower_figures(struct log *log)
+{
+    struct follower *follower = (struct follower *)log;
+    struct problem problem = { 0 };
+    pthread_mutex_lock(&follower->mutex);
+    int64_t lag = follower->latest - follower->reached.revision;
+    struct log_figures figures = { .lag = lag > 0 ? lag : 0, .is_in_touch = !explain(follower, &problem) };
+    pthread_mutex_unlock(&follower->mutex);
+    snprintf(figures.why, sizeof figures.why, "%s", problem.message);
+    return figures;
+}
+
+/* Requests wait through an election or a restart, but don't pile up during an outage. With the mutex. */
+static int64_t patient_until_ms(const struct follower *follower, int64_t deadline_ms)
+{
+    int64_t until_ms = follower->failing_since_ms + CATCH_UP_TIMEOUT_MS;
+    return follower->failing_since_ms && until_ms < deadline_ms ? until_ms : deadline_ms;
+}
+
+static bool has_met(const struct follower *follower, const struct goal *goal)
+{
+    const struct checkpoint *reached = &follower->reached, *wanted = &goal->checkpoint;
+    return *reached->history && (!*wanted->history || !strcmp(reached->history, wanted->history)) &&
+           reached->revision >= wanted->revision && (follower->is_in_touch || !goal->needs_touch);
+}
+
+int follower_await(struct follower *follower, const struct goal *goal, int64_t deadline_ms, struct problem *problem)
+{
+    pthread_mutex_lock(&follower->mutex);
+    while (!has_met(follower, goal) && wait_for_change(follower, patient_until_ms(follower, deadline_ms)))
+        continue;
+    int status = 0;
+    if (!has_met(follower, goal) && !(status = explain(follower, problem)))
+        status = log_is_behind(goal->checkpoint.revision, follower->reached.revision, problem);
+    pthread_mutex_unlock(&follower->mutex);
+    return status;
+}
+
+bool follower_pause(struct follower *follower, int64_t deadline_ms)
+{
+    pthread_mutex_lock(&follower->mutex);
+    int64_t until_ms = monotonic_ms() + 2 * PAUSE_MIN_MS;
+    bool goes_on = until_ms < patient_until_ms(follower, deadline_ms) && wait_for_change(follower, until_ms);
+    pthread_mutex_unlock(&follower->mutex);
+    return goes_on;
+}

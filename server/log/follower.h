@@ -1,0 +1,63 @@
+/*
+ * follower.h - the thread that keeps a replica's store up with a log elsewhere, and the waits for it
+ *
+ * While the notes are being loaded the store has no history. So one that has a history is whole, also after a restart.
+ */
+#ifndef SERVER_LOG_FOLLOWER_H
+#define SERVER_LOG_FOLLOWER_H
+
+#include <pthread.h>
+
+#include "server/log/client.h"
+#include "server/log/kind.h"
+
+/* The first member of the struct of each log that lies elsewhere. */
+struct follower {
+    struct log log;
+    const char *name; /* of the log: "etcd" */
+    struct client *client;
+    /* Follows for a while. It is called again at once after 0, and after a pause otherwise. 410 gives up what the store
+     * has. */
+    int (*follow)(struct follower *follower, struct problem *problem);
+
+    pthread_t thread;
+    pthread_mutex_t mutex;
+    pthread_cond_t changed;
+    bool is_stopping;
+    struct checkpoint reached; /* the store has all changes up to here; without a history it is not whole */
+    int64_t latest;            /* the newest revision that the log has told of */
+    bool is_in_touch;
+    int64_t failing_since_ms; /* 0: it is not failing */
+    int64_t pause_ms;
+    struct problem failure;
+};
+
+/* The members up to `follow` are set, but for the client. After a failure there is nothing to stop. */
+int follower_start(struct follower *follower, const char *address, const char *headers, struct problem *problem);
+void follower_stop(struct follower *follower);
+
+/* For struct log_kind. */
+struct log_figures follower_figures(struct log *log);
+void follower_interrupt(struct log *log);
+
+/* ---- For `follow` ---- */
+
+struct checkpoint follower_reached(struct follower *follower);
+void follower_advance(struct follower *follower, const struct checkpoint *reached);
+/* The log has answered as it should. */
+void follower_is_in_touch(struct follower *follower, int64_t latest);
+
+/* ---- For requests ---- */
+
+/* What a request waits for. The store has to be whole in any case. */
+struct goal {
+    struct checkpoint checkpoint; /* without a history: of any */
+    bool needs_touch;
+};
+
+/* 503 with the reason at the deadline, and sooner if the log has been failing for long. */
+int follower_await(struct follower *follower, const struct goal *goal, int64_t deadline_ms, struct problem *problem);
+/* Pauses before a request asks the log again. Returns false if it should give up, as follower_await would. */
+bool follower_pause(struct follower *follower, int64_t deadline_ms);
+
+#endif

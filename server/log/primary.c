@@ -1,0 +1,204 @@
+/* primary.c - the log that another server has: a replica follows its /v1/changes, and passes writes on */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/cleanup.h"
+#include "common/json.h"
+#include "server/base/clock.h"
+#include "server/log/follower.h"
+#include "server/log/wire.h"
+
+#define POLL_WAIT_S 5
+#define POLL_TIMEOUT_MS 15000
+#define WRITE_TIMEOUT_MS 20000
+#define READ_BACK_TIMEOUT_MS 20000
+#define ANSWER_BYTES_MAX ((size_t)64 << 10)
+
+struct primary {
+    struct follower follower;
+    /* The follower's own: where the next page begins. A page lacks the notes that were changed again behind its end,
+     * so only the last page of a series gives a revision that the store really has. */
+    struct checkpoint cursor;
+    bool has_cursor;
+};
+
+/* ---- The primary's errors ---- */
+
+/* A problem's code has to be a literal. */
+static const char *code_of(const char *code, int status)
+{
+    static const char *const known[] = { "invalid_value", "not_found", "precondition_failed", "too_large", "disk_full" };
+    for (size_t i = 0; code && i < ARRAY_COUNT(known); i++)
+        if (!strcmp(code, known[i]))
+            return known[i];
+    return status == 410 ? "gone" : "refused";
+}
+
+static int take_error(const struct reply *reply, struct problem *problem)
+{
+    AUTO_JSON json_object *json = reply->body.length ? json_tokener_parse(reply->body.data) : NULL;
+    json_object *error = json_get_object(json, "error");
+    const char *message = json_get_string(error, "message"), *where = json_get_string(error, "param");
+    int status = reply->status;
+    if (status == 401 || status == 403)
+        return problem_set(problem, 503, "unavailable",
+                           "the primary refuses this replica's token (%d); it needs the right replicate in all spaces",
+                           status);
+    bool is_about_notes = status == 400 || status == 404 || status == 410 || status == 412 || status == 413;
+    if (message && (is_about_notes || status == 507)) {
+        problem_set(problem, status, code_of(json_get_string(error, "code"), status), "%s", message);
+        return where ? problem_within(problem, "%s", where) : status;
+    }
+    bool is_refusal = (status >= 400 && status < 500) || (status == 503 && message);
+    return problem_set(problem, is_refusal ? 503 : 504, "unavailable", "the primary answers %d%s%s", status,
+                       message ? ": " : "", message ? message : "");
+}
+
+static int call_primary(struct follower *follower, struct call *call, struct problem *problem)
+{
+    int status = client_call(follower->client, call, problem);
+    return status || call->reply.status == 200 ? status : take_error(&call->reply, problem);
+}
+
+/* ---- Following ---- */
+
+static int fetch_page(struct primary *primary, struct page *page, struct problem *problem)
+{
+    /* After a failure, and at the start, the first answer should come at once. */
+    int wait_s = follower_figures(&primary->follower.log).is_in_touch ? POLL_WAIT_S : 0;
+    char path[128 + HISTORY_BYTES];
+    snprintf(path, sizeof path, "/v1/changes?after=%" PRId64 "&limit=%d&wait=%d%s%s", primary->cursor.revision,
+             LIMIT_MAX, wait_s, *primary->cursor.history ? "&history=" : "", primary->cursor.history);
+    AUTO_CALL struct call call = { path, .deadline_ms = monotonic_ms() + POLL_TIMEOUT_MS,
+                                   .reply_bytes_max = WIRE_BYTES_MAX, .is_repeatable = true };
+    if (call_primary(&primary->follower, &call, problem))
+        return problem->status;
+    if (wire_read_page(call.reply.body.data, call.reply.body.length, page, problem))
+        return problem_set(problem, 503, "unavailable", "can't read the primary's changes: %s%s%s", problem->where,
+                           *problem->where ? ": " : "", problem->message);
+    return 0;
+}
+
+static int apply_page(struct primary *primary, const struct page *page, struct problem *problem)
+{
+    struct follower *follower = &primary->follower;
+    const struct checkpoint none = { 0 };
+    bool is_loading = page->has_more && !*follower_reached(follower).history;
+    if (store_apply(follower->log.store, page->batch.changes, page->batch.count, is_loading ? &none : &page->reached,
+                    problem))
+        return problem->status;
+    primary->cursor = page->reached;
+    if (!page->has_more)
+        follower_advance(follower, &page->reached);
+    follower_is_in_touch(follower, page->latest);
+    return 0;
+}
+
+static int follow(struct follower *follower, struct problem *problem)
+{
+    struct primary *primary = (struct primary *)follower;
+    if (!primary->has_cursor) {
+        if (!*follower_reached(follower).history && store_reset(follower->log.store, problem))
+            return problem->status;
+        primary->cursor = store_checkpoint(follower->log.store);
+        primary->has_cursor = true;
+    }
+    struct page page = { 0 };
+    int status = fetch_page(primary, &page, problem);
+    if (!status)
+        status = apply_page(primary, &page, problem);
+    batch_clear(&page.batch);
+    primary->has_cursor = status != 410;
+    return status;
+}
+
+/* ---- Requests ---- */
+
+static int take_receipt(const struct reply *reply, struct change *changes, size_t count, struct checkpoint *written,
+                        struct problem *problem)
+{
+    AUTO_JSON json_object *json = reply->body.length ? json_tokener_parse(reply->body.data) : NULL;
+    json_object *existed = json_get_array(json, "existed");
+    const char *history = json_get_string(json, "history");
+    written->revision = json_get_int(json, "revision", 0);
+    if (!history || written->revision <= 0 || json_count(existed) != count)
+        return problem_set(problem, 504, "outcome_unknown", "can't read the primary's answer");
+    snprintf(written->history, sizeof written->history, "%s", history);
+    for (size_t i = 0; i < count; i++) {
+        changes[i].existed = json_object_get_boolean(json_object_array_get_idx(existed, i));
+        changes[i].note.revision = written->revision;
+        changes[i].note.position = (uint32_t)i;
+    }
+    return 0;
+}
+
+static int pass_on(struct follower *follower, struct change *changes, size_t count, struct checkpoint *written,
+                   struct problem *problem)
+{
+    AUTO_BUFFER struct buffer body = { 0 };
+    wire_write_transaction(&body, changes, count);
+    AUTO_CALL struct call call = { "/v1/changes", &body, "application/x-ndjson",
+                                   .deadline_ms = monotonic_ms() + WRITE_TIMEOUT_MS,
+                                   .reply_bytes_max = ANSWER_BYTES_MAX };
+    int status = call_primary(follower, &call, problem);
+    if (!status)
+        status = take_receipt(&call.reply, changes, count, written, problem);
+    return status == 504 ? log_outcome_is_unknown(problem) : status;
+}
+
+static int catch_up(struct log *log, int64_t revision, struct problem *problem)
+{
+    struct goal goal = { .checkpoint.revision = revision };
+    return follower_await((struct follower *)log, &goal, monotonic_ms() + CATCH_UP_TIMEOUT_MS, problem);
+}
+
+/* A write is acknowledged when it has come back. So its client reads it here, even if the primary fails right after. */
+static int change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem)
+{
+    struct follower *follower = (struct follower *)log;
+    struct goal written = { 0 };
+    if (follower_await(follower, &(struct goal){ .needs_touch = true }, monotonic_ms() + CATCH_UP_TIMEOUT_MS,
+                       problem) ||
+        pass_on(follower, changes, count, &written.checkpoint, problem))
+        return problem->status;
+    *revision = written.checkpoint.revision;
+    if (follower_await(follower, &written, monotonic_ms() + READ_BACK_TIMEOUT_MS, problem))
+        return problem_set(problem, 504, "outcome_unknown",
+                           "the primary has stored the change as revision %" PRId64
+                           ", but it can't be read here yet: %s",
+                           *revision, problem->message);
+    return 0;
+}
+
+static void close_primary(struct log *log)
+{
+    follower_stop((struct follower *)log);
+    free(log);
+}
+
+static bool fits_header(const char *token)
+{
+    for (const char *at = token; *at; at++)
+        if (*at <= ' ' || *at > '~')
+            return false;
+    return *token;
+}
+
+int log_open_primary(struct store *store, const char *address, const char *token, struct log **log,
+                     struct problem *problem)
+{
+    static const struct log_kind kind = { change, catch_up, follower_figures, follower_interrupt, close_primary };
+    if (!token || !fits_header(token))
+        return problem_invalid(problem, NULL, "the token for the primary must be printable ASCII without spaces");
+    AUTO_BUFFER struct buffer headers = { 0 };
+    buffer_printf(&headers, "Authorization: Bearer %s\r\n", token);
+    AUTO_FREE struct primary *primary = malloc(sizeof *primary);
+    if (!primary || headers.failed)
+        return problem_no_memory(problem);
+    *primary = (struct primary){ .follower = { .log = { &kind, store }, .name = "the primary", .follow = follow } };
+    int status = follower_start(&primary->follower, address, headers.data, problem);
+    if (!status)
+        *log = &STEAL(primary)->follower.log;
+    return status;
+}

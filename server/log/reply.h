@@ -1,0 +1,43 @@
+/* reply.h - reads the reply to an HTTP/1.1 request (RFC 9112), in pieces of any size */
+#ifndef SERVER_LOG_REPLY_H
+#define SERVER_LOG_REPLY_H
+
+#include <stdint.h>
+
+#include "server/base/buffer.h"
+
+#define REPLY_HEAD_BYTES_MAX ((size_t)32 << 10)
+
+enum reply_part {
+    REPLY_STATUS,
+    REPLY_HEADERS,
+    REPLY_BODY, /* from here on the head is whole */
+    REPLY_BODY_UNTIL_CLOSE,
+    REPLY_CHUNK_SIZE,
+    REPLY_CHUNK,
+    REPLY_CHUNK_END,
+    REPLY_TRAILERS,
+    REPLY_WHOLE,
+};
+
+/* All zero is one of which nothing has come. */
+struct reply {
+    enum reply_part part;
+    int status;
+    bool is_unsent;     /* the gateway's tunnel says that it has passed nothing on */
+    bool is_last;       /* the connection can't be used again */
+    struct buffer body; /* the caller clears it, and may take bytes out of it at any time */
+
+    bool is_chunked, has_length;
+    uint64_t left_bytes;  /* of the body, or of the chunk */
+    size_t framing_bytes; /* since the last byte of the body */
+    size_t line_bytes;
+    char line[128]; /* the beginning of a line is all that matters here */
+};
+
+/* Each returns NULL, or what is wrong with the reply. The body grows by `count` at most. */
+const char *reply_take(struct reply *reply, const char *bytes, size_t count);
+/* The other side has closed the connection. */
+const char *reply_take_end(struct reply *reply);
+
+#endif

@@ -1,0 +1,244 @@
+/* wire.c - changes as JSON, see wire.h. Readers pass over members that they don't know: a later release may add some.
+ */
+#include "server/log/wire.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/utf8.h"
+#include "server/log/log.h"
+#include "server/notes/members.h"
+
+bool wire_names_note(const struct note *note)
+{
+    struct problem ignored;
+    return note->space && note->id && space_is_name(note->space) && utf8_is_valid(note->id, strlen(note->id)) &&
+           !note_check_id(note->id, &ignored);
+}
+
+bool wire_is_history(const char *name)
+{
+    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-");
+    return length && length < HISTORY_BYTES && !name[length];
+}
+
+/* ---- Writing ---- */
+
+static void write_memory(struct buffer *buffer, const struct note *note)
+{
+    struct note without_id = *note;
+    without_id.id = NULL;
+    buffer_add(buffer, "\"memory\":{");
+    note_write_members(buffer, &without_id, VECTOR_AS_BASE64);
+    buffer_add(buffer, "}");
+}
+
+static void write_members(struct buffer *buffer, const struct change *change)
+{
+    buffer_add(buffer, "\"space\":");
+    buffer_add_string(buffer, change->note.space);
+    buffer_add(buffer, ",\"id\":");
+    buffer_add_string(buffer, change->note.id);
+    buffer_add(buffer, change->is_deletion ? ",\"deleted\":true" : ",");
+    if (!change->is_deletion)
+        write_memory(buffer, &change->note);
+}
+
+void wire_write_value(struct buffer *buffer, const struct note *note)
+{
+    buffer_printf(buffer, "{\"position\":%" PRIu32 ",", note->position);
+    write_memory(buffer, note);
+    buffer_add(buffer, "}");
+}
+
+void wire_write_change(struct buffer *buffer, const struct change *change)
+{
+    buffer_printf(buffer, "{\"revision\":%" PRId64 ",\"position\":%" PRIu32 ",", change->note.revision,
+                  change->note.position);
+    write_members(buffer, change);
+    buffer_add(buffer, "}");
+}
+
+void wire_write_transaction(struct buffer *buffer, const struct change *changes, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        buffer_printf(buffer, "{\"expected\":%" PRId64 ",", changes[i].expected);
+        write_members(buffer, &changes[i]);
+        buffer_add(buffer, "}\n");
+    }
+}
+
+/* ---- Reading ---- */
+
+static int read_number(struct json_reader *reader, int64_t least, int64_t most, int64_t *number,
+                       struct problem *problem)
+{
+    if (json_reader_integer(reader, number) && *number >= least && *number <= most)
+        return 0;
+    return problem_invalid(problem, NULL, "expected a whole number from %" PRId64 " to %" PRId64, least, most);
+}
+
+static int read_boolean(struct json_reader *reader, bool *value, struct problem *problem)
+{
+    return json_reader_boolean(reader, value) ? 0 : member_mismatch(reader, "true or false", problem);
+}
+
+/* The members of a change, in whichever of its forms. */
+struct record {
+    const char *space, *id;
+    int64_t revision, position;
+    struct change change;
+};
+
+static int read_record_member(struct json_reader *reader, struct json_span name, struct arena *arena,
+                              struct record *record, struct problem *problem)
+{
+    if (json_span_is(name, "space"))
+        return member_read_text(reader, arena, &record->space, problem);
+    if (json_span_is(name, "id"))
+        return member_read_text(reader, arena, &record->id, problem);
+    if (json_span_is(name, "revision"))
+        return read_number(reader, 1, INT64_MAX, &record->revision, problem);
+    if (json_span_is(name, "position"))
+        return read_number(reader, 0, UINT32_MAX, &record->position, problem);
+    if (json_span_is(name, "expected"))
+        return read_number(reader, EXPECT_PRESENT, INT64_MAX, &record->change.expected, problem);
+    if (json_span_is(name, "deleted"))
+        return read_boolean(reader, &record->change.is_deletion, problem);
+    if (json_span_is(name, "memory"))
+        return note_read(reader, arena, &record->change.note, problem);
+    json_reader_skip(reader, NULL);
+    return 0;
+}
+
+static int read_record(struct json_reader *reader, struct arena *arena, struct change *change, struct problem *problem)
+{
+    struct record record = { .change.expected = EXPECT_ANYTHING };
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return member_mismatch(reader, "an object", problem);
+    for (struct json_span name; json_reader_member(reader, &name);)
+        if (read_record_member(reader, name, arena, &record, problem))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    if (record.change.is_deletion == (record.change.note.text != NULL))
+        return problem_invalid(problem, NULL, "expected either \"memory\" or \"deleted\": true");
+    *change = record.change;
+    change->note.space = record.space;
+    change->note.id = record.id;
+    change->note.revision = record.revision;
+    change->note.position = (uint32_t)record.position;
+    return 0;
+}
+
+static int read_change(struct json_reader *reader, struct batch *batch, struct problem *problem)
+{
+    struct change change = { 0 };
+    if (read_record(reader, &batch->arena, &change, problem))
+        return problem->status;
+    if (!wire_names_note(&change.note))
+        return problem_invalid(problem, NULL, "expected a valid \"space\" and \"id\"");
+    return batch_add(batch, &change, problem);
+}
+
+int wire_read_value(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem)
+{
+    struct json_reader reader = json_reader_of(json, length);
+    struct change change = { 0 };
+    if (json_reader_finish(&reader, read_record(&reader, arena, &change, problem), problem))
+        return problem->status;
+    if (change.is_deletion)
+        return problem_invalid(problem, NULL, "expected \"memory\"");
+    change.note.space = note->space;
+    change.note.id = note->id;
+    change.note.revision = note->revision;
+    *note = change.note;
+    return 0;
+}
+
+static int read_changes(struct json_reader *reader, struct batch *batch, struct problem *problem)
+{
+    if (!json_reader_enter(reader, JSON_KIND_ARRAY))
+        return member_mismatch(reader, "an array", problem);
+    while (json_reader_item(reader))
+        if (read_change(reader, batch, problem))
+            return problem_within(problem, "[%zu]", batch->count);
+    return 0;
+}
+
+static int read_history(struct json_reader *reader, struct page *page, struct problem *problem)
+{
+    const char *name;
+    if (member_read_text(reader, &page->batch.arena, &name, problem))
+        return problem->status;
+    if (!wire_is_history(name))
+        return problem_invalid(problem, NULL, "this is not the name of a history");
+    snprintf(page->reached.history, sizeof page->reached.history, "%s", name);
+    return 0;
+}
+
+static int read_page_member(struct json_reader *reader, struct json_span name, struct page *page,
+                            struct problem *problem)
+{
+    if (json_span_is(name, "changes"))
+        return read_changes(reader, &page->batch, problem);
+    if (json_span_is(name, "history"))
+        return read_history(reader, page, problem);
+    if (json_span_is(name, "revision"))
+        return read_number(reader, 0, INT64_MAX, &page->reached.revision, problem);
+    if (json_span_is(name, "latest"))
+        return read_number(reader, 0, INT64_MAX, &page->latest, problem);
+    if (json_span_is(name, "has_more"))
+        return read_boolean(reader, &page->has_more, problem);
+    json_reader_skip(reader, NULL);
+    return 0;
+}
+
+static int read_page(struct json_reader *reader, struct page *page, struct problem *problem)
+{
+    page->reached.revision = -1;
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return member_mismatch(reader, "an object", problem);
+    for (struct json_span name; json_reader_member(reader, &name);)
+        if (read_page_member(reader, name, page, problem))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    if (!*page->reached.history || page->reached.revision < 0)
+        return problem_invalid(problem, NULL, "expected \"history\" and \"revision\"");
+    for (size_t i = 0; i < page->batch.count; i++) {
+        int64_t revision = page->batch.changes[i].note.revision;
+        if (!revision || revision > page->reached.revision)
+            return problem_invalid(problem, "changes", "expected a revision up to that of the page in each");
+    }
+    return 0;
+}
+
+int wire_read_page(const char *json, size_t length, struct page *page, struct problem *problem)
+{
+    struct json_reader reader = json_reader_of(json, length);
+    return json_reader_finish(&reader, read_page(&reader, page, problem), problem);
+}
+
+static int read_line(const char *line, size_t length, struct batch *batch, struct problem *problem)
+{
+    struct json_reader reader = json_reader_of(line, length);
+    if (json_reader_finish(&reader, read_change(&reader, batch, problem), problem))
+        return problem->status;
+    const struct note *note = &batch->changes[batch->count - 1].note;
+    for (size_t i = 0; i < batch->count - 1; i++)
+        if (!strcmp(batch->changes[i].note.id, note->id) && !strcmp(batch->changes[i].note.space, note->space))
+            return problem_invalid(problem, "id", "a transaction changes each note once");
+    return 0;
+}
+
+int wire_read_transaction(const char *lines, size_t length, struct batch *batch, struct problem *problem)
+{
+    for (size_t at = 0, index = 0; at < length; index++) {
+        if (index == CHANGES_MAX)
+            return problem_set(problem, 413, "too_large", "a transaction has up to %d changes", CHANGES_MAX);
+        const char *end = memchr(lines + at, '\n', length - at);
+        size_t line_bytes = end ? (size_t)(end - lines) - at : length - at;
+        if (read_line(lines + at, line_bytes, batch, problem))
+            return problem_within(problem, "[%zu]", index);
+        at += line_bytes + 1;
+    }
+    return batch->count ? 0 : problem_invalid(problem, NULL, "expected one line of JSON for each change, found none");
+}

@@ -1,0 +1,37 @@
+/* wire.h - changes as JSON: in /v1/changes, and as values in etcd. docs/server/replication.md has the formats. */
+#ifndef SERVER_LOG_WIRE_H
+#define SERVER_LOG_WIRE_H
+
+#include "server/log/batch.h"
+
+/* Of a page or a transaction. It has room for CHANGES_MAX notes of which each byte needs an escape. */
+#define WIRE_BYTES_MAX ((size_t)96 << 20)
+
+/* Whether the space and the id are valid. */
+bool wire_names_note(const struct note *note);
+/* Whether this may be the name of a history: 1 to 63 of a-z, A-Z, 0-9, "." and "-". */
+bool wire_is_history(const char *name);
+
+/* What is read lies in the arena, or the batch. Each reader returns 400 for what it can't take. */
+
+/* A value in etcd. The note keeps its space, id and revision, which are those of the key. */
+void wire_write_value(struct buffer *buffer, const struct note *note);
+int wire_read_value(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem);
+
+/* The answer to GET /v1/changes. */
+struct page {
+    struct batch batch;
+    struct checkpoint reached;
+    int64_t latest;
+    bool has_more;
+};
+
+/* One item of a page's `changes`. */
+void wire_write_change(struct buffer *buffer, const struct change *change);
+int wire_read_page(const char *json, size_t length, struct page *page, struct problem *problem);
+
+/* The body of POST /v1/changes: 1 to CHANGES_MAX lines, each for another note. */
+void wire_write_transaction(struct buffer *buffer, const struct change *changes, size_t count);
+int wire_read_transaction(const char *lines, size_t length, struct batch *batch, struct problem *problem);
+
+#endif
