@@ -6,11 +6,12 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include <memories/version.h>
 
 #include "common/cleanup.h"
-#include "server/gateway/endpoint.h"
+#include "server/gateway/gateway.h"
 #include "server/main/sockets.h"
 
 #define EXIT_USAGE 2
@@ -209,6 +210,9 @@ static void check_addresses(const struct options *options)
         check_endpoint("--gateway-for", options->gateway_for.items[i]);
     if (options->upstream_name && !endpoint_is_host(options->upstream_name))
         wrong_usage("--upstream-name: expected the name of a host, found: %s", options->upstream_name);
+    if (options->health_path && !gateway_is_path(options->health_path))
+        wrong_usage("--health-path: expected / and then letters, digits and / - . _ ~, found: %s",
+                    options->health_path);
     if (!options_upstream(options))
         return;
     const char *option = options->primary ? "--primary" : "--etcd";
@@ -216,6 +220,8 @@ static void check_addresses(const struct options *options)
     if (!options->authority && !endpoint_is_loopback(&upstream))
         wrong_usage("%s: %s is not on loopback, so it needs TLS: give --gateway and --authority", option,
                     upstream.host);
+    if (options->authority && !options->upstream_name && upstream.family != AF_UNSPEC)
+        wrong_usage("%s: HAProxy compares only a certificate's names, not its addresses: give --upstream-name", option);
 }
 
 void options_parse(int count, char **arguments, struct options *options)

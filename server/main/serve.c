@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include <memories/version.h>
 
@@ -14,8 +15,12 @@
 #include "server/http/service.h"
 #include "server/main/credentials.h"
 #include "server/main/directories.h"
+#include "server/main/front.h"
 #include "server/main/routes.h"
 #include "server/main/sockets.h"
+
+#define IDLE_PAUSE_MS 3600000
+#define SOCKET_PATH_BYTES (SCRATCH_PATH_BYTES + 16)
 
 struct server {
     const struct options *options;
@@ -24,6 +29,10 @@ struct server {
     char *primary_token;
     int listener; /* on --listen and --port; -1 once the service has it */
     long port;
+    char haproxy[PATH_MAX]; /* empty without a gateway */
+    struct arena arena;
+    struct gateway *gateway;
+    int inner_listener; /* behind the gateway; -1 once the service has it */
     struct scratch scratch;
     struct api api;
     struct service *service;
@@ -35,9 +44,20 @@ static void block_signals(sigset_t *signals)
     sigemptyset(signals);
     sigaddset(signals, SIGTERM);
     sigaddset(signals, SIGINT);
+    sigaddset(signals, SIGCHLD);
     pthread_sigmask(SIG_BLOCK, signals, NULL);
+    signal(SIGCHLD, SIG_DFL);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN);
+}
+
+static void raise_open_files(void)
+{
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit))
+        return;
+    limit.rlim_cur = limit.rlim_max;
+    setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 /* NULL if the server can keep notes. */
@@ -47,6 +67,8 @@ static const char *what_is_missing(const struct server *server)
         return "the server has no token";
     if (!server->options->data && !options_upstream(server->options))
         return "the server has no data directory: give it --data";
+    if (server->options->gateway && !*server->haproxy)
+        return "HAProxy is not installed: apt-get install haproxy, and restart the server";
     return NULL;
 }
 
@@ -54,7 +76,9 @@ static int open_log(struct server *server, struct problem *problem)
 {
     const struct options *options = server->options;
     struct api *api = &server->api;
-    const char *address = options_upstream(options);
+    char tunnel[SOCKET_PATH_BYTES];
+    snprintf(tunnel, sizeof tunnel, "%s/" GATEWAY_TUNNEL_SOCKET, server->scratch.path);
+    const char *address = options->authority ? tunnel : options_upstream(options);
     if (options->etcd)
         return log_open_etcd(api->store, address, (int64_t)options->etcd_quota_mib << 20, &api->log, problem);
     if (!options->primary)
@@ -69,33 +93,68 @@ static const char *notes_parent(const struct server *server)
     return server->options->data ? server->options->data : server->scratch.path;
 }
 
-static int open_notes(struct server *server, struct problem *problem)
+static int open_store(struct server *server, struct problem *problem)
 {
     struct api *api = &server->api;
     enum store_role role = options_upstream(server->options) ? STORE_REPLICA : STORE_PRIMARY;
     char directory[PATH_MAX];
     if ((!api->data && scratch_ensure(&server->scratch, problem)) ||
-        data_find_store(notes_parent(server), directory, problem) ||
-        store_open(directory, role, &api->store, problem) || search_open(api->store, &api->search, problem))
+        data_find_store(notes_parent(server), directory, problem) || store_open(directory, role, &api->store, problem))
         return problem->status;
-    return open_log(server, problem);
+    return search_open(api->store, &api->search, problem);
+}
+
+static const struct route *const *served_tables(const struct server *server)
+{
+    static const struct route *const none[] = { NULL };
+    return server->api.missing ? none : route_tables;
+}
+
+static int start_gateway(struct server *server, struct problem *problem)
+{
+    struct gateway_settings settings;
+    if (scratch_ensure(&server->scratch, problem) ||
+        front_plan(server->options, served_tables(server), &server->arena, &settings, problem))
+        return problem->status;
+    settings.program = server->haproxy;
+    settings.directory = server->scratch.path;
+    settings.listener = server->listener;
+    settings.tokens = &server->tokens;
+    char path[SOCKET_PATH_BYTES];
+    snprintf(path, sizeof path, "%s/" GATEWAY_SERVICE_SOCKET, server->scratch.path);
+    if (!settings.server_count && socket_listen_at_path(path, &server->inner_listener, problem))
+        return problem->status;
+    return gateway_start(&settings, &server->gateway, problem);
 }
 
 static int start_service(struct server *server, struct problem *problem)
 {
-    static const struct route *const no_tables[] = { NULL };
     const struct service_settings settings = {
         .probes = health_routes,
-        .tables = server->api.missing ? no_tables : route_tables,
+        .tables = served_tables(server),
         .context = &server->api,
         .tokens = &server->tokens,
+        .is_behind_gateway = server->gateway,
         .takes_plain_tokens = server->options->plain,
         .spool = notes_parent(server),
         .timeout_ms = (int64_t)server->options->request_timeout_s * 1000,
     };
-    int listener = server->listener;
-    server->listener = -1;
+    int *owner = server->gateway ? &server->inner_listener : &server->listener, listener = *owner;
+    *owner = -1;
     return service_start(&settings, listener, &server->service, problem);
+}
+
+/* A server without notes needs its gateway only for TLS. */
+static int start_own_service(struct server *server, struct problem *problem)
+{
+    const struct options *options = server->options;
+    bool has_notes = !(server->api.missing = what_is_missing(server));
+    bool has_gateway = *server->haproxy && (has_notes || options->certificate || options->site_certificate);
+    if ((has_notes && open_store(server, problem)) || (has_gateway && start_gateway(server, problem)) ||
+        (has_notes && open_log(server, problem)))
+        return problem->status;
+    server->api.started_ms = monotonic_ms();
+    return start_service(server, problem);
 }
 
 static int start(struct server *server, struct problem *problem)
@@ -106,11 +165,14 @@ static int start(struct server *server, struct problem *problem)
     if (credentials_read_tokens(options, &server->tokens, problem) ||
         socket_listen(options->address, &server->port, &server->listener, problem))
         return problem->status;
-    server->api.missing = what_is_missing(server);
-    if (!server->api.missing && open_notes(server, problem))
-        return problem->status;
+    if ((options->gateway || options->gateway_for.count) && !gateway_find_program(server->haproxy))
+        *server->haproxy = '\0';
+    if (!options->gateway_for.count)
+        return start_own_service(server, problem);
+    if (!*server->haproxy)
+        return FAIL(problem, "--gateway-for needs HAProxy: apt-get install haproxy");
     server->api.started_ms = monotonic_ms();
-    return start_service(server, problem);
+    return start_gateway(server, problem);
 }
 
 static void announce(const struct server *server)
@@ -123,14 +185,17 @@ static void announce(const struct server *server)
         fprintf(stderr, "memories-server: keeps no notes, since %s\n", server->api.missing);
 }
 
-/* Waits for the signal to end, and meanwhile ends requests that take too long. */
-static int run(struct server *server, int *received)
+/* Waits for the signal to end, and meanwhile looks after slow clients and the gateway. */
+static int run(struct server *server, int *received, struct problem *problem)
 {
     for (;;) {
-        int64_t left_ms = service_enforce_deadlines(server->service);
+        int64_t left_ms = server->service ? service_enforce_deadlines(server->service) : IDLE_PAUSE_MS;
         struct timespec left = { .tv_sec = left_ms / 1000, .tv_nsec = left_ms % 1000 * 1000000 };
-        if ((*received = sigtimedwait(&server->signals, NULL, &left)) > 0)
+        *received = sigtimedwait(&server->signals, NULL, &left);
+        if (*received == SIGTERM || *received == SIGINT)
             return 0;
+        if (*received == SIGCHLD && server->gateway && gateway_supervise(server->gateway, problem))
+            return problem->status;
     }
 }
 
@@ -141,12 +206,15 @@ static void stop(struct server *server)
     log_interrupt(api->log);
     if (server->service)
         service_stop(server->service);
+    gateway_stop(server->gateway);
     log_close(api->log);
     if (api->search)
         search_close(api->search);
     if (api->store)
         store_close(api->store);
     cleanup_fd(&server->listener);
+    cleanup_fd(&server->inner_listener);
+    arena_clear(&server->arena);
     scratch_remove(&server->scratch);
     tokens_clear(&server->tokens);
     free(server->primary_token);
@@ -157,6 +225,7 @@ int serve(const struct options *options, struct problem *problem)
     struct server server = {
         .options = options,
         .listener = -1,
+        .inner_listener = -1,
         .port = options->port,
         .api = { .deployment = options->deployment,
                  .node = options->node,
@@ -164,10 +233,11 @@ int serve(const struct options *options, struct problem *problem)
                  .data = options->data },
     };
     block_signals(&server.signals);
+    raise_open_files();
     int received = 0, status = start(&server, problem);
     if (!status) {
         announce(&server);
-        status = run(&server, &received);
+        status = run(&server, &received, problem);
     }
     stop(&server);
     if (!status)

@@ -1,0 +1,35 @@
+/* configuration.h - the text of HAProxy's files, for its versions 2.6 to 3.0 */
+#ifndef SERVER_GATEWAY_CONFIGURATION_H
+#define SERVER_GATEWAY_CONFIGURATION_H
+
+#include "server/gateway/gateway.h"
+
+/* HAProxy runs in the gateway's directory and finds all files there under these names, so that no path of a user's has
+ * to be quoted. It looks for a key in the certificate's name with KEY_SUFFIX. */
+#define CONFIGURATION_FILE "haproxy.cfg"
+#define TOKENS_FILE "tokens.map"
+#define CERTIFICATE_FILE "certificate.pem"
+#define SITE_CERTIFICATE_FILE "site-certificate.pem"
+#define CLIENT_CERTIFICATE_FILE "client-certificate.pem"
+#define AUTHORITY_FILE "authority.pem"
+#define KEY_SUFFIX ".key"
+
+#define OPEN_FILES_MIN 128
+
+/* What the text depends on beside the settings. */
+struct circumstances {
+    int ready_listener; /* a socket on which HAProxy answers any request, once it runs */
+    unsigned threads;
+    unsigned long open_files; /* that a process may have; at least OPEN_FILES_MIN */
+    const char *hosts;        /* the text of /etc/hosts */
+};
+
+void configuration_write(struct buffer *text, const struct gateway_settings *settings,
+                         const struct circumstances *circumstances);
+
+/* policy.c: the rules of the frontend, the answers to HAProxy's own errors, and the file of tokens. */
+void policy_write_rules(struct buffer *text, const struct gateway_settings *settings);
+void policy_write_errors(struct buffer *text);
+void policy_write_tokens(struct buffer *text, const struct tokens *tokens);
+
+#endif

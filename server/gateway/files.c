@@ -1,0 +1,90 @@
+/* files.c - fills the gateway's directory with what HAProxy reads, see files.h */
+#include "server/gateway/files.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <stdio.h>
+#include <sys/resource.h>
+
+#include "common/cleanup.h"
+#include "server/base/failure.h"
+#include "server/gateway/configuration.h"
+
+#define THREADS_MAX 4
+
+static int write_file(int directory, const char *name, const struct buffer *text, struct problem *problem)
+{
+    if (text->failed)
+        return problem_no_memory(problem);
+    AUTO_FD int fd = openat(directory, name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    ssize_t written = 0;
+    for (size_t at = 0; fd >= 0 && written >= 0 && at < text->length; at += (size_t)written)
+        written = write(fd, text->data + at, text->length - at);
+    return fd < 0 || written < 0 ? FAIL(problem, "can't write the gateway's %s: %m", name) : 0;
+}
+
+static int link_files(int directory, const struct gateway_settings *settings, struct problem *problem)
+{
+    const struct {
+        const char *name, *path;
+    } links[] = {
+        { CERTIFICATE_FILE, settings->identity.certificate },
+        { CERTIFICATE_FILE KEY_SUFFIX, settings->identity.key },
+        { SITE_CERTIFICATE_FILE, settings->site.certificate },
+        { SITE_CERTIFICATE_FILE KEY_SUFFIX, settings->site.key },
+        { CLIENT_CERTIFICATE_FILE, settings->tunnel.client.certificate },
+        { CLIENT_CERTIFICATE_FILE KEY_SUFFIX, settings->tunnel.client.key },
+        { AUTHORITY_FILE, settings->tunnel.authority },
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(links); i++) {
+        if (!links[i].path)
+            continue;
+        AUTO_FREE char *target = realpath(links[i].path, NULL);
+        if (!target || access(target, R_OK))
+            return FAIL(problem, "can't read %s: %m", links[i].path);
+        if ((unlinkat(directory, links[i].name, 0) && errno != ENOENT) || symlinkat(target, directory, links[i].name))
+            return FAIL(problem, "can't link the gateway's %s: %m", links[i].name);
+    }
+    return 0;
+}
+
+static void read_hosts(struct buffer *hosts)
+{
+    char piece[4096];
+    AUTO_FD int fd = open("/etc/hosts", O_RDONLY | O_CLOEXEC);
+    for (ssize_t count; fd >= 0 && (count = read(fd, piece, sizeof piece)) > 0;)
+        buffer_add_bytes(hosts, piece, (size_t)count);
+}
+
+static unsigned count_threads(void)
+{
+    cpu_set_t processors;
+    int count = sched_getaffinity(0, sizeof processors, &processors) ? THREADS_MAX : CPU_COUNT(&processors);
+    return count < THREADS_MAX ? (unsigned)count : THREADS_MAX;
+}
+
+int files_prepare(const struct gateway_settings *settings, int ready_listener, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer hosts = { 0 };
+    AUTO_BUFFER struct buffer configuration = { 0 };
+    AUTO_BUFFER struct buffer tokens = { 0 };
+    AUTO_FD int directory = open(settings->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    struct rlimit open_files;
+    if (directory < 0 || getrlimit(RLIMIT_NOFILE, &open_files))
+        return FAIL(problem, "can't prepare %s for the gateway: %m", settings->directory);
+    if (open_files.rlim_max < OPEN_FILES_MIN)
+        return FAIL(problem, "the gateway needs %d open files: raise the limit (ulimit -Hn)", OPEN_FILES_MIN);
+    read_hosts(&hosts);
+    const struct circumstances circumstances = {
+        .ready_listener = ready_listener,
+        .threads = count_threads(),
+        .open_files = open_files.rlim_max,
+        .hosts = hosts.data ? hosts.data : "",
+    };
+    configuration_write(&configuration, settings, &circumstances);
+    policy_write_tokens(&tokens, settings->tokens);
+    if (link_files(directory, settings, problem) || write_file(directory, TOKENS_FILE, &tokens, problem))
+        return problem->status;
+    return write_file(directory, CONFIGURATION_FILE, &configuration, problem);
+}

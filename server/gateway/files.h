@@ -1,0 +1,10 @@
+/* files.h - fills the gateway's directory with what HAProxy reads */
+#ifndef SERVER_GATEWAY_FILES_H
+#define SERVER_GATEWAY_FILES_H
+
+#include "server/gateway/gateway.h"
+
+/* Replaces what is there. Certificates and keys are linked, not copied. */
+int files_prepare(const struct gateway_settings *settings, int ready_listener, struct problem *problem);
+
+#endif

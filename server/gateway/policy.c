@@ -1,0 +1,239 @@
+/* policy.c - which requests the gateway refuses, and in which words; see configuration.h */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/cleanup.h"
+#include "common/hex.h"
+#include "server/gateway/configuration.h"
+#include "server/http/error.h"
+
+#define BASIC_CHALLENGE "hdr WWW-Authenticate 'Basic realm=\"memories\"'"
+#define BEARER_CHALLENGE "hdr WWW-Authenticate 'Bearer realm=\"memories\"'"
+#define RATE_KEYS_MAX 16384
+
+/* The message stands in single quotes, so it must have none. */
+struct refusal {
+    int status;
+    const char *code, *message;
+    const char *headers; /* or NULL */
+};
+
+bool gateway_is_path(const char *text)
+{
+    return *text == '/' && !text[strspn(text, "/0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-._~")];
+}
+
+static void write_reply(struct buffer *text, const char *keyword, struct refusal refusal)
+{
+    struct problem problem;
+    problem_set(&problem, refusal.status, refusal.code, "%s", refusal.message);
+    buffer_printf(text, "    %s status %d content-type application/json string '", keyword, refusal.status);
+    error_write(text, &problem);
+    buffer_printf(text, "' hdr Cache-Control no-store %s", refusal.headers ? refusal.headers : "");
+}
+
+static void refuse_if(struct buffer *text, const char *condition, struct refusal refusal)
+{
+    write_reply(text, "http-request return", refusal);
+    buffer_printf(text, " if %s\n", condition);
+}
+
+/* HAProxy answers 503 only for a request that it has not sent to any server. */
+void policy_write_errors(struct buffer *text)
+{
+    static const struct refusal errors[] = {
+        { 400, "bad_request", "the request is not valid HTTP/1.1, or its head is too large", NULL },
+        { 408, "too_slow", "the request has not arrived in time", NULL },
+        { 413, "too_large", "this request may not have a body", NULL },
+        { 500, "internal_error", "the gateway has failed; try again", NULL },
+        { 502, "no_answer", "the server has closed the connection; a change may have been made, or not", NULL },
+        { 503, "unavailable", "the gateway has reached no server; nothing has changed; try again",
+          "hdr Retry-After 1 hdr Memories-Unsent 1" },
+        { 504, "no_answer", "the server has not answered in time; a change may have been made, or not", NULL },
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(errors); i++) {
+        write_reply(text, "http-error", errors[i]);
+        buffer_add(text, "\n");
+    }
+}
+
+/* Lines `SHA256 RIGHT:NAME OF THE RIGHT:SPACE`. */
+void policy_write_tokens(struct buffer *text, const struct tokens *tokens)
+{
+    buffer_add(text, "");
+    for (const struct token *token = tokens->items; token && token < tokens->items + tokens->count; token++) {
+        char digest[2 * TOKEN_DIGEST_BYTES + 1];
+        hex_write(token->digest, sizeof token->digest, digest);
+        buffer_printf(text, "%s %d:%s:%s\n", digest, token->right, right_name(token->right),
+                      *token->space ? token->space : "*");
+    }
+}
+
+static void write_rule(struct buffer *text, const struct gateway_rule *rule)
+{
+    int fixed = (int)strcspn(rule->path, "*");
+    buffer_printf(text, "    http-request set-var(txn.rule) str(%d:%" PRId64 ") if !ruled", rule->right,
+                  rule->body_bytes_max);
+    if (rule->method)
+        buffer_printf(text, " { method %s }", strcmp(rule->method, "GET") ? rule->method : "GET HEAD");
+    buffer_printf(text, " { var(txn.path) -m %s %.*s }\n", rule->path[fixed] ? "beg" : "str", fixed, rule->path);
+}
+
+/* Sets txn.needed and txn.bytes_max. Paths are compared as the service will see them: decoded. */
+static void write_classes(struct buffer *text, const struct gateway_settings *settings)
+{
+    buffer_printf(text,
+                  "    acl ruled var(txn.rule) -m found\n"
+                  "    acl guarded var(txn.needed) -m int ge %d\n"
+                  "    acl writes var(txn.needed) -m int ge %d\n"
+                  "    http-request set-var(txn.path) path,url_dec\n",
+                  RIGHT_READ, RIGHT_WRITE);
+    refuse_if(text, "!{ var(txn.path) -m beg / }",
+              (struct refusal){ 400, "invalid_value", "the path is not valid: write % as %25", NULL });
+    for (size_t i = 0; i < settings->rule_count; i++)
+        write_rule(text, &settings->rules[i]);
+    buffer_add(text, "    http-request set-var(txn.needed) var(txn.rule),field(1,:)\n"
+                     "    http-request set-var(txn.bytes_max) var(txn.rule),field(2,:)\n");
+}
+
+/* Nobody is asked for a password on a connection that would expose it. */
+static void write_exposure(struct buffer *text)
+{
+    buffer_add(text, "    acl private ssl_fc\n"
+                     "    acl private src 127.0.0.0/8 ::1\n");
+    refuse_if(text, "guarded !private has_token",
+              (struct refusal){ 403, "https_required",
+                                "tokens are not taken by plain HTTP from other machines: use https on the same port, "
+                                "and replace this token if others may have seen it",
+                                NULL });
+    refuse_if(text, "guarded !private",
+              (struct refusal){ 401, "missing_token", "send a token, and use https on the same port for it",
+                                BEARER_CHALLENGE });
+}
+
+/* Sets txn.key and txn.grant. The challenges are chosen as in server/http/admission.c. */
+static void write_authentication(struct buffer *text, const struct gateway_settings *settings)
+{
+    static const char unknown[] = "this token is not known here";
+    static const char missing[] = "send a token: as Authorization: Bearer TOKEN, or as the password of Basic";
+    buffer_add(text, "    acl has_token req.fhdr(authorization) -m found\n"
+                     "    acl known var(txn.grant) -m found\n"
+                     "    acl script req.fhdr(authorization) -i -m beg bearer\n"
+                     "    acl script req.fhdr(sec-fetch-mode) -m str cors no-cors same-origin\n");
+    if (!settings->takes_plain_tokens)
+        write_exposure(text);
+    buffer_add(text, "    http-request set-var(txn.key) http_auth_pass,sha2(256),hex,lower if guarded\n"
+                     "    http-request set-var(txn.key) http_auth_bearer,sha2(256),hex,lower if guarded\n"
+                     "    http-request set-var(txn.grant) var(txn.key),map(" TOKENS_FILE ")\n");
+    refuse_if(text, "guarded !has_token script", (struct refusal){ 401, "missing_token", missing, BEARER_CHALLENGE });
+    refuse_if(text, "guarded !has_token", (struct refusal){ 401, "missing_token", missing, BASIC_CHALLENGE });
+    refuse_if(text, "guarded !known script", (struct refusal){ 401, "invalid_token", unknown, BEARER_CHALLENGE });
+    refuse_if(text, "guarded !known", (struct refusal){ 401, "invalid_token", unknown, BASIC_CHALLENGE });
+}
+
+static void write_authorization(struct buffer *text)
+{
+    buffer_add(text, "    http-request set-var(txn.right) var(txn.grant),field(1,:)\n"
+                     "    http-request set-var(txn.space) var(txn.grant),field(3,:)\n");
+    for (enum right right = RIGHT_WRITE; right <= RIGHT_REPLICATE; right++) {
+        char condition[96], message[64];
+        snprintf(condition, sizeof condition, "{ var(txn.needed) -m int eq %d } { var(txn.right) -m int lt %d }", right,
+                 right);
+        snprintf(message, sizeof message, "this needs a token with the right %s", right_name(right));
+        refuse_if(text, condition, (struct refusal){ 403, "insufficient_right", message, NULL });
+    }
+    refuse_if(text,
+              "guarded !{ var(txn.space) -m str * } { url_param(space) -m found } "
+              "!{ url_param(space),url_dec,strcmp(txn.space) eq 0 }",
+              (struct refusal){ 403, "foreign_space", "this token is for another space", NULL });
+}
+
+static void refuse_rate(struct buffer *text, const char *condition, long rate, const char *what)
+{
+    char whole[96], message[128], headers[32];
+    snprintf(whole, sizeof whole, "%s ge %ld }", condition, rate);
+    snprintf(message, sizeof message, "more than %ld %s in %d seconds: wait, or raise the rate of the gateway", rate,
+             what, GATEWAY_RATE_PERIOD_S);
+    snprintf(headers, sizeof headers, "hdr Retry-After %d", GATEWAY_RATE_PERIOD_S);
+    refuse_if(text, whole, (struct refusal){ 429, "rate_limit_exceeded", message, headers });
+}
+
+/* Refused requests are not counted, so a client that keeps trying gets its share. One key leaves a quarter of the
+ * service's places to the others. */
+static void write_rates(struct buffer *text, const struct gateway_settings *settings)
+{
+    char crowded[64];
+    buffer_printf(text,
+                  "    stick-table type string len 64 size %d expire %ds store conn_cur,gpc0_rate(%ds),gpc1_rate(%ds)\n"
+                  "    http-request track-sc0 var(txn.key) if guarded !{ var(txn.right) -m int eq %d }\n",
+                  RATE_KEYS_MAX, 2 * GATEWAY_RATE_PERIOD_S, GATEWAY_RATE_PERIOD_S, GATEWAY_RATE_PERIOD_S,
+                  RIGHT_REPLICATE);
+    snprintf(crowded, sizeof crowded, "{ sc0_conn_cur gt %zu }",
+             (settings->server_count ? settings->server_count : 1) * settings->requests_max * 3 / 4);
+    refuse_if(text, crowded,
+              (struct refusal){ 429, "rate_limit_exceeded", "too many requests at one time: wait for their answers",
+                                "hdr Retry-After 1" });
+    refuse_rate(text, "{ sc0_gpc0_rate", settings->rate, "requests");
+    refuse_rate(text, "writes { sc0_gpc1_rate", settings->write_rate, "requests that write");
+    buffer_add(text, "    http-request sc-inc-gpc0(0)\n"
+                     "    http-request sc-inc-gpc1(0) if writes\n");
+}
+
+/* One refusal for each limit that occurs, so that its message can name it. */
+static void refuse_sizes(struct buffer *text, const struct gateway_settings *settings, const char *size)
+{
+    for (const struct gateway_rule *rule = settings->rules; rule < settings->rules + settings->rule_count; rule++) {
+        const struct gateway_rule *first = settings->rules;
+        while (first->body_bytes_max != rule->body_bytes_max)
+            first++;
+        if (first != rule)
+            continue;
+        char condition[128], message[96];
+        snprintf(condition, sizeof condition, "{ var(txn.bytes_max) -m int eq %" PRId64 " } { %s gt %" PRId64 " }",
+                 rule->body_bytes_max, size, rule->body_bytes_max);
+        snprintf(message, sizeof message, "the body has more than %" PRId64 " bytes: send less at a time",
+                 rule->body_bytes_max);
+        refuse_if(text, condition, (struct refusal){ 413, "too_large", message, NULL });
+    }
+}
+
+/* A request waits here until its body is whole or fills a buffer, so that a slow one takes no place of the service.
+ * Chunks beyond that buffer are for the service to count. */
+static void write_sizes(struct buffer *text, const struct gateway_settings *settings)
+{
+    refuse_sizes(text, settings, "req.hdr_val(content-length)");
+    buffer_printf(text, "    http-request wait-for-body time %lds if ruled\n", settings->timeout_s);
+    refuse_sizes(text, settings, "req.body_len");
+}
+
+/* Another service learns what the token may do, and not the token. */
+static void write_forwarding(struct buffer *text, const struct gateway_settings *settings)
+{
+    buffer_add(text, "    http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]\n");
+    if (!settings->server_count)
+        return;
+    buffer_add(text, "    http-request set-header X-Forwarded-For %[src]\n"
+                     "    http-request del-header Forwarded\n"
+                     "    http-request del-header X-Forwarded-Host\n"
+                     "    http-request del-header Memories-Right\n"
+                     "    http-request del-header Memories-Space\n");
+    if (settings->tokens->count)
+        buffer_add(text, "    http-request del-header Authorization\n"
+                         "    http-request set-header Memories-Right %[var(txn.grant),field(2,:)] if known\n"
+                         "    http-request set-header Memories-Space %[var(txn.space)] if known\n");
+}
+
+void policy_write_rules(struct buffer *text, const struct gateway_settings *settings)
+{
+    write_classes(text, settings);
+    if (settings->tokens->count) {
+        write_authentication(text, settings);
+        write_authorization(text);
+    } else {
+        buffer_add(text, "    http-request set-var(txn.key) src\n");
+    }
+    write_rates(text, settings);
+    write_sizes(text, settings);
+    write_forwarding(text, settings);
+}
