@@ -1,5 +1,4 @@
 server_main_sources =
-server_main_sources += %D%/absent.c
 server_main_sources += %D%/credentials.c
 server_main_sources += %D%/credentials.h
 server_main_sources += %D%/directories.c

@@ -5,6 +5,6 @@
 #include "server/http/request.h"
 
 /* Without health_routes. The last one is NULL. */
-extern const struct route *route_tables[];
+extern const struct route *const route_tables[];
 
 #endif
