@@ -1,18 +1,10 @@
-/*
- * snapshot.c - copies a store that a server may be using, see store.h
- *
- * The copy is made under another name and renamed when it is complete, since half a copy could be taken for a store.
- */
+/* snapshot.c - copies a store that a server may be using, see store.h */
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #include "common/cleanup.h"
 #include "server/store/files.h"
-
-#define PARTIAL_SUFFIX ".partial"
 
 static int copy_pages(struct database *source, const char *path, struct problem *problem)
 {
@@ -51,36 +43,20 @@ static int fill_directory(struct database *source, const struct stat *owner, int
     return hand_over(file, owner) || hand_over(directory, owner) ? files_problem(problem, "write", path) : 0;
 }
 
-static void remove_partial(const char *partial)
-{
-    AUTO_FD int directory = open(partial, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    if (directory >= 0)
-        unlinkat(directory, DATABASE_FILE, 0);
-    rmdir(partial);
-}
-
 static int write_copy(struct database *source, const struct stat *owner, const char *target, struct problem *problem)
 {
-    size_t length = strlen(target);
-    while (length > 1 && target[length - 1] == '/')
-        length--;
-    AUTO_BUFFER struct buffer name = { 0 };
-    buffer_add_bytes(&name, target, length);
-    buffer_add(&name, PARTIAL_SUFFIX);
-    if (name.failed)
-        return problem_no_memory(problem);
-
-    const char *partial = name.data;
-    remove_partial(partial); /* of a snapshot that was killed */
-    if (mkdir(partial, 0700))
-        return files_problem(problem, "create the directory", partial);
-    AUTO_FD int directory = open(partial, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    int status = directory < 0 ? files_problem(problem, "open the directory", partial)
-                               : fill_directory(source, owner, directory, partial, problem);
-    if (!status && (rename(partial, target) || files_sync_parent(directory)))
-        status = files_problem(problem, "create the directory", target);
-    if (status)
-        remove_partial(partial);
+    if (mkdir(target, 0700))
+        return files_problem(problem, "create the directory", target);
+    AUTO_FD int directory = open(target, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (directory < 0)
+        return files_problem(problem, "open the directory", target);
+    int status = fill_directory(source, owner, directory, target, problem);
+    if (!status && files_sync_parent(directory))
+        status = files_problem(problem, "sync the directory above", target);
+    if (status) {
+        unlinkat(directory, DATABASE_FILE, 0);
+        rmdir(target);
+    }
     return status;
 }
 

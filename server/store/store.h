@@ -120,7 +120,8 @@ struct store_figures store_figures(struct store *store);
 /* ---- Copying ---- */
 
 /* Copies the store in `directory`, which a server may be using, as it is at one revision. The copy is a store in the
- * directory `target`, which is created; it is on disk when this returns. */
+ * directory `target`, which is created; it is on disk when this returns. A process that is killed leaves a part of it,
+ * so give it the name by which it is found only afterwards. */
 int store_snapshot(const char *directory, const char *target, struct problem *problem);
 
 #endif
