@@ -88,3 +88,18 @@ tests_fuzz_fuzz_gcp_failure_CFLAGS = $(fuzz_cflags) $(CURL_CFLAGS)
 tests_fuzz_fuzz_gcp_failure_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_gcp_failure_LDADD = $(fuzz_gcp_libs)
 endif
+
+# The terms of the server's search
+EXTRA_DIST += tests/fuzz/corpus-words
+check_PROGRAMS += tests/fuzz/replay_words
+tests_fuzz_replay_words_SOURCES = tests/fuzz/fuzz_words.c tests/fuzz/replay.c
+tests_fuzz_replay_words_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-words"'
+tests_fuzz_replay_words_CFLAGS = $(server_cflags)
+tests_fuzz_replay_words_LDADD = $(server_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_words
+tests_fuzz_fuzz_words_SOURCES = tests/fuzz/fuzz_words.c
+tests_fuzz_fuzz_words_CFLAGS = $(server_cflags)
+tests_fuzz_fuzz_words_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_words_LDADD = $(server_libs)
+endif

@@ -7,6 +7,9 @@ EXTRA_DIST += %D%/harness.py
 # Durability
 
 # The quality of search
+sanitized_tests += %D%/search.sh
+plain_tests += %D%/recall.sh
+EXTRA_DIST += %D%/recall.py %D%/search.py
 
 # Replicas
 

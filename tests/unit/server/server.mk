@@ -9,6 +9,11 @@ check_PROGRAMS += %D%/test_memories_server
 # server/store
 
 # server/search
+check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_words
+%C%_search_test_codes_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_search_test_search_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_search_test_words_LDADD = $(server_libs) $(CHECK_LIBS)
+EXTRA_DIST += %D%/search/support.h
 
 # server/log
 

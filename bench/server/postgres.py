@@ -1,0 +1,126 @@
+"""PostgreSQL with pgvector and PostGIS as a contender: exact, in one session, by a socket in its own directory."""
+import json
+import os
+import shutil
+import struct
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+from contender import LIMIT, Contender, Hits, rfc3339
+from workload import DIMENSIONS, Note, Query, as_numbers
+
+SKIPPED = 77
+EPOCH_S = 946684800  # of its timestamps
+SETTINGS = ["listen_addresses=", "shared_buffers=512MB", "maintenance_work_mem=512MB", "max_wal_size=16GB", "jit=off",
+            "checkpoint_timeout=1d", "autovacuum=off", "max_parallel_workers_per_gather=0",
+            "max_parallel_maintenance_workers=0", "lc_messages=C"]
+
+# Rows are kept whole and uncompressed, and indexes are built after the load: both are faster than the default.
+TABLE = f"""
+    CREATE EXTENSION IF NOT EXISTS vector; CREATE EXTENSION IF NOT EXISTS postgis;
+    CREATE TABLE IF NOT EXISTS note(id text, text text, place geometry(Point, 4326), time timestamptz, tags jsonb,
+        vector vector({DIMENSIONS}), words tsvector GENERATED ALWAYS AS (to_tsvector('english', text)) STORED)
+        WITH (toast_tuple_target = 8160);"""
+INDEXES = """
+    ALTER TABLE note ADD PRIMARY KEY (id); CREATE INDEX ON note USING gin(words);
+    CREATE INDEX ON note USING gist(place); CREATE INDEX ON note(time);
+    CREATE INDEX ON note USING gin(tags jsonb_path_ops); ANALYZE note;"""
+VERSIONS = """SELECT 'PostgreSQL ' || split_part(version(), ' ', 2) UNION ALL
+    SELECT extname || ' ' || extversion FROM pg_extension WHERE extname <> 'plpgsql';"""
+
+
+def quote(text: str) -> str:
+    return "'" + text.replace("'", "''") + "'"
+
+
+def text_row(note: Note) -> bytes:
+    text = note.text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t")
+    return "\t".join([note.id, text, f"SRID=4326;POINT({note.longitude} {note.latitude})", rfc3339(note.time_s),
+                      json.dumps({"kind": note.tag}), as_numbers(note.pieces)]).encode() + b"\n"
+
+
+def binary_row(note: Note) -> bytes:
+    fields = [note.id.encode(), note.text.encode(),
+              struct.pack("<BIIdd", 1, 0x20000001, 4326, note.longitude, note.latitude),  # EWKB
+              struct.pack(">q", (note.time_s - EPOCH_S) * 1000000), b"\1" + json.dumps({"kind": note.tag}).encode(),
+              struct.pack(">hh", DIMENSIONS, 0) + b"".join(piece.big_endian for piece in note.pieces)]
+    return struct.pack(">h", len(fields)) + b"".join(struct.pack(">i", len(field)) + field for field in fields)
+
+
+def skip(reason: str) -> None:
+    print("skipped:", reason)
+    raise SystemExit(SKIPPED)
+
+
+class Postgres(Contender):
+    def __init__(self, directory: Path) -> None:
+        if not shutil.which("initdb"):
+            skip("PostgreSQL is not in PATH; set POSTGRES_BIN to the directory of its initdb")
+        super().__init__(directory)
+        self.session: subprocess.Popen[str] | None = None
+        self.user = "nobody" if os.geteuid() == 0 else None  # it refuses to run as root
+        if self.user:
+            shutil.chown(directory, self.user)
+        directory.chmod(0o700)
+        subprocess.run(["initdb", "-D", "data", "-A", "trust", "-U", "bench", "-E", "UTF8", "--locale=C", "--no-sync"],
+                       cwd=directory, user=self.user, stdout=subprocess.DEVNULL, check=True)
+
+    def start(self) -> None:
+        with self.log.open("w") as log:
+            self.process = subprocess.Popen(
+                ["postgres", "-D", "data", "-k", self.directory, *(f"--{setting}" for setting in SETTINGS)],
+                cwd=self.directory, user=self.user, stderr=log)
+        self.await_log(lambda log: "ready to accept connections" in log)
+        self.session = subprocess.Popen(
+            ["psql", "-XqAt", "-v", "ON_ERROR_STOP=1", "-h", self.directory, "-U", "bench", "postgres"],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        if len(self.run("SELECT name FROM pg_available_extensions WHERE name IN ('vector', 'postgis');")) != 2:
+            skip("this PostgreSQL lacks pgvector or PostGIS")
+        self.run("SET client_min_messages = warning;" + TABLE)
+
+    def stop(self) -> None:
+        if self.session:
+            self.session.communicate()
+        self.session = None
+        super().stop()
+
+    def run(self, statements: str) -> list[str]:
+        assert self.session and self.session.stdin and self.session.stdout
+        print(statements, "\\echo .", sep="\n", file=self.session.stdin, flush=True)
+        rows: list[str] = []
+        for line in self.session.stdout:
+            if line == ".\n":
+                return rows
+            rows.append(line.rstrip("\n"))
+        raise SystemExit("psql has ended")
+
+    def versions(self) -> str:
+        return ", ".join(self.run(VERSIONS))
+
+    def write_input(self, notes: Iterator[Note], is_binary: bool) -> None:
+        with self.input.open("wb") as file:
+            file.write(b"PGCOPY\n\xff\r\n\0" + bytes(8) if is_binary else b"")
+            file.writelines(map(binary_row if is_binary else text_row, notes))
+            file.write(b"\xff\xff" if is_binary else b"")
+
+    def load(self, is_binary: bool) -> None:
+        self.run(f"\\copy note FROM {quote(str(self.input))} (FORMAT {'binary' if is_binary else 'text'})\n{INDEXES}")
+
+    def search(self, query: Query) -> Hits:
+        conditions = ["true"]
+        if query.box:
+            conditions.append(f"ST_Intersects(place, ST_MakeEnvelope({', '.join(map(str, query.box))}, 4326))")
+        if query.period_s:
+            conditions.append("time BETWEEN '{}' AND '{}'".format(*map(rfc3339, query.period_s)))
+        if query.tag:
+            conditions.append(f"tags @> '{json.dumps({'kind': query.tag})}'")
+        if query.text:  # any of the words, as the other server takes them
+            words = self.run(f"SELECT replace(plainto_tsquery('english', {quote(query.text)})::text, '&', '|');")[0]
+            conditions.append(f"words @@ {quote(words)}::tsquery")
+            score = f"ts_rank(words, {quote(words)}::tsquery)"
+        else:
+            score = f"1 - (vector <=> '{query.vector}')"
+        rows = self.run(f"SELECT id, {score} AS score, to_json(text), time, tags FROM note"
+                        f" WHERE {' AND '.join(conditions)} ORDER BY score DESC LIMIT {LIMIT};")
+        return [(row.split("|")[0], float(row.split("|")[1])) for row in rows]
