@@ -15,6 +15,7 @@
 #define PAGE_TIMEOUT_MS 60000
 /* A watch does not tell that its member hangs. */
 #define CHECK_INTERVAL_MS 2000
+#define STALLED_CHECKS_MAX 15
 #define BATCH_CHANGES 1000
 
 /* ---- Keys and values ---- */
@@ -182,7 +183,8 @@ struct watch {
     struct etcd *etcd;
     struct etcd_present present; /* at the last check */
     bool is_of_all_keys;
-    bool is_over; /* another one has to take its place */
+    bool is_over;       /* another one has to take its place */
+    int stalled_checks; /* since the last message: those that have found the store behind */
 
     struct checkpoint reached;
     struct batch batch;
@@ -246,6 +248,7 @@ static int take_message(struct watch *watch, const char *line, size_t length, st
         return problem_set(problem, 503, "unavailable", "etcd has ended the watch: %s", reason ? reason : "");
     if (json_get_bool(message, "created", false))
         follower_is_in_touch(&watch->etcd->follower, etcd_needed_revision(&watch->present));
+    watch->stalled_checks = 0;
     json_object *events = json_get_array(message, "events");
     for (size_t i = 0; i < json_count(events); i++)
         if (take_event(watch, json_object_array_get_idx(events, i), problem))
@@ -258,9 +261,11 @@ static int check(struct watch *watch, struct problem *problem)
     struct etcd *etcd = watch->etcd;
     /* If the store has all that the last check found, the revisions up to then were those of other keys. The next watch
      * needs none of them, so their compaction does no harm. */
-    if (watch->reached.revision >= etcd_needed_revision(&watch->present) &&
-        watch->present.revision > etcd->watch_revision)
+    bool is_behind = watch->reached.revision < etcd_needed_revision(&watch->present);
+    if (!is_behind && watch->present.revision > etcd->watch_revision)
         etcd->watch_revision = watch->present.revision;
+    if (is_behind && ++watch->stalled_checks > STALLED_CHECKS_MAX)
+        return problem_set(problem, 503, "unavailable", "etcd has changes, but its watch does not send them");
     int status = etcd_ask_present(etcd, monotonic_ms() + ETCD_TIMEOUT_MS, &watch->present, problem);
     if (status)
         return status;

@@ -42,18 +42,22 @@ static void take_failure(struct follower *follower, const struct problem *proble
 static void *run(void *argument)
 {
     struct follower *follower = argument;
+    int64_t pause_ms = PAUSE_MIN_MS;
     pthread_mutex_lock(&follower->mutex);
     while (!follower->is_stopping) {
         struct problem problem;
         pthread_mutex_unlock(&follower->mutex);
+        int64_t began_ms = monotonic_ms();
         int status = follower->follow(follower, &problem);
         pthread_mutex_lock(&follower->mutex);
+        if (!status || monotonic_ms() - began_ms > PAUSE_MAX_MS)
+            pause_ms = PAUSE_MIN_MS;
         if (!status || follower->is_stopping)
             continue;
         take_failure(follower, &problem);
-        for (int64_t until_ms = monotonic_ms() + follower->pause_ms; wait_for_change(follower, until_ms);)
+        for (int64_t until_ms = monotonic_ms() + pause_ms; wait_for_change(follower, until_ms);)
             continue;
-        follower->pause_ms = follower->pause_ms < PAUSE_MAX_MS / 2 ? 2 * follower->pause_ms : PAUSE_MAX_MS;
+        pause_ms = pause_ms < PAUSE_MAX_MS / 2 ? 2 * pause_ms : PAUSE_MAX_MS;
     }
     pthread_mutex_unlock(&follower->mutex);
     return NULL;
@@ -75,7 +79,6 @@ int follower_start(struct follower *follower, const char *address, const char *h
     if (checkpoint_is_partial(&follower->reached))
         follower->reached.revision = 0;
     store_refuse_reads_while_loading(follower->log.store);
-    follower->pause_ms = PAUSE_MIN_MS;
     pthread_mutex_init(&follower->mutex, NULL);
     condition_init(&follower->changed);
     int error = pthread_create(&follower->thread, NULL, run, follower);
@@ -126,7 +129,6 @@ void follower_is_in_touch(struct follower *follower, int64_t latest)
         fprintf(stderr, "memories-server: following %s again\n", follower->name);
     follower->is_in_touch = true;
     follower->failing_since_ms = 0;
-    follower->pause_ms = PAUSE_MIN_MS;
     follower->latest = latest;
     pthread_cond_broadcast(&follower->changed);
     pthread_mutex_unlock(&follower->mutex);

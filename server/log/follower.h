@@ -28,7 +28,6 @@ struct follower {
     int64_t latest;            /* the newest revision that the log has told of */
     bool is_in_touch;
     int64_t failing_since_ms; /* 0: it is not failing */
-    int64_t pause_ms;
     struct problem failure;
 };
 

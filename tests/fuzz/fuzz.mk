@@ -50,6 +50,14 @@ tests_fuzz_replay_gcp_failure_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-gcp_fa
 tests_fuzz_replay_gcp_failure_CFLAGS = $(fuzz_cflags) $(CURL_CFLAGS)
 tests_fuzz_replay_gcp_failure_LDADD = $(fuzz_gcp_libs)
 
+# What a server reads from its primary or from etcd
+EXTRA_DIST += tests/fuzz/corpus-server_log
+check_PROGRAMS += tests/fuzz/replay_server_log
+tests_fuzz_replay_server_log_SOURCES = tests/fuzz/fuzz_server_log.c tests/fuzz/replay.c
+tests_fuzz_replay_server_log_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-server_log"'
+tests_fuzz_replay_server_log_CFLAGS = $(fuzz_cflags)
+tests_fuzz_replay_server_log_LDADD = $(server_libs)
+
 if FUZZING
 fuzz_programs = tests/fuzz/fuzz_config tests/fuzz/fuzz_metadata tests/fuzz/fuzz_schema tests/fuzz/fuzz_ini \
 	tests/fuzz/fuzz_gcp_url tests/fuzz/fuzz_gcp_credentials tests/fuzz/fuzz_gcp_failure tests/fuzz/fuzz_tar
@@ -67,6 +75,11 @@ tests_fuzz_fuzz_schema_SOURCES = tests/fuzz/fuzz_schema.c
 tests_fuzz_fuzz_schema_CFLAGS = $(fuzz_cflags)
 tests_fuzz_fuzz_schema_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_schema_LDADD = $(fuzz_libs)
+fuzz_programs += tests/fuzz/fuzz_server_log
+tests_fuzz_fuzz_server_log_SOURCES = tests/fuzz/fuzz_server_log.c
+tests_fuzz_fuzz_server_log_CFLAGS = $(fuzz_cflags)
+tests_fuzz_fuzz_server_log_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_server_log_LDADD = $(server_libs)
 tests_fuzz_fuzz_ini_SOURCES = tests/fuzz/fuzz_ini.c
 tests_fuzz_fuzz_ini_CFLAGS = $(fuzz_cflags)
 tests_fuzz_fuzz_ini_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)

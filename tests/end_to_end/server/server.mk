@@ -12,6 +12,8 @@ plain_tests += %D%/recall.sh
 EXTRA_DIST += %D%/recall.py %D%/search.py
 
 # Replicas
+sanitized_tests += %D%/etcd.sh %D%/linearizable.sh %D%/replicas.sh
+EXTRA_DIST += %D%/etcd.py %D%/etcd_cluster.py %D%/following.py %D%/linearizability.py %D%/linearizable.py %D%/replicas.py
 
 # Other people's clients
 

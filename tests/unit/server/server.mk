@@ -16,6 +16,10 @@ check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_w
 EXTRA_DIST += %D%/search/support.h
 
 # server/log
+check_PROGRAMS += %D%/log/test_client %D%/log/test_reply %D%/log/test_wire
+%C%_log_test_client_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_log_test_reply_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_log_test_wire_LDADD = $(server_libs) $(CHECK_LIBS)
 
 # Each file here finds the headers of the server's libraries.
 %D%/%.o: AM_CFLAGS += $(MICROHTTPD_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS)
