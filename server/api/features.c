@@ -1,6 +1,5 @@
 /*
- * features.c - OGC API Features, Part 1 (OGC 17-069r4), below /ogc: the service, and what all collections have in
- * common
+ * features.c - OGC API Features, Part 1 (OGC 17-069r4), below /ogc: the service, and what all collections share
  *
  * All links are absolute: at a relative one, GDAL and QGIS stop without a word.
  */
@@ -103,7 +102,7 @@ static int add_collection(struct request *request, const struct collection *coll
     buffer_add(answer, ",\"links\":[");
     add_link(request, "self", JSON_MEDIA_TYPE, collection, "");
     add_link(request, "items", GEOJSON_MEDIA_TYPE, collection, ITEMS_PATH);
-    add_link(request, "describedby", SCHEMA_MEDIA_TYPE, collection, SCHEMA_PATH);
+    add_link(request, "describedBy", SCHEMA_MEDIA_TYPE, collection, SCHEMA_PATH); /* GDAL 3.6 needs the capital */
     buffer_add(answer, "]}");
     return 0;
 }

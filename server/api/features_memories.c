@@ -44,10 +44,11 @@ static int find_extent(struct request *request, struct summary *extent)
 static int add_fields(struct request *request)
 {
     struct table table;
-    int status = open_table(request, &table);
-    if (!status)
-        feature_write_flat_schema(&request->answer, table.tag_names, table.tag_name_count);
-    return status;
+    struct summary extent;
+    if (open_table(request, &table) || find_extent(request, &extent))
+        return request->problem.status;
+    feature_write_flat_schema(&request->answer, table.tag_names, table.tag_name_count, !extent.has_spans);
+    return 0;
 }
 
 static int add_members(const struct note *note, void *context, struct problem *problem)

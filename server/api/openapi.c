@@ -1,5 +1,4 @@
-/* openapi.c - /openapi.json, the description of all routes. Tests hold that file against the routes and their answers.
- */
+/* openapi.c - /openapi.json, the description of all routes. Tests hold it against the routes and their answers. */
 #include <string.h>
 
 #include "server/api/api.h"

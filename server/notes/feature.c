@@ -10,7 +10,8 @@
 #include "server/notes/vector.h"
 
 #define TAG_PREFIX "tag."
-#define STRING_OR_NULL "{\"type\":[\"string\",\"null\"]}"
+/* In OpenAPI's way: GDAL knows no list of types. */
+#define STRING_OR_NULL "\"type\":\"string\",\"nullable\":true"
 
 enum { ID, TEXT, TIME, TAGS, VECTOR, MODEL, REVISION, PROPERTY_COUNT };
 static const char *const property_names[PROPERTY_COUNT] = {
@@ -219,12 +220,18 @@ void feature_write_flat_members(struct buffer *buffer, const struct note *note, 
     buffer_add(buffer, "}");
 }
 
-void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count)
+/* For GDAL's sake "id" and names with a slash are left out. It would have the one twice, and take the others for paths;
+ * it finds both in the features. */
+void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count,
+                               bool has_only_instants)
 {
-    buffer_add(buffer, "\"id\":{\"type\":\"string\"},\"text\":{\"type\":\"string\"},\"time\":" STRING_OR_NULL
-                       ",\"revision\":{\"type\":\"integer\"}");
+    buffer_printf(buffer, "\"text\":{\"type\":\"string\"},\"time\":{" STRING_OR_NULL "%s},",
+                  has_only_instants ? ",\"format\":\"date-time\"" : "");
+    buffer_add(buffer, "\"revision\":{\"type\":\"integer\"}");
     for (size_t i = 0; i < tag_name_count; i++) {
+        if (strchr(tag_names[i], '/'))
+            continue;
         write_field_name(buffer, tag_names[i]);
-        buffer_add(buffer, STRING_OR_NULL);
+        buffer_add(buffer, "{" STRING_OR_NULL "}");
     }
 }

@@ -19,6 +19,7 @@ void feature_write_flat_members(struct buffer *buffer, const struct note *note, 
                                 size_t tag_name_count);
 
 /* The names of those properties with their JSON Schemas, as the members of an object. */
-void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count);
+void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count,
+                               bool has_only_instants);
 
 #endif

@@ -165,9 +165,12 @@ static void extend_by_space(struct database *database, int64_t space, struct sum
     if (database_step(database, row) && sqlite3_column_type(row, 0) != SQLITE_NULL)
         extend_box(summary, (struct box){ sqlite3_column_double(row, 0), sqlite3_column_double(row, 1),
                                           sqlite3_column_double(row, 2), sqlite3_column_double(row, 3) });
-    row = database_query(database, "SELECT min(begins), max(ends) FROM period WHERE space = ?", "i", space);
-    if (database_step(database, row) && sqlite3_column_type(row, 0) != SQLITE_NULL)
-        extend_period(summary, (struct period){ sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1) });
+    row = database_query(database, "SELECT min(begins), max(ends), max(ends > begins) FROM period WHERE space = ?", "i",
+                         space);
+    if (!database_step(database, row) || sqlite3_column_type(row, 0) == SQLITE_NULL)
+        return;
+    extend_period(summary, (struct period){ sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1) });
+    summary->has_spans = sqlite3_column_int(row, 2);
 }
 
 static void extend_by_note(struct database *database, int64_t number, struct summary *summary)
@@ -181,6 +184,7 @@ static void extend_by_note(struct database *database, int64_t number, struct sum
         extend_box(summary, bounds[i]);
     if (note.time)
         extend_period(summary, note.period);
+    summary->has_spans |= note.time && note.period.ends_us > note.period.begins_us;
 }
 
 int store_summarize(struct store *store, const struct filter *filter, bool with_extent, struct summary *summary,

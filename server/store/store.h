@@ -99,6 +99,7 @@ int store_list(struct store *store, struct listing *listing, note_taker *take, v
 struct summary {
     int64_t count;
     bool has_box, has_period;
+    bool has_spans; /* some note's time is more than an instant */
     struct box box; /* it does not cross 180° */
     struct period period;
 };
