@@ -11,7 +11,7 @@ trap 'rm -rf "$work"' EXIT
 failed=0
 
 find . -name build -prune -o -name build-aux -prune -o -name autom4te.cache -prune -o -name .git -prune -o \
-    -type f ! -name 'configure*' -print | sed 's,^\./,,' | LC_ALL=C sort >"$work/all"
+    -name node_modules -prune -o -type f ! -name 'configure*' -print | sed 's,^\./,,' | LC_ALL=C sort >"$work/all"
 
 # lint TOOL COMMAND… - runs the command with the files on standard input that the tool has to pass; fails when one does not
 lint() {

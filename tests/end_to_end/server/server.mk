@@ -16,6 +16,11 @@ sanitized_tests += %D%/etcd.sh %D%/linearizable.sh %D%/replicas.sh
 EXTRA_DIST += %D%/etcd.py %D%/etcd_cluster.py %D%/following.py %D%/linearizability.py %D%/linearizable.py %D%/replicas.py
 
 # Other people's clients
+sanitized_tests += %D%/mcp.sh %D%/ogc.sh %D%/openapi.sh
+plain_tests += %D%/manual.sh %D%/mcp_sdk.sh %D%/ogc_clients.sh %D%/promtool.sh
+EXTRA_DIST += %D%/client_tools.py %D%/manual.py %D%/mcp.py %D%/mcp_sdk.py %D%/ogc.py %D%/ogc_clients.py %D%/openapi.py \
+	%D%/promtool.py %D%/clients/find.sh %D%/clients/mcp_sdk.mjs %D%/clients/owslib_reader.py %D%/clients/package.json \
+	%D%/clients/package-lock.json %D%/clients/validate.mjs
 
 # The page
 

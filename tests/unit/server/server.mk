@@ -21,5 +21,11 @@ check_PROGRAMS += %D%/log/test_client %D%/log/test_reply %D%/log/test_wire
 %C%_log_test_reply_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_log_test_wire_LDADD = $(server_libs) $(CHECK_LIBS)
 
+# server/api
+check_PROGRAMS += %D%/api/test_openapi
+%C%_api_test_openapi_SOURCES = %D%/api/test_openapi.c server/main/routes.c
+%C%_api_test_openapi_CFLAGS = $(server_cflags) $(CHECK_CFLAGS)
+%C%_api_test_openapi_LDADD = $(server_libs) $(CHECK_LIBS)
+
 # Each file here finds the headers of the server's libraries.
 %D%/%.o: AM_CFLAGS += $(MICROHTTPD_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS)

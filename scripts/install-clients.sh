@@ -1,0 +1,31 @@
+#!/bin/sh
+# install-clients.sh DIRECTORY - puts other people's clients of memories-server there, for the tests; run-tests.sh calls it
+#
+# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, and promtool. What can't be installed is no
+# failure: the tests that need it are skipped. They look in $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build.
+set -eu
+[ $# -eq 1 ] || { echo "usage: $0 DIRECTORY" >&2; exit 2; }
+pinned=$(cd "$(dirname "$0")/../tests/end_to_end/server/clients" && pwd)
+mkdir -p "$1"
+cd "$1"
+trap 'rm -rf download' EXIT
+
+install_npm_packages() {
+    [ -d node_modules ] && cmp -s "$pinned/package-lock.json" package-lock.json && return
+    rm -rf download node_modules && mkdir download && cp "$pinned/package.json" "$pinned/package-lock.json" download &&
+        (cd download && timeout 300 npm ci --engine-strict --ignore-scripts --no-audit --no-fund --no-update-notifier) &&
+        mv download/package.json download/package-lock.json download/node_modules .
+}
+
+# Installing Debian's package would start a service, so the program is taken out of it.
+install_promtool() {
+    [ -x promtool ] && return
+    rm -rf download && mkdir download &&
+        (cd download && timeout 300 apt-get download -q prometheus &&
+            dpkg-deb --fsys-tarfile prometheus_*.deb | tar -xf - ./usr/bin/promtool) &&
+        mv download/usr/bin/promtool .
+}
+
+install_npm_packages >npm.log 2>&1 ||
+    echo "The MCP SDKs and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
+install_promtool >promtool.log 2>&1 || echo "promtool is not installed; apt-get update may help. See $PWD/promtool.log"

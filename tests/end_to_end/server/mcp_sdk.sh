@@ -1,0 +1,8 @@
+#!/bin/sh
+# mcp_sdk.sh - the official SDKs of the Model Context Protocol use the tools
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/server/clients/find.sh"
+need_gateway
+need_npm_packages
+find_mcp_schemas || echo "skipped: holding the answers against the schemas; set MEMORIES_SHARED_DIR"
+python3 "$srcdir/tests/end_to_end/server/mcp_sdk.py"
