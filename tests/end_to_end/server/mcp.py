@@ -1,6 +1,7 @@
 """/mcp message by message: what the protocol demands of a server, and what the tools do with good and bad arguments."""
 import base64
 import json
+import random
 import unittest
 
 import harness
@@ -108,6 +109,22 @@ class Protocol(unittest.TestCase):
     def test_a_call_needs_a_tool_and_an_object(self):
         for params in {}, {"name": 5}, {"name": "dream"}, {"name": "recall", "arguments": []}:
             self.assert_error(post(message("tools/call", **params)), 200, -32602)
+
+    def test_each_damaged_request_gets_a_whole_answer_or_none(self):
+        chance = random.Random(1)
+        meta = {VERSION_KEY: NEW, CAPABILITIES_KEY: {}}
+        whole = json.dumps(message("tools/call", _meta=meta, name="recall", arguments={"query": "ü", "limit": 1}))
+        headers = {"MCP-Protocol-Version": NEW, "Mcp-Method": "tools/call", "Mcp-Name": "recall"}
+        statuses = set()
+        for _ in range(500):
+            body = bytearray(whole.encode())
+            at = chance.randrange(len(body))
+            body[at:at + chance.randrange(3)] = chance.choice([b"", b"1", b'"', b"\\", b"\xc3", b"\0", b"{}", b"%s"])
+            answer = post(bytes(body), headers)
+            statuses.add(answer.status)
+            if answer.status != 202:
+                self.assertEqual(len({"result", "error"} & set(answer.json)), 1, body)
+        self.assertEqual(statuses, {200, 202, 400})
 
     def test_who_gets_no_answer(self):
         self.assertEqual([server.ask(method, "/mcp").status for method in ("GET", "DELETE")], [405, 405])
