@@ -36,19 +36,18 @@ def setUpModule():
 
 
 class GDAL(unittest.TestCase):
-    def gdal(self, *command, **token):
+    def gdal(self, *command, token="reader"):
         """GDAL exits with 0 after many an error."""
-        token = token or {"GDAL_HTTP_HEADERS": "Authorization: Bearer reader"}
         result = run(*command, f"OAPIF:{server.url}/ogc", "memories",
-                     variables={"CURL_CA_BUNDLE": server.certificate, **token})
+                     variables={"CURL_CA_BUNDLE": server.certificate, "GDAL_HTTP_USERPWD": "anybody:" + token})
         self.assertEqual(result.stderr, "")
         return result.stdout
 
-    def copy(self, *options, **token):
-        copy = self.gdal("ogr2ogr", "-f", "GeoJSON", "-oo", "PAGE_SIZE=1000", *options, "/vsistdout/", **token)
+    def copy(self, *options, token="reader"):
+        copy = self.gdal("ogr2ogr", "-f", "GeoJSON", "-oo", "PAGE_SIZE=1000", *options, "/vsistdout/", token=token)
         return json.loads(copy)["features"]
 
-    def test_ogrinfo_lists_all_by_tens(self):
+    def test_ogrinfo_lists_all_with_its_own_size_of_a_page(self):
         listing = self.gdal("ogrinfo", "-ro")
         self.assertIn(f"Feature Count: {COUNT}\n", listing)
         self.assertEqual([line.split()[-1] for line in listing.splitlines() if line.startswith("  id (")], ALL)
@@ -65,15 +64,14 @@ class GDAL(unittest.TestCase):
     def test_where_all_times_are_instants_they_are_typed_and_a_copy_can_be_loaded_again(self):
         notes = [{**note, "tags": {"parcel": "017", "time": "noon"}} for note in NOTES[:3]]
         server.ask("POST", "/v1/memories?space=instants", {"memories": notes})
-        token = {"GDAL_HTTP_HEADERS": "Authorization: Bearer instants"}
-        self.assertIn("\ntime: DateTime", self.gdal("ogrinfo", "-ro", "-so", **token))
-        copy = {"type": "FeatureCollection", "features": self.copy(**token)}
+        self.assertIn("\ntime: DateTime", self.gdal("ogrinfo", "-ro", "-so", token="instants"))
+        copy = {"type": "FeatureCollection", "features": self.copy(token="instants")}
         server.ask("POST", "/v1/memories?space=copy", copy, headers={"Content-Type": "application/geo+json"})
         self.assertEqual(server.ask("GET", "/v1/memories?space=copy").json["memories"],
                          [{**note, "revision": unittest.mock.ANY} for note in notes])
 
-    def test_a_box_with_the_token_as_a_password(self):
-        features = self.copy("-spat", *map(str, BOX), GDAL_HTTP_USERPWD="anybody:reader", GDAL_HTTP_AUTH="BASIC")
+    def test_a_box(self):
+        features = self.copy("-spat", *map(str, BOX))
         self.assertEqual([feature["properties"]["id"] for feature in features], IN_BOX)
 
 
