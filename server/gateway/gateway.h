@@ -21,7 +21,7 @@
 /* The first rule that fits a request counts. One that none fits goes to the service unchecked. */
 struct gateway_rule {
     const char *method; /* GET is HEAD too; NULL: any */
-    const char *path;   /* see gateway_is_path; a "*" at its end stands for any rest */
+    const char *path;   /* see gateway_is_path; it may end in "*", as a route's; NULL: any */
     enum right right;
     int64_t body_bytes_max;
 };

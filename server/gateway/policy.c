@@ -72,12 +72,16 @@ void policy_write_tokens(struct buffer *text, const struct tokens *tokens)
 
 static void write_rule(struct buffer *text, const struct gateway_rule *rule)
 {
-    int fixed = (int)strcspn(rule->path, "*");
     buffer_printf(text, "    http-request set-var(txn.rule) str(%d:%" PRId64 ") if !ruled", rule->right,
                   rule->body_bytes_max);
     if (rule->method)
         buffer_printf(text, " { method %s }", strcmp(rule->method, "GET") ? rule->method : "GET HEAD");
-    buffer_printf(text, " { var(txn.path) -m %s %.*s }\n", rule->path[fixed] ? "beg" : "str", fixed, rule->path);
+    int fixed = rule->path ? (int)strcspn(rule->path, "*") : 0;
+    if (rule->path && rule->path[fixed])
+        buffer_printf(text, " { var(txn.path) -m beg %.*s } { var(txn.path),length gt %d }", fixed, rule->path, fixed);
+    else if (rule->path)
+        buffer_printf(text, " { var(txn.path) -m str %s }", rule->path);
+    buffer_add(text, "\n");
 }
 
 /* Sets txn.needed and txn.bytes_max. Paths are compared as the service will see them: decoded. */
@@ -202,7 +206,7 @@ static void refuse_sizes(struct buffer *text, const struct gateway_settings *set
  * Chunks beyond that buffer are for the service to count. */
 static void write_sizes(struct buffer *text, const struct gateway_settings *settings)
 {
-    refuse_sizes(text, settings, "req.hdr_val(content-length)");
+    refuse_sizes(text, settings, "req.fhdr(content-length) -m int"); /* req.hdr_val has only 32 bits */
     buffer_printf(text, "    http-request wait-for-body time %lds if ruled\n", settings->timeout_s);
     refuse_sizes(text, settings, "req.body_len");
 }

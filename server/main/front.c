@@ -30,7 +30,7 @@ static int plan_own_service(const struct route *const *tables, struct arena *are
                                              route->right == RIGHT_NONE ? OPEN_BODY_BYTES_MAX : bytes_max };
         }
     }
-    *rule = (struct gateway_rule){ "GET", "/*", RIGHT_NONE, OPEN_BODY_BYTES_MAX };
+    *rule = (struct gateway_rule){ "GET", NULL, RIGHT_NONE, OPEN_BODY_BYTES_MAX };
     return 0;
 }
 
@@ -39,9 +39,9 @@ static int plan_other_service(const struct options *options, struct arena *arena
 {
     const struct gateway_rule rules[] = {
         { "GET", options->health_path, RIGHT_NONE, OPEN_BODY_BYTES_MAX },
-        { "GET", "/*", RIGHT_READ, BULK_BYTES_MAX },
-        { "OPTIONS", "/*", RIGHT_READ, BULK_BYTES_MAX },
-        { NULL, "/*", RIGHT_WRITE, BULK_BYTES_MAX },
+        { "GET", NULL, RIGHT_READ, BULK_BYTES_MAX },
+        { "OPTIONS", NULL, RIGHT_READ, BULK_BYTES_MAX },
+        { NULL, NULL, RIGHT_WRITE, BULK_BYTES_MAX },
     };
     struct gateway_rule *copy = arena_take(arena, 1, sizeof rules);
     struct endpoint *servers = arena_take(arena, options->gateway_for.count, sizeof *servers);
