@@ -88,9 +88,14 @@ static int open_log(struct server *server, struct problem *problem)
     return log_open_primary(api->store, address, server->primary_token, &api->log, problem);
 }
 
-static const char *notes_parent(const struct server *server)
+static int find_store(struct server *server, char directory[PATH_MAX], struct problem *problem)
 {
-    return server->options->data ? server->options->data : server->scratch.path;
+    if (server->options->data)
+        return data_find_store(server->options->data, directory, problem);
+    if (scratch_ensure(&server->scratch, problem))
+        return problem->status;
+    snprintf(directory, PATH_MAX, "%s/notes", server->scratch.path);
+    return 0;
 }
 
 static int open_store(struct server *server, struct problem *problem)
@@ -98,8 +103,7 @@ static int open_store(struct server *server, struct problem *problem)
     struct api *api = &server->api;
     enum store_role role = options_upstream(server->options) ? STORE_REPLICA : STORE_PRIMARY;
     char directory[PATH_MAX];
-    if ((!api->data && scratch_ensure(&server->scratch, problem)) ||
-        data_find_store(notes_parent(server), directory, problem) || store_open(directory, role, &api->store, problem))
+    if (find_store(server, directory, problem) || store_open(directory, role, &api->store, problem))
         return problem->status;
     return search_open(api->store, &api->search, problem);
 }
@@ -136,7 +140,7 @@ static int start_service(struct server *server, struct problem *problem)
         .tokens = &server->tokens,
         .is_behind_gateway = server->gateway,
         .takes_plain_tokens = server->options->plain,
-        .spool = notes_parent(server),
+        .spool = server->options->data ? server->options->data : server->scratch.path,
         .timeout_ms = (int64_t)server->options->request_timeout_s * 1000,
     };
     int *owner = server->gateway ? &server->inner_listener : &server->listener, listener = *owner;
