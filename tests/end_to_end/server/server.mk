@@ -12,8 +12,9 @@ plain_tests += %D%/recall.sh
 EXTRA_DIST += %D%/recall.py %D%/search.py
 
 # Replicas
-sanitized_tests += %D%/etcd.sh %D%/linearizable.sh %D%/replicas.sh
-EXTRA_DIST += %D%/etcd.py %D%/etcd_cluster.py %D%/following.py %D%/linearizability.py %D%/linearizable.py %D%/replicas.py
+sanitized_tests += %D%/etcd.sh %D%/linearizable.sh %D%/replicas.sh %D%/tunnel.sh
+EXTRA_DIST += %D%/etcd.py %D%/etcd_cluster.py %D%/following.py %D%/linearizability.py %D%/linearizable.py \
+	%D%/replicas.py %D%/tunnel.py
 
 # Other people's clients
 sanitized_tests += %D%/mcp.sh %D%/ogc.sh %D%/openapi.sh
