@@ -28,7 +28,8 @@ struct primary {
 /* A problem's code has to be a literal. */
 static const char *code_of(const char *code, int status)
 {
-    static const char *const known[] = { "invalid_value", "not_found", "precondition_failed", "too_large", "disk_full" };
+    static const char *const known[] = { "invalid_value", "not_found", "precondition_failed", "too_large",
+                                         "disk_full" };
     for (size_t i = 0; code && i < ARRAY_COUNT(known); i++)
         if (!strcmp(code, known[i]))
             return known[i];

@@ -87,7 +87,8 @@ class Case(unittest.TestCase):
         note = {"id": 'a/"b" \\ ü', "text": "Hail\n\x01 \U0001F33D", "time": "2026-05-03T14:00:00Z",
                 "place": {"type": "Point", "coordinates": [15.1, 48.66]}, "tags": {"parcel": "17"},
                 "vector": [0.5, -0.25, 3], "model": "m"}
-        revision = self.expect(patiently(writer, "POST", "/v1/memories?space=far", {"memories": [note]}), 200)["revision"]
+        answer = patiently(writer, "POST", "/v1/memories?space=far", {"memories": [note]})
+        revision = self.expect(answer, 200)["revision"]
         read = patiently(reader, "GET", f"/v1/memories?f=jsonl&space=far&revision={revision}").json
         self.assertEqual({**read, "vector": None, "revision": None}, {**note, "vector": None, "revision": None})
         search = {"vector": note["vector"], "model": "m", "bbox": [15, 48, 16, 49], "tags": note["tags"]}

@@ -91,7 +91,8 @@ class Clients:
     def work_on(self, servers):
         """Lets all clients work until each of these servers has answered some more operations."""
         with self.changed:
-            self.wanted = collections.Counter({each: self.answered[each] + OPERATIONS_BETWEEN_FAULTS for each in servers})
+            self.wanted = collections.Counter(
+                {each: self.answered[each] + OPERATIONS_BETWEEN_FAULTS for each in servers})
             self.changed.notify_all()
 
     def await_answers(self, servers):
