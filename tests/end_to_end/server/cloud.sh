@@ -17,7 +17,7 @@ stands_in() {
 }
 
 echo "until it has arrived"
-expect 0 memories deploy one.yaml --name one --no-wait
+expect 0 "$cloud_program" deploy one.yaml --name one --no-wait # nothing goes on in the background
 wait_until 120 stands_in
 contains "$(plainly /v1/info)" '"node":"node1","role":"standalone"'
 
