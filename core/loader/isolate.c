@@ -2,13 +2,9 @@
 #include "core/loader/isolate.h"
 
 #include <errno.h>
-#include <signal.h>
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "core/base/cleanup.h"
@@ -17,14 +13,12 @@
 #include "core/loader/call_object.h"
 #include "core/loader/channel.h"
 #include "core/loader/decorator.h"
+#include "core/loader/isolate_process.h"
+#include "core/loader/isolate_services.h"
 #include "core/loader/isolate_wire.h"
 #include "core/loader/name.h"
 #include "core/loader/refuse.h"
 #include "core/loader/slot.h"
-
-/* How long a process may take to end when it is not needed any more. */
-#define END_MS 1000
-#define END_LOOK_MS 2
 
 struct remote {
     struct decorator decorator;
@@ -33,12 +27,8 @@ struct remote {
     pthread_mutex_t start_lock;       /* held while a process is started and instances are opened in it */
     pthread_mutex_t lock;             /* protects everything below */
     size_t users;                     /* number of contexts that may call the plugin */
-    pid_t pid;                        /* 0: the process is not running */
-    pid_t parent;                     /* the process that has started it, which after fork() is not this one */
-    int control;                      /* the first socket of the process */
-    uint64_t generation;              /* the number of processes so far */
-    bool initialised;                 /* whether the plugin is initialised in this process */
-    char *ending;                     /* how the process before this one has ended */
+    struct plugin_process process;
+    bool initialised; /* whether the plugin is initialised in this process */
 };
 
 /* Where a call goes. An instance's number is an address in one process, and means nothing in the next. */
@@ -53,215 +43,6 @@ struct remote_instance {
     char *request;
 };
 
-/* ---- The process ------------------------------------------------------------------------------------------------- */
-
-static char *program_path(void)
-{
-    const char *directory = secure_getenv("MEMORIES_LIBEXEC_DIR");
-    return text_format("%s/memories-plugin-host", directory && *directory ? directory : LIBEXEC_DIRECTORY);
-}
-
-/* Starts the process in a process group of its own, so that Ctrl-C only reaches the main program, which ends calls in
- * its own way. */
-static int spawn(const char *program, const char *path, int socket, pid_t *pid)
-{
-    extern char **environ;
-    char *const arguments[] = { (char *)program, (char *)path, NULL };
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
-    sigset_t none, defaults;
-    sigemptyset(&none);
-    sigemptyset(&defaults);
-    sigaddset(&defaults, SIGPIPE);
-    posix_spawn_file_actions_init(&actions);
-    posix_spawnattr_init(&attributes);
-    posix_spawn_file_actions_adddup2(&actions, socket, ISOLATE_DESCRIPTOR);
-    posix_spawnattr_setpgroup(&attributes, 0);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setsigdefault(&attributes, &defaults);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-    int number = posix_spawn(pid, program, &actions, &attributes, arguments, environ);
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&actions);
-    return number;
-}
-
-/* Called with the lock held. Our sockets have numbers above ISOLATE_DESCRIPTOR; dup2 makes them inheritable. */
-static int start_process(struct remote *remote, memories_error **error)
-{
-    int pair[2];
-    AUTO_FREE char *program = program_path();
-    if (!program)
-        return error_no_memory(error);
-    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair))
-        return error_set_errno(error, errno, "can't make a socket for %s", program);
-    int number = spawn(program, remote->plugin->path, pair[1], &remote->pid);
-    close(pair[1]);
-    if (number) {
-        close(pair[0]);
-        remote->pid = 0;
-        error_set(error, MEMORIES_FAILED, "can't start %s, which runs isolated plugins", program);
-        error_cause(error, "%s", strerror(number));
-        error_hint(error, "install memories again (make install), or point MEMORIES_LIBEXEC_DIR at its directory");
-        return MEMORIES_FAILED;
-    }
-    remote->control = pair[0];
-    remote->parent = getpid();
-    remote->generation++;
-    remote->initialised = false;
-    return 0;
-}
-
-/* Called with the lock held. After fork() the plugin's process belongs to the parent, so this process forgets it. */
-static void forget_inherited(struct remote *remote)
-{
-    if (!remote->pid || remote->parent == getpid())
-        return;
-    close(remote->control);
-    remote->pid = 0;
-}
-
-static char *ending_of(int status)
-{
-    if (WIFSIGNALED(status))
-        return text_format("it was killed by signal %d (%s)", WTERMSIG(status), strsignal(WTERMSIG(status)));
-    return text_format("it ended with exit code %d", WEXITSTATUS(status));
-}
-
-/* Called with the lock held. */
-static void bury_process(struct remote *remote)
-{
-    int status = 0;
-    close(remote->control);
-    kill(remote->pid, SIGKILL); /* the process has ended, or has closed its socket and is of no use */
-    while (waitpid(remote->pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    remote->pid = 0;
-    free(remote->ending);
-    remote->ending = ending_of(status);
-}
-
-/* Called with the lock held. The process ends when its socket is closed. If it hangs, it is killed. */
-static void end_process(struct remote *remote)
-{
-    const struct timespec pause = { 0, END_LOOK_MS * 1000000 };
-    close(remote->control);
-    for (int waited_ms = 0; waitpid(remote->pid, NULL, WNOHANG) == 0; waited_ms += END_LOOK_MS) {
-        if (waited_ms >= END_MS)
-            kill(remote->pid, SIGKILL);
-        nanosleep(&pause, NULL);
-    }
-    remote->pid = 0;
-}
-
-/* ---- Services of the host ---------------------------------------------------------------------------------------- */
-
-/* Memory for serving one message. */
-struct served {
-    struct served *next;
-    max_align_t memory[];
-};
-
-static void *keep(void *data, size_t bytes)
-{
-    struct served **list = data;
-    struct served *served = calloc(1, sizeof *served + bytes);
-    if (!served)
-        return NULL;
-    served->next = *list;
-    *list = served;
-    return served->memory;
-}
-
-static void free_served(struct served *served)
-{
-    while (served) {
-        struct served *next = served->next;
-        free(served);
-        served = next;
-    }
-}
-
-static void serve_http(const struct memories_host *host, struct memories_call *call, struct message *question,
-                       struct message *answer)
-{
-    struct served *kept = NULL;
-    int64_t count = message_number(question);
-    size_t room = count >= 0 && count <= WIRE_COUNT_MAX ? (size_t)count : 0;
-    struct memories_http_request *requests = keep(&kept, (room + 1) * sizeof *requests);
-    const struct memories_http_request **pointers = keep(&kept, (room + 1) * sizeof *pointers);
-    const struct memories_http_response **responses = keep(&kept, (room + 1) * sizeof *responses);
-    /* The answers go to the plugin's process, and are not needed here after that. */
-    const void *first = host->allocate(call, 0);
-    bool good = requests && pointers && responses && first && room == (size_t)count;
-    for (size_t i = 0; good && i < room; i++)
-        pointers[i] = wire_request(question, &requests[i], keep, &kept);
-    int32_t code = good && !question->failed ? host->http(call, pointers, room, responses) : MEMORIES_NO_MEMORY;
-    message_put_number(answer, code);
-    for (size_t i = 0; !code && i < room; i++)
-        wire_put_response(answer, responses[i]);
-    if (first)
-        host->release(call, first);
-    free_served(kept);
-}
-
-static void serve(const struct memories_host *host, struct memories_call *call, enum isolate_service service,
-                  struct message *question, struct message *answer)
-{
-    struct memories_error_detail detail;
-    size_t bytes = 0;
-    switch (service) {
-    case SERVICE_LOG: {
-        int32_t level = (int32_t)message_number(question);
-        host->log(call, level, message_text(question));
-        break;
-    }
-    case SERVICE_FAIL:
-        message_put_number(answer, host->fail(call, wire_detail(question, &detail)));
-        break;
-    case SERVICE_CANCELLED:
-        message_put_number(answer, host->cancelled(call));
-        break;
-    case SERVICE_SECRET: {
-        const char *secret = host->secret(call, message_text(question), &bytes);
-        message_put_bytes(answer, secret, bytes);
-        break;
-    }
-    case SERVICE_HTTP:
-        serve_http(host, call, question, answer);
-        break;
-    case SERVICE_RESULT:
-        message_put_number(answer, host->result(call, message_text(question)));
-        break;
-    case SERVICE_STREAM: {
-        const char *node = message_text(question), *text = message_bytes(question, &bytes);
-        message_put_number(answer, host->stream(call, node, text, bytes));
-        break;
-    }
-    case SERVICE_OPERATION_RESULT: {
-        size_t index = (size_t)message_number(question);
-        uint32_t state = (uint32_t)message_number(question);
-        const char *outputs = message_text(question);
-        message_put_number(answer,
-                           host->operation_result(call, index, state, outputs, (uint32_t)message_number(question)));
-        break;
-    }
-    case SERVICE_OPERATION_FAILED: {
-        size_t index = (size_t)message_number(question);
-        message_put_number(answer, host->operation_failed(call, index, wire_detail(question, &detail)));
-        break;
-    }
-    case SERVICE_PROGRESS: {
-        size_t index = (size_t)message_number(question);
-        host->progress(call, index, message_text(question));
-        break;
-    }
-    case SERVICE_RETURN:
-        break;
-    }
-    message_put_number(answer, 0); /* so that no answer is empty */
-}
-
 /* ---- One call ---------------------------------------------------------------------------------------------------- */
 
 static const struct memories_host *host_of(const struct remote *remote)
@@ -274,11 +55,11 @@ static int32_t fail_crashed(struct remote *remote, uint64_t generation, struct m
 {
     const struct plugin *plugin = remote->plugin;
     pthread_mutex_lock(&remote->lock);
-    if (remote->pid && remote->generation == generation)
-        bury_process(remote);
+    if (remote->process.pid && remote->process.generation == generation)
+        plugin_process_bury(&remote->process);
     AUTO_FREE char *message =
         text_format("the process of %s %s ended in the slot %s: %s", plugin_kind_name(plugin->kind), plugin->name,
-                    call->slot, remote->ending ? remote->ending : "nobody knows how");
+                    call->slot, remote->process.ending ? remote->process.ending : "nobody knows how");
     pthread_mutex_unlock(&remote->lock);
     const char *id = call->environment->deployment;
     AUTO_FREE char *next_step =
@@ -308,7 +89,8 @@ static int32_t fail_with(struct remote *remote, struct memories_call *call, cons
 static bool begin_call(struct remote *remote, uint64_t generation, int socket)
 {
     pthread_mutex_lock(&remote->lock);
-    bool sent = remote->pid && remote->generation == generation && !channel_send_descriptor(remote->control, socket);
+    bool sent = remote->process.pid && remote->process.generation == generation &&
+                !channel_send_descriptor(remote->process.control, socket);
     pthread_mutex_unlock(&remote->lock);
     close(socket);
     return sent;
@@ -352,7 +134,7 @@ static int32_t carry(struct remote *remote, const struct invocation *invocation,
             *opened = message_number(&question);
             return code;
         }
-        serve(host_of(remote), call, service, &question, &answer);
+        isolate_serve(host_of(remote), call, service, &question, &answer);
         alive = channel_send(fd, &answer) == 0;
     }
     return fail_crashed(remote, target.generation, call);
@@ -362,24 +144,25 @@ static int32_t carry(struct remote *remote, const struct invocation *invocation,
 
 static int read_hello(struct remote *remote, struct message *hello, memories_error **error)
 {
-    if (channel_receive(remote->control, hello) == 0)
+    if (channel_receive(remote->process.control, hello) == 0)
         return 0;
-    bury_process(remote);
+    plugin_process_bury(&remote->process);
     return error_set(error, MEMORIES_FAILED, "the process of the isolated plugin %s ended while it was loaded: %s",
-                     remote->plugin->path, remote->ending ? remote->ending : "nobody knows how");
+                     remote->plugin->path, remote->process.ending ? remote->process.ending : "nobody knows how");
 }
 
 /* Starts a new process after one that has ended. What it says about the plugin is known already. */
 static int restart(struct remote *remote, memories_error **error)
 {
     AUTO_MESSAGE struct message hello = { 0 };
-    int failed = start_process(remote, error);
+    remote->initialised = false;
+    int failed = plugin_process_start(&remote->process, remote->plugin->path, error);
     if (!failed)
         failed = read_hello(remote, &hello, error);
     if (!failed && message_number(&hello) != LOAD_OK) {
         const char *message = message_text(&hello);
         failed = error_set(error, MEMORIES_FAILED, "the plugin can't be loaded again: %s", message ? message : "");
-        bury_process(remote);
+        plugin_process_bury(&remote->process);
     }
     return failed;
 }
@@ -397,16 +180,16 @@ static int32_t ensure_started(struct remote *remote, bool is_init, struct memori
 {
     AUTO_ERROR memories_error *error = NULL;
     pthread_mutex_lock(&remote->lock);
-    forget_inherited(remote);
-    int failed = remote->pid ? 0 : restart(remote, &error);
+    plugin_process_forget_inherited(&remote->process);
+    int failed = remote->process.pid ? 0 : restart(remote, &error);
     bool needs_init = !failed && !remote->initialised && !is_init;
-    *process = (struct target){ .generation = remote->generation };
+    *process = (struct target){ .generation = remote->process.generation };
     pthread_mutex_unlock(&remote->lock);
     if (failed)
         return fail_with(remote, call, error);
     int32_t code = needs_init ? initialise(remote, *process, call) : MEMORIES_OK;
     pthread_mutex_lock(&remote->lock);
-    if (!code && remote->generation == process->generation)
+    if (!code && remote->process.generation == process->generation)
         remote->initialised = true;
     pthread_mutex_unlock(&remote->lock);
     return code;
@@ -464,7 +247,7 @@ static int32_t close_remote(struct remote *remote, const struct invocation *invo
     struct remote_instance *instance = invocation->instance;
     int64_t unused;
     pthread_mutex_lock(&remote->lock);
-    bool there = remote->pid && instance->target.generation == remote->generation;
+    bool there = remote->process.pid && instance->target.generation == remote->process.generation;
     pthread_mutex_unlock(&remote->lock);
     if (there)
         carry(remote, invocation, instance->target, call, &unused);
@@ -542,7 +325,7 @@ static enum load_failure read_plugin(struct remote *remote, struct plugin *plugi
     if (!failure)
         return take_plugin(plugin, &hello, error) ? LOAD_LINK : LOAD_OK;
     const char *message = message_text(&hello), *hint = message_text(&hello);
-    bury_process(remote);
+    plugin_process_bury(&remote->process);
     return refuse(failure, plugin->path, hint, error, "%s", message ? message : "it can't be loaded");
 }
 
@@ -556,16 +339,18 @@ enum load_failure isolate_start(struct plugin *plugin, struct decorator **innerm
     }
     remote->decorator.call = remote_call;
     remote->plugin = plugin;
-    enum load_failure failure = start_process(remote, error) ? LOAD_LINK : read_plugin(remote, plugin, error);
+    enum load_failure failure = plugin_process_start(&remote->process, remote->plugin->path, error)
+                                    ? LOAD_LINK
+                                    : read_plugin(remote, plugin, error);
     if (!failure) {
         *innermost = &remote->decorator;
         return LOAD_OK;
     }
-    if (remote->pid)
-        bury_process(remote);
+    if (remote->process.pid)
+        plugin_process_bury(&remote->process);
     pthread_mutex_destroy(&remote->start_lock);
     pthread_mutex_destroy(&remote->lock);
-    free(remote->ending);
+    free(remote->process.ending);
     free(remote);
     return failure;
 }
@@ -597,8 +382,8 @@ void isolate_end_use(const struct plugin *plugin)
     if (!remote)
         return;
     pthread_mutex_lock(&remote->lock);
-    forget_inherited(remote);
-    if (!--remote->users && remote->pid)
-        end_process(remote);
+    plugin_process_forget_inherited(&remote->process);
+    if (!--remote->users && remote->process.pid)
+        plugin_process_end(&remote->process);
     pthread_mutex_unlock(&remote->lock);
 }

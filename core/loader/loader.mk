@@ -9,6 +9,8 @@ core_sources += \
 	core/loader/admission.h \
 	core/loader/host.c \
 	core/loader/isolate.c core/loader/isolate.h \
+	core/loader/isolate_process.c core/loader/isolate_process.h \
+	core/loader/isolate_services.c core/loader/isolate_services.h \
 	core/loader/isolate_wire.c core/loader/isolate_wire.h \
 	core/loader/loader.c core/loader/loader.h core/loader/open.h \
 	core/loader/metadata.c \
