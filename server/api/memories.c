@@ -128,6 +128,7 @@ static bool names_bulk_format(const char *header, enum bulk_format *format)
         enum bulk_format format;
     } types[] = {
         { "application/x-ndjson", BULK_JSON_LINES },
+        { "application/ndjson", BULK_JSON_LINES },
         { "application/jsonl", BULK_JSON_LINES },
         { "application/geo+json", BULK_GEOJSON },
     };

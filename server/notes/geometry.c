@@ -70,20 +70,28 @@ static int check_position(struct position *position, struct problem *problem)
         latitude);
 }
 
-static int copy_position(struct json_reader *reader, struct writing *writing, struct position *position)
+static int wrong_depth(struct json_reader *reader, const struct geometry_type *type, struct problem *problem)
+{
+    return problem_invalid(problem, NULL, "%s is not expected here: a %s has numbers, %d %s deep",
+                           json_kind_name(json_reader_peek(reader)), type->name, type->depth + 1,
+                           type->depth ? "arrays" : "array");
+}
+
+static int copy_position(struct json_reader *reader, struct writing *writing, const struct geometry_type *type,
+                         struct position *position)
 {
     struct position given = { 0 };
     struct json_span written[AXES];
     size_t count = 0;
     if (!json_reader_enter(reader, JSON_KIND_ARRAY))
-        return member_mismatch(reader, "a position, [longitude, latitude],", writing->problem);
+        return wrong_depth(reader, type, writing->problem);
     for (; json_reader_item(reader); count++) {
         if (count == AXES)
             return problem_invalid(writing->problem, NULL, "a position has at most longitude, latitude and height");
         json_reader_peek(reader);
         written[count].bytes = reader->at;
         if (!json_reader_double(reader, &given.on[count]))
-            return member_mismatch(reader, "in a position of this type of geometry, a number", writing->problem);
+            return wrong_depth(reader, type, writing->problem);
         written[count].length = (size_t)(reader->at - written[count].bytes);
     }
     if (count < HEIGHT)
@@ -122,12 +130,11 @@ static int copy_array(struct json_reader *reader, struct writing *writing, const
     struct position first = { 0 }, last = { 0 };
     size_t count = 0;
     if (!json_reader_enter(reader, JSON_KIND_ARRAY))
-        return problem_invalid(writing->problem, NULL, "an array is expected: the numbers of a %s are %d arrays deep",
-                               type->name, type->depth + 1);
+        return wrong_depth(reader, type, writing->problem);
     buffer_add(&writing->text, "[");
     for (; json_reader_item(reader); count++) {
         buffer_add(&writing->text, count ? "," : "");
-        if (depth > 1 ? copy_array(reader, writing, type, depth - 1) : copy_position(reader, writing, &last))
+        if (depth > 1 ? copy_array(reader, writing, type, depth - 1) : copy_position(reader, writing, type, &last))
             return problem_within(writing->problem, "[%zu]", count);
         if (!count)
             first = last;
@@ -144,7 +151,7 @@ static int copy_coordinates(struct json_reader *reader, struct writing *writing,
         return 0;
     }
     return type->depth ? copy_array(reader, writing, type, type->depth)
-                       : copy_position(reader, writing, &(struct position){ 0 });
+                       : copy_position(reader, writing, type, &(struct position){ 0 });
 }
 
 /* ---- Geometries ---- */

@@ -58,11 +58,24 @@ tests_fuzz_replay_server_log_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-server_
 tests_fuzz_replay_server_log_CFLAGS = $(fuzz_cflags)
 tests_fuzz_replay_server_log_LDADD = $(server_libs)
 
+# What the server reads of its clients.
+EXTRA_DIST += tests/fuzz/corpus-notes
+check_PROGRAMS += tests/fuzz/replay_notes
+tests_fuzz_replay_notes_SOURCES = tests/fuzz/fuzz_notes.c tests/fuzz/replay.c
+tests_fuzz_replay_notes_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-notes"'
+tests_fuzz_replay_notes_CFLAGS = $(fuzz_cflags)
+tests_fuzz_replay_notes_LDADD = $(server_libs)
+
 if FUZZING
 fuzz_programs = tests/fuzz/fuzz_config tests/fuzz/fuzz_metadata tests/fuzz/fuzz_schema tests/fuzz/fuzz_ini \
 	tests/fuzz/fuzz_gcp_url tests/fuzz/fuzz_gcp_credentials tests/fuzz/fuzz_gcp_failure tests/fuzz/fuzz_tar
 EXTRA_PROGRAMS += $(fuzz_programs)
 fuzz: $(fuzz_programs)
+fuzz_programs += tests/fuzz/fuzz_notes
+tests_fuzz_fuzz_notes_SOURCES = tests/fuzz/fuzz_notes.c
+tests_fuzz_fuzz_notes_CFLAGS = $(fuzz_cflags)
+tests_fuzz_fuzz_notes_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_notes_LDADD = $(server_libs)
 tests_fuzz_fuzz_config_SOURCES = tests/fuzz/fuzz_config.c
 tests_fuzz_fuzz_config_CFLAGS = $(fuzz_cflags)
 tests_fuzz_fuzz_config_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)

@@ -4,7 +4,20 @@ check_PROGRAMS += %D%/test_memories_server
 
 # server/base, server/http, server/gateway
 
-# server/notes
+# server/notes, and its reader of JSON
+EXTRA_DIST += %D%/notes/fixture.h
+check_PROGRAMS += %D%/base/test_decimal
+%C%_base_test_decimal_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/base/test_json_reader
+%C%_base_test_json_reader_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/notes/test_bulk
+%C%_notes_test_bulk_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/notes/test_filter
+%C%_notes_test_filter_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/notes/test_note
+%C%_notes_test_note_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/notes/test_place
+%C%_notes_test_place_LDADD = $(server_libs) $(CHECK_LIBS)
 
 # server/store
 

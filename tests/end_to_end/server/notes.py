@@ -1,0 +1,304 @@
+"""Notes as a client stores, lists, finds, imports and exports them (docs/server/api.md)."""
+import base64
+import contextlib
+import json
+import math
+import os
+import random
+import re
+import shutil
+import struct
+import subprocess
+import tempfile
+import unittest
+from urllib.parse import quote
+
+from harness import Server
+
+try:
+    from osgeo import ogr
+except ImportError:
+    ogr = None
+
+LINES, GEOJSON = "application/x-ndjson", "application/geo+json"
+VECTOR_DATA = os.path.join(os.environ.get("MEMORIES_SHARED_DIR", ""), "specs/server/vector")
+HAIL = {"text": "Hail; a third of the maize is down", "place": {"type": "Point", "coordinates": [15.1, 48.66]},
+        "time": "2026-05-03T14:00:00Z", "tags": {"parcel": "17"}}
+
+
+def as_lines(notes):
+    return "".join(json.dumps(note, ensure_ascii=False) + "\n" for note in notes).encode()
+
+
+def as_float32(numbers):
+    return struct.pack(f"<{len(numbers)}f", *numbers)
+
+
+class Case(unittest.TestCase):
+    """All tests of a class share a server, and each has a space of its own."""
+
+    @classmethod
+    def setUpClass(cls):
+        stack = contextlib.ExitStack()
+        cls.addClassCleanup(stack.close)
+        cls.server = stack.enter_context(Server())
+
+    def setUp(self):
+        self.space = self._testMethodName[:50]
+        self.random = random.Random(1)
+
+    def ask(self, status, method, path, body=None, headers=None):
+        answer = self.server.ask(method, f"{path}{'&' if '?' in path else '?'}space={self.space}", body,
+                                 headers=headers)
+        self.assertEqual(answer.status, status, answer)
+        return answer
+
+    def assert_refused(self, param, words, *request, status=400):
+        error = self.ask(status, *request).json["error"]
+        self.assertEqual(error["param"], param, error)
+        self.assertIn(words, error["message"])
+
+    def load(self, body, content_type=LINES):
+        return self.ask(200, "POST", "/v1/memories", body, {"Content-Type": content_type}).json
+
+    def export(self, query=""):
+        """The notes without their revisions."""
+        notes = map(json.loads, self.ask(200, "GET", f"/v1/memories?f=jsonl&{query}").body.splitlines())
+        return [{name: value for name, value in note.items() if name != "revision"} for note in notes]
+
+    def ids(self, query=""):
+        return [note["id"] for note in self.export(query)]
+
+    def in_box(self, box):
+        return self.export("bbox=" + ",".join(map(str, box)))
+
+
+class Routes(Case):
+    def test_life_of_a_note(self):
+        path = "/v1/memories/hail"
+        first = self.ask(201, "PUT", path, {**HAIL, "vector": [0.1, 2], "model": "m"}).json
+        got = self.ask(200, "GET", f"{path}?revision={first['revision']}")
+        self.assertEqual(got.json, {**HAIL, "vector": [0.1, 2], "model": "m", **first})
+        self.assertEqual(got.headers["ETag"], f'"{first["revision"]}"')
+        self.assertEqual(self.ask(304, "GET", path, None, {"If-None-Match": got.headers["ETag"]}).body, b"")
+        second = self.ask(200, "PUT", path, got.json).json
+        self.assertEqual(self.ask(200, "GET", path).json, {**got.json, **second})
+        self.assertEqual(self.ask(200, "DELETE", path).json,
+                         {"id": "hail", "revision": second["revision"] + 1, "deleted": True})
+        self.ask(404, "GET", path)
+        self.ask(404, "DELETE", path)
+
+    def test_conditions(self):
+        path = "/v1/memories/a"
+        self.ask(412, "PUT", path, HAIL, {"If-Match": "*"})
+        tag = self.ask(201, "PUT", path, HAIL, {"If-None-Match": "*"}).headers["ETag"]
+        self.ask(412, "PUT", path, HAIL, {"If-None-Match": "*"})
+        revision = self.ask(200, "PUT", path, HAIL, {"If-Match": tag}).json["revision"]
+        self.ask(412, "DELETE", path, None, {"If-Match": tag})
+        for wrong in "0", "-1", "latest", '"1", "2"':
+            self.assert_refused("If-Match", "one revision", "PUT", path, HAIL, {"If-Match": wrong})
+        self.ask(200, "DELETE", path, None, {"If-Match": str(revision)})
+
+    def test_any_id_works_in_paths_and_links(self):
+        ids = sorted(["a/b/", "a b+c", "100%", "%41", "?&#=", "Größe 😀", '"\\', "x" * 256], key=str.encode)
+        for id in ids:
+            self.assertEqual(self.ask(201, "PUT", "/v1/memories/" + quote(id, safe=""), HAIL).json["id"], id)
+        listed, path = [], f"/v1/memories?limit=1&tag.parcel=17&space={self.space}"
+        while path:
+            page = self.server.ask("GET", path).json
+            listed += [note["id"] for note in page["memories"]]
+            path = page["links"] and page["links"][0]["href"].removeprefix(self.server.url)
+        self.assertEqual(listed, ids)
+        self.assert_refused("id", "256", "PUT", "/v1/memories/" + "x" * 257, HAIL)
+        self.assert_refused("id", "another id", "PUT", "/v1/memories/a", {**HAIL, "id": "b"})
+        self.ask(400, "PUT", "/v1/memories/a%0Ab", HAIL)
+
+    def test_several_are_stored_together_or_not_at_all(self):
+        for param, words, notes in [("memories[1].time", "not a time", [HAIL, {"text": "", "time": "May"}]),
+                                    ("memories[1].id", "same id", [{"id": 1, "text": ""}, {"id": "1", "text": ""}]),
+                                    ("memories", LINES, [HAIL] * 101), ("memories", "1 to 100", [])]:
+            self.assert_refused(param, words, "POST", "/v1/memories", {"memories": notes})
+        self.assert_refused(None, "base64", "POST", "/v1/memories",
+                            {"memories": [{"text": "", "vector": [1] * 4096}] * 50}, status=413)
+        self.assertEqual(self.ids(), [])
+        answer = self.ask(200, "POST", "/v1/memories", {"memories": [HAIL] * 100}).json
+        self.assertEqual({note["revision"] for note in answer["memories"]}, {answer["revision"]})
+        self.assertEqual(self.ids(), sorted(note["id"] for note in answer["memories"]))
+        self.ask(200, "POST", "/v1/memories", self.ask(200, "GET", "/v1/memories").json)
+        self.assertEqual(len(self.ids()), 100)
+
+    def test_filters(self):
+        self.load(as_lines([{**HAIL, "id": "a"}, {"id": "b", "text": "", "time": "1950-01-01/2026-05-02"},
+                            {"id": "c", "text": "", "tags": {"parcel": 17, "ä b": "&"}}]))
+        for query, ids in [("bbox=15,48,16,49", "a"), ("datetime=2026-05-03", "a"), ("datetime=../1960-01-01", "b"),
+                           ("datetime=2026-05-03T01:00:00%2B02:00/..", "ab"), ("tag.parcel=17", "ac"),
+                           ("tag.parcel=17&tag.%C3%A4%20b=%26", "c"), ("after=a&limit=1", "b")]:
+            self.assertEqual(self.ids(query), list(ids), query)
+        for param, words, query in [("parcel", "tag.NAME", "parcel=17"), ("tag.a", "twice", "tag.a=1&tag.a=2"),
+                                    ("limit", "at least 1", "limit=0"), ("revision", "number", "revision=x"),
+                                    ("bbox", "4 numbers", "bbox=1,2"), ("f", "jsonl", "f=csv"),
+                                    ("datetime", "%2B", "datetime=2026-05-03T01:00:00+02:00")]:
+            self.assert_refused(param, words, "GET", f"/v1/memories?{query}")
+
+    def test_search(self):
+        self.load(as_lines([{**HAIL, "id": "a", "vector": [1, 0]}, {"id": "b", "text": "Rain", "vector": [0, 1]}]))
+
+        def search(**members):
+            return self.ask(200, "POST", "/v1/search", members).json["memories"]
+
+        [hit] = search(query="hail damage", bbox=[15, 48, 16, 49], datetime="2026-04-01/..", tags={"parcel": 17})
+        self.assertEqual((hit["text"], hit["found_by"]), (HAIL["text"], ["text"]))
+        self.assertEqual(search(query="hail", vector=[1, 0])[0]["found_by"], ["text", "vector"])
+        nearest = search(vector=base64.b64encode(as_float32([0.1, 1])).decode(), limit=10 ** 30)
+        self.assertEqual([note["id"] for note in nearest], ["b", "a"])
+        for query in "", "\0", "\ud800", '" OR * NEAR(':
+            search(query=query)
+        self.ask(200, "PUT", "/v1/memories/a", hit)
+
+
+class Files(Case):
+    def test_out_and_in_again(self):
+        notes = [{**HAIL, "id": f"{number:04}", "text": f"{number}\n\u2028ä" * 60, "model": "m",
+                  "vector": [self.random.gauss(0, 1) for _ in range(16)]} for number in range(1100)]
+        self.assertGreater(len(as_lines(notes)), 1 << 20)
+        self.assertEqual(self.load(as_lines(notes))["count"], len(notes))
+        exported = self.export()
+        self.assertEqual(*[[{**note, "vector": as_float32(note["vector"])} for note in side]
+                           for side in (exported, notes)])
+        page = self.ask(200, "GET", "/v1/memories?limit=99999999999999999999").json
+        self.assertEqual((len(page["memories"]), page["links"][0]["rel"]), (1000, "next"))
+        for content_type in LINES, GEOJSON:
+            answer = self.ask(200, "GET", "/v1/memories", None, {"Accept": content_type})
+            self.assertEqual(answer.headers["Content-Type"], content_type)
+            self.space += "2"
+            self.load(answer.body, content_type)
+            self.assertEqual(self.export(), exported)
+
+    def test_a_wrong_last_line_changes_nothing(self):
+        self.assert_refused("text", "line 301", "POST", "/v1/memories", as_lines([HAIL] * 300 + [{}]),
+                            {"Content-Type": LINES})
+        self.assertEqual(self.load(b"\n")["count"], 0)
+        self.assertEqual(self.ask(200, "GET", "/v1/memories?f=geojson").json,
+                         {"type": "FeatureCollection", "features": []})
+
+    def test_the_later_of_two_wins(self):
+        self.load(as_lines({"id": number // 2 % 120, "text": str(number)} for number in range(480)))
+        self.assertEqual({note["id"]: note["text"] for note in self.export()},
+                         {str(id): str(241 + 2 * id) for id in range(120)})
+
+    def test_large_notes_take_more_transactions(self):
+        before = self.load(b"")["revision"]
+        self.assertEqual(self.load(as_lines([{"text": "." * 60000}] * 20)), {"count": 20, "revision": before + 2})
+
+    def test_a_failure_half_way_says_how_many_are_stored(self):
+        notes = [{"id": f"{number:04}", "text": "Hail " * 100} for number in range(1500)]
+        with Server(wrapper=("prlimit", "--fsize=300000")) as self.server:
+            error = self.ask(507, "POST", "/v1/memories", as_lines(notes), {"Content-Type": LINES}).json["error"]
+            stored = int(re.match(r"the first (\d+) of 1500 notes are stored", error["message"]).group(1))
+            self.assertGreater(stored, 0)
+            self.assertEqual(self.export(), notes[:stored])
+
+    def test_as_windows_saves_it(self):
+        text = '{"id": "a", "text": "ä😀"}\r\n\r\n{"id": "b", "text": ""}'
+        for encoding in "utf-8-sig", "utf-16":
+            self.space += "2"
+            self.load(text.encode(encoding), "Application/JSONL; charset=" + encoding)
+            self.assertEqual(self.export(), [{"id": "a", "text": "ä😀"}, {"id": "b", "text": ""}])
+        self.assert_refused(None, "not UTF-8", "POST", "/v1/memories", text.encode("cp1252", "ignore"),
+                            {"Content-Type": LINES})
+
+
+def wrapped(coordinates, beyond=180):
+    """Moves the longitudes that are greater than `beyond` to the west, once around the Earth."""
+    if isinstance(coordinates[0], list):
+        return [wrapped(part, beyond) for part in coordinates]
+    return [coordinates[0] - 360 if coordinates[0] > beyond else coordinates[0], coordinates[1]]
+
+
+def rectangle(west, south, east, north):
+    corners = [[west, south], [east, south], [east, north], [west, north], [west, south]]
+    return ogr.CreateGeometryFromJson(json.dumps({"type": "Polygon", "coordinates": [corners]}))
+
+
+def cut_at_180(shape):
+    geometries = []
+    for west, beyond in (0, 180), (180, 0):
+        part = shape.Intersection(rectangle(west, -90, west + 180, 90))
+        if not part.IsEmpty():
+            geometry = json.loads(part.ExportToJson())
+            geometries.append({**geometry, "coordinates": wrapped(geometry["coordinates"], beyond)})
+    return {"type": "GeometryCollection", "geometries": geometries}
+
+
+class Shapes(Case):
+    def ogr2ogr(self, source, *options, name="out.geojson"):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        subprocess.run(["ogr2ogr", *options, os.path.join(directory.name, name), source], check=True)
+        return os.path.join(directory.name, name)
+
+    def converted(self, source, *options):
+        with open(self.ogr2ogr(source, *options), "rb") as file:
+            return file.read()
+
+    @unittest.skipUnless(shutil.which("ogr2ogr"), "needs gdal-bin")
+    def test_by_way_of_a_geopackage(self):
+        notes = [{**HAIL, "id": "a"}, {"id": "b", "text": "Rain", "time": "2026-05-04T01:00:00+02:00"}]
+        self.load(as_lines(notes))
+        with tempfile.NamedTemporaryFile(suffix=".geojson", buffering=0) as file:
+            file.write(self.ask(200, "GET", "/v1/memories?f=geojson").body)
+            body = self.converted(self.ogr2ogr(file.name, "-oo", "DATE_AS_STRING=YES", name="notes.gpkg"))
+        self.space += "2"
+        self.load(body, GEOJSON)
+        self.assertEqual(self.export(), notes)
+
+    @unittest.skipUnless(shutil.which("ogr2ogr") and os.path.isdir(VECTOR_DATA), "needs gdal-bin, MEMORIES_SHARED_DIR")
+    def test_countries_cities_and_addresses(self):
+        with open(os.path.join(VECTOR_DATA, "expected.json")) as file:
+            cases = json.load(file)
+        for self.space in sorted({case["file"] for case in cases}):
+            source = os.path.join(VECTOR_DATA, self.space)
+            if "28992" in source:
+                self.assert_refused("crs", "ogr2ogr", "POST", "/v1/memories", self.converted(source),
+                                    {"Content-Type": GEOJSON})
+            self.load(self.converted(source, "-t_srs", "EPSG:4326"), GEOJSON)
+        for case in cases:
+            self.space = case["file"]
+            values = [{**note, **note["tags"]}[case["field"]] for note in self.in_box(case["bbox"])]
+            self.assertEqual(sorted(values), sorted(case["values"]), case["bbox"])
+
+    def random_ring(self, x, y, nearest, farthest):
+        angles = [(corner + self.random.random() / 2) * math.tau / 7 for corner in range(7)]
+        radii = [self.random.uniform(nearest, farthest) for _ in angles]
+        ring = [[x + radius * math.cos(angle), y + radius * math.sin(angle)] for angle, radius in zip(angles, radii)]
+        return ring + ring[:1]
+
+    def random_shape(self):
+        x, y = self.random.uniform(150, 210), self.random.uniform(-30, 30)
+        outer, hole = self.random_ring(x, y, 12, 25), self.random_ring(x, y, 4, 9)
+        return self.random.choice([{"type": "Polygon", "coordinates": [outer, hole]},
+                                   {"type": "MultiPolygon", "coordinates": [[hole], [self.random_ring(x, 60, 1, 9)]]},
+                                   {"type": "LineString", "coordinates": outer[:5]},
+                                   {"type": "MultiPoint", "coordinates": hole}])
+
+    @unittest.skipUnless(ogr, "needs python3-gdal")
+    def test_random_shapes_agree_with_geos(self):
+        """GEOS gets a plane that goes on beyond 180. The server gets each shape uncut, and cut by GEOS."""
+        places = [self.random_shape() for _ in range(100)]
+        shapes = [ogr.CreateGeometryFromJson(json.dumps(place)) for place in places]
+        self.load(as_lines({"id": f"uncut {number}", "text": "",
+                            "place": {**place, "coordinates": wrapped(place["coordinates"])}}
+                           for number, place in enumerate(places)))
+        self.load(as_lines({"id": f"cut {number}", "text": "", "place": cut_at_180(shape)}
+                           for number, shape in enumerate(shapes)))
+        for _ in range(150):
+            x, y, size = self.random.uniform(150, 205), self.random.uniform(-40, 65), 10 ** self.random.uniform(-1, 1.3)
+            box = rectangle(x, y, x + size, y + size)
+            expected = {f"{form} {number}" for number, shape in enumerate(shapes) if shape.Intersects(box)
+                        for form in ("cut", "uncut")}
+            found = self.in_box(wrapped([x, y]) + wrapped([x + size, y + size]))
+            self.assertEqual({note["id"] for note in found}, expected, (x, y, size))
+
+
+if __name__ == "__main__":
+    unittest.main()
