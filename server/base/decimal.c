@@ -143,6 +143,21 @@ float decimal_to_float(const struct decimal *decimal)
     return strtof(terminated(decimal, copy), NULL);
 }
 
+__attribute__((flatten)) size_t decimal_scan_floats(const char **text, const char *end, float *values, size_t room)
+{
+    size_t count = 0;
+    struct decimal decimal;
+    for (const char *at = *text; count < room && decimal_scan(at, end, &decimal);) {
+        values[count++] = decimal_to_float(&decimal);
+        *text = at += decimal.length;
+        if (end - at < 2 || *at++ != ',')
+            break;
+        if (*at == ' ')
+            at++;
+    }
+    return count;
+}
+
 /* ---- Writing ---- */
 
 /* Writes digits / 10^places, with at least one digit on each side of the point. */

@@ -26,6 +26,10 @@ bool decimal_scan(const char *text, const char *end, struct decimal *decimal);
 double decimal_to_double(const struct decimal *decimal);
 float decimal_to_float(const struct decimal *decimal);
 
+/* The quick way through a list: reads up to `room` floats with a comma, and perhaps a space, between them. Returns how
+ * many, and moves *text behind the last one. */
+size_t decimal_scan_floats(const char **text, const char *end, float *values, size_t room);
+
 /* Writes a finite number with few digits that read back as the same float. Returns the length; there is no NUL. */
 size_t decimal_write_float(float value, char text[DECIMAL_FLOAT_BYTES]);
 

@@ -291,6 +291,14 @@ bool json_reader_float(struct json_reader *reader, float *value)
     return true;
 }
 
+size_t json_reader_floats(struct json_reader *reader, float *values, size_t room)
+{
+    if (!room || json_reader_peek(reader) != JSON_KIND_NUMBER)
+        return 0;
+    size_t count = decimal_scan_floats(&reader->at, reader->end, values, room);
+    return count ? count : json_reader_float(reader, values); /* which says what is wrong */
+}
+
 bool json_reader_integer(struct json_reader *reader, int64_t *value)
 {
     struct decimal decimal;

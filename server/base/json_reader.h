@@ -65,6 +65,8 @@ bool json_reader_string(struct json_reader *reader, struct json_span *string);
 /* The nearest value of the type; infinite if it is too large. */
 bool json_reader_double(struct json_reader *reader, double *value);
 bool json_reader_float(struct json_reader *reader, float *value);
+/* In an array, more quickly: the next value and perhaps further ones, up to `room`. Returns how many it has read. */
+size_t json_reader_floats(struct json_reader *reader, float *values, size_t room);
 /* Only a number without fraction and exponent that fits. */
 bool json_reader_integer(struct json_reader *reader, int64_t *value);
 /* Checks and passes a value of any kind. `value`, which may be NULL, gets all its bytes, with a string's quotes. */

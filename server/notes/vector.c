@@ -20,10 +20,10 @@ static int read_numbers(struct json_reader *reader, float *numbers, size_t *coun
 {
     if (!json_reader_enter(reader, JSON_KIND_ARRAY))
         return member_mismatch(reader, "an array of numbers or a string of base64", problem);
-    for (; json_reader_item(reader); ++*count) {
+    for (size_t read; json_reader_item(reader); *count += read) {
         if (*count == NOTE_DIMENSIONS_MAX)
             return too_long(problem);
-        if (!json_reader_float(reader, &numbers[*count])) {
+        if (!(read = json_reader_floats(reader, numbers + *count, NOTE_DIMENSIONS_MAX - *count))) {
             member_mismatch(reader, "a number", problem);
             return problem_within(problem, "[%zu]", *count);
         }
@@ -34,12 +34,44 @@ static int read_numbers(struct json_reader *reader, float *numbers, size_t *coun
 /* From little-endian to the machine's order, or back. */
 static void copy_swapped(void *to, const void *from, size_t count)
 {
-    for (size_t at = 0; at < count * sizeof(float); at += sizeof(float)) {
+    memcpy(to, from, count * sizeof(float));
+    for (size_t at = 0; BYTE_ORDER != LITTLE_ENDIAN && at < count * sizeof(float); at += sizeof(float)) {
         uint32_t bits;
-        memcpy(&bits, (const char *)from + at, sizeof bits);
+        memcpy(&bits, (char *)to + at, sizeof bits);
         bits = le32toh(bits);
         memcpy((char *)to + at, &bits, sizeof bits);
     }
+}
+
+/* Whole groups of four digits, up to the first one with anything else. Returns how many groups. nettle's decoder, which
+ * gets what is left, goes byte by byte and would take a third of the time of an import. */
+static size_t decode_groups(const char *text, size_t length, uint8_t *bytes)
+{
+    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    uint32_t values[UINT8_MAX + 1];
+    memset(values, 0xFF, sizeof values);
+    for (uint32_t i = 0; digits[i]; i++)
+        values[(uint8_t)digits[i]] = i;
+    size_t count = 0;
+    for (const uint8_t *at = (const uint8_t *)text; count < length / 4; at += 4, count++) {
+        uint32_t group = values[at[0]] << 18 | values[at[1]] << 12 | values[at[2]] << 6 | values[at[3]];
+        if (group >> 24)
+            break;
+        *bytes++ = (uint8_t)(group >> 16);
+        *bytes++ = (uint8_t)(group >> 8);
+        *bytes++ = (uint8_t)group;
+    }
+    return count;
+}
+
+static bool decode_base64(const char *text, size_t length, uint8_t *bytes, size_t *count)
+{
+    size_t groups = decode_groups(text, length, bytes), rest = 0;
+    struct base64_decode_ctx decoder;
+    base64_decode_init(&decoder);
+    bool is_valid = base64_decode_update(&decoder, &rest, bytes + 3 * groups, length - 4 * groups, text + 4 * groups);
+    *count = 3 * groups + rest;
+    return is_valid && base64_decode_final(&decoder);
 }
 
 static int read_base64(struct json_span string, float *numbers, size_t *count, struct problem *problem)
@@ -50,10 +82,7 @@ static int read_base64(struct json_span string, float *numbers, size_t *count, s
     uint8_t *decoded = arena_take(&scratch, BASE64_DECODE_LENGTH(length), 1);
     if (!text || !decoded)
         return problem_no_memory(problem);
-    struct base64_decode_ctx decoder;
-    base64_decode_init(&decoder);
-    if (!base64_decode_update(&decoder, &bytes, decoded, length, text) || !base64_decode_final(&decoder) ||
-        bytes % sizeof(float))
+    if (!decode_base64(text, length, decoded, &bytes) || bytes % sizeof(float))
         return problem_invalid(problem, NULL, "the string is not base64 of float32; or give an array of numbers");
     if (bytes > NOTE_DIMENSIONS_MAX * sizeof(float))
         return too_long(problem);
