@@ -3,6 +3,8 @@ EXTRA_DIST += %D%/harness.py
 # The Memories Server. HTTP and the gateway
 
 # Notes
+sanitized_tests += %D%/notes.sh
+EXTRA_DIST += %D%/notes.py
 
 # Durability
 
