@@ -4,14 +4,16 @@ import json
 import os
 import re
 import secrets
+import select
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, BinaryIO
+from typing import Any
 
 from contender import LIMIT, PATIENCE_S, Contender, Hits, rfc3339
 from workload import Note, Query, as_numbers
 
+REQUEST_BYTES = 256 << 20
 LISTENING = re.compile(r" listens on \S+ port (\d+) ")
 
 
@@ -25,22 +27,27 @@ class MemoriesServer(Contender):
         (directory / "data").mkdir()
         self.program = program
         self.token = secrets.token_hex()
-        self.port = 0
+        self.connection = http.client.HTTPConnection("127.0.0.1")
 
     def start(self) -> None:
         with self.log.open("w") as log:
             self.process = subprocess.Popen([self.program, "--port", "0", "--data", self.directory / "data"],
                                             stderr=log, env={**os.environ, "MEMORIES_SERVER_TOKEN": self.token})
         self.await_log(LISTENING.search)
-        self.port = int(LISTENING.findall(self.log.read_text())[0])
+        self.connection = http.client.HTTPConnection("127.0.0.1", int(LISTENING.findall(self.log.read_text())[0]),
+                                                     timeout=PATIENCE_S)
 
-    def post(self, path: str, body: bytes | BinaryIO, headers: dict[str, str]) -> Any:
-        """Each request has a connection of its own, which counts against the server."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE_S, blocksize=1 << 20)
-        connection.request("POST", path, body, {"Authorization": f"Bearer {self.token}", **headers})
-        response = connection.getresponse()
+    def stop(self) -> None:
+        self.connection.close()
+        super().stop()
+
+    def post(self, path: str, body: bytes, content_type: str) -> Any:
+        if self.connection.sock and select.select([self.connection.sock], [], [], 0)[0]:
+            self.connection.close()  # the server has closed it, for it was idle
+        self.connection.request("POST", path, body,
+                                {"Authorization": f"Bearer {self.token}", "Content-Type": content_type})
+        response = self.connection.getresponse()
         answer = json.load(response)
-        connection.close()
         if response.status >= 300:
             raise SystemExit(f"POST {path}: {answer}")
         return answer
@@ -56,8 +63,8 @@ class MemoriesServer(Contender):
 
     def load(self, is_binary: bool) -> None:
         with self.input.open("rb") as file:
-            self.post("/v1/memories", file,
-                      {"Content-Type": "application/x-ndjson", "Content-Length": str(self.input.stat().st_size)})
+            while lines := file.readlines(REQUEST_BYTES):
+                self.post("/v1/memories", b"".join(lines), "application/x-ndjson")
 
     def search(self, query: Query) -> Hits:
         members: dict[str, object] = {"limit": LIMIT}
@@ -69,6 +76,5 @@ class MemoriesServer(Contender):
             members["datetime"] = "/".join(map(rfc3339, query.period_s))
         if query.tag:
             members["tags"] = {"kind": query.tag}
-        answer = self.post("/v1/search", with_vector(members, query.vector).encode(),
-                           {"Content-Type": "application/json"})
+        answer = self.post("/v1/search", with_vector(members, query.vector).encode(), "application/json")
         return [(hit["id"], hit["score"]) for hit in answer["memories"]]

@@ -19,8 +19,8 @@
 static size_t count_rows_in_view(const struct comparison *comparison)
 {
     size_t count = 0;
-    for (size_t row = 0; row < comparison->set->count; row++)
-        count += comparison->view->positions[comparison->set->rows[row].slot] != NOT_IN_VIEW;
+    for (struct walk walk = { 0 }; walk_on(comparison, &walk);)
+        count++;
     return count;
 }
 
@@ -29,12 +29,12 @@ static size_t add_directions(const struct comparison *comparison, size_t rows_in
 {
     const struct vector_set *set = comparison->set;
     size_t stride = rows_in_view / CENTRE_NOTES_MAX + 1, to_skip = 0, added = 0;
-    for (size_t row = 0; row < set->count; row++) {
-        if (comparison->view->positions[set->rows[row].slot] == NOT_IN_VIEW || to_skip--)
+    for (struct walk walk = { 0 }; walk_on(comparison, &walk);) {
+        if (to_skip--)
             continue;
-        const int8_t *codes = vector_codes(set, row);
+        const int8_t *codes = vector_codes(set, walk.row);
         for (size_t i = 0; i < set->dimensions; i++)
-            sum[i] += (double)set->rows[row].coding.scale * codes[i];
+            sum[i] += (double)set->rows[walk.row].coding.scale * codes[i];
         to_skip = stride - 1;
         added++;
     }
@@ -62,6 +62,7 @@ struct spread {
     struct estimate *estimates; /* by position; all zero for a note that is not in the set */
     double sum, squares;
     double mean, deviation;
+    double mean_terms;
 };
 
 static void keep_samples(const struct sample *samples, size_t count, void *context)
@@ -83,7 +84,7 @@ static bool has_vector(const struct spread *spread, size_t position)
 /* What a note gains for each unit of cosine. One word in common brings a short note near to a query, and says less. */
 static double weight_of(const struct view *view, const struct spread *spread, size_t position)
 {
-    double factor = sqrt(view_entry(view, position)->terms / view->mean_terms);
+    double factor = sqrt(view_entry(view, position)->terms / spread->mean_terms);
     factor = factor < LENGTH_FACTOR_MIN ? LENGTH_FACTOR_MIN : factor > LENGTH_FACTOR_MAX ? LENGTH_FACTOR_MAX : factor;
     return factor * DEVIATION_WEIGHT / spread->deviation;
 }
@@ -103,7 +104,7 @@ static int rank(const struct comparison *comparison, const struct spread *spread
 {
     const struct view *view = comparison->view;
     AUTO_SHORTLIST struct shortlist shortlist = { .certain.limit = best->limit };
-    for (uint32_t position = 0; position < view->count; position++) {
+    for (uint32_t position = 0; position < view->slots.count; position++) {
         double score = text_scores[position];
         if (!has_vector(spread, position)) {
             if (score > 0)
@@ -124,7 +125,7 @@ int rank_by_both(const struct comparison *comparison, const float *text_scores, 
 {
     AUTO_FREE double *centre = calloc(comparison->set->dimensions, sizeof *centre);
     AUTO_FREE float *vector = calloc(comparison->set->dimensions, sizeof *vector);
-    AUTO_FREE struct estimate *estimates = calloc(comparison->view->count, sizeof *estimates);
+    AUTO_FREE struct estimate *estimates = calloc(comparison->view->slots.count, sizeof *estimates);
     if (!centre || !vector || !estimates)
         return problem_no_memory(problem);
 
@@ -133,7 +134,7 @@ int rank_by_both(const struct comparison *comparison, const float *text_scores, 
     struct comparison centred = *comparison;
     centred.vector = vector;
 
-    struct spread spread = { .estimates = estimates };
+    struct spread spread = { .estimates = estimates, .mean_terms = view_mean_terms(comparison->view) };
     comparison_scan(&centred, keep_samples, &spread);
     if (count) {
         spread.mean = spread.sum / (double)count;

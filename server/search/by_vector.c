@@ -2,34 +2,32 @@
 #include "server/search/by_vector.h"
 
 #include "server/search/array.h"
+#include "server/store/rows.h"
 
 #define BATCH_ROWS 1024
 
 void comparison_scan(const struct comparison *comparison, sample_taker *take, void *context)
 {
     const struct vector_set *set = comparison->set;
-    const uint32_t *positions = comparison->view->positions;
     const struct kernel *kernel = kernel_best();
     size_t row_bytes = codes_bytes(set->dimensions);
     _Alignas(CODE_STEP_BYTES) int8_t query[NOTE_DIMENSIONS_MAX];
     struct coding query_coding = codes_make(comparison->vector, set->dimensions, query);
 
-    for (size_t row = 0; row < set->count;) {
-        const struct vector_row *rows[BATCH_ROWS];
+    struct walk walk = { 0 };
+    for (size_t count = BATCH_ROWS; count == BATCH_ROWS;) {
+        struct sample samples[BATCH_ROWS];
+        struct coding codings[BATCH_ROWS];
         const int8_t *codes[BATCH_ROWS];
-        size_t count = 0;
-        for (; row < set->count && count < BATCH_ROWS; row++) {
-            rows[count] = &set->rows[row];
-            codes[count] = set->codes + row * row_bytes;
-            count += positions[set->rows[row].slot] != NOT_IN_VIEW;
+        for (count = 0; count < BATCH_ROWS && walk_on(comparison, &walk); count++) {
+            samples[count].position = walk.position;
+            codings[count] = set->rows[walk.row].coding;
+            codes[count] = vector_codes(set, walk.row);
         }
         int32_t products[BATCH_ROWS];
         kernel->multiply(query, codes, count, row_bytes, products);
-
-        struct sample samples[BATCH_ROWS];
         for (size_t i = 0; i < count; i++)
-            samples[i] =
-                (struct sample){ positions[rows[i]->slot], codes_estimate(rows[i]->coding, query_coding, products[i]) };
+            samples[i].estimate = codes_estimate(codings[i], query_coding, products[i]);
         take(samples, count, context);
     }
 }
@@ -50,11 +48,8 @@ static double score_of(struct formula formula, double cosine)
     return formula.offset + formula.weight * cosine;
 }
 
-void shortlist_offer(struct shortlist *shortlist, struct sample sample, struct formula formula)
+static void shortlist_add(struct shortlist *shortlist, struct sample sample, struct formula formula, double highest)
 {
-    double highest = score_of(formula, sample.estimate.cosine + sample.estimate.error);
-    if (highest < best_threshold(&shortlist->certain))
-        return;
     if (!ARRAY_RESERVE(shortlist->candidates, shortlist->capacity, shortlist->count + 1)) {
         shortlist->failed = true;
         return;
@@ -62,6 +57,13 @@ void shortlist_offer(struct shortlist *shortlist, struct sample sample, struct f
     shortlist->candidates[shortlist->count++] = (struct candidate){ highest, formula, sample.position };
     double least = score_of(formula, sample.estimate.cosine - sample.estimate.error);
     best_offer(&shortlist->certain, (struct scored){ .score = least, .position = sample.position });
+}
+
+void shortlist_offer(struct shortlist *shortlist, struct sample sample, struct formula formula)
+{
+    double highest = score_of(formula, sample.estimate.cosine + sample.estimate.error);
+    if (highest >= best_threshold(&shortlist->certain))
+        shortlist_add(shortlist, sample, formula, highest);
 }
 
 static int compare_candidates(const void *left, const void *right)
@@ -76,14 +78,13 @@ static int check(const struct candidate *candidate, const struct comparison *com
                  struct problem *problem)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    struct note note;
-    int64_t number = view_entry(comparison->view, candidate->position)->number;
-    int status = reader_note(comparison->reader, number, true, &arena, &note, problem);
-    if (status)
-        return status;
-    if (!note.vector || note.dimensions != comparison->set->dimensions)
-        return problem_set(problem, 500, "internal_error",
-                           "the store has lost the vector of a note; restore it from a backup");
+    struct note note = { 0 };
+    struct database *database = &comparison->reader->database;
+    rows_read_vector(database, view_entry(comparison->view, candidate->position)->number, &arena, &note);
+    if (!note.vector || note.dimensions != comparison->set->dimensions) {
+        database_fail(database, SQLITE_CORRUPT);
+        return database_problem(database, problem);
+    }
     double cosine = exact_cosine(comparison->vector, note.vector, note.dimensions);
     best_offer(best, (struct scored){ score_of(candidate->formula, cosine), candidate->position, .by_vector = true });
     return 0;

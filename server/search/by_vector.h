@@ -22,6 +22,25 @@ int rank_by_vector(const struct comparison *comparison, struct best *best, struc
 
 /* ---- Its steps, for other scores that rise with the cosine ---- */
 
+/* Walks through the notes of the view that are in the set. All zero stands before the first. */
+struct walk {
+    uint32_t position, next_position;
+    size_t row;
+};
+
+static inline bool walk_on(const struct comparison *comparison, struct walk *walk)
+{
+    const struct vector_set *set = comparison->set;
+    while (walk->next_position < comparison->view->slots.count) {
+        walk->position = walk->next_position++;
+        uint32_t slot = comparison->view->slots.items[walk->position];
+        walk->row = vector_seek(set, walk->row, slot);
+        if (walk->row < set->count && set->rows[walk->row].slot == slot)
+            return true;
+    }
+    return false;
+}
+
 struct sample {
     uint32_t position;
     struct estimate estimate;

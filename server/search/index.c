@@ -1,4 +1,4 @@
-/* index.c - the terms and vectors of one space's notes, see index.h */
+/* index.c - the terms, vectors and facets of one space's notes, see index.h */
 #include "server/search/index.h"
 
 #include "common/cleanup.h"
@@ -10,8 +10,10 @@
 void index_clear(struct index *index)
 {
     free(index->entries);
+    free(index->by_number);
     postings_clear(&index->postings);
     vectors_clear(&index->vectors);
+    facets_clear(&index->facets);
     *index = (struct index){ 0 };
 }
 
@@ -29,38 +31,59 @@ static bool add_to_last_note(struct key term, void *context)
     return postings_add(&index->postings, term, slot);
 }
 
+bool index_is_before(const struct index *index, const struct note *note)
+{
+    return index->last_revision != note->revision ? index->last_revision < note->revision
+                                                  : index->last_position <= note->position;
+}
+
 bool index_add(struct index *index, const struct splitter *splitter, int64_t number, const struct note *note)
 {
-    if (index->count >= NO_SLOT || !ARRAY_RESERVE(index->entries, index->capacity, index->count + 1))
+    if (index->count >= NO_SLOT || !ARRAY_RESERVE(index->entries, index->entries_capacity, index->count + 1) ||
+        !ARRAY_RESERVE(index->by_number, index->by_number_capacity, index->count + 1))
         return false;
     uint32_t slot = (uint32_t)index->count++;
     index->entries[slot] = (struct entry){ .number = number, .removed = NOT_REMOVED, .minute = minute_of(note) };
-    return splitter_split(splitter, note->text, SPLIT_NOTE, add_to_last_note, index) &&
+    index->by_number[slot] = slot;
+    index->last_revision = note->revision;
+    index->last_position = note->position;
+    return facets_add(&index->facets, note) &&
+           splitter_split(splitter, note->text, SPLIT_NOTE, add_to_last_note, index) &&
            (!note->vector || vectors_add(&index->vectors, note->model, note->vector, note->dimensions, slot));
 }
 
-/* With steps that double, since what is sought is mostly near. */
-size_t index_seek(const struct index *index, size_t begin, int64_t number)
+static int compare_numbers(const void *left, const void *right, void *context)
 {
-    size_t end = begin;
-    for (size_t step = 1; end < index->count && index->entries[end].number < number; step *= 2) {
-        begin = end + 1;
-        end = step < index->count - end ? end + step : index->count;
-    }
-    while (begin < end) {
+    const struct entry *entries = context;
+    int64_t a = entries[*(const uint32_t *)left].number, b = entries[*(const uint32_t *)right].number;
+    return (a > b) - (a < b);
+}
+
+void index_sort_numbers(struct index *index)
+{
+    if (index->count)
+        qsort_r(index->by_number, index->count, sizeof *index->by_number, compare_numbers, index->entries);
+}
+
+uint32_t index_find(const struct index *index, int64_t number)
+{
+    for (size_t begin = 0, end = index->count; begin < end;) {
         size_t middle = begin + (end - begin) / 2;
-        if (index->entries[middle].number < number)
+        uint32_t slot = index->by_number[middle];
+        if (index->entries[slot].number == number)
+            return slot;
+        if (index->entries[slot].number < number)
             begin = middle + 1;
         else
             end = middle;
     }
-    return begin;
+    return NO_SLOT;
 }
 
 void index_remove(struct index *index, int64_t number, int64_t generation)
 {
-    size_t slot = index_seek(index, 0, number);
-    if (slot == index->count || index->entries[slot].number != number)
+    uint32_t slot = index_find(index, number);
+    if (slot == NO_SLOT)
         return;
     index->entries[slot].removed = generation;
     index->removals++;
@@ -83,7 +106,11 @@ bool index_compact(struct index *index)
         if (is_kept)
             index->entries[kept++] = index->entries[slot];
     }
+    for (size_t from = 0, to = 0; from < index->count; from++)
+        if (new_slots[index->by_number[from]] != NO_SLOT)
+            index->by_number[to++] = new_slots[index->by_number[from]];
     index->count = kept;
     index->removals = 0;
-    return postings_renumber(&index->postings, new_slots) && vectors_renumber(&index->vectors, new_slots);
+    return postings_renumber(&index->postings, new_slots) && vectors_renumber(&index->vectors, new_slots) &&
+           facets_renumber(&index->facets, new_slots);
 }

@@ -69,14 +69,14 @@ static int refuse_model(const struct visit *visit, const struct query *query, st
 
 static void rank_by_writing(const struct view *view, struct best *best)
 {
-    for (size_t position = view->count; position && best->count < best->limit; position--)
+    for (size_t position = view->slots.count; position && best->count < best->limit; position--)
         best_offer(best, (struct scored){ .position = (uint32_t)position - 1 });
 }
 
 /* From the last to the first, so that a note with an equal score is turned away at once. */
 static void rank_by_scores(const struct view *view, const float *scores, struct best *best)
 {
-    for (size_t position = view->count; position--;)
+    for (size_t position = view->slots.count; position--;)
         if (scores[position] > best_threshold(best) && scores[position] > 0)
             best_offer(best, (struct scored){ .score = scores[position], .position = (uint32_t)position });
 }
@@ -123,14 +123,14 @@ int search_run(struct search *search, const struct query *query, hit_taker *take
                struct problem *problem)
 {
     AUTO_VISIT struct visit visit = { 0 };
-    int status = visit_begin(search->spaces, &query->filter, &visit, problem);
+    int status = visit_begin(search->spaces, query->filter.space, &visit, problem);
     if (status)
         return status;
     *revision = visit.reader->state.checkpoint.revision;
 
     AUTO_VIEW struct view view = { 0 };
-    if (!view_init(&view, visit.index, &visit.reader->state, &visit.selection))
-        return problem_no_memory(problem);
+    if ((status = view_init(&view, visit.index, visit.reader, &query->filter, problem)))
+        return status;
     struct best best = { .limit = query->limit };
     status = rank(search, &visit, &view, query, &best, problem);
     scored_sort(best.notes, best.count);

@@ -7,9 +7,11 @@
 #include "server/search/spaces.h"
 
 #include <pthread.h>
+#include <signal.h>
 #include <stdatomic.h>
 
 #include "server/search/array.h"
+#include "server/store/rows.h"
 
 struct space {
     pthread_rwlock_t lock; /* for all of it */
@@ -75,10 +77,12 @@ static bool apply(struct spaces *spaces, struct index *index, const struct effec
 {
     if (effect->removed)
         index_remove(index, effect->removed, generation);
-    return !effect->added || index_add(index, spaces->splitter, effect->added, effect->note);
+    return !effect->added ||
+           (index_is_before(index, effect->note) && index_add(index, spaces->splitter, effect->added, effect->note));
 }
 
-/* Applies effects of one space. If memory runs out the index is dropped, and the next search tries to load it. */
+/* Applies effects of one space. If memory runs out, or notes come in another order than they were written in, as when
+ * a replica copies etcd's keys, the index is dropped, and the next search loads it. */
 static void apply_all(struct spaces *spaces, const struct effect *effects, size_t count, int64_t generation)
 {
     struct space *space = space_of(spaces, effects->space, generation);
@@ -146,10 +150,11 @@ static int load_index(struct spaces *spaces, struct reader *reader, int64_t spac
 {
     struct database *database = &reader->database;
     sqlite3_stmt *numbers =
-        database_query(database, "SELECT number FROM note WHERE space = ? ORDER BY +number", "i", space);
+        database_query(database, "SELECT number FROM note WHERE space = ? ORDER BY revision, position", "i", space);
     int status = 0;
     while (!status && database_step(database, numbers))
         status = load_note(spaces, reader, sqlite3_column_int64(numbers, 0), index, problem);
+    index_sort_numbers(index);
     return status ? status : database_problem(database, problem);
 }
 
@@ -200,7 +205,12 @@ static int begin_loading(struct spaces *spaces, struct problem *problem)
     if (!spaces->last_missed)
         spaces->last_unknown = last;
     pthread_mutex_unlock(&spaces->mutex);
+
+    sigset_t all, before; /* signals are for other threads */
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
     spaces->has_loader = last && pthread_create(&spaces->loader, NULL, load_all, spaces) == 0;
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
     return 0;
 }
 
@@ -246,17 +256,20 @@ void spaces_close(struct spaces *spaces)
 /* ---- Visiting ---- */
 
 /* Leaves the visit without an index if it has to begin again. */
-static int try_visit(struct spaces *spaces, const struct filter *filter, struct visit *visit, struct problem *problem)
+static int try_visit(struct spaces *spaces, const char *name, struct visit *visit, struct problem *problem)
 {
     static const struct index empty;
     int status = reader_borrow(spaces->store, &visit->reader, problem);
-    if (status || (status = reader_select(visit->reader, filter, &visit->selection, problem)))
+    if (status)
         return status;
-    if (!visit->selection.space) {
+    int64_t number = rows_find_space(&visit->reader->database, name);
+    if ((status = database_problem(&visit->reader->database, problem)))
+        return status;
+    if (!number) {
         visit->index = &empty;
         return 0;
     }
-    struct space *space = space_of(spaces, visit->selection.space, 0);
+    struct space *space = space_of(spaces, number, 0);
     if (!space)
         return problem_no_memory(problem);
 
@@ -267,13 +280,13 @@ static int try_visit(struct spaces *spaces, const struct filter *filter, struct 
         return 0;
     }
     pthread_rwlock_unlock(&space->lock);
-    return load(spaces, visit->reader, visit->selection.space, space, problem);
+    return load(spaces, visit->reader, number, space, problem);
 }
 
-int visit_begin(struct spaces *spaces, const struct filter *filter, struct visit *visit, struct problem *problem)
+int visit_begin(struct spaces *spaces, const char *name, struct visit *visit, struct problem *problem)
 {
     for (;;) {
-        int status = try_visit(spaces, filter, visit, problem);
+        int status = try_visit(spaces, name, visit, problem);
         if (status || visit->index)
             return status;
         visit_end(visit);
@@ -284,7 +297,6 @@ void visit_end(struct visit *visit)
 {
     if (visit->locked)
         pthread_rwlock_unlock(&visit->locked->lock);
-    selection_clear(&visit->selection);
     reader_return(&visit->reader);
     *visit = (struct visit){ 0 };
 }

@@ -19,13 +19,12 @@ void spaces_close(struct spaces *spaces);
 /* A reader, and an index that has all that it sees and does not change during the visit. All zero is none. */
 struct visit {
     struct reader *reader;
-    struct selection selection; /* of the filter */
     const struct index *index;
     struct space *locked;
 };
 
 /* The visit has to be ended also after a failure. */
-int visit_begin(struct spaces *spaces, const struct filter *filter, struct visit *visit, struct problem *problem);
+int visit_begin(struct spaces *spaces, const char *name, struct visit *visit, struct problem *problem);
 void visit_end(struct visit *visit);
 #define AUTO_VISIT __attribute__((cleanup(visit_end)))
 

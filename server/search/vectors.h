@@ -5,6 +5,8 @@
 #include "server/search/codes.h"
 #include "server/search/postings.h"
 
+#define BLOCK_ROWS ((size_t)1 << 14)
+
 struct vector_row {
     uint32_t slot; /* of its note */
     struct coding coding;
@@ -14,8 +16,9 @@ struct vector_set {
     char *model;
     size_t dimensions;
     struct vector_row *rows; /* by ascending slot */
-    int8_t *codes;           /* codes_bytes(dimensions) for each row */
-    size_t count, rows_capacity, codes_capacity;
+    size_t count, rows_capacity;
+    int8_t **blocks; /* each with the codes of BLOCK_ROWS rows; the first one grows to that size */
+    size_t block_count, blocks_capacity, first_block_rows;
 };
 
 /* All zero is an empty one. */
@@ -38,7 +41,26 @@ const struct vector_set *vectors_find(const struct vectors *vectors, const char 
 
 static inline int8_t *vector_codes(const struct vector_set *set, size_t row)
 {
-    return set->codes + row * codes_bytes(set->dimensions);
+    return set->blocks[row / BLOCK_ROWS] + row % BLOCK_ROWS * codes_bytes(set->dimensions);
+}
+
+/* The first row from `begin` on whose slot is not lower than this one; or the count. */
+static inline size_t vector_seek(const struct vector_set *set, size_t begin, uint32_t slot)
+{
+    if (begin == set->count || set->rows[begin].slot >= slot)
+        return begin;
+    /* It is there if all notes in between are in the set, and otherwise before. */
+    size_t end = begin + (slot - set->rows[begin].slot);
+    if (end < set->count && set->rows[end].slot == slot)
+        return end;
+    for (end = end < set->count ? end : set->count; begin < end;) {
+        size_t middle = begin + (end - begin) / 2;
+        if (set->rows[middle].slot < slot)
+            begin = middle + 1;
+        else
+            end = middle;
+    }
+    return begin;
 }
 
 #endif

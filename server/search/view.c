@@ -1,62 +1,113 @@
-/* view.c - the notes that one search is about, see view.h */
+/*
+ * view.c - the notes that one search is about, see view.h
+ *
+ * Testing a note's facets costs a nanosecond or two, and a row of one of the store's indexes a few hundred. So the
+ * store is asked only as long as it seems that very few notes pass.
+ */
 #include "server/search/view.h"
 
 #include <stdlib.h>
-#include <string.h>
 
-/* Both return the number of terms in the notes that they have added. */
-static uint64_t add_all_seen(struct view *view, const struct state *state)
+#include "server/store/select.h"
+
+#define NOTES_PER_ROW 1024 /* one row of the store's indexes is read for so many notes */
+
+static int compare_slots(const void *left, const void *right)
 {
-    const struct index *index = view->index;
-    uint64_t terms = 0;
-    uint32_t count = 0;
-    for (uint32_t slot = 0; slot < index->count; slot++) {
-        if (!entry_is_seen(&index->entries[slot], state)) {
-            view->positions[slot] = NOT_IN_VIEW;
-            continue;
-        }
-        view->positions[slot] = count;
-        view->slots[count++] = slot;
-        terms += index->entries[slot].terms;
-    }
-    view->count = count;
-    return terms;
+    uint32_t a = *(const uint32_t *)left, b = *(const uint32_t *)right;
+    return (a > b) - (a < b);
 }
 
-static uint64_t add_selected(struct view *view, const struct selection *selection)
+/* Whether so few notes pass this one condition that the store has named them. */
+static bool take_few(struct view *view, struct reader *reader, const struct filter *condition)
 {
     const struct index *index = view->index;
-    uint64_t terms = 0;
-    memset(view->positions, 0xFF, index->count * sizeof *view->positions); /* NOT_IN_VIEW */
-    for (size_t i = 0, slot = 0; i < selection->count; i++) {
-        slot = index_seek(index, slot, selection->numbers[i]);
-        if (slot == index->count || index->entries[slot].number != selection->numbers[i])
-            continue;
-        view->positions[slot] = (uint32_t)view->count;
-        view->slots[view->count++] = (uint32_t)slot;
-        terms += index->entries[slot++].terms;
-    }
-    return terms;
-}
-
-bool view_init(struct view *view, const struct index *index, const struct state *state,
-               const struct selection *selection)
-{
-    size_t most = selection->is_whole_space ? index->count : selection->count;
-    *view = (struct view){
-        .index = index,
-        .slots = reallocarray(NULL, most + 1, sizeof *view->slots),
-        .positions = reallocarray(NULL, index->count + 1, sizeof *view->positions),
-    };
-    if (!view->slots || !view->positions)
+    AUTO_SELECTION struct selection selection = { 0 };
+    if (!select_within(&reader->database, condition, index->count / NOTES_PER_ROW, &selection))
         return false;
-    uint64_t terms = selection->is_whole_space ? add_all_seen(view, state) : add_selected(view, selection);
-    view->mean_terms = terms ? (double)terms / (double)view->count : 1;
+    for (size_t i = 0; i < selection.count; i++) {
+        uint32_t slot = index_find(index, selection.numbers[i]);
+        if (slot != NO_SLOT)
+            view->slots.items[view->slots.count++] = slot;
+    }
+    qsort(view->slots.items, view->slots.count, sizeof *view->slots.items, compare_slots);
     return true;
+}
+
+static void take_first_slots(struct view *view, struct reader *reader, const struct filter *filter)
+{
+    size_t count = view->index->count;
+    if (count >= NOTES_PER_ROW &&
+        ((filter->period && take_few(view, reader, &(struct filter){ filter->space, .period = filter->period })) ||
+         (filter->box && take_few(view, reader, &(struct filter){ filter->space, .box = filter->box }))))
+        return;
+    for (uint32_t slot = 0; slot < count; slot++)
+        view->slots.items[slot] = slot;
+    view->slots.count = count;
+}
+
+static void keep_seen(struct view *view, const struct state *state)
+{
+    const struct index *index = view->index;
+    if (!index->count || (!index->removals && entry_is_seen(&index->entries[index->count - 1], state)))
+        return;
+    size_t kept = 0;
+    for (size_t at = 0; at < view->slots.count; at++) {
+        view->slots.items[kept] = view->slots.items[at];
+        kept += entry_is_seen(view_entry(view, at), state);
+    }
+    view->slots.count = kept;
+}
+
+static int keep_in_box(struct view *view, struct reader *reader, const struct box *box, struct problem *problem)
+{
+    const struct facets *facets = &view->index->facets;
+    facets_keep_near(facets, box, &view->slots);
+    size_t kept = 0;
+    for (size_t at = 0; at < view->slots.count; at++) {
+        if (!facets_is_within(facets, box, view->slots.items[at])) {
+            AUTO_ARENA struct arena arena = { 0 };
+            struct note note;
+            int status = reader_note(reader, view_entry(view, at)->number, false, &arena, &note, problem);
+            if (status)
+                return status;
+            if (!note.place || !place_meets(note.place, box))
+                continue;
+        }
+        view->slots.items[kept++] = view->slots.items[at];
+    }
+    view->slots.count = kept;
+    return 0;
+}
+
+int view_init(struct view *view, const struct index *index, struct reader *reader, const struct filter *filter,
+              struct problem *problem)
+{
+    *view = (struct view){ .index = index, .slots.items = reallocarray(NULL, index->count + 1, sizeof(uint32_t)) };
+    if (!view->slots.items)
+        return problem_no_memory(problem);
+    take_first_slots(view, reader, filter);
+    if (reader->database.failure)
+        return database_problem(&reader->database, problem);
+
+    for (size_t i = 0; i < filter->tag_count; i++)
+        if (!facets_keep_tag(&index->facets, &filter->tags[i], &view->slots))
+            return problem_no_memory(problem);
+    if (filter->period)
+        facets_keep_period(&index->facets, filter->period, &view->slots);
+    keep_seen(view, &reader->state);
+    return filter->box ? keep_in_box(view, reader, filter->box, problem) : 0;
 }
 
 void view_clear(struct view *view)
 {
-    free(view->slots);
-    free(view->positions);
+    free(view->slots.items);
+}
+
+double view_mean_terms(const struct view *view)
+{
+    uint64_t terms = 0;
+    for (size_t position = 0; position < view->slots.count; position++)
+        terms += view_entry(view, position)->terms;
+    return terms ? (double)terms / (double)view->slots.count : 1;
 }

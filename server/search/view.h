@@ -10,21 +10,19 @@
 #include "server/search/index.h"
 #include "server/store/inside.h"
 
-#define NOT_IN_VIEW UINT32_MAX
-
 struct view {
     const struct index *index;
-    uint32_t *slots;     /* by position */
-    uint32_t *positions; /* by slot; or NOT_IN_VIEW */
-    size_t count;
-    double mean_terms; /* of a note */
+    struct slots slots; /* by position */
 };
 
-/* False if memory runs out. */
-bool view_init(struct view *view, const struct index *index, const struct state *state,
-               const struct selection *selection);
+/* The view has to be cleared also after a failure. */
+int view_init(struct view *view, const struct index *index, struct reader *reader, const struct filter *filter,
+              struct problem *problem);
 void view_clear(struct view *view);
 #define AUTO_VIEW __attribute__((cleanup(view_clear)))
+
+/* The mean length of its notes' texts; never 0. */
+double view_mean_terms(const struct view *view);
 
 static inline bool entry_is_seen(const struct entry *entry, const struct state *state)
 {
@@ -33,7 +31,7 @@ static inline bool entry_is_seen(const struct entry *entry, const struct state *
 
 static inline const struct entry *view_entry(const struct view *view, size_t position)
 {
-    return &view->index->entries[view->slots[position]];
+    return &view->index->entries[view->slots.items[position]];
 }
 
 /* ---- Context: notes that were written in a row often belong together, as a question and its answer do ---- */
@@ -56,7 +54,7 @@ static inline size_t context_begin(size_t position)
 
 static inline size_t context_end(const struct view *view, size_t position)
 {
-    return position + CONTEXT_NOTES < view->count ? position + CONTEXT_NOTES + 1 : view->count;
+    return position + CONTEXT_NOTES < view->slots.count ? position + CONTEXT_NOTES + 1 : view->slots.count;
 }
 
 #endif

@@ -106,7 +106,7 @@ static void read_tags(struct database *database, sqlite3_stmt *row, int column, 
     }
 }
 
-static void read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note)
+void rows_read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note)
 {
     sqlite3_stmt *row = database_query(database, "SELECT floats FROM vector WHERE number = ?", "i", number);
     float *vector = database_step(database, row) ? copy_column(database, row, 0, arena) : NULL;
@@ -143,7 +143,7 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
     if (!note->space || !note->id || !note->text || !note->model)
         database_fail(database, SQLITE_CORRUPT);
     if (with_vector)
-        read_vector(database, number, arena, note);
+        rows_read_vector(database, number, arena, note);
     return !database->failure;
 }
 

@@ -18,6 +18,9 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
 bool rows_read_indexed_note(struct database *database, int64_t number, bool with_vector, struct arena *arena,
                             struct note *note);
 
+/* Sets only the vector and its length, if the note with this number has one. */
+void rows_read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note);
+
 /* Writes the note, or the deletion, in place of what the store has for its id, and counts it in the state. */
 struct effect rows_write_change(struct database *database, struct state *state, const struct change *change);
 

@@ -7,6 +7,7 @@
 
 #include "common/cleanup.h"
 #include "server/search/search.h"
+#include "server/search/vectors.h"
 #include "tests/unit/server/search/support.h"
 
 #define NOTES 400
@@ -181,7 +182,7 @@ static struct answer ask(struct query query)
 
 static struct filter invent_filter(void)
 {
-    static const struct box box = { 9.5, -1, 40.5, 1 };
+    static const struct box box = { 10, -1, 40, 1 };
     static const struct period period = { HOUR_US, 2 * HOUR_US };
     static const struct tag tag = { "kind", "a" };
     size_t conditions = random_below(&seed, 2) ? random_below(&seed, 8) : 0;
@@ -362,6 +363,68 @@ START_TEST(scores_do_not_depend_on_what_was_replaced)
 }
 END_TEST
 
+START_TEST(a_copy_in_another_order_gives_the_same_answers)
+{
+    struct change changes[NOTES];
+    for (int i = 0; i < NOTES; i++) {
+        struct change *change = &changes[i * 7 % NOTES];
+        *change = (struct change){ .note = invent_note(i) };
+        change->note.revision = revision = 1 + i / 10;
+        change->note.position = (uint32_t)i % 10;
+    }
+    ck_assert_int_eq(store_apply(store, changes, NOTES, &(struct checkpoint){ "test", revision }, &problem), 0);
+    for (int round = 0; round < 4; round++) {
+        for (size_t i = 0; i < ARRAY_COUNT(checks); i++)
+            checks[i]();
+        change_some();
+    }
+}
+END_TEST
+
+#define MANY_NOTES (BLOCK_ROWS + 300)
+
+/* So many that their codes take two blocks, and that the store's indexes are asked for narrow filters. */
+START_TEST(a_large_space_is_searched_to_its_end)
+{
+    static const char *const places[] = {
+        "{\"type\":\"Point\",\"coordinates\":[179.5,1]}", "{\"type\":\"Point\",\"coordinates\":[-179.5,1]}",
+        "{\"type\":\"LineString\",\"coordinates\":[[170,0],[179.2,9]]}", /* only its bounds meet the box */
+    };
+    static float vectors[MANY_NOTES][3];
+    static char ids[MANY_NOTES][12];
+    static struct change changes[MANY_NOTES];
+    for (size_t i = 0; i < MANY_NOTES; i++) {
+        size_t rare = MANY_NOTES - 1 - i;
+        snprintf(ids[i], sizeof ids[i], "%zu", i);
+        for (size_t j = 0; j < 3; j++)
+            vectors[i][j] = random_float(&seed);
+        changes[i].note = (struct note){ "s",
+                                         ids[i],
+                                         "x",
+                                         rare < 3 ? places[rare] : NULL,
+                                         rare < 5 ? "1970" : NULL,
+                                         .vector = vectors[i],
+                                         .dimensions = 3,
+                                         .model = "" };
+    }
+    commit(changes, MANY_NOTES);
+
+    struct query query = { .dimensions = 3 };
+    for (int id = BLOCK_ROWS - 2; id < (int)BLOCK_ROWS + 2; id++) {
+        query.vector = vectors[id];
+        ck_assert_int_eq(ask(query).hits[0].id, id);
+    }
+    struct period always = { INT64_MIN, INT64_MAX };
+    struct box across_180 = { 179, 0, -179, 2 };
+    query.filter.box = &across_180;
+    ck_assert_uint_eq(ask(query).count, 2);
+    query.filter.period = &always;
+    ck_assert_uint_eq(ask(query).count, 2);
+    query.filter.box = NULL;
+    ck_assert_uint_eq(ask(query).count, 5);
+}
+END_TEST
+
 START_TEST(a_reset_forgets_all)
 {
     change_some();
@@ -492,6 +555,8 @@ int main(void)
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_add_loop_test(tests, searches_agree_with_brute_force, 0, ARRAY_COUNT(checks));
     tcase_add_test(tests, scores_do_not_depend_on_what_was_replaced);
+    tcase_add_test(tests, a_copy_in_another_order_gives_the_same_answers);
+    tcase_add_test(tests, a_large_space_is_searched_to_its_end);
     tcase_add_test(tests, a_reset_forgets_all);
     tcase_add_test(tests, a_neighbour_is_no_hit);
     tcase_add_test(tests, a_vector_that_stands_out_beats_weak_words);
