@@ -23,15 +23,15 @@ case $out in *warnings* | *"$first"*) fail "a warning, or the token: $out" ;; es
 if grep -rlF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/local"; then fail "these have the token"; fi
 
 echo "tokens come and go"
-own=$(printf 'made by myself' | sha256sum | cut -d ' ' -f 1)
+own=$(printf made-by-myself | sha256sum | cut -d ' ' -f 1)
 with_gateway 0 "{tokens: [{name: field-app, right: write, space: ann}, {sha256: '$own'}]}"
 connect one
 equal "$MEMORIES_SERVER_TOKEN" "$first"
 ann=$MEMORIES_SERVER_TOKEN_FIELD_APP
 equal "$(token=$ann call GET /v1/memories/hail)" 404
 equal "$(token=$ann call PUT /v1/memories/hail '{"text": "of another space"}')" 201
-equal "$(token='made by myself' call GET /v1/memories/hail)" 200
-equal "$(token='made by myself' call DELETE /v1/memories/hail)" 403
+equal "$(token=made-by-myself call GET /v1/memories/hail)" 200
+equal "$(token=made-by-myself call DELETE /v1/memories/hail)" 403
 with_gateway 3 '{first_token: false}'
 contains "$err" "nobody could use the server"
 with_gateway 3 '{tokens: [{name: twice}, {name: twice}]}'
@@ -74,7 +74,7 @@ expect 0 memories delete one
 
 echo "another machine needs no key for the notes, and has its own token"
 rm -r "$MEMORIES_STATE_DIR"
-expect 0 memories deploy --from one.backup --name two --set isolation=process
+expect 0 memories deploy one.yaml --from one.backup --name two --set isolation=process
 connect two
 [ "$MEMORIES_SERVER_TOKEN" != "$first" ] || fail "the same token"
 recalls maize hail
