@@ -1,8 +1,8 @@
 """Turns Natural Earth's shapefiles into the page's base map: outlines.py DIRECTORY >outlines.json
 
-The result has "land" (rings) and "borders" (lines), each as an encoded polyline in hundredths of a degree, and "towns"
-as [name, longitude, latitude, rank], the most important first. ui/basemap.js reads it. The formats are those of the
-ESRI Shapefile Technical Description (1998), dBASE III, and Google's Encoded Polyline Algorithm.
+The result has "land" (rings), "borders" and "rivers" (lines), each as an encoded polyline in hundredths of a degree,
+and "towns" as [name, longitude, latitude, rank], the most important first. ui/basemap.js reads it. The formats are
+those of the ESRI Shapefile Technical Description (1998), dBASE III, and Google's Encoded Polyline Algorithm.
 """
 import json
 import struct
@@ -12,6 +12,7 @@ from pathlib import Path
 
 LAND = "ne_50m_land.shp"
 BORDERS = "ne_50m_admin_0_boundary_lines_land.shp"
+RIVERS = "ne_50m_rivers_lake_centerlines.shp"
 TOWNS = "ne_10m_populated_places_simple.dbf"
 STEPS_PER_DEGREE = 100
 TOWN_RANK_MAX = 7  # Natural Earth's scalerank: 0 is a world city
@@ -96,6 +97,7 @@ def main() -> None:
     print(json.dumps({
         "land": [encode_line(ring) for ring in read_lines(find(directory, LAND))],
         "borders": [encode_line(line) for line in read_lines(find(directory, BORDERS))],
+        "rivers": [encode_line(line) for line in read_lines(find(directory, RIVERS))],
         "towns": read_towns(find(directory, TOWNS)),
     }, separators=(",", ":")))
 

@@ -2,6 +2,7 @@
 #include <nettle/sha2.h>
 #include <pthread.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/hex.h"
 #include "server/api/api.h"
@@ -11,6 +12,7 @@
 #define CSS "text/css; charset=utf-8"
 #define SCRIPT "text/javascript; charset=utf-8"
 #define ETAG_BYTES 12
+#define PART_BYTES ((size_t)16 << 10)
 
 /* Nothing comes from another origin or stands inline. With Trusted Types and no policy, a script can't turn a string
  * into markup at all. */
@@ -80,6 +82,16 @@ static void compute_etags(void)
     }
 }
 
+/* Anybody may ask for these files, so a slow reader gets no copy of a whole one to hold. */
+static int add_part(struct buffer *part, void *context, struct problem *problem)
+{
+    struct file *rest = context;
+    size_t bytes = MIN((size_t)(rest->end - rest->begin), PART_BYTES);
+    buffer_add_bytes(part, rest->begin, bytes);
+    rest->begin += bytes;
+    return 0;
+}
+
 static int send_file(struct request *request, size_t index)
 {
     static pthread_once_t once = PTHREAD_ONCE_INIT;
@@ -91,11 +103,18 @@ static int send_file(struct request *request, size_t index)
     request_add_header(request, "Content-Security-Policy", SECURITY_POLICY);
     request_add_header(request, "Cross-Origin-Opener-Policy", "same-origin");
     request_add_header(request, "Referrer-Policy", "same-origin");
-    request_add_header(request, "X-Content-Type-Options", "nosniff");
     const char *cached = request_header(request, "If-None-Match");
-    if (cached && strstr(cached, etags[index]))
+    if (cached && strstr(cached, etags[index])) {
         request->status = 304;
-    buffer_add_bytes(&request->answer, file->begin, (size_t)(file->end - file->begin));
+        return 0;
+    }
+    struct file *rest = arena_take(&request->arena, 1, sizeof *rest);
+    if (!rest)
+        return problem_no_memory(&request->problem);
+    *rest = *file;
+    add_part(&request->answer, rest, &request->problem);
+    request->produce = rest->begin < rest->end ? add_part : NULL;
+    request->produce_context = rest;
     return 0;
 }
 

@@ -55,11 +55,11 @@ export async function ask(method, path, { parameters = {}, body, headers = {} } 
     const answer = parse(text);
     if (response.ok && answer)
         return answer;
-    const message = answer?.error?.message ?? `the server's answer has the HTTP status ${response.status}, and no reason`;
+    const message = answer?.error?.message ?? `the server answers with HTTP status ${response.status} and no reason`;
     throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z]* )/, letter => letter.toUpperCase()));
 }
 
-// ---- Notes. A filter has query, bbox, datetime and tags. Each result is { notes, more }; more() gives the next one. ----
+// ---- Notes ----
 
 const LIMIT_MAX = 1000;
 const FIRST_MATCHES = 50;
@@ -69,8 +69,9 @@ async function list(filter, after, before = []) {
     const parameters = { bbox: filter.bbox, datetime: filter.datetime, limit: LIMIT_MAX, after, revision: written };
     const answer = await ask("GET", `/v1/memories?${new URLSearchParams(tags)}`, { parameters });
     const next = answer.links?.find(link => link.rel === "next");
+    const known = new Set(before.map(note => note.id)); // among them those that were added here
     return {
-        notes: [...before, ...answer.memories],
+        notes: [...before, ...answer.memories.filter(note => !known.has(note.id))],
         more: next && (shown => list(filter, new URL(next.href).searchParams.get("after"), shown)),
     };
 }
@@ -86,6 +87,7 @@ async function search(filter, limit) {
     };
 }
 
+// A filter has query, bbox, datetime and tags. Returns { notes, isCut, more }; more(notes) gives a longer result.
 export function findNotes(filter) {
     return filter.query ? search(filter, FIRST_MATCHES) : list(filter);
 }

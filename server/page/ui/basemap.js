@@ -1,11 +1,12 @@
-// basemap.js - paints the map's tiles from the outlines that outlines.py has made, so that no tile server learns the places
+// basemap.js - paints the map's tiles from what outlines.py has made, so that no tile server learns the places
 //
 // Positions are in Web Mercator, as parts of the world's width: from 0 to 1, to the east and to the south.
 
 const TILE_PX = 256;
 const STEPS_PER_DEGREE = 100;
 const LABEL = { font: "11px Inter, system-ui, sans-serif", gapPx: 5, cellPx: 16, marginPx: 14 };
-const GRID_FROM_ZOOM = 8; // where the outlines alone no longer show that the map moves
+const RIVERS_FROM_ZOOM = 4;
+const GRID_FROM_ZOOM = 10; // where the outlines alone no longer show that the map moves
 const GRID_PX = 64;
 
 export function themeColor(name) {
@@ -56,6 +57,12 @@ function trace(context, lines, { x, y, z }) {
     }
 }
 
+function paintLines(context, lines, tile, style) {
+    Object.assign(context, { lineJoin: "round" }, style);
+    trace(context, lines, tile);
+    context.stroke();
+}
+
 // The names that have room at this zoom. They are chosen for the whole world, so that neighbouring tiles agree.
 function placeLabels(context, towns, zoom) {
     const taken = new Set(), labels = [], cell = px => Math.floor(px / LABEL.cellPx);
@@ -101,11 +108,9 @@ function paintTile(world, tile) {
     context.fillStyle = themeColor("land");
     trace(context, world.land, tile);
     context.fill("evenodd");
-    context.strokeStyle = themeColor("border");
-    context.lineWidth = tile.z < 4 ? 0.6 : 1;
-    context.lineJoin = "round";
-    trace(context, world.borders, tile);
-    context.stroke();
+    if (tile.z >= RIVERS_FROM_ZOOM)
+        paintLines(context, world.rivers, tile, { strokeStyle: themeColor("river"), lineWidth: tile.z / 4 });
+    paintLines(context, world.borders, tile, { strokeStyle: themeColor("border"), lineWidth: tile.z < 4 ? 0.6 : 1 });
     context.fillStyle = themeColor("grid");
     if (tile.z >= GRID_FROM_ZOOM || !world.land.length)
         paintGrid(context);
@@ -120,16 +125,17 @@ async function loadOutlines() {
     try {
         return await (await fetch("/ui/outlines.json")).json();
     } catch {
-        return { land: [], borders: [], towns: [] };
+        return { land: [], borders: [], rivers: [], towns: [] };
     }
 }
 
 // Returns a layer of Leaflet; its hasOutlines tells whether it shows Natural Earth's data.
 export async function loadBasemap() {
-    const { land, borders, towns } = await loadOutlines();
+    const { land, borders, rivers, towns } = await loadOutlines();
     const world = {
         land: land.map(decodeLine),
         borders: borders.map(decodeLine),
+        rivers: rivers.map(decodeLine),
         towns: towns.map(([name, longitude, latitude, rank]) => ({ name, rank, point: project(longitude, latitude) })),
         labels: [], // by zoom
     };

@@ -1,4 +1,8 @@
 // list.js - the notes as a list. It is one stop for the Tab key; the arrow keys move within it.
+//
+// Thousands stay quick, since notes get their elements block by block, when these come into view.
+
+const BLOCK = 40; // notes
 
 const $ = id => document.getElementById(id);
 const copyOf = id => $(id).content.firstElementChild.cloneNode(true);
@@ -44,8 +48,11 @@ function setFact(item, selector, text) {
 }
 
 export class NoteList {
-    #items = new Map(); // the element of each note
-    #notes = new WeakMap(); // and the note of each element
+    #notes = [];
+    #items = new Map(); // the element of each note that has one
+    #gaps = []; // for each block, the element that stands in for it; or null
+    #watcher = new IntersectionObserver(entries => entries.filter(entry => entry.isIntersecting)
+        .forEach(entry => this.#fill(this.#gaps.indexOf(entry.target))));
     #selected = null;
     #tabStop = null;
     #on;
@@ -57,22 +64,25 @@ export class NoteList {
         $("list").addEventListener("keydown", event => this.#press(event));
     }
 
-    // Notes that are shown already keep their elements, and their places if the others follow them.
     show(notes) {
-        this.select(null);
-        const kept = [...this.#items.keys()], isLonger = kept.length && kept.every((note, i) => note === notes[i]);
-        this.#items = new Map(notes.map(note => [note, this.#items.get(note) ?? this.#makeItem(note)]));
-        const added = document.createDocumentFragment();
-        for (const note of notes.slice(isLonger ? kept.length : 0))
-            added.append(this.#items.get(note));
-        $("list")[isLonger ? "append" : "replaceChildren"](added);
-        this.#moveTabStop($("list").firstElementChild);
+        const before = this.#items;
+        this.#notes = notes;
+        this.#items = new Map();
+        this.#selected = null;
+        this.#watcher.disconnect();
+        this.#gaps = Array.from({ length: Math.ceil(notes.length / BLOCK) }, (_, block) => this.#makeGap(block));
+        $("list").replaceChildren(...this.#gaps);
+        // What had elements gets them again, so that the list stays where it was scrolled to.
+        for (let block = 0; block < this.#gaps.length; block++)
+            if (!block || before.has(notes[block * BLOCK + 1]))
+                this.#fill(block);
+        this.#moveTabStop(this.#items.get(notes[0]));
     }
 
     select(note) {
         if (this.#selected)
             this.#mark(this.#selected, false);
-        this.#selected = this.#items.get(note);
+        this.#selected = note && this.#itemOf(note);
         if (!this.#selected)
             return;
         this.#mark(this.#selected, true);
@@ -81,16 +91,41 @@ export class NoteList {
     }
 
     scrollTo(note) {
-        this.#items.get(note).scrollIntoView({ block: "nearest" });
+        this.#itemOf(note).scrollIntoView({ block: "nearest" });
     }
 
     focus(note) {
-        this.#items.get(note).firstElementChild.focus({ preventScroll: true });
+        this.#moveTabStop(this.#itemOf(note));
+        this.#tabStop.focus({ preventScroll: true });
         this.scrollTo(note);
     }
 
-    #makeItem(note) {
-        const item = copyOf("note");
+    #makeGap(block) {
+        const gap = Object.assign(document.createElement("li"), { className: "gap", ariaHidden: "true" });
+        gap.style.setProperty("--notes", Math.min(BLOCK, this.#notes.length - block * BLOCK));
+        this.#watcher.observe(gap);
+        return gap;
+    }
+
+    #fill(block) {
+        const gap = this.#gaps[block], first = block * BLOCK;
+        if (!gap)
+            return;
+        this.#gaps[block] = null;
+        this.#watcher.unobserve(gap);
+        gap.replaceWith(...this.#notes.slice(first, first + BLOCK).map((note, i) => this.#makeItem(note, first + i)));
+    }
+
+    // Its neighbours get their elements too, or they would push it out of view a moment later.
+    #itemOf(note) {
+        const index = this.#notes.indexOf(note);
+        for (const near of [index - BLOCK / 2, index + BLOCK / 2])
+            this.#fill(Math.floor(near / BLOCK));
+        return this.#items.get(note);
+    }
+
+    #makeItem(note, index) {
+        const item = Object.assign(copyOf("note"), { ariaPosInSet: index + 1, ariaSetSize: this.#notes.length });
         item.firstElementChild.textContent = note.text;
         setFact(item, ".time", note.time && describeTime(note.time));
         setFact(item, ".place", note.place && describePlace(note.place));
@@ -103,7 +138,7 @@ export class NoteList {
             chip.addEventListener("click", () => this.#on.tag(name, value));
             item.lastElementChild.append(chip);
         }
-        this.#notes.set(item, note);
+        this.#items.set(note, item);
         return item;
     }
 
@@ -137,20 +172,20 @@ export class NoteList {
     #click({ target }) {
         const item = target.closest(".note");
         if (item && item !== this.#selected && !target.closest("button"))
-            this.#on.select(this.#notes.get(item));
+            this.#on.select(this.#notes[item.ariaPosInSet - 1]);
     }
 
     #press(event) {
         const item = event.target.closest(".note");
         if (!item || event.altKey || event.ctrlKey || event.metaKey)
             return;
-        const next = { ArrowDown: item.nextElementSibling, ArrowUp: item.previousElementSibling,
-                       Home: $("list").firstElementChild, End: $("list").lastElementChild }[event.key];
+        const index = item.ariaPosInSet - 1, last = this.#notes.length - 1;
+        const next = this.#notes[{ ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: last }[event.key]];
         if (next) {
-            this.#on.select(this.#notes.get(next));
-            this.focus(this.#notes.get(next));
+            this.#on.select(next);
+            this.focus(next);
         } else if (event.target === item.firstElementChild && (event.key === "Enter" || event.key === " ")) {
-            this.#on.select(item === this.#selected ? null : this.#notes.get(item));
+            this.#on.select(item === this.#selected ? null : this.#notes[index]);
         } else {
             return;
         }

@@ -16,7 +16,7 @@ let result = { notes: [] };
 let selected = null;
 let lastRequest = 0; // the answers to earlier ones are dropped
 let mapTimer;
-let list, map, editor, mayWrite;
+let list, map, editor, mayWrite; // set once, after signing in
 
 // ---- What is asked for ----
 
@@ -25,6 +25,13 @@ function readPeriod() {
     const instant = (field, time) => (field.value ? new Date(`${field.value}T${time}`).toISOString() : "..");
     const period = `${instant($("from"), "00:00")}/${instant($("to"), "23:59:59.999")}`;
     return period === "../.." ? undefined : period;
+}
+
+function updateDateFields() {
+    if ($("to").min !== $("from").value) // setting it interrupts who is typing there
+        $("to").min = $("from").value;
+    for (const field of [$("from"), $("to")])
+        field.classList.toggle("blank", !field.value);
 }
 
 function readFilter() {
@@ -67,7 +74,7 @@ function summarize() {
 }
 
 function showEmptiness() {
-    const first = mayWrite ? "Add the first one, or let an agent remember something." : "This token may read, but not add any.";
+    const first = mayWrite ? "Add the first one, or let an agent remember something." : "This token may only read.";
     $("empty").hidden = result.notes.length > 0;
     $("empty-title").textContent = isNarrowed() ? "Nothing found" : "No notes yet";
     $("empty-advice").textContent = isNarrowed() ? "Try other words, a longer time or a wider view." : first;
@@ -76,25 +83,28 @@ function showEmptiness() {
 function select(note) {
     selected = note;
     list.select(note);
-    map?.select(note);
+    map?.mark(note?.place, note?.text);
 }
 
-function show(news = "") {
+function show(summary = summarize()) {
+    const hadFocus = $("list").contains(document.activeElement);
     list.show(result.notes);
     map?.show(result.notes);
-    select(result.notes.find(note => note.id === selected?.id) ?? null);
+    if (!editor.isOpen) // then the mark on the map is the new note's
+        select(result.notes.find(note => note.id === selected?.id) ?? null);
+    if (hadFocus && result.notes.length)
+        list.focus(selected ?? result.notes[0]);
     showEmptiness();
     $("failure").hidden = true;
     $("more").hidden = !result.more;
-    $("summary").textContent = news + summarize();
+    $("summary").textContent = summary;
 }
 
 // What was loaded before stays only if it belongs to the same search.
 function showFailure(error, keepsNotes) {
     if (!keepsNotes)
         result = { notes: [] };
-    show();
-    $("summary").textContent = keepsNotes ? summarize() : "";
+    show(keepsNotes ? summarize() : "Not loaded");
     $("empty").hidden = true;
     $("failure").hidden = false;
     $("failure-message").textContent = error.message;
@@ -127,6 +137,7 @@ async function load(find, { keepsNotes }) {
 }
 
 async function search() {
+    updateDateFields();
     if (!$("search").checkValidity())
         return;
     filter = readFilter();
@@ -136,9 +147,16 @@ async function search() {
     const find = () => findNotes(asked).then(found => (asked.query || found.more ? found : sortByTime(found)));
     if (!await load(find, { keepsNotes: false }))
         return;
-    $("list").scrollTop = 0;
+    if (!$("list").contains(document.activeElement))
+        $("list").scrollTop = 0;
     if (!asked.bbox)
         map?.fit();
+}
+
+function followMap() {
+    const hasMoved = () => filter.bbox && String(filter.bbox) !== String(map.bbox);
+    clearTimeout(mapTimer);
+    mapTimer = setTimeout(() => !editor.isOpen && hasMoved() && search(), MAP_REST_MS);
 }
 
 async function loadMore() {
@@ -155,8 +173,8 @@ async function loadMore() {
 function showAdded(note) {
     result.notes = [note, ...result.notes];
     selected = note;
-    show("Note saved. ");
-    map?.revealSelected();
+    show(isNarrowed() ? "Note saved" : `Note saved. ${summarize()}`); // it is shown even if the filter leaves it out
+    map?.revealMark();
     list.focus(note);
 }
 
@@ -164,7 +182,7 @@ function showDeleted(note) {
     const index = result.notes.findIndex(other => other.id === note.id);
     result.notes = result.notes.filter(other => other.id !== note.id);
     selected = result.notes[index] ?? result.notes.at(-1) ?? null;
-    show("Note deleted. ");
+    show(`Note deleted. ${summarize()}`);
     if (selected)
         list.focus(selected);
     else
@@ -197,7 +215,7 @@ function makeList() {
     return new NoteList({
         select(note) {
             select(note);
-            map?.revealSelected();
+            map?.revealMark();
         },
         zoom: note => map.fit(note),
         tag(name, value) {
@@ -218,10 +236,7 @@ function makeMap() {
             if (note)
                 list.scrollTo(note);
         },
-        move() {
-            clearTimeout(mapTimer);
-            mapTimer = setTimeout(() => $("in-view").checked && !editor.isOpen && search(), MAP_REST_MS);
-        },
+        move: followMap,
     });
 }
 
@@ -230,15 +245,18 @@ function makeEditor() {
         toggle(isOpen) {
             $("notes").classList.toggle("editing", isOpen);
             select(null);
+            followMap();
         },
-        place: position => map?.setDraft(position),
+        place(coordinates) {
+            map?.mark(coordinates && { type: "Point", coordinates });
+            map?.revealMark();
+        },
         saved: showAdded,
     });
 }
 
 function clear() {
     $("search").reset();
-    $("to").min = "";
     $("in-view").checked = false;
     tags.clear();
     $("query").focus();
@@ -250,7 +268,6 @@ function listen() {
         event.preventDefault();
         search();
     });
-    $("from").addEventListener("change", () => { $("to").min = $("from").value; });
     for (const id of ["from", "to", "in-view"])
         $(id).addEventListener("change", search);
     $("clear").addEventListener("click", clear);
@@ -269,6 +286,7 @@ function listen() {
     });
 }
 
+$("unstarted").remove();
 mayWrite = (await signIn()).right === "write";
 $("add").hidden = !mayWrite;
 $("notes").classList.toggle("without-map", !window.L);

@@ -11,19 +11,49 @@ const ZOOM_MAX = 17;
 const FIT_ZOOM_MAX = 14;
 const LONE_POINT_ZOOM = 7;
 const SCALE_PX_MAX = 90;
+const DOT_BELOW_PX = 10;
 const CROWD = 300; // from so many shapes on, points are smaller
+const WHOLE_MAP_DEGREES = 359.9999;
 const LABEL_CHARACTERS_MAX = 200;
+const LABEL_MARGIN_PX = 8;
 
+const clamp = (value, least, most) => Math.max(least, Math.min(value, most));
 const wrap = longitude => longitude - 360 * Math.round(longitude / 360);
 const toLatLngs = (coordinates, shift) => (typeof coordinates[0] === "number"
     ? L.latLng(coordinates[1], coordinates[0] + shift) : coordinates.map(inner => toLatLngs(inner, shift)));
+
+// As for the server (notes/place.h), an edge goes the short way unless it spans the map, so longitudes may pass 180.
+function unwrap(path) {
+    let shift = 0;
+    return path.map(([x, y], i) => {
+        const width = i && x - path[i - 1][0];
+        if (Math.abs(width) > 180 && Math.abs(width) < WHOLE_MAP_DEGREES)
+            shift -= 360 * Math.sign(width);
+        return [x + shift, y];
+    });
+}
+
+// A ring that goes around the Earth holds the nearer pole. Holes move into the outer ring's copy of the world.
+function unwrapRings(rings) {
+    const [outer, ...holes] = rings.filter(ring => ring.length).map(unwrap);
+    const middle = L.latLngBounds(toLatLngs(outer, 0)).getCenter(), [first] = outer[0], [last] = outer.at(-1);
+    const cap = Math.abs(last - first) > 180 ? [last, first].map(x => [x, middle.lat < 0 ? -90 : 90]) : [];
+    return [[...outer, ...cap], ...holes.map(hole => {
+        const shift = 360 * Math.round((middle.lng - hole[0][0]) / 360);
+        return hole.map(([x, y]) => [x + shift, y]);
+    })];
+}
 
 // The points, lines and polygons that a GeoJSON geometry consists of.
 function partsOf({ type, coordinates, geometries }) {
     if (type === "GeometryCollection")
         return geometries.flatMap(partsOf);
-    return type.startsWith("Multi") ? coordinates.map(part => ({ type: type.slice("Multi".length), coordinates: part }))
-                                    : [{ type, coordinates }];
+    if (type.startsWith("Multi"))
+        return coordinates.flatMap(part => partsOf({ type: type.slice("Multi".length), coordinates: part }));
+    if (!coordinates.flat().length)
+        return [];
+    const prepare = { Point: point => point, LineString: unwrap, Polygon: unwrapRings }[type];
+    return [{ type, coordinates: prepare(coordinates) }];
 }
 
 // The narrowest bounds around these: they leave out the widest stretch of longitudes in which there is nothing.
@@ -39,47 +69,82 @@ function enclose(allBounds) {
     return L.latLngBounds([whole.getSouth(), west], [whole.getNorth(), east]);
 }
 
+// A point, line or polygon on the map. One that would be too small to see is drawn as a dot.
 class Shape {
+    #part;
+    #options;
     #shift = 0;
+    #look;
+    layer = null;
 
-    constructor(note, { type, coordinates }) {
-        const latLngs = toLatLngs(coordinates, 0);
-        this.note = note;
-        this.type = type;
-        this.coordinates = coordinates;
-        this.layer = { Point: L.circleMarker, LineString: L.polyline, Polygon: L.polygon }[type](latLngs);
-        this.bounds = L.latLngBounds([latLngs].flat(2));
+    // The options are those of Leaflet's paths, and onClick.
+    constructor(part, options) {
+        this.#part = part;
+        this.#options = options;
+        this.bounds = L.latLngBounds([toLatLngs(part.coordinates, 0)].flat(2));
+        this.size = this.bounds.getEast() - this.bounds.getWest() + this.bounds.getNorth() - this.bounds.getSouth();
     }
 
-    // Larger shapes lie below smaller ones, which could not be clicked otherwise.
-    get size() {
-        return this.bounds.getEast() - this.bounds.getWest() + this.bounds.getNorth() - this.bounds.getSouth();
+    get isDot() {
+        return this.layer instanceof L.CircleMarker;
     }
 
     get shownBounds() {
-        return this.type === "Point" ? L.latLngBounds([this.layer.getLatLng()]) : this.layer.getBounds();
+        return this.isDot ? L.latLngBounds([this.layer.getLatLng()]) : this.layer.getBounds();
     }
 
-    moveNear(longitude) {
-        const shift = 360 * Math.round((longitude - this.bounds.getCenter().lng) / 360);
-        if (shift !== this.#shift)
-            this.layer[this.type === "Point" ? "setLatLng" : "setLatLngs"](toLatLngs(this.coordinates, shift));
+    // For its label: the corner that is nearest to the middle of its upper edge.
+    get top() {
+        const middle = L.latLng(this.shownBounds.getNorth(), this.shownBounds.getCenter().lng);
+        const corners = this.isDot ? [middle] : this.layer.getLatLngs().flat();
+        return corners.reduce((best, corner) => (corner.distanceTo(middle) < best.distanceTo(middle) ? corner : best));
+    }
+
+    // Does nothing unless the view or the look asks for a change.
+    draw(map, middleLongitude, look) {
+        const center = this.bounds.getCenter(), shift = 360 * Math.round((middleLongitude - center.lng) / 360);
+        const isDot = !this.size || this.#diagonalPx(map) < DOT_BELOW_PX;
+        if (this.layer && shift === this.#shift && isDot === this.isDot && look === this.#look)
+            return;
+        this.layer?.remove();
+        const { type, coordinates } = this.#part, { color, halo, radius, weight, fillOpacity } = look;
+        const options = { ...this.#options, color, weight, fillColor: color, fillOpacity };
+        this.layer = isDot
+            ? L.circleMarker([center.lat, center.lng + shift],
+                             { ...options, color: halo, weight: radius / 4, fillOpacity: 1, radius })
+            : (type === "Polygon" ? L.polygon : L.polyline)(toLatLngs(coordinates, shift), options);
+        if (options.onClick)
+            this.layer.on("click", options.onClick);
+        this.layer.addTo(map);
         this.#shift = shift;
+        this.#look = look;
     }
 
-    paint({ color, halo, radius, weight }) {
-        this.layer.setStyle(this.type === "Point"
-            ? { color: halo, weight: radius / 4, fillColor: color, fillOpacity: 1, radius }
-            : { color, weight, fillColor: color, fillOpacity: 0.16 });
+    #diagonalPx(map) {
+        return map.project(this.bounds.getNorthEast()).distanceTo(map.project(this.bounds.getSouthWest()));
     }
+}
+
+const shapesOf = (place, options) => (place ? partsOf(place) : []).map(part => new Shape(part, options));
+const erase = shapes => shapes.forEach(shape => shape.layer?.remove());
+
+function readLooks() {
+    const plain = { color: themeColor("mark"), halo: themeColor("surface"), radius: 6, weight: 2, fillOpacity: 0.16 };
+    return {
+        plain,
+        crowded: { ...plain, radius: 3.5, weight: 1.5 },
+        marked: { ...plain, color: themeColor("mark-selected"), radius: 8, weight: 3.5, fillOpacity: 0.35 },
+    };
 }
 
 export class NoteMap {
     #map;
     #basemap = null;
-    #shapes = [];
-    #selected = [];
-    #draft = null;
+    #looks = readLooks();
+    #shapes = new Map(); // of each note
+    #marks = []; // over the selected note or the new one's place, with a renderer of their own: the rest is not redrawn
+    #markOptions = { renderer: L.svg({ pane: "markerPane" }), interactive: false };
+    #labelText = "";
     #label = L.tooltip({ direction: "top", offset: [0, -8], opacity: 1 });
     #on;
 
@@ -99,14 +164,15 @@ export class NoteMap {
             inertia: isAnimated,
         });
         this.#map.on("moveend", () => this.#settle());
-        this.#map.on("click", event => this.#click(event, null));
+        this.#map.on("click", ({ latlng }) => on.click([wrap(latlng.lng), latlng.lat], null));
         this.#map.setView([25, 10], Math.max(0, Math.ceil(Math.log2(this.#map.getSize().x / 256) - 0.5)));
         $("zoom-in").addEventListener("click", () => this.#map.zoomIn());
         $("zoom-out").addEventListener("click", () => this.#map.zoomOut());
         $("fit").addEventListener("click", () => this.fit());
         matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => {
+            this.#looks = readLooks();
             this.#basemap?.redraw();
-            this.#paint();
+            this.#draw();
         });
         loadBasemap().then(layer => {
             this.#basemap = layer.addTo(this.#map);
@@ -124,21 +190,19 @@ export class NoteMap {
     }
 
     show(notes) {
-        this.select(null);
-        this.#shapes.forEach(shape => shape.layer.remove());
-        this.#shapes = notes.flatMap(note => (note.place ? partsOf(note.place) : [])
-            .filter(part => part.coordinates.length).map(part => new Shape(note, part)));
-        this.#shapes.sort((a, b) => b.size - a.size);
-        this.#paint();
-        for (const shape of this.#shapes) {
-            shape.moveNear(this.#map.getCenter().lng);
-            shape.layer.on("click", event => this.#click(event, shape.note)).addTo(this.#map);
-        }
+        const before = this.#shapes;
+        const make = note => shapesOf(note.place, {
+            bubblingMouseEvents: false,
+            onClick: ({ latlng }) => this.#on.click([wrap(latlng.lng), latlng.lat], note),
+        });
+        this.#shapes = new Map(notes.map(note => [note, before.get(note) ?? make(note)]));
+        before.forEach((shapes, note) => this.#shapes.has(note) || erase(shapes));
+        this.#draw();
     }
 
     // Shows the whole of this note, or of all.
     fit(note) {
-        const shapes = this.#shapes.filter(shape => !note || shape.note === note);
+        const shapes = note ? this.#shapes.get(note) : [...this.#shapes.values()].flat();
         if (!shapes.length)
             return;
         const bounds = enclose(shapes.map(shape => shape.bounds));
@@ -148,60 +212,46 @@ export class NoteMap {
         this.#map.fitBounds(bounds, { maxZoom, padding: this.#map.getSize().multiplyBy(0.1), animate: false });
     }
 
-    select(note) {
-        const before = this.#selected;
-        this.#selected = this.#shapes.filter(shape => shape.note === note);
-        this.#paint([...before, ...this.#selected]);
-        this.#selected.filter(shape => shape.type === "Point").forEach(shape => shape.layer.bringToFront());
-        this.#placeLabel();
+    // Marks a GeoJSON geometry, or nothing, and writes the text above it.
+    mark(place, text = "") {
+        erase(this.#marks);
+        this.#marks = shapesOf(place, this.#markOptions);
+        this.#labelText = text.slice(0, LABEL_CHARACTERS_MAX);
+        this.#drawMarks();
     }
 
-    // Moves the view only if nothing of the selected note is in it.
-    revealSelected() {
-        this.#reveal(this.#selected);
+    // Moves the view only if nothing of what is marked is in it.
+    revealMark() {
+        if (this.#marks.length && !this.#marks.some(shape => this.#map.getBounds().intersects(shape.shownBounds)))
+            this.#map.panTo(this.#marks[0].shownBounds.getCenter(), { animate: false });
     }
 
-    // Marks the place of a note that is being written; null for none.
-    setDraft(coordinates) {
-        this.#draft?.layer.remove();
-        this.#draft = coordinates && new Shape(null, { type: "Point", coordinates });
-        if (!this.#draft)
-            return;
-        this.#draft.moveNear(this.#map.getCenter().lng);
-        this.#paint([this.#draft]);
-        this.#draft.layer.addTo(this.#map);
-        this.#reveal([this.#draft]);
+    // Larger shapes lie below smaller ones, which could not be clicked otherwise.
+    #draw() {
+        const shapes = [...this.#shapes.values()].flat(), { lng } = this.#map.getCenter();
+        shapes.forEach(shape => shape.draw(this.#map, lng, this.#looks[shapes.length < CROWD ? "plain" : "crowded"]));
+        for (const { layer } of shapes.filter(shape => !shape.isDot).sort((a, b) => a.size - b.size))
+            layer.bringToBack();
+        this.#drawMarks();
     }
 
-    #reveal(shapes) {
-        if (shapes.length && !shapes.some(shape => this.#map.getBounds().intersects(shape.shownBounds)))
-            this.#map.panTo(shapes[0].shownBounds.getCenter(), { animate: false });
-    }
-
-    #paint(shapes = [...this.#shapes, this.#draft].filter(Boolean)) {
-        const halo = themeColor("surface"), selected = new Set([...this.#selected, this.#draft]);
-        const plain = { color: themeColor("mark"), halo, radius: this.#shapes.length < CROWD ? 6 : 3.5, weight: 2 };
-        const marked = { color: themeColor("mark-selected"), halo, radius: 8, weight: 3.5 };
-        shapes.forEach(shape => shape.paint(selected.has(shape) ? marked : plain));
+    #drawMarks() {
+        this.#marks.forEach(shape => shape.draw(this.#map, this.#map.getCenter().lng, this.#looks.marked));
+        if (this.#marks.length && this.#labelText)
+            this.#drawLabel(this.#marks[0].top);
+        else
+            this.#label.remove();
     }
 
     // Leaflet would read a string as HTML, so it gets an element.
-    #placeLabel() {
-        const [shape] = this.#selected;
-        if (!shape) {
-            this.#label.remove();
-            return;
-        }
+    #drawLabel(position) {
         const text = Object.assign(document.createElement("div"), { className: "note-text", dir: "auto" });
-        text.textContent = shape.note.text.slice(0, LABEL_CHARACTERS_MAX);
-        const points = shape.type === "Point" ? [shape.layer.getLatLng()] : shape.layer.getLatLngs().flat();
-        const highest = points.reduce((best, point) => (point.lat > best.lat ? point : best));
-        this.#label.setContent(text).setLatLng(highest).addTo(this.#map);
-    }
-
-    #click(event, note) {
-        L.DomEvent.stopPropagation(event);
-        this.#on.click([wrap(event.latlng.lng), event.latlng.lat], note);
+        text.textContent = this.#labelText;
+        const element = this.#label.setContent(text).setLatLng(position).addTo(this.#map).getElement();
+        const { x } = this.#map.latLngToContainerPoint(position), half = element.offsetWidth / 2;
+        const inView = clamp(x, half + LABEL_MARGIN_PX, this.#map.getSize().x - half - LABEL_MARGIN_PX);
+        const most = Math.max(0, half - 2 * LABEL_MARGIN_PX);
+        element.style.setProperty("--nudge", `${clamp(inView - x, -most, most)}px`);
     }
 
     #drawScale() {
@@ -214,10 +264,7 @@ export class NoteMap {
     }
 
     #settle() {
-        const { lng } = this.#map.getCenter();
-        this.#shapes.forEach(shape => shape.moveNear(lng));
-        this.#draft?.moveNear(lng);
-        this.#placeLabel();
+        this.#draw();
         this.#drawScale();
         this.#on.move();
     }

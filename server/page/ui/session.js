@@ -83,6 +83,7 @@ export async function signIn() {
     $("sign-in").addEventListener("submit", event => event.preventDefault());
     $("sign-out").addEventListener("click", signOut);
     addEventListener("hashchange", () => location.hash.includes("token=") && location.reload());
+    addEventListener("pageshow", event => event.persisted && location.reload()); // the tab may have signed out since
     let grant = await firstGrant();
     while (!grant)
         grant = await tryCredentials(await nextSubmission());
