@@ -1,0 +1,410 @@
+"""The page at /ui, in Chromium. With SCREENSHOTS=DIRECTORY it leaves pictures there."""
+import json
+import os
+import unittest
+import urllib.parse
+
+from browser import DOWN, END, ENTER, ESCAPE, LOOPBACK_NAME, TAB, UP, Browser
+from harness import TOKEN, Server, wait_until
+
+READER = "token-of-a-reader"
+DESKTOP, TELEPHONE = (1280, 800), (360, 700)
+
+
+def point(longitude, latitude):
+    return {"type": "Point", "coordinates": [longitude, latitude]}
+
+
+NOTES = [
+    {"id": "hail", "text": "Hail at about four; a third of the maize is down. The insurer wants photos by Friday.",
+     "place": point(15.1, 48.66), "time": "2026-05-03T14:00:00Z", "tags": {"parcel": "17", "crop": "maize"}},
+    {"id": "well", "text": "The well by the old barn has dropped 40 cm since April. Its pump draws air by noon.",
+     "place": point(16.6, 47.85), "time": "2026-07-21T07:30:00Z", "tags": {"by": "Marta"}},
+    {"id": "flood", "text": "Meadows along the Morava stood under water for nine days; no first cut this year.",
+     "place": {"type": "Polygon", "coordinates": [[[16.8, 48.3], [17.2, 48.3], [17.3, 48.6], [17.2, 48.9],
+                                                   [16.8, 48.9], [16.7, 48.6], [16.8, 48.3]]]},
+     "time": "2026-03-10/2026-03-19", "tags": {"crop": "hay"}},
+    {"id": "road", "text": "Road to the mill closed to loads over 7.5 t until the bridge is repaired.",
+     "place": {"type": "LineString", "coordinates": [[13.6, 47.9], [14.1, 48.0], [14.6, 48.1]]},
+     "time": "2026-06-01/.."},
+    {"id": "seed", "text": "Order next year's seed before November: last time the early maize was sold out.",
+     "tags": {"crop": "maize"}},
+]
+PACIFIC = [
+    {"id": "suva", "text": "Reef off Suva: bleaching on the shallow flats", "place": point(178.4, -18.2)},
+    {"id": "tonga", "text": "Reef at Tongatapu recovers", "place": point(-175.2, -21.1)},
+    {"id": "ferry", "text": "Ferry to Vava'u",
+     "place": {"type": "LineString", "coordinates": [[178.4, -18.2], [-174, -18.6]]}},
+    {"id": "namib", "text": "Fog on the coast, at the same latitude", "place": point(13, -20)},
+]
+HOSTILE = """<img src=/injected onerror="document.title='injected'"><script>document.title='injected'</script>&amp;"""
+
+
+class Page(unittest.TestCase):
+    """Each test has a space of its own, and ends with a look at the console and at what the page has asked for."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(Server(tokens={READER: ("read", "reader")}))
+        cls.browser = cls.enterClassContext(Browser())
+        cls.browser.devtools("Emulation.setTimezoneOverride", timezoneId="Europe/Vienna")
+        cls.has_map = len(cls.server.ask("GET", "/ui/leaflet.js").body) > 1000
+
+    def setUp(self):
+        self.space = self._testMethodName.removeprefix("test_").split("_")[0]
+        self.origin, self.requests, self.expected_complaints = self.server.url, [], []
+        self.browser.open(f"{self.server.url}/ui/icon.svg")
+        self.browser.value("sessionStorage.clear()")
+        self.browser.emulate(*DESKTOP)
+        self.browser.take_requests()
+        self.browser.take_complaints()
+
+    def tearDown(self):
+        for complaint in self.browser.take_complaints():
+            self.assertTrue(any(part in complaint for part in self.expected_complaints), complaint)
+        for url in self.requested():
+            self.assertTrue(url.startswith((f"{self.origin}/", "data:image/svg")), url)  # the date fields' icon
+            self.assertNotIn(TOKEN, url)
+
+    def requested(self):
+        self.requests += self.browser.take_requests()
+        return self.requests
+
+    def need_map(self):
+        if not self.has_map:
+            self.skipTest("the server was built without Leaflet")
+
+    def store(self, notes):
+        body = "".join(json.dumps(note) + "\n" for note in notes).encode()
+        answer = self.server.ask("POST", f"/v1/memories?space={self.space}", body,
+                                 headers={"Content-Type": "application/x-ndjson"})
+        self.assertEqual(answer.status, 200, answer)
+
+    def stored(self):
+        return self.server.ask("GET", f"/v1/memories?space={self.space}").json["memories"]
+
+    def visit(self, notes=(), token=TOKEN):
+        if notes:
+            self.store(notes)
+        self.browser.open(f"{self.server.url}/ui#token={token}" + (f"&space={self.space}" if token == TOKEN else ""))
+        self.browser.wait_for("/note/.test($('#summary').textContent)")
+
+    def expect_text(self, selector, part):
+        self.browser.wait_for("$$(arguments[0]).some(element => element.checkVisibility() && "
+                              "element.textContent.includes(arguments[1]))", selector, part)
+
+    def expect_notes(self, *ids, among=NOTES):
+        texts = [next(note["text"] for note in among if note["id"] == wanted) for wanted in ids]
+        wait_until(lambda: self.browser.texts("#results:not(.loading) .note-text") == texts, f"the notes {ids}")
+
+    def search(self, text):
+        self.browser.value("($('#query').value = '', $('#query').focus())")
+        self.browser.press(text + ENTER)
+
+    def tab_to(self, label):
+        """On the way everything has to have a name."""
+        for _ in range(60):
+            self.browser.press(TAB)
+            if self.browser.value("document.activeElement === document.body"):
+                continue
+            found = self.browser.focused_label()
+            self.assertTrue(found, self.browser.value("document.activeElement.outerHTML"))
+            if found.startswith(label):
+                return
+        self.fail(f"the Tab key does not reach {label}")
+
+    def picture(self, name):
+        if directory := os.environ.get("SCREENSHOTS"):
+            self.browser.wait_for("!$('.leaflet-container') || $('.leaflet-tile-loaded')")
+            with open(os.path.join(directory, f"{name}.png"), "wb") as file:
+                file.write(self.browser.screenshot())
+
+    def test_token_is_taken_from_the_address_and_kept_for_the_tab(self):
+        self.visit()
+        self.expect_text("#empty", "No notes yet")
+        self.picture("empty")
+        self.assertEqual(self.browser.value("[location.href, document.cookie, localStorage.length]"),
+                         [f"{self.server.url}/ui", "", 0])
+        self.store(NOTES[:1])
+        self.browser.command("/refresh", {})
+        self.expect_notes("hail")
+        self.browser.click("#sign-out")
+        self.browser.element("#token")
+        self.assertEqual(self.browser.value("[sessionStorage.length, $$('.note').length]"), [0, 0])
+
+    def test_unencrypted_link_sends_no_token_unasked(self):
+        script = self.browser.devtools("Page.addScriptToEvaluateOnNewDocument",
+                                       source="Object.defineProperty(window, 'isSecureContext', {value: false})")
+        self.addCleanup(self.browser.devtools, "Page.removeScriptToEvaluateOnNewDocument", **script)
+        self.browser.open(f"{self.origin}/ui#token={TOKEN}")
+        self.expect_text("#insecure", "not encrypted")
+        self.assertEqual([url for url in self.requested() if "/v1/" in url], [])
+        self.browser.press(ENTER)
+        self.expect_text("#empty", "No notes yet")
+
+    def test_name_without_https_is_told_what_to_use(self):
+        self.origin = f"http://{LOOPBACK_NAME}:{self.server.port}"
+        self.expected_complaints = ["Cross-Origin-Opener-Policy", "403"]
+        self.browser.open(f"{self.origin}/ui")
+        self.expect_text("#unstarted", "https")
+
+    def test_keyboard_alone(self):
+        self.store(NOTES)
+        self.expected_complaints = ["401"]
+        self.browser.open(f"{self.server.url}/ui")
+        self.browser.element("#token")
+        self.browser.press("wrong" + ENTER)
+        refusal = self.server.ask("GET", "/v1/token", token="wrong").json["error"]["message"]
+        self.expect_text("#sign-in-error", refusal[1:])
+        self.picture("sign-in")
+        self.browser.press(TOKEN + TAB + self.space + ENTER)
+        self.expect_notes("well", "road", "hail", "flood", "seed")
+
+        self.tab_to("The well")
+        self.browser.press(DOWN + DOWN + DOWN + UP)
+        self.assertEqual(self.browser.texts(".selected .id"), ["hail"])
+        self.picture("desktop")
+        self.tab_to("crop: maize")
+        self.browser.press(ENTER)
+        self.expect_notes("hail", "seed")
+        self.browser.press(ENTER + TAB + "/insurers" + ENTER)
+        self.expect_notes("hail")
+        self.assertEqual(self.browser.value("$('#query').value"), "insurers")
+
+        self.tab_to("Add note")
+        self.browser.press(ENTER + "Frost" + ESCAPE + ENTER + " in the orchard" + TAB + "-33.9" + TAB + "18.4")
+        self.tab_to("Time")
+        self.browser.press("041220260530A")
+        self.tab_to("Tags")
+        self.browser.press("row = 4, apples" + ENTER)
+        self.expect_text("#editor-error", '"apples" is not a pair')
+        self.picture("editor")
+        self.browser.press("=early" + ENTER)
+        self.expect_text("#summary", "Note saved")
+        self.assertEqual(self.browser.focused_label(), "Frost in the orchard")
+        note, = [note for note in self.stored() if note["text"] == "Frost in the orchard"]
+        self.assertEqual([note["place"], note["time"], note["tags"]],
+                         [point(18.4, -33.9), "2026-04-12T03:30:00Z", {"row": "4", "apples": "early"}])
+
+        self.tab_to("Delete")
+        self.browser.press(ENTER + ENTER)  # the harmless answer comes first
+        self.assertEqual(len(self.stored()), len(NOTES) + 1)
+        self.browser.press(ENTER + TAB)
+        self.picture("delete")
+        self.browser.press(ENTER)
+        self.expect_notes("hail")
+        self.assertEqual(len(self.stored()), len(NOTES))
+        self.assertEqual(self.browser.focused_label(), NOTES[0]["text"])
+
+    def test_time_range_is_in_local_days(self):
+        night = {"id": "night", "text": "Just after midnight in Vienna", "time": "2026-05-03T22:30:00Z"}
+        self.visit([*NOTES, night])
+        self.browser.value("$('#from').focus()")
+        self.browser.press("05042026")
+        self.expect_notes("well", "road", "night", among=[*NOTES, night])
+        self.tab_to("To")
+        self.browser.press("05042026")
+        self.expect_notes("night", among=[night])
+        self.search("hail")
+        self.expect_text("#empty", "Nothing found")
+        self.browser.click("#clear")
+        self.expect_text("#summary", "6 notes")
+
+    def test_map_and_list_select_each_other(self):
+        self.need_map()
+        self.visit(NOTES)
+        for note, word in zip(NOTES, ("hail", "pump", "meadows", "bridge")):
+            self.search(word)
+            self.expect_notes(note["id"])
+            self.browser.value("new Promise(done => requestAnimationFrame(done))")
+            self.browser.click_at("#map")
+            self.expect_text(".selected .id", note["id"])
+            self.browser.click_at("#map", -380, 300)
+            self.browser.wait_for("!$('.selected') && !$('.leaflet-tooltip')")
+            self.browser.click(".note-text")
+            self.expect_text(".leaflet-tooltip", note["text"])
+            self.browser.press(ENTER)
+            self.browser.wait_for("!$('.selected')")
+
+    def test_small_field_is_seen_from_afar(self):
+        self.need_map()
+        ring = [[15, 48], [15.001, 48], [15.001, 48.001], [15, 48]]
+        self.visit([{"id": "field", "text": "A field", "place": {"type": "Polygon", "coordinates": [ring]}},
+                    {"text": "Far away", "place": {"type": "MultiPoint", "coordinates": [[-5, 48], [35, 48]]}}])
+        self.browser.value("new Promise(done => requestAnimationFrame(done))")
+        self.browser.click_at("#map", 9)
+        self.expect_text(".selected .id", "field")
+
+    def test_click_on_the_map_gives_the_place(self):
+        self.need_map()
+        self.visit(PACIFIC[:2])
+        self.browser.click("#add")
+        self.browser.press("Buoy")
+        self.browser.click_at("#map")
+        self.browser.click("#save")
+        self.expect_text("#summary", "Note saved")
+        (longitude, latitude), = [note["place"]["coordinates"] for note in self.stored() if note["text"] == "Buoy"]
+        self.assertAlmostEqual(longitude, -178.4, delta=0.1)
+        self.assertAlmostEqual(latitude, -19.65, delta=0.1)
+
+    def test_view_across_180_degrees(self):
+        self.need_map()
+        self.visit(PACIFIC)
+        self.search("ferry")
+        self.expect_notes("ferry", among=PACIFIC)
+        self.browser.click("#in-view")
+        self.search("")
+        wait_until(lambda: sorted(self.browser.texts(".note .note-text")) == sorted(n["text"] for n in PACIFIC[:3]),
+                   "the notes on both sides")
+        self.picture("pacific")
+        query = urllib.parse.urlsplit([url for url in self.requested() if "bbox=" in url][-1]).query
+        west, _, east, _ = map(float, urllib.parse.parse_qs(query)["bbox"][0].split(","))
+        self.assertTrue(170 < west < 180 and -180 < east < -165, query)
+        self.browser.click("#zoom-in")
+        self.browser.click("#zoom-in")
+        self.expect_notes("ferry", among=PACIFIC)
+        self.tab_to("Ferry")
+        self.browser.press(ENTER + TAB + ENTER)  # "Zoom to"
+        self.expect_text("#summary", "3 notes")
+        self.assertEqual(self.browser.focused_label(), "Ferry to Vava'u")
+
+    def test_hostile_text_stays_text(self):
+        note = {"id": "<b>?a=1#/%2F\"'", "text": HOSTILE, "place": point(0, 0),
+                "tags": {"<i>&x": HOSTILE, "__proto__": "1"}}
+        self.visit([note, NOTES[4]])
+        self.search(HOSTILE)
+        self.expect_notes(note["id"], among=[note])
+        self.browser.click(".note-text")
+        self.assertEqual(self.browser.texts(".selected .id"), [note["id"]])
+        self.assertEqual(self.browser.texts(".note .chip"), [f"<i>&x: {HOSTILE}", "__proto__: 1"])
+        self.assertEqual(self.browser.texts(".leaflet-tooltip"), [HOSTILE] * self.has_map)
+        self.search("")
+        self.expect_text("#summary", "2 notes")
+        self.browser.click(".note .chip[tabindex='0']")
+        self.expect_notes(note["id"], among=[note])
+        self.browser.click(".remove")
+        self.assertEqual(self.browser.texts("#confirm-text"), [HOSTILE])
+        self.assertEqual(self.browser.value("[document.title, $('main img, main script, b, i')]"), ["Memories", None])
+        self.browser.click("#delete")
+        self.expect_text("#summary", "Note deleted")
+        self.assertEqual([note["id"] for note in self.stored()], ["seed"])
+
+    def test_reader_is_offered_no_changes(self):
+        self.visit(NOTES, token=READER)
+        self.browser.click(".note-text")
+        self.expect_text("#account", "Read only")
+        self.expect_text(".id", "well")
+        self.assertFalse(self.browser.is_shown("#add, .remove"))
+
+    def test_errors_have_the_servers_message(self):
+        self.expected_complaints = ["412", "413", "ERR_INTERNET_DISCONNECTED"]
+        self.visit(NOTES[:1])
+        self.store([{**NOTES[0], "text": "Changed by somebody else"}])
+        self.browser.click(".note-text")
+        self.browser.click(".remove")
+        self.browser.click("#delete")
+        self.expect_text("#confirm-error", "revision")
+        self.browser.click("#keep")
+
+        self.browser.click("#add")
+        self.browser.value("$('#text').value = 'x'.repeat(70000)")
+        self.browser.click("#save")
+        self.expect_text("#editor-error", "70000 bytes")
+        self.browser.click("#cancel")
+
+        conditions = {"latency": 0, "downloadThroughput": -1, "uploadThroughput": -1}
+        self.browser.devtools("Network.emulateNetworkConditions", offline=True, **conditions)
+        try:
+            self.search("")
+            self.expect_text("#failure", "The server does not answer")
+            self.picture("failure")
+        finally:
+            self.browser.devtools("Network.emulateNetworkConditions", offline=False, **conditions)
+        self.browser.click("#retry")
+        self.expect_text(".note-text", "Changed by somebody else")
+
+    def test_thousands_come_in_parts(self):
+        self.visit([{"id": f"{number:04}", "text": f"Tree {number} was measured", "tags": {"row": str(number // 50)},
+                     "place": point(9 + number * 0.6180339 % 1 * 8, 46 + number * 0.4142135 % 1 * 5)}
+                    for number in range(2500)])
+        for summary in ("The first 1,000 notes", "The first 2,000 notes"):
+            self.expect_text("#summary", summary)
+            self.browser.click("#more")
+        self.expect_text("#summary", "2,500 notes")
+        self.assertEqual(self.browser.focused_label(), "Tree 2000 was measured")
+        self.browser.press(END)
+        self.expect_text(".selected .id", "2499")
+        self.picture("thousands")
+        self.assertLess(len(self.browser.texts(".note")), 500)
+        self.browser.value("$('#list').scrollTop = $('#list').scrollHeight * 0.2")
+        self.browser.wait_for("/Tree [3-6]\\d\\d /.test(document.elementFromPoint(99, 600).closest('li').textContent)")
+        self.search("trees")
+        self.expect_text("#summary", "The 50 best matches")
+        self.browser.click("#more")
+        self.expect_text("#summary", "The 200 best matches")
+
+    def test_telephone_needs_no_sideways_scrolling(self):
+        def check(name):
+            self.picture(name)
+            self.assertEqual(self.browser.value("[innerWidth, document.documentElement.scrollWidth]"), [360, 360], name)
+            self.assertEqual(self.browser.value("""$$('button, input, textarea, .note-text, .id').filter(element =>
+                !element.closest('#map') && element.getBoundingClientRect().right > 360).map(e => e.outerHTML)"""), [])
+
+        self.browser.emulate(*TELEPHONE, telephone=True)
+        self.browser.open(f"{self.server.url}/ui")
+        self.browser.element("#token")
+        check("telephone-sign-in")
+        self.visit([*NOTES, {"id": "w" * 256, "text": "w" * 400, "tags": {"w" * 60: "w" * 200}, "time": "2000-01-01"}])
+        check("telephone")
+        self.browser.click(".note:nth-child(5) .note-text")
+        self.browser.click(".selected .chip")
+        self.expect_text("#summary", "1 note")
+        check("telephone-long")
+        self.browser.click("#add")
+        check("telephone-editor")
+
+    def test_dark_and_light_are_legible(self):
+        def luminance(color):
+            parts = [int(part) / 255 for part in color.partition("(")[2].rstrip(")").split(",")[:3]]
+            return sum(weight * (part / 12.92 if part <= 0.04045 else ((part + 0.055) / 1.055) ** 2.4)
+                       for weight, part in zip((0.2126, 0.7152, 0.0722), parts))
+
+        self.visit(NOTES)
+        self.browser.click(".note:nth-child(4) .note-text")
+        for scheme in ("dark", "light"):
+            self.browser.emulate(*DESKTOP, scheme=scheme)
+            pairs = self.browser.value("""$$('body *').filter(element => element.checkVisibility() &&
+                [...element.childNodes].some(node => node instanceof Text && node.data.trim())).map(element => {
+                    let behind = element;
+                    while (getComputedStyle(behind).backgroundColor.startsWith('rgba'))
+                        behind = behind.parentElement;
+                    return [element.textContent, getComputedStyle(element).color,
+                            getComputedStyle(behind).backgroundColor];
+                })""")
+            self.assertGreater(len(pairs), 20)
+            for text, *colors in pairs:
+                darker, lighter = sorted(map(luminance, colors))
+                self.assertGreaterEqual((lighter + 0.05) / (darker + 0.05), 4.5, (scheme, text, colors))  # WCAG 1.4.3
+            self.assertEqual(luminance(pairs[0][2]) < 0.1, scheme == "dark")
+            if len(self.server.ask("GET", "/ui/outlines.json").body) > 1000:
+                self.browser.wait_for("""$$('.leaflet-tile').some(tile => {
+                    const [red, , , opacity] = tile.getContext('2d').getImageData(9, 9, 1, 1).data;
+                    return opacity === 255 && red < 60 === arguments[0] && (red < 60 || red > 230);
+                })""", scheme == "dark")
+            self.picture(scheme)
+        self.expected_complaints = ["willReadFrequently"]
+
+    def test_page_works_without_leaflet(self):
+        self.expected_complaints = ["ERR_BLOCKED_BY_CLIENT"]
+        self.browser.devtools("Network.setBlockedURLs", urls=["*/leaflet.js"])
+        self.addCleanup(self.browser.devtools, "Network.setBlockedURLs", urls=[])
+        self.visit(NOTES)
+        self.browser.click("#add")
+        self.browser.press("No map" + TAB + "1" + TAB + "2" + ENTER)
+        self.expect_text(".selected .place", "1° N, 2° E")
+        self.assertFalse(self.browser.is_shown("#map, .zoom"))
+        self.picture("without-map")
+
+
+if __name__ == "__main__":
+    unittest.main()
