@@ -68,6 +68,10 @@ static const char *why_no_value(const struct json_reader *reader)
         return "it is UTF-16; send it as UTF-8";
     if (comes(reader, "\x1F\x8B") || comes(reader, "PK\3\4"))
         return "it is compressed; unpack it first";
+    if (comes(reader, "//") || comes(reader, "/*") || comes(reader, "#") || comes(reader, "```"))
+        return "JSON has no comments, and no Markdown around it";
+    if (comes(reader, ",") || comes(reader, "]"))
+        return "a value is expected; is there a comma too many?";
     return comes(reader, "'") ? "strings need double quotes" : "a value is expected";
 }
 
@@ -129,7 +133,7 @@ bool json_reader_member(struct json_reader *reader, struct json_span *name)
     if (!goes_on(reader, '}', "a comma or } is expected"))
         return false;
     if (look(reader) != '"')
-        return fail(reader, "a name in double quotes is expected");
+        return fail(reader, comes(reader, "}") ? "no comma may stand before }" : "a name in double quotes is expected");
     return json_reader_string(reader, name) && (take(reader, ':') || fail(reader, "a colon is expected"));
 }
 

@@ -31,7 +31,8 @@ START_TEST(errors_are_named_with_their_place)
         { "[1.]", "", "a digit" },
         { "[NaN]", "", "NaN" },
         { "[tru]", "", "a value is expected" },
-        { "{'a':1,}", "", "a name in double quotes" },
+        { "{'a':1,}", "", "no comma" },
+        { "# notes\n{}", "", "no comments" },
         { "{a:1}", "", "a name in double quotes" },
         { "{'a' 1}", "", "a colon" },
         { "{'a':1 'b':2}", "", "a comma or }" },
@@ -94,6 +95,20 @@ START_TEST(a_value_of_another_kind_stays_unread)
 }
 END_TEST
 
+START_TEST(floats_are_read_in_runs)
+{
+    struct json_reader reader = reader_of("[1,2, 3,4,\n5 ,6,-]");
+    float values[8] = { 0 };
+    size_t count = 0;
+    ck_assert(json_reader_enter(&reader, JSON_KIND_ARRAY) && json_reader_item(&reader));
+    ck_assert_uint_eq(count = json_reader_floats(&reader, values, 3), 3);
+    while (json_reader_item(&reader))
+        count += json_reader_floats(&reader, values + count, ARRAY_COUNT(values) - count);
+    ck_assert(count == 6 && !memcmp(values, (float[8]){ 1, 2, 3, 4, 5, 6 }, sizeof values));
+    ck_assert_str_eq(reader.error, "a digit is expected");
+}
+END_TEST
+
 START_TEST(what_can_not_be_in_a_text_is_replaced)
 {
     AUTO_ARENA struct arena arena = { 0 };
@@ -135,6 +150,7 @@ int main(void)
     tcase_add_test(tests, no_beginning_of_a_text_is_valid);
     tcase_add_test(tests, depth_is_bounded);
     tcase_add_test(tests, a_value_of_another_kind_stays_unread);
+    tcase_add_test(tests, floats_are_read_in_runs);
     tcase_add_test(tests, what_can_not_be_in_a_text_is_replaced);
     tcase_add_test(tests, any_text_comes_back);
     return run_tests(tests);

@@ -78,6 +78,7 @@ START_TEST(wrong_notes_are_refused)
         { "{'vector':[[1]]}", "vector[0]", "a number is expected" },
         { "{'vector':'AADAfw=='}", "vector[0]", "not finite" },
         { "{'vector':'AAAA'}", "vector", "not base64 of float32" },
+        { "{'vector':'AAC*PwAAgD8AAIA/'}", "vector", "not base64 of float32" },
         { "{'place':[15,48]}", "place", "a GeoJSON geometry" },
         { "{'place':{'type':'Feature'}}", "place.type", "\"geometry\"" },
         { "{'place':{'type':'Point'}}", "place.coordinates", "needs this member" },
