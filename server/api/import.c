@@ -7,13 +7,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/cleanup.h"
 #include "server/api/bulk.h"
 
-/* The notes for the next transaction, each with an arena of its own. */
+#define BATCH_TRANSACTIONS 10
+#define BATCH_BYTES (4 * TRANSACTION_BYTES_MAX) /* no further transaction is begun beyond them */
+
+/* The notes for the next few transactions, each with an arena of its own. */
 struct batch {
-    struct change changes[CHANGES_MAX];
-    struct arena arenas[CHANGES_MAX];
+    struct change changes[BATCH_TRANSACTIONS * CHANGES_MAX];
+    struct arena arenas[BATCH_TRANSACTIONS * CHANGES_MAX];
     size_t count, bytes;
+    struct change_list transactions[BATCH_TRANSACTIONS];
+    size_t taken_until[BATCH_TRANSACTIONS];      /* `taken` at the end of each */
+    size_t transaction_count, transaction_bytes; /* the bytes are those of the last one */
     size_t taken;     /* notes of the file, with those that a later one of the same id has replaced */
     size_t stored;    /* of these */
     int64_t revision; /* of the last transaction */
@@ -41,17 +48,32 @@ static void empty_batch(struct batch *batch)
 {
     while (batch->count)
         arena_clear(&batch->arenas[--batch->count]);
-    batch->bytes = 0;
+    batch->bytes = batch->transaction_count = 0;
 }
 
 static int commit(struct request *request, struct batch *batch)
 {
     const struct api *api = request->context;
-    int status = log_change(api->log, batch->changes, batch->count, &batch->revision, &request->problem);
-    if (!status)
-        batch->stored = batch->taken;
+    size_t done;
+    int status = log_change_each(api->log, batch->transactions, batch->transaction_count, &done, &batch->revision,
+                                 &request->problem);
+    if (done)
+        batch->stored = batch->taken_until[done - 1];
     empty_batch(batch);
     return status;
+}
+
+/* Sees to it that the last transaction has room for a note of this size. */
+static int make_room(struct request *request, struct batch *batch, size_t bytes)
+{
+    if (batch->transaction_count && batch->transactions[batch->transaction_count - 1].count < CHANGES_MAX &&
+        batch->transaction_bytes + bytes <= TRANSACTION_BYTES_MAX)
+        return 0;
+    if ((batch->transaction_count == BATCH_TRANSACTIONS || batch->bytes >= BATCH_BYTES) && commit(request, batch))
+        return request->problem.status;
+    batch->transactions[batch->transaction_count++] = (struct change_list){ &batch->changes[batch->count], 0 };
+    batch->transaction_bytes = 0;
+    return 0;
 }
 
 /* Takes the note and its arena. */
@@ -64,20 +86,22 @@ static int add_note(struct request *request, struct batch *batch, struct note *n
     size_t bytes = note_written_bytes(note, &batch->scratch);
     if (batch->scratch.failed)
         return problem_no_memory(&request->problem);
-    if ((batch->count == CHANGES_MAX || batch->bytes + bytes > TRANSACTION_BYTES_MAX) &&
-        (status = commit(request, batch)))
+    if ((status = make_room(request, batch, bytes)))
         return status;
 
-    size_t at = 0;
+    struct change_list *transaction = &batch->transactions[batch->transaction_count - 1];
+    size_t at = batch->count - transaction->count;
     while (at < batch->count && strcmp(batch->changes[at].note.id, note->id))
         at++;
+    transaction->count += at == batch->count;
     batch->count += at == batch->count;
     batch->changes[at] = (struct change){ .note = *note, .expected = EXPECT_ANYTHING };
     arena_clear(&batch->arenas[at]);
     batch->arenas[at] = *arena;
     *arena = (struct arena){ 0 };
     batch->bytes += bytes;
-    batch->taken++;
+    batch->transaction_bytes += bytes;
+    batch->taken_until[batch->transaction_count - 1] = ++batch->taken;
     return 0;
 }
 
@@ -104,13 +128,16 @@ int bulk_import(struct request *request, enum bulk_format format)
     if (status)
         return status;
 
-    struct batch batch = { .revision = store_checkpoint(api->store).revision };
-    status = store_all(request, format, &batch);
-    empty_batch(&batch);
-    buffer_clear(&batch.scratch);
+    AUTO_FREE struct batch *batch = calloc(1, sizeof *batch);
+    if (!batch)
+        return problem_no_memory(problem);
+    batch->revision = store_checkpoint(api->store).revision;
+    status = store_all(request, format, batch);
+    empty_batch(batch);
+    buffer_clear(&batch->scratch);
     if (status) /* 504: the log may have taken the transaction that got no answer */
         return problem_set(problem, status, problem->code, "%sthe first %zu of %zu notes are stored; then: %s",
-                           status == 504 ? "at least " : "", batch.stored, count, problem->message);
-    buffer_printf(&request->answer, "{\"count\":%zu,\"revision\":%" PRId64 "}", count, batch.revision);
+                           status == 504 ? "at least " : "", batch->stored, count, problem->message);
+    buffer_printf(&request->answer, "{\"count\":%zu,\"revision\":%" PRId64 "}", count, batch->revision);
     return 0;
 }

@@ -19,6 +19,7 @@ struct log_kind {
 struct log {
     const struct log_kind *kind;
     struct store *store;
+    bool is_own; /* the store is the log */
 };
 
 /* 503: the store has not got to the revision that a read needs. */

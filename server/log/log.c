@@ -8,6 +8,21 @@ int log_change(struct log *log, struct change *changes, size_t count, int64_t *r
     return log->kind->change(log, changes, count, revision, problem);
 }
 
+int log_change_each(struct log *log, const struct change_list *lists, size_t count, size_t *done, int64_t *revision,
+                    struct problem *problem)
+{
+    int status = log->is_own ? store_change_all(log->store, lists, count, revision, problem) : 0;
+    if (log->is_own && status != 507) {
+        *done = status ? 0 : count;
+        return status;
+    }
+    /* A disk that has no room for all may have it for some. */
+    for (*done = 0; *done < count; ++*done)
+        if ((status = log_change(log, lists[*done].changes, lists[*done].count, revision, problem)))
+            return status;
+    return 0;
+}
+
 int log_catch_up(struct log *log, int64_t revision, struct problem *problem)
 {
     return log->kind->catch_up(log, revision, problem);

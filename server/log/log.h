@@ -28,6 +28,11 @@ void log_close(struct log *log);
 /* As store_change. 503 if the log can't be reached and nothing has changed, 504 if that is unknown. */
 int log_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
 
+/* As log_change for each of them in turn, up to the first that fails. `done` tells how many were made. The lists are
+ * as store_change_all wants them. */
+int log_change_each(struct log *log, const struct change_list *lists, size_t count, size_t *done, int64_t *revision,
+                    struct problem *problem);
+
 /* Comes before each read: waits until the store is as new as this log promises, and has at least this revision. 503 if
  * it does not get there in time. */
 int log_catch_up(struct log *log, int64_t revision, struct problem *problem);

@@ -37,6 +37,6 @@ int log_open_own(struct store *store, struct log **log, struct problem *problem)
     *log = malloc(sizeof **log);
     if (!*log)
         return problem_no_memory(problem);
-    **log = (struct log){ &kind, store };
+    **log = (struct log){ &kind, store, .is_own = true };
     return 0;
 }

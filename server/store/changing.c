@@ -96,6 +96,36 @@ int store_change(struct store *store, struct change *changes, size_t count, int6
     return 0;
 }
 
+/* The job's count is that of the changes in all lists. */
+static int run_change_all(struct transaction *transaction, const struct job *job)
+{
+    const struct change_list *const *lists = job->context;
+    int status = 0;
+    for (size_t i = 0, done = 0; !status && done < job->count; done += (*lists)[i++].count) {
+        const struct change_list *list = &(*lists)[i];
+        status = run_change(transaction, &(struct job){ .context = list->changes,
+                                                        .changes = list->changes,
+                                                        .count = list->count,
+                                                        .problem = job->problem });
+    }
+    return status;
+}
+
+int store_change_all(struct store *store, const struct change_list *lists, size_t count, int64_t *revision,
+                     struct problem *problem)
+{
+    struct job job = { .run = run_change_all, .context = &lists, .stands_alone = true, .problem = problem };
+    for (size_t i = 0; i < count; i++) {
+        if (check_ids(lists[i].changes, lists[i].count, problem))
+            return problem->status;
+        job.count += lists[i].count;
+    }
+    if (check_role(store, STORE_PRIMARY, problem) || writer_submit(store, &job))
+        return problem->status;
+    *revision = count ? lists[count - 1].changes[0].note.revision : store_checkpoint(store).revision;
+    return 0;
+}
+
 /* ---- A replica ---- */
 
 static int run_apply(struct transaction *transaction, const struct job *job)

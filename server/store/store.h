@@ -35,6 +35,18 @@ struct change {
 /* For a primary: one transaction, all or nothing, in which each id comes once. It gets the next revision. 412 if an
  * expectation fails, 404 for the deletion of a note that is not there, 507 if the disk is full. */
 int store_change(struct store *store, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
+
+/* The changes of one transaction. */
+struct change_list {
+    struct change *changes;
+    size_t count;
+};
+
+/* As store_change for each of them in turn, but all or none. They share one commit, which costs less. None of them is
+ * empty, deletes, or expects anything. */
+int store_change_all(struct store *store, const struct change_list *lists, size_t count, int64_t *revision,
+                     struct problem *problem);
+
 /* The 412 or 404 of store_change, for a note that has this revision; 0: there is none. */
 int store_check_expectation(const struct change *change, int64_t revision, struct problem *problem);
 

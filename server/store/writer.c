@@ -16,7 +16,7 @@ static bool adds_notes(const struct job *group)
 {
     for (const struct job *job = group; job; job = job->next)
         for (size_t i = 0; i < job->count; i++)
-            if (!job->changes[i].is_deletion)
+            if (!job->changes || !job->changes[i].is_deletion)
                 return true;
     return false;
 }
