@@ -126,7 +126,7 @@ static bool normalize(struct scoring *scoring)
     return highest > 0;
 }
 
-int score_by_text(const struct view *view, const struct splitter *splitter, const char *text, float **scores,
+int score_by_text(const struct view *view, struct splitter *splitter, const char *text, float **scores,
                   struct problem *problem)
 {
     __attribute__((cleanup(scoring_clear))) struct scoring scoring = {

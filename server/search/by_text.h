@@ -6,7 +6,7 @@
 
 /* The scores by position, which the caller frees: 1 for the best note, 0 for those that have no term of the text. NULL
  * if no note has one. Each term's postings are read once, so no text costs more than one pass through the index. */
-int score_by_text(const struct view *view, const struct splitter *splitter, const char *text, float **scores,
+int score_by_text(const struct view *view, struct splitter *splitter, const char *text, float **scores,
                   struct problem *problem);
 
 #endif

@@ -5,9 +5,9 @@
 #include <string.h>
 
 /* To the nearest code. Moving the value above zero spares a branch on its sign, which can't be predicted. */
-static int8_t round_to_code(double value)
+static int round_to_code(double value)
 {
-    return (int8_t)((int)(value + (CODE_MAX + 0.5)) - CODE_MAX);
+    return (int)(value + (CODE_MAX + 0.5)) - CODE_MAX;
 }
 
 struct coding codes_make(const float *vector, size_t dimensions, int8_t *codes)
@@ -22,8 +22,9 @@ struct coding codes_make(const float *vector, size_t dimensions, int8_t *codes)
     double stretch = CODE_MAX / largest, lost_squares = 0;
     for (size_t i = 0; i < dimensions; i++) {
         double stretched = vector[i] * stretch;
-        codes[i] = round_to_code(stretched);
-        lost_squares += (stretched - codes[i]) * (stretched - codes[i]);
+        int code = round_to_code(stretched);
+        codes[i] = (int8_t)code;
+        lost_squares += (stretched - code) * (stretched - code);
     }
     memset(codes + dimensions, 0, codes_bytes(dimensions) - dimensions);
 

@@ -37,7 +37,7 @@ bool index_is_before(const struct index *index, const struct note *note)
                                                   : index->last_position <= note->position;
 }
 
-bool index_add(struct index *index, const struct splitter *splitter, int64_t number, const struct note *note)
+bool index_add(struct index *index, struct splitter *splitter, int64_t number, const struct note *note)
 {
     if (index->count >= NO_SLOT || !ARRAY_RESERVE(index->entries, index->entries_capacity, index->count + 1) ||
         !ARRAY_RESERVE(index->by_number, index->by_number_capacity, index->count + 1))

@@ -40,7 +40,7 @@ void index_clear(struct index *index);
 /* Whether this note was written after all that were added. */
 bool index_is_before(const struct index *index, const struct note *note);
 /* Adds such a note. False if memory runs out: the index can only be cleared then. */
-bool index_add(struct index *index, const struct splitter *splitter, int64_t number, const struct note *note);
+bool index_add(struct index *index, struct splitter *splitter, int64_t number, const struct note *note);
 /* Has to follow additions whose numbers have not ascended. */
 void index_sort_numbers(struct index *index);
 void index_remove(struct index *index, int64_t number, int64_t generation);

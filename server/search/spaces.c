@@ -23,7 +23,7 @@ struct space {
 
 struct spaces {
     struct store *store;
-    const struct splitter *splitter;
+    struct splitter *splitter;
     pthread_t loader;
     bool has_loader;
     atomic_bool is_closing;
@@ -214,7 +214,7 @@ static int begin_loading(struct spaces *spaces, struct problem *problem)
     return 0;
 }
 
-int spaces_open(struct store *store, const struct splitter *splitter, struct spaces **result, struct problem *problem)
+int spaces_open(struct store *store, struct splitter *splitter, struct spaces **result, struct problem *problem)
 {
     struct spaces *spaces = malloc(sizeof *spaces);
     if (!spaces)

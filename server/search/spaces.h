@@ -13,7 +13,7 @@
 struct spaces;
 
 /* The store and the splitter have to outlive them. */
-int spaces_open(struct store *store, const struct splitter *splitter, struct spaces **spaces, struct problem *problem);
+int spaces_open(struct store *store, struct splitter *splitter, struct spaces **spaces, struct problem *problem);
 void spaces_close(struct spaces *spaces);
 
 /* A reader, and an index that has all that it sees and does not change during the visit. All zero is none. */

@@ -1,16 +1,32 @@
 /* words.c - the terms of a text, see words.h. Unicode's tables and Porter's stemmer are those of SQLite's FTS5. */
 #include "server/search/words.h"
 
+#include <pthread.h>
 #include <sqlite3.h>
 #include <strings.h>
 
 #include "common/cleanup.h"
 #include "common/utf8.h"
 
+#define SHORT_WORD_BYTES 16
+#define STEM_BITS 14
+#define LOWER_CASE_BIT 0x20 /* of ASCII */
+
+/* A short word of ASCII in lower case, filled up with zeros, and its term. */
+struct stem {
+    char word[SHORT_WORD_BYTES];
+    char term[SHORT_WORD_BYTES - 1];
+    uint8_t term_length;
+};
+
 struct splitter {
     sqlite3 *sqlite; /* without tables: it only owns the tokenizers */
     fts5_tokenizer porter;
     void *porter_context;
+    /* Stemming each word again would take half of the time of indexing. A thread that finds them locked does without.
+     */
+    pthread_mutex_t stems_lock;
+    struct stem stems[1 << STEM_BITS];
 };
 
 /* Marks belong to their word, as the vowels of Indian scripts do; the two that choose the look of an emoji don't. */
@@ -60,7 +76,10 @@ static fts5_api *find_fts5(sqlite3 *sqlite)
 int splitter_open(struct splitter **result, struct problem *problem)
 {
     struct splitter *splitter = calloc(1, sizeof *splitter);
-    if (!splitter || sqlite3_open(":memory:", &splitter->sqlite) != SQLITE_OK) {
+    if (!splitter)
+        return problem_no_memory(problem);
+    pthread_mutex_init(&splitter->stems_lock, NULL);
+    if (sqlite3_open(":memory:", &splitter->sqlite) != SQLITE_OK) {
         splitter_close(splitter);
         return problem_no_memory(problem);
     }
@@ -76,15 +95,18 @@ int splitter_open(struct splitter **result, struct problem *problem)
 
 void splitter_close(struct splitter *splitter)
 {
-    if (splitter)
-        sqlite3_close(splitter->sqlite);
+    if (!splitter)
+        return;
+    sqlite3_close(splitter->sqlite);
+    pthread_mutex_destroy(&splitter->stems_lock);
     free(splitter);
 }
 
 static bool is_stop_word(const char *word, size_t length)
 {
     for (size_t i = 0; i < ARRAY_COUNT(stop_words); i++)
-        if (strlen(stop_words[i]) == length && strncasecmp(stop_words[i], word, length) == 0)
+        if (*stop_words[i] == (*word | LOWER_CASE_BIT) && strncasecmp(stop_words[i], word, length) == 0 &&
+            !stop_words[i][length])
             return true;
     return false;
 }
@@ -105,8 +127,9 @@ static size_t unspaced_bytes(const char *at, const char *end)
 }
 
 struct splitting {
-    const struct splitter *splitter;
+    struct splitter *splitter;
     Fts5Tokenizer *tokenizer;
+    struct stem *stems; /* or NULL */
     enum split split;
     term_taker *take;
     void *context;
@@ -121,16 +144,78 @@ static int take_token(void *context, int flags, const char *token, int length, i
     return splitting->take((struct key){ token, (size_t)length }, splitting->context) ? SQLITE_OK : SQLITE_ABORT;
 }
 
+static bool tokenize_until(struct splitting *splitting, const char *end)
+{
+    int code = splitting->splitter->porter.xTokenize(splitting->tokenizer, splitting, FTS5_TOKENIZE_DOCUMENT,
+                                                     splitting->at, (int)(end - splitting->at), take_token);
+    splitting->at = end;
+    return code == SQLITE_OK;
+}
+
+/* No stem is longer than its word. */
+static int keep_stem(void *context, int flags, const char *token, int length, int begin, int end)
+{
+    struct stem *stem = context;
+    if ((size_t)length > sizeof stem->term)
+        return SQLITE_ERROR;
+    stem->term_length = (uint8_t)length;
+    memcpy(stem->term, token, stem->term_length);
+    return SQLITE_OK;
+}
+
+static bool take_short_word(struct splitting *splitting, const char word[SHORT_WORD_BYTES], size_t length,
+                            uint32_t hash)
+{
+    struct stem *stem = &splitting->stems[hash >> (32 - STEM_BITS)];
+    if (memcmp(stem->word, word, SHORT_WORD_BYTES)) {
+        *stem = (struct stem){ 0 };
+        if (splitting->splitter->porter.xTokenize(splitting->tokenizer, stem, FTS5_TOKENIZE_DOCUMENT, word, (int)length,
+                                                  keep_stem) != SQLITE_OK)
+            return false;
+        memcpy(stem->word, word, SHORT_WORD_BYTES);
+    }
+    splitting->at += length;
+    return !stem->term_length || splitting->take((struct key){ stem->term, stem->term_length }, splitting->context);
+}
+
+/* All other characters of ASCII are parts of words. */
+static bool is_ascii_separator(char character)
+{
+    unsigned byte = (unsigned char)character;
+    return byte < 0x80 && (byte | LOWER_CASE_BIT) - 'a' > 'z' - 'a' && byte - '0' > 9;
+}
+
+/* Goes on up to the next of these separators. */
+static bool split_piece(struct splitting *splitting, const char *end)
+{
+    char word[SHORT_WORD_BYTES] = { 0 };
+    uint32_t hash = 0, all_bits = 0;
+    size_t length = 0;
+    for (const char *at = splitting->at; at < end && !is_ascii_separator(*at); at++) {
+        char lower = (char)(*at | LOWER_CASE_BIT); /* digits have this bit already */
+        word[length++ % SHORT_WORD_BYTES] = lower;
+        hash = (hash + (unsigned char)lower) * 2654435761u;
+        all_bits |= (unsigned char)lower;
+    }
+    return length < SHORT_WORD_BYTES && all_bits < 0x80 ? take_short_word(splitting, word, length, hash)
+                                                        : tokenize_until(splitting, splitting->at + length);
+}
+
 /* Goes on up to the next letter of a script without spaces. */
 static bool split_spaced(struct splitting *splitting)
 {
     const char *end = splitting->at;
     while (end < splitting->end && ((unsigned char)*end < 0x80 || !unspaced_bytes(end, splitting->end)))
         end++;
-    int code = splitting->splitter->porter.xTokenize(splitting->tokenizer, splitting, FTS5_TOKENIZE_DOCUMENT,
-                                                     splitting->at, (int)(end - splitting->at), take_token);
-    splitting->at = end;
-    return code == SQLITE_OK;
+    if (!splitting->stems)
+        return tokenize_until(splitting, end);
+    while (splitting->at < end) {
+        if (is_ascii_separator(*splitting->at))
+            splitting->at++;
+        else if (!split_piece(splitting, end))
+            return false;
+    }
+    return true;
 }
 
 /* Goes on behind the last of these letters. */
@@ -152,16 +237,21 @@ static bool split_unspaced(struct splitting *splitting)
     return true;
 }
 
-bool splitter_split(const struct splitter *splitter, const char *text, enum split split, term_taker *take,
-                    void *context)
+bool splitter_split(struct splitter *splitter, const char *text, enum split split, term_taker *take, void *context)
 {
-    struct splitting splitting = { splitter, NULL, split, take, context, text, text + strlen(text) };
+    struct splitting splitting = {
+        .splitter = splitter, .split = split, .take = take, .context = context, .at = text, .end = text + strlen(text)
+    };
     if (splitter->porter.xCreate(splitter->porter_context, porter_arguments, ARRAY_COUNT(porter_arguments),
                                  &splitting.tokenizer) != SQLITE_OK)
         return false;
+    if (split == SPLIT_NOTE && pthread_mutex_trylock(&splitter->stems_lock) == 0)
+        splitting.stems = splitter->stems;
     bool ok = true;
     while (ok && splitting.at < splitting.end)
         ok = split_spaced(&splitting) && split_unspaced(&splitting);
+    if (splitting.stems)
+        pthread_mutex_unlock(&splitter->stems_lock);
     splitter->porter.xDelete(splitting.tokenizer);
     return ok;
 }

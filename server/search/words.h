@@ -28,7 +28,6 @@ enum split {
 typedef bool term_taker(struct key term, void *context);
 
 /* Gives the terms of valid UTF-8, each as often as it occurs. False if `take` says so, or memory runs out. */
-bool splitter_split(const struct splitter *splitter, const char *text, enum split split, term_taker *take,
-                    void *context);
+bool splitter_split(struct splitter *splitter, const char *text, enum split split, term_taker *take, void *context);
 
 #endif

@@ -80,6 +80,25 @@ START_TEST(any_text_has_all_terms_that_it_asks_for)
 }
 END_TEST
 
+/* A note's short words come from a cache; a query's never do. */
+START_TEST(notes_and_queries_have_the_same_words)
+{
+    static const char *const pieces[] = { "a", "ab", "ing", "ed", "ies", "Z", "7", "ational", "é", "’", "\u0301" };
+    uint64_t seed = 6;
+    for (int round = 0; round < 300; round++) {
+        AUTO_BUFFER struct buffer text = { 0 }, of_note = { 0 }, of_query = { 0 };
+        for (int i = 0; i < 300; i++)
+            if (random_below(&seed, 3))
+                buffer_add(&text, pieces[random_below(&seed, ARRAY_COUNT(pieces))]);
+            else
+                buffer_printf(&text, "%c", 1 + (int)random_below(&seed, 127));
+        ck_assert(splitter_split(splitter, text.data, SPLIT_NOTE, join, &of_note));
+        ck_assert(splitter_split(splitter, text.data, SPLIT_QUERY, join, &of_query));
+        ck_assert_str_eq(of_note.data, of_query.data);
+    }
+}
+END_TEST
+
 START_TEST(postings_keep_slots_of_any_distance)
 {
     static const uint32_t slots[] = { 0, 1, 128, 256, 16640, 16641, 1 << 21, 1 << 30, NO_SLOT - 1 };
@@ -119,6 +138,7 @@ int main(void)
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_add_loop_test(tests, a_text_has_these_terms, 0, ARRAY_COUNT(splits));
     tcase_add_test(tests, any_text_has_all_terms_that_it_asks_for);
+    tcase_add_test(tests, notes_and_queries_have_the_same_words);
     tcase_add_test(tests, postings_keep_slots_of_any_distance);
     tcase_add_test(tests, a_dictionary_numbers_its_keys);
     return run_tests("words", tests);
