@@ -85,6 +85,12 @@ int64_t files_bytes(const struct files *files, const char *name)
     return fstatat(files->directory, name, &file, 0) ? 0 : file.st_size;
 }
 
+bool files_cut_reserve(const struct files *files, int64_t bytes)
+{
+    AUTO_FD int file = openat(files->directory, RESERVE_FILE, O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+    return file >= 0 && lseek(file, 0, SEEK_END) > bytes && !ftruncate(file, (off_t)bytes);
+}
+
 int files_check_format(struct database *database, const char *path, struct problem *problem)
 {
     int64_t application = database_run(database, "PRAGMA application_id", "");
@@ -168,8 +174,9 @@ static void check_content(struct database *database, struct state *state)
     if (!verdict || strcmp(verdict, "ok"))
         database_fail(database, SQLITE_CORRUPT);
     sqlite3_reset(row);
+    schema_check(database);
     state_read(database, state);
-    if (database->failure == SQLITE_ERROR) /* a table or a column is missing */
+    if (database->failure == SQLITE_ERROR)
         database->failure = SQLITE_CORRUPT;
 }
 
@@ -216,7 +223,7 @@ static int try_database(const struct files *files, enum store_role role, struct 
 static bool clear_the_way(const struct files *files, enum store_role role, const struct problem *problem)
 {
     if (problem->status == 507)
-        return !unlinkat(files->directory, RESERVE_FILE, 0);
+        return files_cut_reserve(files, files_bytes(files, RESERVE_FILE) / 2);
     if (role != STORE_REPLICA || (strcmp(problem->code, "store_damaged") && strcmp(problem->code, "store_too_new") &&
                                   strcmp(problem->code, "store_foreign")))
         return false;

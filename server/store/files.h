@@ -20,6 +20,8 @@ int files_lock(struct files *files, const char *directory, struct problem *probl
 void files_close(struct files *files);
 /* The size of a file in the directory; 0 if there is none. */
 int64_t files_bytes(const struct files *files, const char *name);
+/* Cuts the reserve down to this size. Returns whether it was larger. */
+bool files_cut_reserve(const struct files *files, int64_t bytes);
 
 /* Opens the database for the writer, after checking it, or creates it. It has to be closed also after a failure. */
 int files_open_database(const struct files *files, enum store_role role, struct database *database, struct state *state,

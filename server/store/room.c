@@ -10,6 +10,7 @@
 
 #define RESERVE_BYTES_MAX ((int64_t)32 << 20)
 #define RESERVE_SHARE 8 /* of a small disk it takes an eighth */
+#define RESERVE_SLICES 32
 #define READER_PATIENCE_MS 1000
 
 static int64_t choose_reserve_bytes(int directory)
@@ -38,7 +39,7 @@ void room_open(struct room *room, struct database *database, const struct files 
 {
     int64_t bytes = choose_reserve_bytes(files->directory), page_bytes = database_run(database, "PRAGMA page_size", "");
     *room = (struct room){ .database = database,
-                           .directory = files->directory,
+                           .files = files,
                            .reserve_bytes = role == STORE_PRIMARY ? bytes : 0,
                            .needs_reserve = role == STORE_PRIMARY,
                            .wal_pages_max = page_bytes ? (int)(bytes / 2 / page_bytes) : 0 };
@@ -48,29 +49,40 @@ void room_open(struct room *room, struct database *database, const struct files 
     sqlite3_wal_hook(database->sqlite, note_wal_pages, room);
 }
 
+void room_close(struct room *room)
+{
+    /* On a full disk the next server needs the blocks of the log. */
+    if (files_bytes(room->files, RESERVE_FILE) < room->reserve_bytes)
+        database_script(room->database, "PRAGMA journal_size_limit = -1");
+}
+
 /* ---- The reserve ---- */
 
 static bool take_reserve(const struct room *room)
 {
-    AUTO_FD int file = openat(room->directory, RESERVE_FILE, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
-    if (file < 0)
-        return false;
-    if (lseek(file, 0, SEEK_END) >= room->reserve_bytes)
-        return true;
+    AUTO_FD int file = openat(room->files->directory, RESERVE_FILE, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    off_t held = file < 0 ? -1 : lseek(file, 0, SEEK_END);
+    if (held < 0 || held >= room->reserve_bytes)
+        return held >= 0;
     /* It is of no use to take all that is free: the next transaction would give it up again. */
+    uint64_t wanted = (uint64_t)(room->reserve_bytes - held + room->reserve_bytes / 4);
     struct statvfs disk;
-    bool is_tight = !fstatvfs(file, &disk) && disk.f_blocks &&
-                    (uint64_t)disk.f_bavail * disk.f_frsize < (uint64_t)(room->reserve_bytes + room->reserve_bytes / 4);
-    if (!is_tight && !posix_fallocate(file, 0, (off_t)room->reserve_bytes))
+    if (!fstatvfs(file, &disk) && disk.f_blocks && (uint64_t)disk.f_bavail * disk.f_frsize < wanted)
+        return false;
+    if (!posix_fallocate(file, 0, (off_t)room->reserve_bytes))
         return true;
-    unlinkat(room->directory, RESERVE_FILE, 0);
+    files_cut_reserve(room->files, held);
     return false;
+}
+
+void room_fill_reserve(struct room *room)
+{
+    if (room->needs_reserve)
+        room->needs_reserve = !take_reserve(room);
 }
 
 void room_before_transaction(struct room *room, bool adds_notes)
 {
-    if (room->needs_reserve)
-        room->needs_reserve = !take_reserve(room);
     bool bars_growth = adds_notes && room->needs_reserve;
     if (bars_growth == room->is_growth_barred)
         return;
@@ -105,20 +117,20 @@ void room_after_commit(struct room *room)
         room->wal_pages_to_wait = room->wal_pages + room->wal_pages_max;
 }
 
-void room_make(struct room *room)
+bool room_make(struct room *room, bool adds_notes)
 {
-    if (room->reserve_bytes) {
-        unlinkat(room->directory, RESERVE_FILE, 0);
-        room->needs_reserve = true;
-    }
-    /* The log keeps its blocks, which another process might take. */
-    checkpoint(room, SQLITE_CHECKPOINT_RESTART, READER_PATIENCE_MS);
+    /* Half is for what the log holds. The rest goes in slices, since another process may take whatever is free. */
+    int64_t held = files_bytes(room->files, RESERVE_FILE), half = room->reserve_bytes / 2;
+    int64_t kept = held > half || adds_notes ? half : held - room->reserve_bytes / RESERVE_SLICES;
+    bool has_given = room->reserve_bytes && files_cut_reserve(room->files, kept > 0 ? kept : 0);
+    room->needs_reserve |= has_given;
+    checkpoint(room, SQLITE_CHECKPOINT_RESTART, READER_PATIENCE_MS); /* the log keeps its blocks */
+    return has_given;
 }
 
 bool room_wipe_log(struct room *room)
 {
-    if (room->needs_reserve)
-        room->needs_reserve = !take_reserve(room);
+    room_fill_reserve(room);
     return checkpoint(room, room->needs_reserve ? SQLITE_CHECKPOINT_PASSIVE : SQLITE_CHECKPOINT_TRUNCATE,
                       READER_PATIENCE_MS / 10) &&
            !room->needs_reserve;

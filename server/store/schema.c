@@ -26,7 +26,8 @@ static const char tables[] =
     "CREATE TABLE vector(number INTEGER PRIMARY KEY, floats BLOB NOT NULL);"
 
     /* The indexes of the filters; grid.h explains `cell` and `level`. A place has the bounds of its whole (part 0), or
-     * those of parts 1 and 2. A point has no `east` and `north`. rows.c explains `is_recent`. */
+     * those of parts 1 and 2. `east` and `north` are NULL where they equal `west` and `south`. rows.c explains
+     * `is_recent`. */
     "CREATE TABLE place(is_recent INTEGER, space INTEGER, cell INTEGER, number INTEGER, part INTEGER,"
     " west REAL NOT NULL, south REAL NOT NULL, east REAL, north REAL,"
     " PRIMARY KEY(is_recent, space, cell, number, part)) WITHOUT ROWID;"
@@ -47,6 +48,13 @@ void schema_create(struct database *database)
              STORE_FORMAT);
     database_script(database, marks);
     database_script(database, tables);
+}
+
+void schema_check(struct database *database)
+{
+    database_script(database, "SELECT 1 FROM state, history, space, vector, place, period, tag,"
+                              " note INDEXED BY note_by_id, note AS by_revision INDEXED BY note_by_revision,"
+                              " deletion INDEXED BY deletion_by_revision LIMIT 0");
 }
 
 void schema_empty(struct database *database)

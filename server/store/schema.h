@@ -9,6 +9,8 @@
 
 /* Creates the tables in an empty database. */
 void schema_create(struct database *database);
+/* Fails with SQLITE_ERROR if a table or an index is missing. */
+void schema_check(struct database *database);
 /* Deletes all notes, and all that is known about them, within the open transaction. */
 void schema_empty(struct database *database);
 

@@ -58,6 +58,7 @@ void store_close(struct store *store)
     if (!store)
         return;
     writer_stop(store);
+    room_close(&store->writer.room);
     free_store(store);
 }
 

@@ -94,18 +94,25 @@ static int transact(struct store *store, struct job *group)
     return failure;
 }
 
+static void retry_alone(struct store *store, struct job *job)
+{
+    struct job alone = *job;
+    alone.next = NULL;
+    bool may_try_again;
+    do
+        may_try_again = room_make(&store->writer.room, adds_notes(&alone));
+    while (transact(store, &alone) == SQLITE_FULL && may_try_again);
+    job->status = alone.status;
+}
+
 static void run_group(struct store *store, struct job *group)
 {
+    room_fill_reserve(&store->writer.room);
     if (transact(store, group) != SQLITE_FULL)
         return;
     /* There may be room for some of the jobs, above all for deletions. */
-    for (struct job *job = group; job; job = job->next) {
-        struct job alone = *job;
-        alone.next = NULL;
-        room_make(&store->writer.room);
-        transact(store, &alone);
-        job->status = alone.status;
-    }
+    for (struct job *job = group; job; job = job->next)
+        retry_alone(store, job);
 }
 
 /* These three are called with the lock. */
