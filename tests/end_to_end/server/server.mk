@@ -7,6 +7,8 @@ sanitized_tests += %D%/notes.sh
 EXTRA_DIST += %D%/notes.py
 
 # Durability
+sanitized_tests += %D%/durability.sh
+EXTRA_DIST += %D%/durability.py
 
 # The quality of search
 sanitized_tests += %D%/search.sh

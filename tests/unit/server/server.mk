@@ -20,6 +20,12 @@ check_PROGRAMS += %D%/notes/test_place
 %C%_notes_test_place_LDADD = $(server_libs) $(CHECK_LIBS)
 
 # server/store
+check_PROGRAMS += %D%/store/test_files %D%/store/test_model %D%/store/test_power %D%/store/test_store
+%C%_store_test_files_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_store_test_model_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_store_test_power_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_store_test_store_LDADD = $(server_libs) $(CHECK_LIBS)
+EXTRA_DIST += %D%/store/fixture.h tests/data/notes-format-1.sql
 
 # server/search
 check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_words

@@ -1,0 +1,207 @@
+/* test_files.c - the store's files: their format, who may use them, and what stays in them */
+#include <dirent.h>
+
+#include "tests/unit/server/store/fixture.h"
+
+#define DATABASE "store/" DATABASE_FILE
+#define OTHER_ACCOUNT 65534
+
+static char format_1_path[PATH_MAX];
+
+static void create_store(void)
+{
+    struct store *store = open_store("store", STORE_PRIMARY);
+    OK(change_one(store, writing("a", "text")));
+    store_close(store);
+}
+
+static void run_sql(const char *sql)
+{
+    sqlite3 *sqlite;
+    ck_assert(!sqlite3_open(DATABASE, &sqlite));
+    ck_assert_msg(!sqlite3_exec(sqlite, sql, NULL, NULL, NULL), "%s", sqlite3_errmsg(sqlite));
+    sqlite3_close(sqlite);
+}
+
+static const struct {
+    const char *sql;
+    size_t kept_bytes, spoiled_byte; /* without SQL */
+    const char *part;
+} harms[] = {
+    { "PRAGMA user_version = 2", .part = "notes.db has format 2, and this server knows format 1" },
+    { "PRAGMA application_id = 7; PRAGMA journal_mode = DELETE", .part = "notes.db is not a store of notes" },
+    { "DROP TABLE state", .part = "notes.db is damaged" },
+    { "DROP TABLE tag", .part = "notes.db is damaged" },
+    { "DELETE FROM state", .part = "notes.db is damaged" },
+    { .kept_bytes = 0, .part = "notes.db is damaged: it is empty" },
+    { .kept_bytes = 3 * 8192, .part = "notes.db is damaged" },
+    { .kept_bytes = SIZE_MAX, .spoiled_byte = 1, .part = "notes.db is damaged" },
+    { .kept_bytes = SIZE_MAX, .spoiled_byte = 6 * 8192, .part = "notes.db is damaged" },
+};
+
+START_TEST(a_primary_leaves_a_bad_file_alone_and_a_replica_begins_again)
+{
+    create_store();
+    if (harms[_i].sql)
+        run_sql(harms[_i].sql);
+    AUTO_BUFFER struct buffer before = { 0 }, after = { 0 };
+    read_file(DATABASE, &before);
+    if (!harms[_i].sql) {
+        before.data[harms[_i].spoiled_byte] ^= 0x55;
+        before.length = harms[_i].kept_bytes < before.length ? harms[_i].kept_bytes : before.length;
+        write_file(DATABASE, before.data, before.length);
+    }
+    struct store *store;
+    FAILS(store_open("store", STORE_PRIMARY, &store, &problem), 500, harms[_i].part);
+    read_file(DATABASE, &after);
+    ck_assert(after.length == before.length && !memcmp(text_of(&after), before.data, after.length));
+
+    store = open_store("store", STORE_REPLICA);
+    ck_assert(!*store_checkpoint(store).history && !store_figures(store).notes);
+    store_close(store);
+}
+
+START_TEST(a_lost_database_is_not_taken_for_a_new_store)
+{
+    create_store();
+    unlink(DATABASE);
+    struct store *store;
+    FAILS(store_open("store", STORE_PRIMARY, &store, &problem), 500, "notes.db is missing");
+    FAILS(store_snapshot("store", "copy", &problem), 500, "cannot find a store in store");
+    FAILS(store_open("none/store", STORE_PRIMARY, &store, &problem), 500, "cannot create the directory none/store");
+    ck_assert(access("copy", F_OK) && access(DATABASE, F_OK));
+}
+
+START_TEST(one_server_at_a_time_has_a_directory)
+{
+    struct store *first = open_store("store", STORE_PRIMARY), *second;
+    OK(change_one(first, writing("a", "text")));
+    FAILS(store_open("store", STORE_PRIMARY, &second, &problem), 503, "another server uses the store in store");
+    FAILS(store_open("store", STORE_REPLICA, &second, &problem), 503, "another server");
+    OK(store_snapshot("store", "copy", &problem));
+    FAILS(store_snapshot("store", "copy", &problem), 500, "cannot create the directory copy");
+    store_close(first);
+    store_close(open_store("store", STORE_PRIMARY));
+    second = open_store("copy", STORE_PRIMARY);
+    ck_assert_int_eq(store_figures(second).notes, 1);
+    store_close(second);
+}
+
+static void expect_private(const char *path, uid_t owner)
+{
+    DIR *directory = opendir(path);
+    for (struct dirent *entry; (entry = readdir(directory));) {
+        struct stat file;
+        ck_assert(!fstatat(dirfd(directory), entry->d_name, &file, 0));
+        ck_assert_msg(!strcmp(entry->d_name, "..") || (!(file.st_mode & 077) && file.st_uid == owner), "%s/%s", path,
+                      entry->d_name);
+    }
+    closedir(directory);
+}
+
+START_TEST(the_files_are_their_owners_alone)
+{
+    umask(0);
+    struct store *store = open_store("store", STORE_PRIMARY);
+    OK(change_one(store, writing("a", "text")));
+    OK(store_snapshot("store", "copy", &problem));
+    expect_private("store", geteuid());
+    expect_private("copy", geteuid());
+    store_close(store);
+
+    if (chown("copy", OTHER_ACCOUNT, OTHER_ACCOUNT) || chown("copy/" DATABASE_FILE, OTHER_ACCOUNT, OTHER_ACCOUNT))
+        return; /* the rest needs root */
+    OK(store_snapshot("copy", "second", &problem));
+    store_close(open_store("second", STORE_PRIMARY));
+    expect_private("copy", OTHER_ACCOUNT);
+    expect_private("second", OTHER_ACCOUNT);
+}
+
+static bool holds(const char *path, const char *word)
+{
+    AUTO_BUFFER struct buffer content = { 0 };
+    read_file(path, &content);
+    return memmem(text_of(&content), content.length, word, strlen(word));
+}
+
+START_TEST(what_is_deleted_or_replaced_leaves_the_files)
+{
+    struct store *store = open_store("store", STORE_PRIMARY);
+    static char text[30000];
+    for (size_t i = 0; i < sizeof text - 1; i++)
+        text[i] = "secret "[i % 7];
+    struct change tagged = writing("b", "secret");
+    tagged.note.tags = &(struct tag){ "who", "secret" };
+    tagged.note.tag_count = 1;
+    OK(change_one(store, writing("a", text)));
+    OK(change_one(store, tagged));
+    ck_assert(holds("store/" WAL_FILE, "secret"));
+    store_close(store);
+    ck_assert(holds(DATABASE, "secret"));
+
+    store = open_store("store", STORE_PRIMARY);
+    OK(change_one(store, writing("c", "secret")));
+    OK(change_one(store, writing("a", "public")));
+    OK(change_one(store, deleting("b")));
+    OK(change_one(store, deleting("c")));
+    while (files_bytes(&store->files, WAL_FILE))
+        usleep(20000);
+    ck_assert(!holds(DATABASE, "secret") && holds(DATABASE, "public"));
+    store_close(store);
+}
+
+static void expect_count(struct store *store, struct filter filter, int64_t count)
+{
+    struct summary summary;
+    filter.space = DEFAULT_SPACE;
+    OK(store_summarize(store, &filter, false, &summary, &problem));
+    ck_assert_int_eq(summary.count, count);
+}
+
+static void expect_filters(struct store *store, int64_t count)
+{
+    expect_count(store, (struct filter){ .box = &(struct box){ 15.0999, 48.6599, 15.1001, 48.6601 } }, count);
+    expect_count(store, (struct filter){ .box = &(struct box){ -179.6, -17.1, -179.4, -16.9 } }, count);
+    expect_count(store, (struct filter){ .period = &(struct period){ 1777816800000000, 1777816800000000 } }, count);
+    expect_count(store, (struct filter){ .period = &(struct period){ -5, 5 } }, count);
+    expect_count(store, (struct filter){ .tags = &(struct tag){ "parcel", "17" }, .tag_count = 1 }, count);
+}
+
+START_TEST(a_store_of_format_1_opens_whole)
+{
+    AUTO_BUFFER struct buffer dump = { 0 };
+    read_file(format_1_path, &dump);
+    mkdir("store", 0700);
+    run_sql(dump.data);
+    struct store *store = open_store("store", STORE_PRIMARY);
+    expect_changes(
+        store, &(struct checkpoint){ "", 0 },
+        "1.0 default/hail 'Hail; a third of the maize is down' {\"type\":\"Point\",\"coordinates\":[15.1,48.66]}"
+        " 2026-05-03T14:00:00Z 1777816800000000 1777816800000000 crop=maize parcel=17 small1 -0.5 0.25\n"
+        "1.1 default/ferry 'Fähre' {\"type\":\"LineString\",\"coordinates\":[[179,-17],[-179,-17]]}"
+        " ../2000-01-01T00:00:00Z -9223372036854775808 946684800000000\n"
+        "2.0 team/hail ''\n"
+        "3.0 default/gone\n");
+    expect_changes(store, &(struct checkpoint){ "1111111111111111", 2 }, "3.0 default/gone\n");
+    ck_assert_int_eq(store_figures(store).notes, 3);
+    expect_filters(store, 1);
+    OK(change_one(store, deleting("hail")));
+    OK(change_one(store, deleting("ferry")));
+    expect_filters(store, 0);
+    store_close(store);
+}
+
+int main(void)
+{
+    const char *srcdir = getenv("srcdir");
+    if (files_path(srcdir ? srcdir : ".", "tests/data/notes-format-1.sql", format_1_path))
+        return 99;
+    TCase *tests = new_case();
+    tcase_add_loop_test(tests, a_primary_leaves_a_bad_file_alone_and_a_replica_begins_again, 0, ARRAY_COUNT(harms));
+    tcase_add_test(tests, a_lost_database_is_not_taken_for_a_new_store);
+    tcase_add_test(tests, one_server_at_a_time_has_a_directory);
+    tcase_add_test(tests, the_files_are_their_owners_alone);
+    tcase_add_test(tests, what_is_deleted_or_replaced_leaves_the_files);
+    tcase_add_test(tests, a_store_of_format_1_opens_whole);
+    return run_case("files", tests);
+}
