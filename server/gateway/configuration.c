@@ -2,13 +2,15 @@
  * configuration.c - the sections of HAProxy's file, see configuration.h
  *
  *     port ──> "sorter" ──> tls.sock ───> "requests" ──> "service"
- *                       └─> plain.sock ─┘
+ *                       └─> plain.sock ─┘        └─> "refuser"
  *     tunnel.sock ──> "tunnel" ──> the upstream, by TLS
  */
 #include "server/gateway/configuration.h"
 
 #include <string.h>
 #include <sys/socket.h>
+
+#include "server/gateway/refuser.h"
 
 #define CLIENTS_MAX 1024ul
 #define SPARE_FILES 96ul /* for listeners, health checks, resolvers and threads */
@@ -54,7 +56,8 @@ static void write_defaults(struct buffer *text)
                      "    timeout client 1h\n"
                      "    timeout server 1h\n"
                      "    timeout client-fin 2s\n");
-    policy_write_errors(text);
+    for (size_t i = 0; policy_error_status(i); i++)
+        buffer_printf(text, "    errorfile %d " ERROR_FILE "\n", policy_error_status(i), policy_error_status(i));
 }
 
 static bool has_tls(const struct gateway_settings *settings)
@@ -183,6 +186,14 @@ static void write_other_service(struct buffer *text, const struct gateway_settin
     }
 }
 
+static void write_refuser(struct buffer *text)
+{
+    buffer_add(text, "\nbackend refuser\n"
+                     "    http-reuse never\n"
+                     "    http-request set-uri /%[var(txn.refusal)]\n"
+                     "    server refuser unix@" REFUSER_SOCKET "\n");
+}
+
 /* A connection upstream lasts as long as the client's own, so the client knows how long it has been idle. The client
  * tries again by itself. */
 static void write_tunnel(struct buffer *text, const struct gateway_tunnel *tunnel,
@@ -210,6 +221,7 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
     write_defaults(text);
     write_sorter(text, settings, clients_max(circumstances));
     write_requests(text, settings);
+    write_refuser(text);
     if (settings->server_count)
         write_other_service(text, settings, circumstances);
     else

@@ -12,6 +12,7 @@
 #define SITE_CERTIFICATE_FILE "site-certificate.pem"
 #define CLIENT_CERTIFICATE_FILE "client-certificate.pem"
 #define AUTHORITY_FILE "authority.pem"
+#define ERROR_FILE "%d.http" /* with the status */
 #define KEY_SUFFIX ".key"
 
 #define OPEN_FILES_MIN 128
@@ -27,9 +28,12 @@ struct circumstances {
 void configuration_write(struct buffer *text, const struct gateway_settings *settings,
                          const struct circumstances *circumstances);
 
-/* policy.c: the rules of the frontend, the answers to HAProxy's own errors, and the file of tokens. */
+/* policy.c: the rules of the frontend, and the file of tokens. */
 void policy_write_rules(struct buffer *text, const struct gateway_settings *settings);
-void policy_write_errors(struct buffer *text);
 void policy_write_tokens(struct buffer *text, const struct tokens *tokens);
+
+/* The answers to HAProxy's own errors. The status is 0 behind the last one. */
+int policy_error_status(size_t index);
+void policy_write_error(struct buffer *text, size_t index);
 
 #endif

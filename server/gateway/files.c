@@ -24,6 +24,19 @@ static int write_file(int directory, const char *name, const struct buffer *text
     return fd < 0 || written < 0 ? FAIL(problem, "can't write the gateway's %s: %m", name) : 0;
 }
 
+static int write_errors(int directory, struct problem *problem)
+{
+    for (size_t i = 0; policy_error_status(i); i++) {
+        AUTO_BUFFER struct buffer answer = { 0 };
+        char name[32];
+        snprintf(name, sizeof name, ERROR_FILE, policy_error_status(i));
+        policy_write_error(&answer, i);
+        if (write_file(directory, name, &answer, problem))
+            return problem->status;
+    }
+    return 0;
+}
+
 static int link_files(int directory, const struct gateway_settings *settings, struct problem *problem)
 {
     const struct {
@@ -84,7 +97,8 @@ int files_prepare(const struct gateway_settings *settings, int ready_listener, s
     };
     configuration_write(&configuration, settings, &circumstances);
     policy_write_tokens(&tokens, settings->tokens);
-    if (link_files(directory, settings, problem) || write_file(directory, TOKENS_FILE, &tokens, problem))
+    if (link_files(directory, settings, problem) || write_errors(directory, problem) ||
+        write_file(directory, TOKENS_FILE, &tokens, problem))
         return problem->status;
     return write_file(directory, CONFIGURATION_FILE, &configuration, problem);
 }

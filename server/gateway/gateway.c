@@ -9,14 +9,15 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 
 #include "common/cleanup.h"
 #include "server/base/clock.h"
 #include "server/base/failure.h"
+#include "server/base/local_socket.h"
 #include "server/gateway/configuration.h"
 #include "server/gateway/files.h"
+#include "server/gateway/refuser.h"
 
 #define READY_SOCKET "ready.sock"
 #define START_TIMEOUT_MS 60000
@@ -28,6 +29,7 @@
 
 struct gateway {
     struct gateway_settings settings;
+    struct refuser *refuser;
     pid_t pid; /* 0 while there is no process */
     int64_t started_ms;
     unsigned short_lives;
@@ -56,16 +58,10 @@ bool gateway_find_program(char path[PATH_MAX])
 static int open_ready_sockets(const char *directory, int *listener, int *client, struct problem *problem)
 {
     static const char request[] = "GET / HTTP/1.0\r\n\r\n";
-    struct sockaddr_un address = { .sun_family = AF_UNIX };
-    snprintf(address.sun_path, sizeof address.sun_path, "%s/" READY_SOCKET, directory);
-    unlink(address.sun_path);
-    if ((*listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)) < 0 ||
-        (*client = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)) < 0 ||
-        bind(*listener, (struct sockaddr *)&address, sizeof address) || listen(*listener, 1) ||
-        connect(*client, (struct sockaddr *)&address, sizeof address) ||
-        send(*client, request, strlen(request), MSG_NOSIGNAL) < 0)
-        return FAIL(problem, "can't listen on %s: %m", address.sun_path);
-    return 0;
+    if (local_socket_listen(directory, READY_SOCKET, listener, problem) ||
+        local_socket_connect(directory, READY_SOCKET, client, problem))
+        return problem->status;
+    return send(*client, request, strlen(request), MSG_NOSIGNAL) < 0 ? FAIL(problem, "can't ask the gateway: %m") : 0;
 }
 
 /* In the child of a process with threads: only calls that are async-signal-safe. HAProxy gets a process group of its
@@ -156,13 +152,15 @@ static int launch(struct gateway *gateway, struct problem *problem)
 
 int gateway_start(const struct gateway_settings *settings, struct gateway **started, struct problem *problem)
 {
-    AUTO_FREE struct gateway *gateway = calloc(1, sizeof *gateway);
+    struct gateway *gateway = calloc(1, sizeof *gateway);
     if (!gateway)
         return problem_no_memory(problem);
     gateway->settings = *settings;
-    if (launch(gateway, problem))
+    if (refuser_start(settings->directory, &gateway->refuser, problem) || launch(gateway, problem)) {
+        gateway_stop(gateway);
         return problem->status;
-    *started = STEAL(gateway);
+    }
+    *started = gateway;
     return 0;
 }
 
@@ -182,9 +180,12 @@ int gateway_supervise(struct gateway *gateway, struct problem *problem)
 
 void gateway_stop(struct gateway *gateway)
 {
-    if (gateway && gateway->pid) {
+    if (!gateway)
+        return;
+    if (gateway->pid) {
         kill(gateway->pid, SIGUSR1);
         end_process(gateway);
     }
+    refuser_stop(gateway->refuser);
     free(gateway);
 }

@@ -7,3 +7,5 @@ server_sources += %D%/files.h
 server_sources += %D%/gateway.c
 server_sources += %D%/gateway.h
 server_sources += %D%/policy.c
+server_sources += %D%/refuser.c
+server_sources += %D%/refuser.h

@@ -1,22 +1,28 @@
 /* policy.c - which requests the gateway refuses, and in which words; see configuration.h */
 #include <inttypes.h>
+#include <microhttpd.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/cleanup.h"
 #include "common/hex.h"
 #include "server/gateway/configuration.h"
+#include "server/gateway/refuser.h"
 #include "server/http/error.h"
 
-#define BASIC_CHALLENGE "hdr WWW-Authenticate 'Basic realm=\"memories\"'"
-#define BEARER_CHALLENGE "hdr WWW-Authenticate 'Bearer realm=\"memories\"'"
+#define BASIC_CHALLENGE "WWW-Authenticate", "Basic realm=\"memories\""
+#define BEARER_CHALLENGE "WWW-Authenticate", "Bearer realm=\"memories\""
+#define RETRY_AFTER(seconds) "Retry-After", QUOTED(seconds)
+#define QUOTED(text) #text
+#define NO_HEADER NULL, NULL
+#define SMALL_BODY_BYTES 4096 /* comes together with its head */
 #define RATE_KEYS_MAX 16384
 
-/* The message stands in single quotes, so it must have none. */
+/* Its texts stand in single quotes, so they must have none. */
 struct refusal {
     int status;
     const char *code, *message;
-    const char *headers; /* or NULL */
+    const char *header, *value;
 };
 
 bool gateway_is_path(const char *text)
@@ -24,38 +30,77 @@ bool gateway_is_path(const char *text)
     return *text == '/' && !text[strspn(text, "/0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-._~")];
 }
 
-static void write_reply(struct buffer *text, const char *keyword, struct refusal refusal)
+static void write_body(struct buffer *text, struct refusal refusal)
 {
     struct problem problem;
     problem_set(&problem, refusal.status, refusal.code, "%s", refusal.message);
-    buffer_printf(text, "    %s status %d content-type application/json string '", keyword, refusal.status);
     error_write(text, &problem);
-    buffer_printf(text, "' hdr Cache-Control no-store %s", refusal.headers ? refusal.headers : "");
 }
 
+static void write_answer(struct buffer *text, struct refusal refusal)
+{
+    AUTO_BUFFER struct buffer body = { 0 };
+    write_body(&body, refusal);
+    buffer_printf(text, "HTTP/1.1 %d %s\r\nContent-Type: application/json\r\nContent-Length: %zu\r\n", refusal.status,
+                  MHD_get_reason_phrase_for((unsigned)refusal.status), body.length);
+    if (refusal.header)
+        buffer_printf(text, "%s: %s\r\n", refusal.header, refusal.value);
+    if (refusal.status == 503) /* HAProxy gives it only for a request that it has not sent to any server. */
+        buffer_add(text, "Memories-Unsent: 1\r\n");
+    buffer_add(text, "Connection: close\r\n\r\n");
+    buffer_add_bytes(text, body.data, body.length);
+    text->failed |= body.failed;
+}
+
+/* For a request with a large body the answer goes to the refuser, and `allow` ends the rules. */
 static void refuse_if(struct buffer *text, const char *condition, struct refusal refusal)
 {
-    write_reply(text, "http-request return", refusal);
-    buffer_printf(text, " if %s\n", condition);
+    AUTO_BUFFER struct buffer answer = { 0 };
+    write_answer(&answer, refusal);
+    text->failed |= answer.failed;
+    buffer_add(text, "    http-request set-var(txn.refusal) str(");
+    for (size_t i = 0; i < answer.length; i++)
+        buffer_printf(text, "%02x", (unsigned char)answer.data[i]);
+    buffer_printf(text, ") if for_refuser %s\n    http-request allow if refused\n", condition);
+
+    buffer_printf(text, "    http-request return status %d content-type application/json string '", refusal.status);
+    write_body(text, refusal);
+    if (refusal.header)
+        buffer_printf(text, "' hdr %s '%s", refusal.header, refusal.value);
+    buffer_printf(text, "' if %s\n", condition);
 }
 
-/* HAProxy answers 503 only for a request that it has not sent to any server. */
-void policy_write_errors(struct buffer *text)
+/* While the refuser is busy, HAProxy answers by itself. */
+static void write_refusing(struct buffer *text)
 {
-    static const struct refusal errors[] = {
-        { 400, "bad_request", "the request is not valid HTTP/1.1, or its head is too large", NULL },
-        { 408, "too_slow", "the request has not arrived in time", NULL },
-        { 413, "too_large", "this request may not have a body", NULL },
-        { 500, "internal_error", "the gateway has failed; try again", NULL },
-        { 502, "no_answer", "the server has closed the connection; a change may have been made, or not", NULL },
-        { 503, "unavailable", "the gateway has reached no server; nothing has changed; try again",
-          "hdr Retry-After 1 hdr Memories-Unsent 1" },
-        { 504, "no_answer", "the server has not answered in time; a change may have been made, or not", NULL },
-    };
-    for (size_t i = 0; i < ARRAY_COUNT(errors); i++) {
-        write_reply(text, "http-error", errors[i]);
-        buffer_add(text, "\n");
-    }
+    buffer_printf(text,
+                  "    acl uploads req.fhdr(content-length) -m int gt %d\n"
+                  "    acl uploads req.fhdr(transfer-encoding) -m found\n"
+                  "    acl for_refuser var(txn.for_refuser) -m found\n"
+                  "    acl refused var(txn.refusal) -m found\n"
+                  "    http-request set-var(txn.for_refuser) bool(true) if uploads { be_conn(refuser) lt %d }\n",
+                  SMALL_BODY_BYTES, REFUSER_CONNECTIONS_MAX);
+}
+
+/* For a head that is broken or too slow, HAProxy 2.6 has pages of its own, whatever it is given. */
+static const struct refusal errors[] = {
+    { 400, "bad_request", "the request is not valid HTTP/1.1, or its head is too large", NO_HEADER },
+    { 408, "too_slow", "the request has not arrived in time", NO_HEADER },
+    { 413, "too_large", "this request may not have a body", NO_HEADER },
+    { 500, "internal_error", "the gateway has failed; try again", NO_HEADER },
+    { 502, "no_answer", "the server has closed the connection; a change may have been made, or not", NO_HEADER },
+    { 503, "unavailable", "the gateway has reached no server; nothing has changed; try again", RETRY_AFTER(1) },
+    { 504, "no_answer", "the server has not answered in time; a change may have been made, or not", NO_HEADER },
+};
+
+int policy_error_status(size_t index)
+{
+    return index < ARRAY_COUNT(errors) ? errors[index].status : 0;
+}
+
+void policy_write_error(struct buffer *text, size_t index)
+{
+    write_answer(text, errors[index]);
 }
 
 /* Lines `SHA256 RIGHT:NAME OF THE RIGHT:SPACE`. */
@@ -94,7 +139,7 @@ static void write_classes(struct buffer *text, const struct gateway_settings *se
                   "    http-request set-var(txn.path) path,url_dec\n",
                   RIGHT_READ, RIGHT_WRITE);
     refuse_if(text, "!{ var(txn.path) -m beg / }",
-              (struct refusal){ 400, "invalid_value", "the path is not valid: write % as %25", NULL });
+              (struct refusal){ 400, "invalid_value", "the path is not valid: write % as %25", NO_HEADER });
     for (size_t i = 0; i < settings->rule_count; i++)
         write_rule(text, &settings->rules[i]);
     buffer_add(text, "    http-request set-var(txn.needed) var(txn.rule),field(1,:)\n"
@@ -110,7 +155,7 @@ static void write_exposure(struct buffer *text)
               (struct refusal){ 403, "https_required",
                                 "tokens are not taken by plain HTTP from other machines: use https on the same port, "
                                 "and replace this token if others may have seen it",
-                                NULL });
+                                NO_HEADER });
     refuse_if(text, "guarded !private",
               (struct refusal){ 401, "missing_token", "send a token, and use https on the same port for it",
                                 BEARER_CHALLENGE });
@@ -145,22 +190,21 @@ static void write_authorization(struct buffer *text)
         snprintf(condition, sizeof condition, "{ var(txn.needed) -m int eq %d } { var(txn.right) -m int lt %d }", right,
                  right);
         snprintf(message, sizeof message, "this needs a token with the right %s", right_name(right));
-        refuse_if(text, condition, (struct refusal){ 403, "insufficient_right", message, NULL });
+        refuse_if(text, condition, (struct refusal){ 403, "insufficient_right", message, NO_HEADER });
     }
     refuse_if(text,
               "guarded !{ var(txn.space) -m str * } { url_param(space) -m found } "
               "!{ url_param(space),url_dec,strcmp(txn.space) eq 0 }",
-              (struct refusal){ 403, "foreign_space", "this token is for another space", NULL });
+              (struct refusal){ 403, "foreign_space", "this token is for another space", NO_HEADER });
 }
 
 static void refuse_rate(struct buffer *text, const char *condition, long rate, const char *what)
 {
-    char whole[96], message[128], headers[32];
+    char whole[96], message[128];
     snprintf(whole, sizeof whole, "%s ge %ld }", condition, rate);
     snprintf(message, sizeof message, "more than %ld %s in %d seconds: wait, or raise the rate of the gateway", rate,
              what, GATEWAY_RATE_PERIOD_S);
-    snprintf(headers, sizeof headers, "hdr Retry-After %d", GATEWAY_RATE_PERIOD_S);
-    refuse_if(text, whole, (struct refusal){ 429, "rate_limit_exceeded", message, headers });
+    refuse_if(text, whole, (struct refusal){ 429, "rate_limit_exceeded", message, RETRY_AFTER(GATEWAY_RATE_PERIOD_S) });
 }
 
 /* Refused requests are not counted, so a client that keeps trying gets its share. One key leaves a quarter of the
@@ -177,7 +221,7 @@ static void write_rates(struct buffer *text, const struct gateway_settings *sett
              (settings->server_count ? settings->server_count : 1) * settings->requests_max * 3 / 4);
     refuse_if(text, crowded,
               (struct refusal){ 429, "rate_limit_exceeded", "too many requests at one time: wait for their answers",
-                                "hdr Retry-After 1" });
+                                RETRY_AFTER(1) });
     refuse_rate(text, "{ sc0_gpc0_rate", settings->rate, "requests");
     refuse_rate(text, "writes { sc0_gpc1_rate", settings->write_rate, "requests that write");
     buffer_add(text, "    http-request sc-inc-gpc0(0)\n"
@@ -198,7 +242,7 @@ static void refuse_sizes(struct buffer *text, const struct gateway_settings *set
                  rule->body_bytes_max, size, rule->body_bytes_max);
         snprintf(message, sizeof message, "the body has more than %" PRId64 " bytes: send less at a time",
                  rule->body_bytes_max);
-        refuse_if(text, condition, (struct refusal){ 413, "too_large", message, NULL });
+        refuse_if(text, condition, (struct refusal){ 413, "too_large", message, NO_HEADER });
     }
 }
 
@@ -230,6 +274,7 @@ static void write_forwarding(struct buffer *text, const struct gateway_settings 
 
 void policy_write_rules(struct buffer *text, const struct gateway_settings *settings)
 {
+    write_refusing(text);
     write_classes(text, settings);
     if (settings->tokens->count) {
         write_authentication(text, settings);
@@ -240,4 +285,5 @@ void policy_write_rules(struct buffer *text, const struct gateway_settings *sett
     write_rates(text, settings);
     write_sizes(text, settings);
     write_forwarding(text, settings);
+    buffer_add(text, "    use_backend refuser if refused\n");
 }

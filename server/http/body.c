@@ -23,8 +23,7 @@ bool body_is_announced(const struct request *request)
 
 static bool has_bulk_type(const struct request *request)
 {
-    static const char *const types[] = { "application/x-ndjson", "application/ndjson", "application/jsonl",
-                                         "application/geo+json" };
+    static const char *const types[] = { "application/x-ndjson", "application/jsonl", "application/geo+json" };
     const char *type = request_header(request, "Content-Type");
     for (size_t i = 0; type && i < ARRAY_COUNT(types); i++)
         if (strcspn(type, "; \t") == strlen(types[i]) && !strncasecmp(type, types[i], strlen(types[i])))

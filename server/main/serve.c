@@ -12,6 +12,7 @@
 #include "server/api/api.h"
 #include "server/base/clock.h"
 #include "server/base/failure.h"
+#include "server/base/local_socket.h"
 #include "server/http/service.h"
 #include "server/main/credentials.h"
 #include "server/main/directories.h"
@@ -20,7 +21,6 @@
 #include "server/main/sockets.h"
 
 #define IDLE_PAUSE_MS 3600000
-#define SOCKET_PATH_BYTES (SCRATCH_PATH_BYTES + 16)
 
 struct server {
     const struct options *options;
@@ -76,7 +76,7 @@ static int open_log(struct server *server, struct problem *problem)
 {
     const struct options *options = server->options;
     struct api *api = &server->api;
-    char tunnel[SOCKET_PATH_BYTES];
+    char tunnel[SCRATCH_PATH_BYTES + sizeof "/" GATEWAY_TUNNEL_SOCKET];
     snprintf(tunnel, sizeof tunnel, "%s/" GATEWAY_TUNNEL_SOCKET, server->scratch.path);
     const char *address = options->authority ? tunnel : options_upstream(options);
     if (options->etcd)
@@ -124,9 +124,8 @@ static int start_gateway(struct server *server, struct problem *problem)
     settings.directory = server->scratch.path;
     settings.listener = server->listener;
     settings.tokens = &server->tokens;
-    char path[SOCKET_PATH_BYTES];
-    snprintf(path, sizeof path, "%s/" GATEWAY_SERVICE_SOCKET, server->scratch.path);
-    if (!settings.server_count && socket_listen_at_path(path, &server->inner_listener, problem))
+    if (!settings.server_count &&
+        local_socket_listen(settings.directory, GATEWAY_SERVICE_SOCKET, &server->inner_listener, problem))
         return problem->status;
     return gateway_start(&settings, &server->gateway, problem);
 }

@@ -1,23 +1,24 @@
-/* sockets.c - the sockets on which the server listens, and the request of --check; see sockets.h */
+/* sockets.c - the socket on which the server listens, and the request of --check; see sockets.h */
 #include "server/main/sockets.h"
 
 #include <arpa/inet.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
 #include "common/cleanup.h"
 #include "server/base/failure.h"
 
 #define CHECK_TIMEOUT_S 3
+/* Otherwise the kernel keeps megabytes for each client that does not read. Connections inherit it from the listener. */
+#define UNSENT_BYTES_MAX (128 << 10)
 
-/* Large enough for each family. */
+/* Large enough for either family. */
 union address {
     struct sockaddr any;
     struct sockaddr_in v4;
     struct sockaddr_in6 v6;
-    struct sockaddr_un path;
 };
 
 /* Returns its size; 0 if the text is not an address. */
@@ -43,34 +44,18 @@ bool socket_is_address(const char *text)
     return make_address(text, 0, &address);
 }
 
-static bool listen_at(union address *address, socklen_t size, int *fd)
-{
-    int yes = 1;
-    *fd = socket(address->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (*fd >= 0 && !setsockopt(*fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) && !bind(*fd, &address->any, size) &&
-        !listen(*fd, SOMAXCONN) && !getsockname(*fd, &address->any, &size))
-        return true;
-    cleanup_fd(fd);
-    *fd = -1;
-    return false;
-}
-
 int socket_listen(const char *text, long *port, int *fd, struct problem *problem)
 {
     union address address;
-    if (!listen_at(&address, make_address(text, *port, &address), fd))
+    socklen_t size = make_address(text, *port, &address);
+    int yes = 1, unsent_bytes = UNSENT_BYTES_MAX;
+    *fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (*fd < 0 || setsockopt(*fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) || bind(*fd, &address.any, size) ||
+        listen(*fd, SOMAXCONN) || getsockname(*fd, &address.any, &size))
         return FAIL(problem, "can't listen on %s port %ld: %m", text, *port);
+    setsockopt(*fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes, sizeof unsent_bytes);
     *port = ntohs(address.any.sa_family == AF_INET ? address.v4.sin_port : address.v6.sin6_port);
     return 0;
-}
-
-int socket_listen_at_path(const char *path, int *fd, struct problem *problem)
-{
-    union address address = { .path.sun_family = AF_UNIX };
-    if (strlen(path) >= sizeof address.path.sun_path)
-        return FAIL(problem, "can't listen on %s: the path is too long for a socket", path);
-    memcpy(address.path.sun_path, path, strlen(path));
-    return listen_at(&address, sizeof address.path, fd) ? 0 : FAIL(problem, "can't listen on %s: %m", path);
 }
 
 int socket_check_health(const char *text, long port, struct problem *problem)
