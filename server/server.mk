@@ -27,7 +27,8 @@ dist_man_MANS += docs/man/memories-server.1
 
 # The same server as one static program, which needs nothing on a node.
 # Debian's libmicrohttpd.a can do HTTPS too and refers to gnutls, of which there is no static library. This server speaks
-# plain HTTP: but for two (without_tls.c) none of these functions is ever called, and each stands for abort.
+# plain HTTP: but for two (without_tls.c) none of these functions is ever called, and each stands for abort. So does
+# dlopen, with which SQLite would load extensions.
 static_server = server/image/memories-server
 image_SCRIPTS = $(static_server)
 EXTRA_DIST += server/main/without_tls.c
@@ -46,6 +47,7 @@ $(static_server): $(server_memories_server_OBJECTS) server/libserver.a server/ma
 	  grep -v 'gnutls_global_' | sort -u` && \
 	$(CC) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) $(static_server_flags) -static -s -o $@ \
 	  $(static_server_inputs) $(srcdir)/server/main/without_tls.c $$stubs "$(MICROHTTPD_STATIC)" \
+	  -Wl,--wrap=dlopen,--defsym=__wrap_dlopen=abort \
 	  $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
 
 # An image for nodes that run containers, without a base image (docs/topologies/swarmed.md): that program, and this

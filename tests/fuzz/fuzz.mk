@@ -129,3 +129,18 @@ tests_fuzz_fuzz_words_CFLAGS = $(server_cflags)
 tests_fuzz_fuzz_words_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_words_LDADD = $(server_libs)
 endif
+
+# The server's tokens and addresses
+EXTRA_DIST += tests/fuzz/corpus-server_tokens
+check_PROGRAMS += tests/fuzz/replay_server_tokens
+tests_fuzz_replay_server_tokens_SOURCES = tests/fuzz/fuzz_server_tokens.c tests/fuzz/replay.c
+tests_fuzz_replay_server_tokens_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-server_tokens"'
+tests_fuzz_replay_server_tokens_CFLAGS = $(server_cflags)
+tests_fuzz_replay_server_tokens_LDADD = $(server_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_server_tokens
+tests_fuzz_fuzz_server_tokens_SOURCES = tests/fuzz/fuzz_server_tokens.c
+tests_fuzz_fuzz_server_tokens_CFLAGS = $(server_cflags)
+tests_fuzz_fuzz_server_tokens_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_server_tokens_LDADD = $(server_libs)
+endif
