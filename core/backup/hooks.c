@@ -110,7 +110,8 @@ static int run(struct session *session, const char *which, bool *has_ended, memo
     AUTO_JSON json_object *prepared = prepare(session, is_before, command);
     AUTO_FREE const char **words = prepared ? exec_argv(prepared) : NULL;
     AUTO_LOGIN struct login login = { 0 };
-    if (!words || login_open(&login, session, &(struct node_command){ .words = words }, error))
+    const struct node_command asked = { .words = words, .service = json_get_string(hooks, "service") };
+    if (!words || login_open(&login, session, &asked, error))
         return words ? MEMORIES_FAILED : error_no_memory(error);
     const struct child child = { .arguments = login.arguments,
                                  .cancel = &session->context->cancel,

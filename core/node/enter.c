@@ -256,6 +256,7 @@ int login_open(struct login *login, struct session *session, const struct node_c
                                    .result = result,
                                    .answer = &login->answer,
                                    .resources = json_ref(command->resources),
+                                   .program = command->service,
                                    .restart = command->restart,
                                    .is_unattended = true,
                                    .trust = command->trust };

@@ -16,6 +16,7 @@ struct node_command {
     const char *node;         /* NULL: the only node, or else the first one that is ready */
     json_object *resources;   /* the present ones, if the caller has them; NULL: the provider is asked */
     const char *const *words; /* the last one is NULL; or NULL, with: */
+    const char *service;      /* whose variables the program gets; or NULL */
     const char *restart;      /* the service that is to be restarted there: the provider knows the command */
     enum exec_trust trust;
     /* For node_command_run: */

@@ -163,6 +163,7 @@ static void add_snapshot(struct spec *spec)
         spec->failed |=
             json_add_string(command, "sh") | json_add_string(command, "-c") | json_add_string(command, scripts[i][1]);
     }
+    spec->failed |= json_set_string(backup, "service", "memories-server");
     spec->failed |=
         json_set_string(backup, "left_out", "notes") | json_set_int(backup, "timeout_s", SNAPSHOT_TIMEOUT_S);
 }

@@ -37,3 +37,4 @@ EXTRA_DIST += %D%/browser.py %D%/page.py %D%/page_files.py
 
 # In deployments
 sanitized_tests += %D%/cloud.sh %D%/consensus.sh %D%/standalone.sh
+system_tests += %D%/booted.sh

@@ -1,0 +1,39 @@
+#!/bin/sh
+# booted.sh - the server on machines that boot as a cloud's do: under systemd, with accounts, and HAProxy from their packages
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/machine.sh"
+. "$srcdir/tests/end_to_end/lib/server.sh"
+
+[ "$(id -u)" -eq 0 ] || skip "not root"
+command -v systemd-nspawn >/dev/null || skip "systemd-nspawn is not installed (apt-get install systemd-container)"
+can_isolate || skip "nodes can't have namespaces here: $why_not"
+machine_root
+
+cd "$test_dir" || exit 1
+# life NAME CONFIGURATION
+life() {
+    echo "$2" >"$1.yaml"
+    expect 0 memories deploy "$1.yaml" --name "$1" --set isolation=machine --set update.watch_s=0
+    case $err in *warning*) fail "$err" ;; esac
+    connect "$1"
+    remember hail 'Hail on the maize'
+    equal "$(memories exec "$1" --node node1 -- sh -c 'systemctl is-enabled haproxy.service || true')" disabled
+    [ "$(memories exec "$1" --node node1 -- ps -o uid= -C haproxy)" -ne 0 ] || fail "HAProxy runs as root"
+
+    expect 0 memories backup "$1" "$1.backup"
+    remember frost 'Frost on the maize'
+    expect 0 memories restore "$1" "$1.backup" --yes
+    recalls maize hail
+
+    expect 0 memories update "$1" --set 'server.gateway.tokens=[{name: agent}]'
+    expect 0 memories stop "$1"
+    expect 0 memories start "$1"
+    case $err in *warning*) fail "$err" ;; esac
+    connect "$1"
+    token=$MEMORIES_SERVER_TOKEN_AGENT recalls maize hail
+    token=
+    expect 0 memories delete "$1"
+}
+
+life one '{topology: standalone, provider: local, config: {}}'
+life two '{topology: consensus, provider: local, config: {consensus: {min_nodes: 2}, server: {}}}'
