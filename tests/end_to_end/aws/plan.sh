@@ -162,14 +162,14 @@ refused 4 "The subnet ID 'subnet-0123456789abcdef0' does not exist" <<'END'
 {subnet_ids: [subnet-0123456789abcdef0]}
 END
 
-# 60 ports and that of the built-in server are 61 rules; those for IPv6 are counted apart.
+# 59 ports and the two of the built-in server are 61 rules; those for IPv6 are counted apart.
 ports() { seq -f '"%g"' -s, "$1" "$2"; }
 refused 1 "the firewall comes to 61 rules, one for each block and range of ports, and a security group of this account takes 60" <<END
-{network: {security: {rules: [{name: many, protocol: tcp, ports: [$(ports 1 60)], source_ranges: [10.0.0.0/8]}]}}}
+{network: {security: {rules: [{name: many, protocol: tcp, ports: [$(ports 1 59)], source_ranges: [10.0.0.0/8]}]}}}
 END
 contains "$err" "request-service-quota-increase --service-code vpc --quota-code L-0EA8095F --desired-value 61"
 config <<END
-{network: {security: {rules: [{name: many, protocol: tcp, ports: [$(ports 1 59)], source_ranges: [10.0.0.0/8, "::/0", "0::/0"]}]}}}
+{network: {security: {rules: [{name: many, protocol: tcp, ports: [$(ports 1 58)], source_ranges: [10.0.0.0/8, "::/0", "0::/0"]}]}}}
 END
 expect 0 memories plan --topology standalone --provider aws "$test_dir/config.yaml"
 
