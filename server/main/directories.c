@@ -88,14 +88,15 @@ static int drop_snapshot(const struct layout *layout, struct problem *problem)
     return remove_tree(layout->draft) ? 0 : FAIL(problem, "can't remove %s: %m", layout->draft);
 }
 
-static int count_notes(const char *directory, int64_t *notes, struct problem *problem)
+int data_count_notes(const char *data, int64_t *notes, struct problem *problem)
 {
-    struct store *store;
-    if (store_open(directory, STORE_PRIMARY, &store, problem))
+    AUTO_LAYOUT struct layout layout;
+    *notes = 0;
+    if (lock_layout(data, &layout, problem))
         return problem->status;
-    *notes = store_figures(store).notes;
-    store_close(store);
-    return 0;
+    if (!is_missing(layout.store))
+        return store_count(layout.store, notes, problem);
+    return is_missing(layout.snapshot) ? 0 : store_count(layout.snapshot, notes, problem);
 }
 
 int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem)
@@ -105,9 +106,9 @@ int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem
     if (lock_layout(data, &layout, problem))
         return problem->status;
     if (is_missing(layout.store))
-        return is_missing(layout.snapshot) ? 0 : count_notes(layout.snapshot, notes, problem);
+        return is_missing(layout.snapshot) ? 0 : store_count(layout.snapshot, notes, problem);
     if (drop_snapshot(&layout, problem) || store_snapshot(layout.store, layout.draft, problem) ||
-        count_notes(layout.draft, notes, problem) || move(&layout, layout.draft, layout.snapshot, problem)) {
+        store_count(layout.draft, notes, problem) || move(&layout, layout.draft, layout.snapshot, problem)) {
         remove_tree(layout.draft);
         return problem->status;
     }

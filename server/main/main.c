@@ -8,20 +8,28 @@
 #include "server/main/serve.h"
 #include "server/main/sockets.h"
 
-static int snapshot(const char *data, struct problem *problem)
+static int probe(const struct options *options, struct problem *problem)
+{
+    char notes[HEALTH_HEADER_BYTES];
+    if (socket_check_health(options->address, options->port, notes, problem))
+        return problem->status;
+    return options->probe && (puts(notes) < 0 || fflush(stdout)) ? FAIL(problem, "can't print: %m") : 0;
+}
+
+static int count_or_copy(const struct options *options, struct problem *problem)
 {
     int64_t notes;
-    if (data_make_snapshot(data, &notes, problem))
+    if ((options->snapshot ? data_make_snapshot : data_count_notes)(options->data, &notes, problem))
         return problem->status;
     return printf("%" PRId64 "\n", notes) < 0 || fflush(stdout) ? FAIL(problem, "can't print: %m") : 0;
 }
 
 static int act(const struct options *options, struct problem *problem)
 {
-    if (options->check)
-        return socket_check_health(options->address, options->port, problem);
-    if (options->snapshot)
-        return snapshot(options->data, problem);
+    if (options->check || options->probe)
+        return probe(options, problem);
+    if (options->count || options->snapshot)
+        return count_or_copy(options, problem);
     if (options->drop_snapshot)
         return data_drop_snapshot(options->data, problem);
     return serve(options, problem);

@@ -57,6 +57,8 @@ static const char usage[] =
     "\n"
     "In place of serving:\n"
     "  --check              end with 0 if the server at --listen and --port is well\n"
+    "  --probe              the same, and print whether it has the notes: ready, or why not\n"
+    "  --count              print the number of notes in DIRECTORY\n"
     "  --snapshot           copy the notes to DIRECTORY/notes.snapshot, and print their number\n"
     "  --drop-snapshot      remove that copy, unless it is the only one\n"
     "  --help               print this text\n"
@@ -136,6 +138,8 @@ static void read_arguments(int count, char **arguments, struct options *options,
         { "client-certificate", .text = &options->client_certificate },
         { "client-key", .text = &options->client_key },
         { "check", .flag = &options->check },
+        { "probe", .flag = &options->probe },
+        { "count", .flag = &options->count },
         { "snapshot", .flag = &options->snapshot },
         { "drop-snapshot", .flag = &options->drop_snapshot },
         { "help", .flag = help },
@@ -170,10 +174,11 @@ static void check_combinations(const struct options *options)
         bool is_wrong;
         const char *why;
     } checks[] = {
-        { options->check + options->snapshot + options->drop_snapshot > 1,
-          "--check, --snapshot and --drop-snapshot exclude each other" },
+        { options->check + options->probe + options->count + options->snapshot + options->drop_snapshot > 1,
+          "--check, --probe, --count, --snapshot and --drop-snapshot exclude each other" },
         { (options->snapshot || options->drop_snapshot) && !options->data,
           "--snapshot and --drop-snapshot need --data" },
+        { options->count && !options->data, "--count needs --data" },
         { options->digests && !options->tokens, "--digests needs --tokens" },
         { options->primary && options->etcd, "--primary and --etcd exclude each other" },
         { !options->primary != !options->primary_token, "--primary and --primary-token need each other" },

@@ -19,7 +19,7 @@ struct options {
     const char *deployment, *node, *role, *data;
     const char *tokens, *digests;
     bool plain;
-    bool check, snapshot, drop_snapshot;
+    bool check, probe, count, snapshot, drop_snapshot;
 
     const char *primary, *primary_token, *etcd;
     long etcd_quota_mib;

@@ -58,18 +58,21 @@ int socket_listen(const char *text, long *port, int *fd, struct problem *problem
     return 0;
 }
 
-int socket_check_health(const char *text, long port, struct problem *problem)
+int socket_check_health(const char *text, long port, char notes[HEALTH_HEADER_BYTES], struct problem *problem)
 {
+    static const char name[] = "\r\nMemories-Notes: ";
     static const char request[] = "GET /healthz HTTP/1.0\r\n\r\n";
     static const struct timeval patience = { .tv_sec = CHECK_TIMEOUT_S };
     union address address;
-    char answer[64] = "";
+    char answer[4 * HEALTH_HEADER_BYTES] = "";
     socklen_t size = make_address(text, port, &address);
     AUTO_FD int fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience) ||
         connect(fd, &address.any, size) || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0 ||
         recv(fd, answer, sizeof answer - 1, MSG_WAITALL) < 0)
         return FAIL(problem, "no answer from %s port %ld: %m", text, port);
+    const char *header = strcasestr(answer, name), *value = header ? header + strlen(name) : "";
+    snprintf(notes, HEALTH_HEADER_BYTES, "%.*s", (int)strcspn(value, "\r\n"), value);
     int status = 0;
     if (sscanf(answer, "HTTP/%*d.%*d %d", &status) == 1 && status == 200)
         return 0;

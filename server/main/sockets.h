@@ -12,7 +12,9 @@ bool socket_is_address(const char *text);
 /* *port becomes the one that it really has. The caller closes *fd unless it is -1, also after a failure. */
 int socket_listen(const char *address, long *port, int *fd, struct problem *problem);
 
-/* Fails unless the server there answers /healthz with 200. */
-int socket_check_health(const char *address, long port, struct problem *problem);
+#define HEALTH_HEADER_BYTES 512
+
+/* Fails unless the server there answers /healthz with 200. `notes` gets the header Memories-Notes, or "". */
+int socket_check_health(const char *address, long port, char notes[HEALTH_HEADER_BYTES], struct problem *problem);
 
 #endif

@@ -74,3 +74,19 @@ int store_snapshot(const char *directory, const char *target, struct problem *pr
     database_close(&source);
     return status;
 }
+
+int store_count(const char *directory, int64_t *notes, struct problem *problem)
+{
+    char path[PATH_MAX];
+    if (files_path(directory, DATABASE_FILE, path))
+        return files_problem(problem, "find a store in", directory);
+    struct database source;
+    database_open(&source, path, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOFOLLOW);
+    int status = files_check_format(&source, path, problem);
+    if (!status) {
+        *notes = database_run(&source, "SELECT sum(notes) FROM space", "");
+        status = files_database_problem(&source, "read", path, problem);
+    }
+    database_close(&source);
+    return status;
+}

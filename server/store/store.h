@@ -136,5 +136,7 @@ struct store_figures store_figures(struct store *store);
  * directory `target`, which is created; it is on disk when this returns. A process that is killed leaves a part of it,
  * so give it the name by which it is found only afterwards. */
 int store_snapshot(const char *directory, const char *target, struct problem *problem);
+/* How many notes such a store has. */
+int store_count(const char *directory, int64_t *notes, struct problem *problem);
 
 #endif
