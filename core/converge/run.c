@@ -53,6 +53,8 @@ static int converge(struct session *session, bool releases_data, json_object **a
     json_object *restart = releases_data ? NULL : restart_of_topology(session);
     int64_t watch_ms = watch_ms_of(session->record);
     if ((releases_data && json_set_bool(request, "release_data", true)) ||
+        (releases_data && !pending_get(session->record, PENDING_RESTORING) &&
+         json_set_bool(request, "for_backup", true)) ||
         (restart && json_set(request, "restart", json_ref(restart))) ||
         certificates_tell_authority(session->secrets, request) ||
         (session->shipped && json_set(request, "shipped", json_ref(session->shipped))) ||

@@ -2,13 +2,15 @@
  * backup.c - `backup`: the volumes of the services as one archive
  *
  * The core has let `converge` end the services that write into them. Each node's engine sends an archive; their members
- * go on as they come, so that a volume may be of any size.
+ * go on as they come, so that a volume may be of any size. memories-db alone goes on: of its volume the archive has a
+ * snapshot of the notes, and nothing else.
  */
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
+#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 /* For how long an engine may send nothing while it reads its disk. */
@@ -114,11 +116,13 @@ static int32_t save_node(struct swarm *swarm, struct saving *saving, const struc
 static int32_t save(struct swarm *swarm, const struct volume_access *list, size_t count)
 {
     struct saving saving = { .call = swarm->call };
-    int32_t code = contents_open(&saving.contents) ? MEMORIES_OK : plugin_no_memory(swarm->call);
+    int32_t code =
+        contents_open(&saving.contents) ? volume_access_open(swarm, list, count, false) : plugin_no_memory(swarm->call);
     for (size_t i = 0; !code && i < count; i++)
         code = save_node(swarm, &saving, list[i].node);
     contents_close(&saving.contents);
-    return code;
+    int32_t closed = volume_access_close(swarm, list, count);
+    return code ? code : closed;
 }
 
 static int32_t save_volumes(struct swarm *swarm, json_object *places, size_t *volumes)
@@ -128,16 +132,78 @@ static int32_t save_volumes(struct swarm *swarm, json_object *places, size_t *vo
         return plugin_no_memory(swarm->call);
     int32_t code = find_existing(swarm, places, list, volumes);
     size_t count = volume_access_pack(swarm, list);
-    if (!code && count) {
-        code = volume_access_open(swarm, list, count, false);
-        if (!code)
-            code = save(swarm, list, count);
-        int32_t closed = volume_access_close(swarm, list, count);
-        code = code ? code : closed;
-    }
+    if (!code && count)
+        code = save(swarm, list, count);
     for (size_t i = 0; i < count; i++)
         json_object_put(list[i].volumes);
     return code;
+}
+
+/* ---- The notes ---- */
+
+/* Without its service the volume is saved like any other: so it is before a restoration. */
+static int32_t find_database(struct swarm *swarm, bool *is_there)
+{
+    if (!server_is_planned(swarm->spec))
+        return MEMORIES_OK;
+    int32_t code = swarm->manager ? swarm_read(swarm) : MEMORIES_OK;
+    if (!code && !swarm->services_listed)
+        return plugin_fail(swarm->call, MEMORIES_TRANSIENT, SERVER_DATABASE, "run the command again",
+                           "no manager tells whether " SERVER_DATABASE " runs");
+    *is_there = service_listed(swarm, SERVER_DATABASE);
+    return code;
+}
+
+static int32_t find_snapshot(struct swarm *swarm, struct volume_access *access)
+{
+    AUTO_JSON json_object *told = NULL;
+    int32_t code = volume_ask(swarm, &(struct volume_place){ access->node, SERVER_DATABASE }, 1, &told);
+    const char *place = json_get_string(json_at(told, 0), "Mountpoint");
+    if (!code && !place)
+        return plugin_fail(swarm->call, MEMORIES_FAILED, access->node->name, "run the command again",
+                           "%s does not tell where its volume " SERVER_DATABASE " is", access->node->name);
+    access->part = code ? NULL : swarm_keep(swarm, plugin_format(swarm->call, "%s/" NOTES_SNAPSHOT, place));
+    return code;
+}
+
+/* A snapshot without notes stays out, so that the core sees a backup without data. */
+static int32_t save_notes(struct swarm *swarm, int64_t *notes)
+{
+    struct volume_access access = { .node = swarm_find(swarm, SERVER_DATABASE_NODE),
+                                    .directory = "/" SERVER_DATABASE_NODE "/" SERVER_DATABASE };
+    int32_t code = notes_take_snapshot(swarm, notes);
+    if (!code && *notes)
+        code = find_snapshot(swarm, &access);
+    if (!code)
+        code = save(swarm, &access, 1);
+    return code ? code : notes_drop_snapshot(swarm);
+}
+
+/* The core has the swarm converge for this reason after each backup, also after one that has failed. */
+int32_t backup_sweep(struct swarm *swarm)
+{
+    if (!server_is_planned(swarm->spec) || !plugin_text_equals(swarm->reason, "resume"))
+        return MEMORIES_OK;
+    int32_t code = volume_access_sweep(swarm);
+    return code || swarm->waiting ? code : notes_drop_snapshot(swarm);
+}
+
+/* ---- All of it ---- */
+
+/* *notes stays as it is if they are not counted. */
+static int32_t save_all(struct swarm *swarm, size_t *volumes, int64_t *notes)
+{
+    AUTO_JSON json_object *places = NULL;
+    bool has_database = false;
+    int32_t code = volumes_find(swarm->call, swarm->deployment, swarm->spec, &places);
+    if (!code)
+        code = find_database(swarm, &has_database);
+    if (!code && has_database) {
+        json_object_object_del(places, SERVER_DATABASE);
+        *volumes += 1;
+        code = save_notes(swarm, notes);
+    }
+    return code ? code : save_volumes(swarm, places, volumes);
 }
 
 /* The archives of images that the backup has only the paths of. It can't be deployed without them. */
@@ -181,19 +247,18 @@ int32_t swarmed_backup(struct memories_call *call, const char *request)
 {
     static const char end[TAR_END_BYTES] = { 0 };
     AUTO_SWARM struct swarm swarm;
-    AUTO_JSON json_object *places = NULL;
     size_t volumes = 0;
+    int64_t notes = -1;
     int32_t code = swarm_open(&swarm, call, request);
     if (!code)
-        code = volumes_find(call, swarm.deployment, swarm.spec, &places);
-    if (!code)
-        code = save_volumes(&swarm, places, &volumes);
+        code = save_all(&swarm, &volumes, &notes);
     if (code)
         return code;
     if (plugin_host->stream(call, NULL, end, sizeof end))
         return MEMORIES_CANCELLED;
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = swarm.out_of_memory || json_set_int(result, "volumes", (int64_t)volumes) ||
+                 (notes >= 0 && json_set_int(result, "notes", notes)) ||
                  json_set_new(result, "keep", list_archives(&swarm)) ||
                  json_set_new(result, "warnings", list_warnings(&swarm));
     return plugin_result(call, failed ? NULL : STEAL(result));

@@ -64,18 +64,6 @@ static int32_t check_engine(struct swarm *swarm, const struct swarm_node *node)
     return MEMORIES_OK;
 }
 
-/* Waits for `what`, because of `problem` (NULL: none is known now). The message keeps the problem's first wording: it
- * may differ from try to try, or be missing between two tries, and another message would begin another wait. */
-static void wait_steadily(struct swarm *swarm, const char *what, const char *problem)
-{
-    const char *before = json_get_string(swarm->request, "waiting_for");
-    size_t length = strlen(what);
-    if (before && !strncmp(before, what, length) && !strncmp(before + length, ": ", 2))
-        swarm_wait(swarm, "%s", before);
-    else
-        swarm_wait(swarm, "%s%s%s", what, problem ? ": " : "", problem ? problem : "");
-}
-
 static bool is_in_swarm(const struct swarm *swarm)
 {
     for (size_t i = 0; i < swarm->count; i++)
@@ -125,7 +113,7 @@ static int32_t await_engines(struct swarm *swarm)
     }
     if (!silent)
         return MEMORIES_OK;
-    wait_steadily(swarm,
+    swarm_wait_steadily(swarm,
                   swarm_keep(swarm, plugin_format(swarm->call, "%zu of %zu engines answer; waiting for %s", answering,
                                                   wanted, silent->name)),
                   silent->problem);
@@ -308,7 +296,7 @@ static int32_t await_joins(struct swarm *swarm, size_t in_swarm, size_t wanted, 
                                      missing->name);
     if (!what)
         return plugin_no_memory(swarm->call);
-    wait_steadily(swarm, what, problem ? problem : missing->problem);
+    swarm_wait_steadily(swarm, what, problem ? problem : missing->problem);
     bool has_failed = strlen(swarm->waiting) > strlen(what);
     if (!has_failed || swarm_comes_back(swarm) || swarm_waits_for_ms(swarm) < JOIN_MS)
         return MEMORIES_OK;
@@ -551,7 +539,9 @@ static int32_t set_services(struct swarm *swarm)
 {
     if (json_get_bool(swarm->request, "release_data", false))
         return volumes_release(swarm);
-    int32_t code = services_apply(swarm);
+    int32_t code = server_secrets_settle(swarm);
+    if (!code)
+        code = services_apply(swarm);
     if (code || swarm->waiting)
         return code;
     code = services_await(swarm);
@@ -559,7 +549,11 @@ static int32_t set_services(struct swarm *swarm)
         code = old_images_tidy(swarm);
     if (!code && !swarm->waiting)
         code = services_leave_network(swarm);
-    return code || swarm->waiting ? code : files_sweep(swarm);
+    if (!code && !swarm->waiting)
+        code = files_sweep(swarm);
+    if (!code && !swarm->waiting)
+        code = api_await(swarm);
+    return code || swarm->waiting ? code : backup_sweep(swarm);
 }
 
 int32_t swarmed_converge(struct memories_call *call, const char *request)

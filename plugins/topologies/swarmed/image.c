@@ -6,7 +6,8 @@
  * update, so a plan shows a new build.
  *
  * The core keeps a copy of each archive, and the spec refers to that. A spec of an earlier version has the path of the
- * user's file, which may be gone or built again: then the image comes from a node that still has it.
+ * user's file, which may be gone or built again: then the image comes from a node that still has it. So does that of
+ * the Memories Server after memories has been upgraded, until the next update.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -20,6 +21,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/tar.h"
+#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 #define LOAD_TIMEOUT_MS 300000
@@ -132,9 +134,18 @@ int image_pin(json_object *document, const char *service, const char *id)
     return json_set_string(json_set_new_object(pinned, service), "image_id", id);
 }
 
+static bool is_of_server(json_object *service)
+{
+    return image_is_archive(service) && !json_get(service, "image_archive") &&
+           server_has_service(json_get_string(service, "name"));
+}
+
 int image_pin_archive(struct memories_call *call, json_object *request, json_object *service, json_object *result)
 {
     const char *path = own_archive(request, service), *why;
+    if (is_of_server(service) && server_is_planned(json_get_object(request, "spec")) &&
+        find_archive(call, request, service, &path))
+        return MEMORIES_NO_MEMORY;
     const char *id = path ? pinned_id(request, service) : NULL;
     if (path && !id)
         id = find_id(call, service, path, &why);
@@ -154,14 +165,6 @@ const char *image_archive_problem(const struct swarm *swarm, json_object *servic
     if (!id)
         return why;
     return pinned && strcmp(id, pinned) != 0 ? "it has another build now" : NULL;
-}
-
-int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
-{
-    const char *path, *pinned = pinned_id(swarm->spec, service);
-    *image = pinned ? pinned : json_get_string(service, "image");
-    int32_t code = find_archive(swarm->call, swarm->request, service, &path);
-    return !code && path && !pinned ? read_id(swarm, service, path, image) : code;
 }
 
 int image_read_configuration(struct memories_call *call, json_object *request, json_object *service,
@@ -266,6 +269,41 @@ static int32_t find_holder(struct swarm *swarm, const char *id, const struct swa
         *holder = !code && response->status == 200 ? &swarm->nodes[i] : NULL;
     }
     return code;
+}
+
+/* Earlier releases did not pin the server's image, so the swarm is asked. *id stays NULL if it has no such service. */
+static int32_t find_running(struct swarm *swarm, const char **id)
+{
+    int32_t code = swarm->services_listed || !swarm->manager ? MEMORIES_OK : swarm_read(swarm);
+    json_object *listed = service_listed(swarm, SERVER_API);
+    if (listed && service_is_ours(swarm, listed))
+        *id = plugin_copy(swarm->call, json_get_string(service_container(service_listed_spec(listed)), "Image"));
+    return code;
+}
+
+/* The server keeps its image as long as a node has it. */
+static int32_t choose_builtin(struct swarm *swarm, json_object *service, const char *path)
+{
+    const char *kept = pinned_id(swarm->spec, service), *why, *present = find_id(swarm->call, service, path, &why);
+    const struct swarm_node *holder = NULL;
+    int32_t code = kept || !server_is_outdated(swarm->spec) ? MEMORIES_OK : find_running(swarm, &kept);
+    if (!code && kept && !plugin_text_equals(kept, present))
+        code = find_holder(swarm, kept, &holder);
+    swarm->builtin_image = holder ? kept : present;
+    return code || swarm->builtin_image ? code : fail_on_archive(swarm, service, path, why);
+}
+
+int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
+{
+    const char *path, *pinned = pinned_id(swarm->spec, service);
+    int32_t code = find_archive(swarm->call, swarm->request, service, &path);
+    if (!code && is_of_server(service)) {
+        code = swarm->builtin_image ? MEMORIES_OK : choose_builtin(swarm, service, path);
+        *image = swarm->builtin_image;
+        return code;
+    }
+    *image = pinned ? pinned : json_get_string(service, "image");
+    return !code && path && !pinned ? read_id(swarm, service, path, image) : code;
 }
 
 /* For an image that its archive no longer has. */

@@ -5,9 +5,6 @@
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
-/* The spec's `revision`. Since 1 an engine has one containerd, time to stop, and limits for its containers. */
-#define REVISION 1
-
 /* dockerd gives its part of the swarm 15 s to end, and then its containers as much. */
 #define STOP_TIMEOUT_MS 45000
 #define STOP_TIMEOUT_OF_REVISION_0_MS 5000
@@ -94,7 +91,7 @@ static void add_rootless(struct spec *spec, json_object *service)
 
 void plan_engine(struct spec *spec, json_object *bootstrap, const struct engine *engine)
 {
-    bool is_revised = spec_revision(spec, REVISION) >= 1;
+    bool is_revised = spec_revision(spec, REVISION_LATEST) >= REVISION_ENGINES;
     json_object *service = json_add_new_object(json_set_new_array(bootstrap, "services"));
     spec->failed |= json_set_string(service, "name", "dockerd");
     add_command(spec, service, engine, is_revised);

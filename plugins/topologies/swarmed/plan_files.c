@@ -6,7 +6,6 @@
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
-#define SECRETS_DIRECTORY "/run/secrets/"
 #define DEFAULT_MODE "0444"
 
 struct files {

@@ -1,13 +1,10 @@
-/* plan_services.c - config.services, or what runs by default, to spec.services with every default written out */
+/* plan_services.c - config.services to spec.services with every default written out */
 #include <stdio.h>
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
-
-#define API_PORT 8000
-#define API_REPLICAS 3
 
 #define HEALTH_INTERVAL_S 5
 #define HEALTH_TIMEOUT_S 3
@@ -27,52 +24,6 @@ static void copy(struct services *services, json_object *from, json_object *to, 
     if (value)
         services->spec->failed |= json_set(to, key, json_ref(value));
 }
-
-/* ---- the default services ---- */
-
-static json_object *add_server(struct services *services, const char *name, const char *role)
-{
-    const char *const command[] = {
-        "/memories-server",         "--listen", "0.0.0.0", "--port", MEMORIES_STRINGIFY(API_PORT), "--deployment",
-        services->spec->deployment, "--role",   role,
-    };
-    json_object *service = json_add_new_object(services->list);
-    services->spec->failed |= json_set_string(service, "name", name);
-    services->spec->failed |= json_set_string(service, "image", BUILTIN_IMAGE);
-    json_object *words = json_set_new_array(service, "command");
-    for (size_t i = 0; i < ARRAY_COUNT(command); i++)
-        services->spec->failed |= json_add_string(words, command[i]);
-    return service;
-}
-
-/* The API on as many nodes as it has replicas: each publishes its node's port. One worker everywhere, so that new nodes
- * get theirs. The database stays with its volume. */
-static void add_defaults(struct services *services)
-{
-    int nodes = services->managers + services->workers;
-    json_object *api = add_server(services, "memories-api", "api");
-    services->spec->failed |= json_set_string(api, "mode", "replicated");
-    services->spec->failed |= json_set_int(api, "replicas", nodes < API_REPLICAS ? nodes : API_REPLICAS);
-    json_object *port = json_add_new_object(json_set_new_array(api, "ports"));
-    services->spec->failed |= json_set_int(port, "published", API_PORT) | json_set_int(port, "target", API_PORT);
-    services->spec->failed |= json_set_string(port, "protocol", "tcp");
-
-    json_object *worker = add_server(services, "memories-worker", "worker");
-    services->spec->failed |= json_set_string(worker, "mode", "global");
-    services->spec->failed |= json_set_string(json_set_new_object(worker, "placement"), "role", "worker");
-
-    json_object *database = add_server(services, "memories-db", "db");
-    json_object *words = json_get_array(database, "command");
-    services->spec->failed |= json_add_string(words, "--data") | json_add_string(words, "/data");
-    services->spec->failed |= json_set_string(database, "mode", "replicated");
-    services->spec->failed |= json_set_int(database, "replicas", 1);
-    services->spec->failed |= json_set_string(json_set_new_object(database, "placement"), "node", "worker-1");
-    json_object *volume = json_add_new_object(json_set_new_array(database, "volumes"));
-    services->spec->failed |= json_set_string(volume, "name", "memories-db");
-    services->spec->failed |= json_set_string(volume, "path", "/data");
-}
-
-/* ---- what the configuration says ---- */
 
 static const char *where(struct services *services, size_t index, const char *key)
 {
@@ -319,10 +270,8 @@ int32_t plan_services(struct spec *spec, int managers, int workers, int engine_p
     };
     if (!services.list)
         return plugin_no_memory(spec->call);
-    if (asked)
-        return add_all_asked(&services, asked);
-    add_defaults(&services);
-    return MEMORIES_OK;
+    int32_t code = add_all_asked(&services, asked);
+    return code ? code : plan_server(spec, managers + workers);
 }
 
 int32_t plan_published_ports(struct spec *spec, const char *protocol, const int **ports, size_t *count)

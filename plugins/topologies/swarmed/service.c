@@ -5,6 +5,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
+#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 /* Docker stops what is in a network that ends, and tells so late. */
@@ -317,6 +318,29 @@ static int32_t make_changes(struct swarm *swarm, const struct change *changes, s
     return code || swarm->waiting ? code : send_changes(swarm, changes, count);
 }
 
+static struct change *find_change(struct change *changes, size_t count, const char *name)
+{
+    for (size_t i = 0; i < count; i++)
+        if (plugin_text_equals(json_get_string(changes[i].spec, "Name"), name))
+            return &changes[i];
+    return NULL;
+}
+
+/* A new task of memories-api has no notes until it has reached memories-db. So the former tasks go on answering as long
+ * as that is being replaced. */
+static int32_t put_database_first(struct swarm *swarm, struct change *changes, size_t *count)
+{
+    struct change *api = server_is_planned(swarm->spec) ? find_change(changes, *count, SERVER_API) : NULL;
+    if (!api || !api->listed)
+        return MEMORIES_OK;
+    if (!find_change(changes, *count, SERVER_DATABASE))
+        return service_await(swarm, SERVER_DATABASE);
+    json_object_put(api->spec);
+    *count -= 1;
+    memmove(api, api + 1, (size_t)(changes + *count - api) * sizeof *api);
+    return MEMORIES_OK;
+}
+
 int32_t services_apply(struct swarm *swarm)
 {
     size_t most = json_count(json_get_array(swarm->spec, "services")) + json_count(swarm->services_listed), count = 0;
@@ -324,7 +348,9 @@ int32_t services_apply(struct swarm *swarm)
     if (!changes)
         return plugin_no_memory(swarm->call);
     int32_t code = note_changes(swarm, changes, &count);
-    if (!code && count)
+    if (!code)
+        code = put_database_first(swarm, changes, &count);
+    if (!code && count && !swarm->waiting)
         code = make_changes(swarm, changes, count);
     for (size_t i = 0; i < count; i++)
         json_object_put(changes[i].spec);

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
+#include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
@@ -117,7 +118,8 @@ static json_object *first_bad_service(json_object *services)
     return NULL;
 }
 
-static struct judgement judge(struct swarm *swarm, const struct count *count, json_object *services)
+static struct judgement judge(struct swarm *swarm, const struct count *count, json_object *services,
+                              const struct api_state *server)
 {
     struct memories_call *call = swarm->call;
     if (count->stopped == swarm->count)
@@ -131,6 +133,9 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
         return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s: %s", healthy, node->name,
                                                                                node_problem(swarm, node))) };
     json_object *service = first_bad_service(services);
+    if (!service && server->late)
+        return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s", healthy,
+                                                                               api_state_warning(swarm, server))) };
     if (!service)
         return (struct judgement){ "running", healthy };
     const char *text = plugin_format(call, "%s; service %s is %s", healthy, json_get_string(service, "name"),
@@ -212,12 +217,27 @@ static int warn_of_versions(struct swarm *swarm, json_object *document)
     return 0;
 }
 
-static int32_t answer(struct swarm *swarm)
+/* The nodes come in the order of the spec, so the address is a manager's or else an old worker's: these stay longest,
+ * and the gateway's certificate has them. */
+static int add_server(struct swarm *swarm, json_object *document, const struct api_state *server)
+{
+    const struct swarm_node *node = server->ready ? server->ready : server->first;
+    json_object *warnings = json_get_array(document, "warnings");
+    if (!server_is_planned(swarm->spec))
+        return 0;
+    if (server->missing && json_add_string(warnings ? warnings : json_set_new_array(document, "warnings"),
+                                           api_state_warning(swarm, server)))
+        return MEMORIES_NO_MEMORY;
+    const char *authority = node ? swarm_keep(swarm, http_authority(swarm->call, node->address, SERVER_PORT)) : NULL;
+    return server_add_environment(swarm->call, swarm->spec, authority, document);
+}
+
+static int32_t answer(struct swarm *swarm, const struct api_state *server)
 {
     AUTO_JSON json_object *document = json_object_new_object();
     AUTO_JSON json_object *services = swarm->services_listed ? services_report(swarm) : json_object_new_array();
     struct count count = count_nodes(swarm);
-    struct judgement judgement = judge(swarm, &count, services);
+    struct judgement judgement = judge(swarm, &count, services, server);
     int failed = swarm->out_of_memory || !services ? MEMORIES_NO_MEMORY : 0;
     failed |= services_count_endings(swarm, services);
     failed |= json_set_string(document, "status", judgement.status);
@@ -232,6 +252,7 @@ static int32_t answer(struct swarm *swarm)
     failed |= json_set(document, "services", json_ref(services));
     failed |= warn_of_versions(swarm, document);
     failed |= add_environment(swarm, document);
+    failed |= add_server(swarm, document, server);
     failed |= add_exec(document);
     return plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));
 }
@@ -243,5 +264,8 @@ int32_t swarmed_status(struct memories_call *call, const char *request)
     swarm.timeout_ms = STATUS_TIMEOUT_MS;
     if (!code && swarm.manager)
         code = swarm_read(&swarm);
-    return code ? code : answer(&swarm);
+    struct api_state server;
+    if (!code)
+        code = api_state_read(&swarm, &server);
+    return code ? code : answer(&swarm, &server);
 }

@@ -34,6 +34,16 @@ void swarm_wait(struct swarm *swarm, const char *format, ...)
     swarm->waiting = swarm_keep(swarm, plugin_format(swarm->call, "%s", text));
 }
 
+void swarm_wait_steadily(struct swarm *swarm, const char *what, const char *problem)
+{
+    const char *before = json_get_string(swarm->request, "waiting_for");
+    size_t length = strlen(what);
+    if (before && !strncmp(before, what, length) && !strncmp(before + length, ": ", 2))
+        swarm_wait(swarm, "%s", before);
+    else
+        swarm_wait(swarm, "%s%s%s", what, problem ? ": " : "", problem ? problem : "");
+}
+
 int64_t swarm_waits_for_ms(const struct swarm *swarm)
 {
     const char *before = json_get_string(swarm->request, "waiting_for");
@@ -229,6 +239,7 @@ static int32_t read_node(struct swarm *swarm, struct swarm_node *node, json_obje
     node->private_address = node->private_address ? node->private_address : address;
     if (!address)
         return MEMORIES_OK;
+    node->address = address;
     node->connect = http_authority(call, address, port);
     node->base = plugin_format(call, "https://%s:%d", certificate_name(node->name), port);
     return node->connect && node->base ? MEMORIES_OK : plugin_no_memory(call);

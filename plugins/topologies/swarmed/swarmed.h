@@ -6,6 +6,8 @@
  * in the swarm; release.c releases nodes; status.c judges; logs.c reads what containers print. backup.c and restore.c
  * save the volumes of services and bring them back, with volumes.c, volume_access.c, volume_empty.c and contents.c.
  * files.c gives containers their files, and registry.c gives services their logins.
+ * The Memories Server's services come from plan_server.c and server_secrets.c; server_api.c and server_notes.c ask
+ * them, with containers.c.
  * check.c judges an update before it begins, with volume_losses.c and placement.c.
  * docs/topologies/swarmed.md tells the whole.
  *
@@ -21,6 +23,7 @@
 
 #include <memories/plugin.h>
 
+#include "plugins/common/server.h"
 #include "plugins/common/spec.h"
 #include "plugins/common/tar.h"
 
@@ -32,6 +35,13 @@
 #define ETHERNET_MTU 1500
 /* As a protocol of IP, by which an encrypted network goes from node to node. */
 #define ESP_PROTOCOL "50"
+
+/* What each `revision` of the spec has brought. */
+enum {
+    REVISION_ENGINES = 1, /* an engine has one containerd, time to stop, and limits for its containers */
+    REVISION_NOTES = 2,   /* the default services keep notes */
+    REVISION_LATEST = REVISION_NOTES,
+};
 
 /* The role of workers, the beginning of their names ("worker-1"), and the name in the certificate that they share. */
 #define WORKERS "worker"
@@ -55,6 +65,20 @@
 /* The image that comes with memories. */
 #define BUILTIN_IMAGE "memories-server"
 
+/* Where containers have Docker's secrets. */
+#define SECRETS_DIRECTORY "/run/secrets/"
+
+/* The services of the Memories Server. The database's volume has its name. */
+#define SERVER_API "memories-api"
+#define SERVER_WORKER "memories-worker"
+#define SERVER_DATABASE "memories-db"
+#define SERVER_DATABASE_NODE "worker-1"
+/* In their containers. */
+#define SERVER_PROGRAM "/memories-server"
+#define SERVER_DATA "/data"
+#define SERVER_TOKENS_PATH SECRETS_DIRECTORY "tokens"
+#define SERVER_DIGESTS_PATH SECRETS_DIRECTORY "digests"
+
 /* The largest secret, and the largest config of Docker 20.10 (MaxSecretSize and MaxConfigSize in SwarmKit). */
 #define FILE_BYTES_MAX (500 * 1024 - 1)
 
@@ -67,10 +91,16 @@ int32_t swarmed_service_logs(struct memories_call *call, const char *request);
 int32_t swarmed_backup(struct memories_call *call, const char *request);
 int32_t swarmed_restore(struct memories_call *call, const char *request);
 
-/* plan_services.c: config.services, or the three that are there by default, into spec.services with every default
+/* plan_services.c: config.services, and the server's three if they are wanted, into spec.services with every default
  * written out. *ports gets the published ports of `protocol`, *count how many; they live until the slot returns. */
 int32_t plan_services(struct spec *spec, int managers, int workers, int engine_port);
 int32_t plan_published_ports(struct spec *spec, const char *protocol, const int **ports, size_t *count);
+
+/* plan_server.c: adds the server's services to spec.services, which has the configuration's own, if it wants them. */
+int32_t plan_server(struct spec *spec, int nodes);
+/* Whether a spec is that of an earlier release, whose services of the same names kept nothing. */
+bool server_is_outdated(json_object *spec);
+bool server_has_service(const char *name);
 
 /* plan_files.c: gives a service of the spec the `files` and `secrets` of config.services[index], which is `asked`. */
 int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_object *service);
@@ -99,6 +129,7 @@ struct swarm_node {
     const char *name;
     const char *role;            /* wanted: "manager" or "worker"; NULL: the node is not wanted any more */
     const char *state;           /* of its machine: "ready", "stopped", … */
+    const char *address;         /* by which this machine reaches it; NULL: it has none */
     const char *private_address; /* by which the nodes know each other */
     const char *base;            /* "https://name:port", as in the certificate, which TLS checks, */
     const char *connect;         /* and "address:port", which is dialled; NULL when the node has no address */
@@ -129,6 +160,7 @@ struct swarm {
     json_object *services_listed;
     json_object *tasks_listed;
     json_object *networks_listed; /* those of deployments */
+    const char *builtin_image;    /* the id that image_of has chosen for it; NULL: none yet */
     const char *problem;          /* why the manager gave no lists */
     const char *waiting;          /* why converge or release can't go on yet; NULL: it can */
     bool out_of_memory;
@@ -171,6 +203,9 @@ bool swarm_accepted(const struct memories_http_response *response);
 
 /* What to wait for, remembered for the answer of the slot. */
 void swarm_wait(struct swarm *swarm, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Waits for `what`, because of `problem` (NULL: none is known now). The message keeps the problem's first wording: it
+ * may differ from try to try, or be missing between two tries, and another message would begin another wait. */
+void swarm_wait_steadily(struct swarm *swarm, const char *what, const char *problem);
 /* For how long all calls so far have waited for the same. */
 int64_t swarm_waits_for_ms(const struct swarm *swarm);
 
@@ -306,6 +341,8 @@ int32_t service_update(struct swarm *swarm, json_object *listed, json_object *sp
 /* tasks.c: what runs. */
 /* Sets swarm->waiting while a service has not all its tasks; fails when one can't run at all. */
 int32_t services_await(struct swarm *swarm);
+/* The same for one of them. */
+int32_t service_await(struct swarm *swarm, const char *name);
 /* For how long new tasks have to keep running: longer if they are of a new version. */
 int64_t services_watch_ms(const struct swarm *swarm);
 /* [{"name", "replicas", "running", "status", "message", "addresses", "tasks"}] of the swarm's lists. NULL: no memory.
@@ -321,13 +358,55 @@ bool task_is_wanted(json_object *task);
 /* endings.c: adds "endings" to the entries of services_report that have "failed_ms". Non-zero if that fails. */
 int services_count_endings(struct swarm *swarm, json_object *services);
 
+/* containers.c: those in which a service with one task a node runs, on nodes that answer, in the order of the nodes. */
+struct container {
+    const struct swarm_node *node;
+    const char *id;
+};
+int32_t containers_find(struct swarm *swarm, const char *service, struct container **list, size_t *count);
+/* What has become of a program: one of the two is NULL. */
+struct container_run {
+    const char *output; /* its first line */
+    const char *problem;
+};
+/* Runs a program in all the containers at once. `words` ends with NULL. */
+int32_t containers_run(struct swarm *swarm, const struct container *containers, size_t count, const char *const *words,
+                       uint32_t timeout_ms, struct container_run *runs);
+
+/* server_secrets.c: a step of converge: makes the secrets of the server's services in the spec what their tasks get. */
+int32_t server_secrets_settle(struct swarm *swarm);
+
+/* server_api.c: what the tasks of memories-api say. Each node is the first of its kind; NULL: there is none. */
+struct api_state {
+    const struct swarm_node *first; /* has a task */
+    const struct swarm_node *ready; /* notes can be written and read there */
+    const struct swarm_node *late;  /* not yet, or no longer */
+    const char *why_late;
+    const char *missing; /* why the image can keep no notes; NULL: it can */
+};
+int32_t api_state_read(struct swarm *swarm, struct api_state *state);
+/* What is wrong, and what to do about it; NULL: nothing. */
+const char *api_state_warning(struct swarm *swarm, const struct api_state *state);
+/* A step of converge, when all services run: waits until each task has the notes, or warns. */
+int32_t api_await(struct swarm *swarm);
+
+/* server_notes.c: these need the swarm's lists. Whether memories-db of such a server runs. */
+int32_t notes_are_served(struct swarm *swarm, bool *are_served);
+/* *count: -1 if it does not tell. */
+int32_t notes_count(struct swarm *swarm, int64_t *count);
+/* The snapshot is a copy of the notes in this directory of the volume. A server that finds nothing else adopts it. */
+#define NOTES_SNAPSHOT "notes.snapshot"
+int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count);
+/* Only warns if it can't. */
+int32_t notes_drop_snapshot(struct swarm *swarm);
+
 /* volumes.c: where the services have their volumes: {volume: {node: true}}, for a global service on each node. Fails
  * for another one that may run on several nodes: nobody can tell which of them has its data. To be put. */
 int32_t volumes_find(struct memories_call *call, const char *deployment, json_object *spec, json_object **places);
 /* For `plan`: warns of each service for which that fails. */
 void volumes_warn(struct spec *spec);
 /* A step of converge: removes the services that have volumes, and waits until their containers are gone. services_apply
- * makes them again. */
+ * makes them again. memories-db goes on during a backup. */
 int32_t volumes_release(struct swarm *swarm);
 /* Sets swarm->waiting while containers of services that were removed still use volumes of the spec's services. */
 int32_t volumes_await_removed(struct swarm *swarm);
@@ -344,6 +423,9 @@ int32_t volumes_find_losses(struct swarm *swarm, json_object *proven, json_objec
 struct volume_access {
     const struct swarm_node *node;
     json_object *volumes; /* {"/worker-1/data": "data"}; owned by the caller */
+    /* In place of volumes: a directory of the container, which is empty but for `part`. NULL: there is none. */
+    const char *directory;
+    const char *part; /* the path of a directory of the node, which keeps its name */
 };
 /* A list that has an entry for each of swarm->nodes: those that have volumes get their node and move to its beginning.
  * Their number. */
@@ -370,6 +452,9 @@ bool volume_is_foreign(json_object *volume);
 int32_t volume_refuse_foreign(struct swarm *swarm, const struct volume_place *place, json_object *volume);
 /* Removes what is in the volumes, which keep their options and labels. Foreign ones are refused before that. */
 int32_t volumes_empty(struct swarm *swarm, const struct volume_access *list, size_t count);
+
+/* backup.c: a step of converge: removes the snapshot of the notes that a backup has left when it was cut off. */
+int32_t backup_sweep(struct swarm *swarm);
 
 /* contents.c: the archive in a backup. Each volume is in it as a directory NODE/VOLUME, all of it in one piece. */
 struct contents {

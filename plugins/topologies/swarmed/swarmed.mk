@@ -3,6 +3,7 @@ noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la
 plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/backup.c \
 	plugins/topologies/swarmed/check.c \
+	plugins/topologies/swarmed/containers.c \
 	plugins/topologies/swarmed/contents.c \
 	plugins/topologies/swarmed/credentials.c \
 	plugins/topologies/swarmed/definition.c \
@@ -18,10 +19,14 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/plan_engine.c \
 	plugins/topologies/swarmed/plan_files.c \
 	plugins/topologies/swarmed/pin.c \
+	plugins/topologies/swarmed/plan_server.c \
 	plugins/topologies/swarmed/plan_services.c \
 	plugins/topologies/swarmed/registry.c \
 	plugins/topologies/swarmed/release.c \
 	plugins/topologies/swarmed/restore.c \
+	plugins/topologies/swarmed/server_api.c \
+	plugins/topologies/swarmed/server_notes.c \
+	plugins/topologies/swarmed/server_secrets.c \
 	plugins/topologies/swarmed/service.c \
 	plugins/topologies/swarmed/status.c \
 	plugins/topologies/swarmed/swarm.c \

@@ -462,7 +462,8 @@ static int32_t await_service(struct swarm *swarm, const struct tally *tally)
     return MEMORIES_OK;
 }
 
-int32_t services_await(struct swarm *swarm)
+/* name NULL: all of them. */
+static int32_t await_named(struct swarm *swarm, const char *name)
 {
     size_t count;
     struct tally *tallies = count_tasks(swarm, &count);
@@ -470,10 +471,20 @@ int32_t services_await(struct swarm *swarm)
         return plugin_no_memory(swarm->call);
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; !code && i < count; i++)
-        if (tallies[i].service)
+        if (tallies[i].service && (!name || !strcmp(name, name_of(&tallies[i]))))
             code = await_service(swarm, &tallies[i]);
     tallies_free(tallies, count);
     return code;
+}
+
+int32_t services_await(struct swarm *swarm)
+{
+    return await_named(swarm, NULL);
+}
+
+int32_t service_await(struct swarm *swarm, const char *name)
+{
+    return await_named(swarm, name);
 }
 
 /* Why not all of its tasks run; NULL: nothing is known to hinder them. */

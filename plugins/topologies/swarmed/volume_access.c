@@ -17,6 +17,31 @@
 /* For how long services wait until leftovers are removed. */
 #define SWEEP_MS 30000
 
+/* The engine creates a container's working directory. */
+static int add_directory(struct swarm *swarm, const struct volume_access *access, json_object *body,
+                         json_object *mounts)
+{
+    int failed = json_set_string(body, "WorkingDir", access->directory);
+    if (!access->part)
+        return failed;
+    const char *target = plugin_format(swarm->call, "%s%s", access->directory, strrchr(access->part, '/'));
+    json_object *mount = json_add_new_object(mounts);
+    return failed || !target || json_set_string(mount, "Type", "bind") ||
+           json_set_string(mount, "Source", access->part) || json_set_string(mount, "Target", target);
+}
+
+static int add_volumes(const struct volume_access *access, json_object *mounts)
+{
+    int failed = 0;
+    json_object_object_foreach(access->volumes, path, volume) {
+        json_object *mount = json_add_new_object(mounts);
+        failed |= json_set_string(mount, "Type", "volume") | json_set_string(mount, "Target", path);
+        failed |= json_set(mount, "Source", json_ref(volume));
+        failed |= json_set_bool(json_set_new_object(mount, "VolumeOptions"), "NoCopy", true);
+    }
+    return failed;
+}
+
 static json_object *container_of(struct swarm *swarm, const struct volume_access *access)
 {
     AUTO_JSON json_object *body = json_object_new_object();
@@ -26,12 +51,7 @@ static json_object *container_of(struct swarm *swarm, const struct volume_access
     json_object *host = json_set_new_object(body, "HostConfig");
     json_object *mounts = json_set_new_array(host, "Mounts");
     failed |= json_set_string(host, "NetworkMode", "none");
-    json_object_object_foreach(access->volumes, path, volume) {
-        json_object *mount = json_add_new_object(mounts);
-        failed |= json_set_string(mount, "Type", "volume") | json_set_string(mount, "Target", path);
-        failed |= json_set(mount, "Source", json_ref(volume));
-        failed |= json_set_bool(json_set_new_object(mount, "VolumeOptions"), "NoCopy", true);
-    }
+    failed |= access->directory ? add_directory(swarm, access, body, mounts) : add_volumes(access, mounts);
     return failed ? NULL : STEAL(body);
 }
 
@@ -65,7 +85,7 @@ size_t volume_access_pack(struct swarm *swarm, struct volume_access *list)
         json_object *volumes = list[i].volumes;
         list[i].volumes = NULL;
         if (volumes)
-            list[count++] = (struct volume_access){ &swarm->nodes[i], volumes };
+            list[count++] = (struct volume_access){ .node = &swarm->nodes[i], .volumes = volumes };
     }
     return count;
 }

@@ -10,9 +10,6 @@
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
-/* The default memories-db has a volume to show how it is done, and writes nothing into it. */
-#define DEFAULT_DATABASE "memories-db"
-
 struct comparison {
     struct swarm *swarm;
     json_object *proven, *wanted; /* specs */
@@ -55,13 +52,18 @@ static bool is_placed_alike(json_object *one, json_object *two)
            json_object_equal(json_get(one, "placement"), json_get(two, "placement"));
 }
 
-/* Whether a volume of the former service needs no closer look. */
-static bool is_unaffected(json_object *wanted, json_object *former, const char *volume)
+static bool is_database(json_object *service)
+{
+    return !strcmp(name_of(service), SERVER_DATABASE) && !strcmp(json_get_string(service, "image"), BUILTIN_IMAGE);
+}
+
+/* Whether a volume of a service of `proven` needs no closer look. */
+static bool is_unaffected(json_object *proven, json_object *wanted, json_object *former, const char *volume)
 {
     json_object *same = find_named(json_get_array(wanted, "services"), name_of(former));
     if (same)
         return mounts(same, volume) && is_placed_alike(former, same);
-    return !strcmp(name_of(former), DEFAULT_DATABASE) && !strcmp(json_get_string(former, "image"), BUILTIN_IMAGE);
+    return is_database(former) && !server_is_planned(proven); /* that of earlier releases wrote nothing */
 }
 
 bool volumes_are_affected(json_object *proven, json_object *wanted)
@@ -70,7 +72,7 @@ bool volumes_are_affected(json_object *proven, json_object *wanted)
     for (size_t i = 0; i < json_count(services); i++) {
         json_object *volumes = json_get_array(json_at(services, i), "volumes");
         for (size_t k = 0; k < json_count(volumes); k++)
-            if (!is_unaffected(wanted, json_at(services, i), name_of(json_at(volumes, k))))
+            if (!is_unaffected(proven, wanted, json_at(services, i), name_of(json_at(volumes, k))))
                 return true;
     }
     return false;
@@ -172,7 +174,7 @@ static int compare_service(struct comparison *comparison, json_object *former)
     int failed = 0;
     for (size_t i = 0; i < json_count(volumes); i++) {
         const char *volume = name_of(json_at(volumes, i));
-        if (is_unaffected(comparison->wanted, former, volume))
+        if (is_unaffected(comparison->proven, comparison->wanted, former, volume))
             continue;
         json_object_object_foreach(holders, node, unused) {
             (void)unused;
@@ -241,6 +243,34 @@ static int32_t add_existing(const struct comparison *comparison, json_object *lo
     return code;
 }
 
+/* Nothing is lost with a server that is known to have no notes. One that has some does not go by intent when the
+ * configuration merely begins to name services of its own. */
+static int32_t judge_notes(const struct comparison *comparison)
+{
+    struct swarm *swarm = comparison->swarm;
+    for (size_t i = 0; server_is_planned(comparison->proven) && i < json_count(comparison->found); i++) {
+        json_object *loss = json_at(comparison->found, i);
+        int64_t notes;
+        if (strcmp(json_get_string(loss, "service"), SERVER_DATABASE) != 0)
+            continue;
+        int32_t code = notes_count(swarm, &notes);
+        if (!code && !notes)
+            json_object_array_del_idx(comparison->found, i, 1);
+        if (code || !notes)
+            return code;
+        const char *reason =
+            notes < 0 ? "the server is removed, and its volume " SERVER_DATABASE " may have notes"
+                      : plugin_format(swarm->call,
+                                      "the server is removed, and its volume " SERVER_DATABASE " has %lld note%s",
+                                      (long long)notes, notes == 1 ? "" : "s");
+        if (!reason || json_set_string(loss, "reason", reason) || json_set_bool(loss, "intended", false) ||
+            json_set_string(loss, "hint",
+                            "to keep the server beside your services, add to the configuration: server: {}"))
+            return plugin_no_memory(swarm->call);
+    }
+    return MEMORIES_OK;
+}
+
 int32_t volumes_find_losses(struct swarm *swarm, json_object *proven, json_object *wanted, json_object *losses)
 {
     AUTO_COMPARISON struct comparison comparison = { .swarm = swarm, .proven = proven, .wanted = wanted };
@@ -248,5 +278,6 @@ int32_t volumes_find_losses(struct swarm *swarm, json_object *proven, json_objec
     int failed = open_comparison(&comparison);
     for (size_t i = 0; !failed && i < json_count(services); i++)
         failed = compare_service(&comparison, json_at(services, i));
-    return failed ? plugin_no_memory(swarm->call) : add_existing(&comparison, losses);
+    int32_t code = failed ? plugin_no_memory(swarm->call) : judge_notes(&comparison);
+    return code ? code : add_existing(&comparison, losses);
 }

@@ -78,8 +78,8 @@ void volumes_warn(struct spec *spec)
 
 /* ---- Releasing them ---- */
 
-/* All at once: the nodes end their tasks side by side. */
-static int32_t end_services(struct swarm *swarm)
+/* All at once: the nodes end their tasks side by side. spared: one that goes on, or NULL. */
+static int32_t end_services(struct swarm *swarm, json_object *spared)
 {
     size_t most = json_count(swarm->services_listed), count = 0;
     struct memories_http_request *requests = plugin_host->allocate(swarm->call, (most + 1) * sizeof *requests);
@@ -89,7 +89,7 @@ static int32_t end_services(struct swarm *swarm)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < most; i++) {
         json_object *listed = json_at(swarm->services_listed, i);
-        if (!service_is_ours(swarm, listed) || !service_has_volumes(service_listed_spec(listed)))
+        if (listed == spared || !service_is_ours(swarm, listed) || !service_has_volumes(service_listed_spec(listed)))
             continue;
         const char *path = plugin_format(swarm->call, "/services/%s", json_get_string(listed, "ID"));
         requests[count++] = swarm_request(swarm, swarm->manager, "DELETE", swarm_keep(swarm, path), NULL);
@@ -167,9 +167,14 @@ int32_t volumes_release(struct swarm *swarm)
 {
     AUTO_JSON json_object *places = NULL;
     int32_t code = volumes_find(swarm->call, swarm->deployment, swarm->spec, &places);
+    bool spares_notes = false;
+    if (!code && json_get_bool(swarm->request, "for_backup", false))
+        code = notes_are_served(swarm, &spares_notes);
+    if (spares_notes)
+        json_object_object_del(places, SERVER_DATABASE);
     if (code || !json_object_object_length(places))
         return code;
-    code = end_services(swarm);
+    code = end_services(swarm, spares_notes ? service_listed(swarm, SERVER_DATABASE) : NULL);
     return code || swarm->waiting ? code : await_containers(swarm, places, false);
 }
 

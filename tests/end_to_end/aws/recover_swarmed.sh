@@ -114,6 +114,7 @@ contains "$err" "the cluster pauses"
 wait_until 60 all_well 4
 equal "$(members)" "$(cat "$test_dir/before")"
 equal "$(swarm_services)" "$(cat "$test_dir/services")"
+notes_work recovered
 unchanged
 expect 0 memories scale "$id" --worker-nodes 1
 wait_until 60 all_well 3

@@ -1,5 +1,5 @@
 #!/bin/sh
-# swarmed.sh - the volumes of a swarm's services in a file, back into it, and into a smaller swarm, with real Docker Engines
+# swarmed.sh - the notes and the volumes of a swarm in a file, back into it, and into a smaller swarm, with real Docker Engines
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
@@ -79,7 +79,18 @@ make_volume() {
 }
 labels() { pick 'd["Labels"]' "$(engine worker-2 "/volumes/$1")"; }
 make_volume data '{}'
-expect 0 memories update one "$test_dir/one.yaml"
+with_server() { cat && echo "  server: {replicas: 2}"; }
+with_server <"$test_dir/one.yaml" >"$test_dir/both.yaml"
+
+echo "the server goes unasked only as long as it has no notes"
+expect 0 memories plan --deployment one "$test_dir/one.yaml" --json
+equal "$(pick 'd.get("data_loss") or None' "$out")" None
+notes_work saved
+expect 1 memories update one "$test_dir/one.yaml"
+contains "$err" "the server is removed, and its volume memories-db has 1 note"
+expect 0 memories update one "$test_dir/both.yaml"
+meet_server
+database=$(containers memories-db) readers=$(containers memories-api)
 data=$(volume worker-2 data)
 [ -s "$data/starts" ] || fail "the service has written nothing into $data"
 mkdir -m 0751 "$data/a b"
@@ -99,13 +110,18 @@ before=$(tree "$data")
 
 echo "the file has the volumes of all nodes"
 expect 0 memories backup one "$backup" --json
-equal "$(pick 'd["volumes"]' "$out")" 3
+equal "$(pick 'd["volumes"], d["notes"]' "$out")" "(4, 1)"
 well
+equal "$(containers memories-db)" "$database"
+equal "$(ls "$(volume worker-1 memories-db)")" notes
 equal "$(tree "$data")" "$before"
 equal "$(pick 'd["keep"]' "$out")" "[]"
 header=$(sed -n '2{p;q}' "$backup")
 skip=$(pick 'd["bundles"][0]["bytes"]' "$header")
-equal "$(tail -n +3 "$backup" | tail -c +$((skip + 1)) | tar -tf - | cut -d / -f 1,2 | sort -u | grep /.)" "worker-1/cache
+tail -n +3 "$backup" | tail -c +$((skip + 1)) | tar -tf - >"$test_dir/members"
+equal "$(grep '^worker-1/memories-db/.' "$test_dir/members" | cut -d / -f 3 | sort -u)" notes.snapshot
+equal "$(cut -d / -f 1,2 "$test_dir/members" | sort -u | grep /.)" "worker-1/cache
+worker-1/memories-db
 worker-2/cache
 worker-2/data"
 
@@ -113,7 +129,13 @@ echo "they come back"
 rm -r "$data/a b" "$data/large"
 echo red >"$data/other"
 echo other >"$(volume worker-1 cache)/name"
+notes_work later
 expect 0 memories restore one "$backup"
+replicas_answer /v1/memories/saved 200
+replicas_answer /v1/memories/later 404
+notes_work restored
+equal "$(containers memories-api)" "$readers"
+expect 0 memories update one "$test_dir/one.yaml" --allow-data-loss
 well
 equal "$(tree "$data")" "$before"
 equal "$(cat "$(volume worker-1 cache)/name")" "of worker-1"
@@ -213,12 +235,14 @@ echo "a smaller swarm out of the file"
 expect 0 memories delete one
 configuration 1 worker-2 >"$test_dir/small.yaml"
 # The image comes out of the backup.
-configuration 1 worker-1 |
+configuration 1 worker-1 | with_server |
     sed "s|$test_dir/keeper.tar|bundle:$(pick 'd["bundles"][0]["digest"]' "$header")|" >"$test_dir/bound.yaml"
 memories deploy "$test_dir/small.yaml" --from "$backup" >"$test_dir/out" 2>&1 && fail "there is no worker-2"
 expect 0 memories deploy "$test_dir/bound.yaml" --from "$backup" --json
 id=$(pick 'd["deployment_id"]' "$out")
 secrets=$MEMORIES_STATE_DIR/secrets/$id
+meet_server
+replicas_answer /v1/memories/saved 200
 well
 equal "$(tree "$(volume worker-1 data)")" "$before"
 equal "$(cat "$(volume worker-1 cache)/name")" "of worker-1"

@@ -6,12 +6,13 @@ say() { echo "$(($(date +%s) - began)) s: $*"; }
 all_well() { holds 'd["status"] == "running" and d["message"].startswith("'"$1 of $1"'")' status && all_run; }
 
 # The services' image has come over the engines' API; their ports are reached at the nodes' public addresses, as far as the
-# cloud's rules let them.
+# cloud's rules let them, and the gateway's certificate has these addresses. $1: a note to write there
 reached() {
     api=$(addresses memories-api)
     case $api in 198.51.100.*) ;; *) fail "not at public addresses: $api" ;; esac
     # shellcheck disable=SC2086 # a list
     answers $api || fail "one of $api does not answer: $(cat "$test_dir/curl")"
+    notes_work "$1"
 }
 
 # scaled WORKERS: the swarm knows these and no others, and the account pays for no others ($machines: the cloud's word for them)
@@ -29,7 +30,9 @@ swarm_lives() {
     equal "$(pick 'd["leader"]' "$(status)")" manager-1
     equal "$(pick 'sorted(n["Description"]["Hostname"] for n in d if n["Spec"]["Role"] == "worker")' "$(engine manager-1 /nodes)")" \
         "['worker-1', 'worker-2']"
-    reached
+    reached deployed
+    equal "$(curl -sS --max-time 20 -o /dev/null -w '%{http_code}' -H "Authorization: Bearer $server_token" \
+        "http://${server_url#https://}/v1/memories/deployed")" 403 # no token is taken in the clear
     # The cloud collects no logs, and nobody can log in. The containers' output comes from the engines.
     expect 0 memories logs swarm
     contains "$out" "==> memories-api.1 <=="
@@ -46,7 +49,8 @@ swarm_lives() {
     expect 0 memories start swarm
     wait_until 60 all_well 5
     equal "$(members)" "$(cat "$test_dir/before")"
-    reached
+    reached started
+    replicas_answer /v1/memories/deployed 200
     say "started"
     expect 0 memories delete swarm
     cloud_is state '{}'

@@ -57,3 +57,40 @@ answers() {
 # addresses SERVICE - where it is published
 addresses() { pick "' '.join(next(s['addresses'] for s in d if s['name'] == '$1'))" "$(services)"; }
 all_run() { holds 'all(s["status"] == "running" for s in d)' services; }
+
+# ---- The Memories Server ----
+
+# meet_server - takes its URL, its first token and its authority from `memories env`
+meet_server() {
+    variables=$(memories env "$id" --json)
+    server_url=$(pick 'd["variables"]["MEMORIES_SERVER_URL"]' "$variables")
+    server_token=$(pick 'd["variables"]["MEMORIES_SERVER_TOKEN"]' "$variables")
+    server_ca=$(pick 'd["variables"]["MEMORIES_CA_CERTIFICATE"]' "$variables")
+}
+# ask_server URL [CURL_OPTION…] - prints the status of the answer, whose body is in $test_dir/body
+ask_server() {
+    curl -sS --max-time 60 --cacert "$server_ca" -H "Authorization: Bearer $server_token" -o "$test_dir/body" \
+        -w '%{http_code}' "$@"
+}
+# remember NOTE - writes it at the server's URL
+remember() {
+    equal "$(ask_server "$server_url/v1/memories/$1" -X PUT -H 'Content-Type: application/json' -d "{\"text\": \"of $1\"}")" 201
+    revision=$(pick 'd["revision"]' "$(cat "$test_dir/body")")
+}
+# replicas_answer PATH STATUS - each task of memories-api does, at once
+replicas_answer() {
+    replicas=$(addresses memories-api)
+    [ -n "$replicas" ] || fail "memories-api has no task"
+    for replica in $replicas; do
+        equal "$replica $(ask_server "https://memories-server:8000$1" --connect-to "memories-server:8000:$replica")" "$replica $2"
+    done
+}
+# notes_work NOTE - what is written at the server's URL is read at each task
+notes_work() {
+    meet_server
+    remember "$1"
+    replicas_answer "/v1/memories/$1?revision=$revision" 200
+    contains "$(cat "$test_dir/body")" "of $1"
+}
+# containers SERVICE… - in which these run
+containers() { pick "sorted(t['container'] for s in d if s['name'] in '$*'.split() for t in s['tasks'])" "$(services)"; }

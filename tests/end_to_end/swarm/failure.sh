@@ -20,6 +20,7 @@ id=$(id_in "$out")
 secrets=$MEMORIES_STATE_DIR/secrets/$id
 machine_names swarm >"$test_dir/names"
 machine_has "$test_dir/names" process mount namespace interface route cgroup file
+notes_work before
 say "3 managers and 2 workers run $id"
 
 # Not even engines that tell everything tell the way into the swarm.
@@ -79,6 +80,8 @@ all_answer() {
     [ -n "$api" ] && answers $api
 }
 wait_until 30 all_answer
+notes_work started
+replicas_answer /v1/memories/before 200
 say "stopped and started: the same swarm"
 
 # ---- The program dies while it scales ----

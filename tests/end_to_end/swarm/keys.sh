@@ -7,7 +7,8 @@ need_swarm
 command -v openssl >/dev/null || skip "openssl is not installed"
 
 example=$srcdir/examples/swarmed.yaml
-set -- --provider local --set swarm.manager_nodes=1 --set swarm.min_nodes=1 --set swarm.worker_nodes=1 --set 'config.services=[]'
+set -- --provider local --set swarm.manager_nodes=1 --set swarm.min_nodes=1 --set swarm.worker_nodes=1 \
+    --set 'config.services=[]' --set config.server.replicas=1 --set update.watch_s=2
 expect 0 memories deploy "$example" "$@" --name small --json
 id=$(pick 'd["deployment_id"]' "$out")
 secrets=$MEMORIES_STATE_DIR/secrets/$id
@@ -59,6 +60,18 @@ running=$(engine_pid manager-1)
 expect 0 memories update "$id" "$example" "$@"
 equal "$(engine_pid manager-1)" "$running"
 
+# A token comes and goes by an update, while the database goes on.
+notes_work first
+database=$(containers memories-db)
+expect 0 memories update "$id" "$example" "$@" --set 'config.server.gateway.tokens=[{name: ann, right: read}]'
+server_token=$(pick 'd["variables"]["MEMORIES_SERVER_TOKEN_ANN"]' "$(memories env "$id" --json)")
+replicas_answer /v1/memories/first 200
+expect 0 memories update "$id" "$example" "$@"
+replicas_answer /v1/memories/first 401
+replica_before=$(containers memories-api)
+expect 0 memories resume "$id"
+equal "$(containers memories-db) $(containers memories-api)" "$database $replica_before"
+
 # New keys, and a new authority: what the old one signed opens nothing any more.
 cp -r "$secrets" "$test_dir/old"
 expect 0 memories rotate "$id"
@@ -79,9 +92,12 @@ for each in manager-1 worker-1; do
     if opens "$each" "$test_dir/wide.crt" "$test_dir/wide.key"; then fail "a manager's old key opens $each"; fi
 done
 wait_until 60 holds 'd["message"] == "2 of 2 nodes are healthy"' status
+notes_work rotated
+replicas_answer /v1/memories/first 200
 
 # A node that leaves knows no join token that works. The swarm's settings stay as they are.
 tokens=$(of_swarm 'set(d["JoinTokens"].values())') settings=$(of_swarm 'd["Spec"]')
 expect 0 memories heal "$id" --node worker-1
+notes_work healed
 equal "$(of_swarm "len($tokens | set(d['JoinTokens'].values()))")" 4
 equal "$(of_swarm 'd["Spec"]')" "$settings"

@@ -72,6 +72,13 @@ api=$(addresses memories-api)
 answers $api || fail "one of $api does not answer: $(cat "$test_dir/curl")"
 contains "$(curl -sS --max-time 20 "http://$address/v1/info")" '"role":"api"'
 
+# A note can be written and read as soon as deploy has returned, but not without a token.
+notes_work hail
+equal "$(curl -sS --max-time 20 -o /dev/null -w '%{http_code}' "http://$address/v1/memories/hail")" 401
+servers=$(containers memories-api memories-db)
+{ echo "$server_token" && cat "$secrets/tokens/replica" && echo && echo "PRIVATE KEY"; } >"$test_dir/hidden"
+if engine manager-1 /services | grep -qF -f "$test_dir/hidden"; then fail "a service's definition has a token or key"; fi
+
 # Only the deployment's own client may talk to an engine: a client without a certificate, with one that the engine's CA
 # did not sign, or with a manager's is hung up on in the handshake or behind it.
 expect_refused() {
@@ -115,6 +122,7 @@ for closed in $api; do
     if curl -sS --max-time 3 -o /dev/null "http://$closed/" 2>/dev/null; then fail "$closed answers in spite of the firewall"; fi
 done
 contains "$(engine worker-3 /info)" '"ServerVersion"'
+wait_until 60 is_running # its tasks are asked through their engines
 expect 0 memories update guide "$example" --provider local
 # shellcheck disable=SC2086
 answers $api || fail "one of $api does not answer any more: $(cat "$test_dir/curl")"
@@ -145,6 +153,7 @@ expect 0 memories scale guide --worker-nodes 6
 equal "$out" "New Worker Count: 6
 Scaling Status: running"
 wait_until 60 holds 'next(s["running"] for s in d if s["name"] == "memories-worker") == 6' services
+equal "$(containers memories-api memories-db)" "$servers" # neither the updates nor this have replaced one
 say "6 workers"
 
 # update_services WORKERS SERVICES [OPTION…] - the deployment as it is, with other services
@@ -166,7 +175,7 @@ set_availability() {
 # Three tasks of one service, all on workers 4 to 6. Two of these go: others take over before that, so that three tasks
 # answer at any time, and the one that stays never fails.
 update_services 6 '[{name: web, image: memories-server, replicas: 3, command: [/memories-server, --listen, 0.0.0.0,
-    --port, "8001", --role, web], ports: [{published: 8001}], placement: {role: worker}}]'
+    --port, "8001", --role, web], ports: [{published: 8001}], placement: {role: worker}}]' --allow-data-loss
 for node in 1 2 3; do wait_until 20 set_availability worker-$node drain; done
 workers=$(pick "' '.join(m['address'].split('//')[1].split(':')[0] + ':8001' for m in d['members']
     if m['role'] == 'worker')" "$(status)")

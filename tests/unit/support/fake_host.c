@@ -302,7 +302,7 @@ struct memories_call *fake_call_new(void)
 {
     struct memories_call *call = calloc(1, sizeof *call);
     ck_assert_ptr_nonnull(call);
-    pthread_mutex_init(&call->lock, NULL);
+    call->lock = (pthread_mutex_t)PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP; /* on_body may call the host */
     return call;
 }
 
@@ -350,7 +350,7 @@ const char *fake_call_log(const struct memories_call *call)
 bool fake_call_streamed(struct memories_call *call, const char *text)
 {
     pthread_mutex_lock(&call->lock); /* what follows a log sends from a thread of its own */
-    bool streamed = call->stream.text && strstr(call->stream.text, text);
+    bool streamed = call->stream.text && memmem(call->stream.text, call->stream.length, text, strlen(text));
     pthread_mutex_unlock(&call->lock);
     return streamed;
 }

@@ -10,6 +10,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
+#include "tests/unit/plugins/topologies/swarmed/fake_server.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_volumes.h"
 
 #define MANAGER_TOKEN FAKE_TOKEN_PREFIX "1-manager"
@@ -1063,6 +1064,8 @@ static struct fake_response serve(struct asked *asked)
         return (struct fake_response){ .status = backstage.refused_status, .body = backstage.refused_body };
     if (fake_swarm.frozen && *asked->what)
         return accept_with(engine, NULL);
+    if (fake_server_is_asked(asked->path))
+        return fake_server_execute(asked->path, asked->body);
     json_object *told = NULL;
     int status = fake_volumes_serve(engine, asked->request, asked->path, asked->body, &told);
     if (status)
@@ -1094,6 +1097,8 @@ static struct fake_response answer(const struct memories_http_request *request, 
     char name[24];
     int port = 0, length = 0;
     (void)user_data;
+    if (strstr(request->url, ":8000/"))
+        return fake_server_answer(request);
     ck_assert_msg(sscanf(request->url, "https://%23[^:]:%d%n", name, &port, &length) == 2, "%s", request->url);
     struct fake_engine *engine = engine_at(request->connect_to);
     ck_assert_str_eq(name, strncmp(engine->name, "worker", 6) ? engine->name : "worker");
@@ -1141,6 +1146,7 @@ void fake_swarm_open(size_t managers, size_t workers)
         snprintf(engine->name, sizeof engine->name, "%s-%zu", i < managers ? "manager" : "worker",
                  i < managers ? i + 1 : i - managers + 1);
     }
+    fake_server = (struct fake_server){ .state = "ready" };
     fake_host_set_http(answer, NULL);
 }
 

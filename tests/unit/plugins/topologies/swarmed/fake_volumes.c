@@ -7,6 +7,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
+#include "tests/unit/support/tar_archive.h"
 
 static bool begins(const char *text, const char *with)
 {
@@ -69,9 +70,12 @@ static int create_container(struct fake_engine *engine, json_object *body)
     if (engine->container)
         return 409;
     engine->container = json_object_new_object();
+    if (json_get(body, "WorkingDir"))
+        ck_assert(!json_set_string(engine->container, json_get_string(body, "WorkingDir"), ""));
     for (size_t i = 0; i < json_count(mounts); i++) {
         const char *volume = json_get_string(json_at(mounts, i), "Source");
-        create_volume(engine, volume, NULL);
+        if (!strcmp(json_get_string(json_at(mounts, i), "Type"), "volume"))
+            create_volume(engine, volume, NULL);
         ck_assert(!json_set_string(engine->container, json_get_string(json_at(mounts, i), "Target"), volume));
     }
     return 201;
@@ -91,6 +95,23 @@ static int extract(struct fake_engine *engine, const struct memories_http_reques
     return 200;
 }
 
+/* A directory for each path, with an empty file "of SOURCE" in it if something is mounted there. */
+static int send_archive(struct fake_engine *engine, const struct memories_http_request *request)
+{
+    archive_clear();
+    json_object_object_foreach(engine->container, path, mounted) {
+        char name[100];
+        const char *source = json_object_get_string(mounted);
+        snprintf(name, sizeof name, "%s/of %s", path + 1, source + (*source == '/'));
+        archive_add(path + 1, TAR_DIRECTORY, "", "", 0);
+        if (*source)
+            archive_add(name, TAR_FILE, "", "", 0);
+    }
+    archive_end();
+    ck_assert_int_eq(request->on_body(request->user_data, archive.bytes, archive.length), 0);
+    return 200;
+}
+
 int fake_volumes_serve(struct fake_engine *engine, const struct memories_http_request *request, const char *path,
                        json_object *body, json_object **answer)
 {
@@ -104,7 +125,7 @@ int fake_volumes_serve(struct fake_engine *engine, const struct memories_http_re
     if (begins(path, "/containers/create?"))
         return create_container(engine, body);
     if (begins(path, "/containers/memories-volumes/archive?"))
-        return engine->container ? extract(engine, request) : 404;
+        return !engine->container ? 404 : request->on_body ? send_archive(engine, request) : extract(engine, request);
     if (removes && begins(path, "/containers/memories-volumes?")) {
         bool was_there = engine->container;
         json_object_put(engine->container);

@@ -16,7 +16,8 @@
 
 const struct memories_topology_ops *swarmed;
 int swarmed_elapsed_ms, swarmed_waiting_ms;
-const char *swarmed_reason;
+const char *swarmed_reason, *swarmed_certificate;
+int swarmed_revision;
 
 static char directory[] = "/tmp/memories-swarmed.XXXXXX";
 static struct memories_call *call;
@@ -34,6 +35,8 @@ void swarmed_set_up(void)
     states = json_object_new_object();
     swarmed_elapsed_ms = swarmed_waiting_ms = 0;
     swarmed_reason = "deploy";
+    swarmed_certificate = "pem";
+    swarmed_revision = 0;
 }
 
 void swarmed_tear_down(void)
@@ -129,6 +132,7 @@ static json_object *planned(size_t managers, size_t workers, const char *config)
              "'max_nodes':1000}%s%s}}",
              managers, workers, *config ? "," : "", config);
     AUTO_JSON json_object *document = parse_quoted(text);
+    ck_assert(!swarmed_revision || !json_set_int(document, "revision", swarmed_revision));
     struct memories_call *planning = fake_call_new();
     int32_t code = swarmed->plan(planning, json_object_to_json_string(document));
     const struct memories_error_detail *error = fake_call_error(planning);
@@ -213,6 +217,40 @@ static void add_node(json_object *nodes, const struct fake_engine *engine, json_
     ck_assert(!json_set_string(outputs, "private_address", engine->address));
 }
 
+/* A token's digest is its position among the names. */
+static const char *digests_of(json_object *names)
+{
+    static char text[1024];
+    FILE *file = fmemopen(text, sizeof text, "w");
+    for (size_t i = 0; i < json_count(names); i++)
+        fprintf(file, "%064zu  %s\n", i, json_object_get_string(json_at(names, i)));
+    fclose(file);
+    return text;
+}
+
+/* The spec with the values that the core gives for the server's secrets. */
+static json_object *with_values(void)
+{
+    const char *const values[][2] = {
+        { "secret:tokens/digests", digests_of(json_get(json_get(spec, "memories_server"), "tokens")) },
+        { "secret:token/replica", FAKE_TOKEN_PREFIX "replica" },
+        { "secret:gateway/authority", "authority" },
+        { "secret:gateway/pem", swarmed_certificate },
+    };
+    json_object *copy = NULL;
+    ck_assert(!json_object_deep_copy(spec, &copy, NULL));
+    for (size_t i = 0; i < json_count(json_get(copy, "services")); i++) {
+        json_object *secrets = json_get(json_at(json_get(copy, "services"), i), "secrets");
+        for (size_t k = 0; k < json_count(secrets) * ARRAY_COUNT(values); k++) {
+            json_object *secret = json_at(secrets, k / ARRAY_COUNT(values));
+            const char *const *value = values[k % ARRAY_COUNT(values)];
+            if (value[1] && !strcmp(json_get_string(secret, "content"), value[0]))
+                ck_assert(!json_set_string(secret, "content", value[1]));
+        }
+    }
+    return copy;
+}
+
 const char *swarmed_request(void)
 {
     AUTO_JSON json_object *document = json_object_new_object();
@@ -222,7 +260,7 @@ const char *swarmed_request(void)
     ck_assert(!json_set_int(document, "elapsed_ms", swarmed_elapsed_ms));
     ck_assert(!json_set_string(document, "waiting_for", last_message));
     ck_assert(!json_set_int(document, "waiting_ms", swarmed_waiting_ms));
-    ck_assert(!json_set(document, "spec", json_ref(spec)));
+    ck_assert(!json_set(document, "spec", with_values()));
     json_object *nodes = json_set_new_array(document, "nodes");
     for (size_t i = 0; i < fake_swarm.count; i++)
         if (!fake_swarm.engines[i].is_stranger)

@@ -31,6 +31,10 @@ void swarmed_set_check(size_t managers, size_t workers, const char *config);
 json_object *swarmed_spec(void);
 extern int swarmed_elapsed_ms, swarmed_waiting_ms;
 extern const char *swarmed_reason;
+/* The value of secret:gateway/pem; NULL: this machine lacks it. */
+extern const char *swarmed_certificate;
+/* That which the plans from now on are asked for; 0: the latest. */
+extern int swarmed_revision;
 
 typedef int32_t swarmed_slot(struct memories_call *call, const char *request);
 extern const struct memories_topology_ops *swarmed;

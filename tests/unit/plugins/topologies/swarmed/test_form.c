@@ -57,8 +57,12 @@ START_TEST(a_swarm_is_formed_step_by_step)
     expect_step("1 of 5 nodes are in the swarm; waiting for manager-2",
                 "load manager-2, load worker-1, load worker-2\njoin manager-2, join worker-1, join worker-2\n");
     expect_step("4 of 5 nodes are in the swarm; waiting for manager-3", "load manager-3\njoin manager-3\n");
-    expect_step("3 services are made", "load manager-1\nnetwork memories\n"
-                                       "create memories-api, create memories-worker, create memories-db\n");
+    ck_assert_str_eq(swarmed_waits(swarmed->converge), "3 services are made");
+    const char *log = fake_swarm_log();
+    ck_assert_ptr_eq(strstr(log, "load manager-1\nupdate swarm\ncreate secret "), log);
+    ck_assert_pstr_eq(strstr(log, "network"),
+                      "network memories\ncreate memories-api, create memories-worker, create memories-db\n");
+    fake_swarm_pass();
     expect_step("0 of 1 tasks of service memories-db run", "");
     json_object *result = swarmed_call(swarmed->converge);
     ck_assert_str_eq(json_object_to_json_string_ext(result, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
@@ -607,8 +611,9 @@ START_TEST(an_archive_that_was_built_anew_is_another_image)
 {
     swarmed_open_formed(1, 1, "");
     swarmed_archive("memories-server", 'c');
+    swarmed_plan(1, 1, "");
     swarmed_until_done(swarmed->converge, 10);
-    expect_log("load manager-1, load worker-1\nupdate memories-api, update memories-worker, update memories-db\n");
+    expect_log("load manager-1, load worker-1\nupdate memories-worker, update memories-db\nupdate memories-api\n");
     ck_assert_uint_eq(fake_running("memories-api"), 2);
 }
 END_TEST

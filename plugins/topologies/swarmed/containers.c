@@ -1,0 +1,189 @@
+/*
+ * containers.c - the containers in which a service runs, and programs that are run in them through their engines
+ *
+ * Docker's reference: "Create an exec instance", "Start an exec instance", and "Attach to a container" for the frames.
+ */
+#include <string.h>
+
+#include "plugins/common/cleanup.h"
+#include "plugins/common/http.h"
+#include "plugins/common/json.h"
+#include "plugins/common/text.h"
+#include "plugins/topologies/swarmed/swarmed.h"
+
+#define FRAME_HEAD_BYTES 8
+#define STANDARD_ERROR 2
+#define OUTPUT_BYTES_MAX (64u << 10)
+
+/* ---- Which there are ---- */
+
+/* {id of a node: id of the container} of the tasks that run and are to go on. New reference. */
+static json_object *containers_by_node(const struct swarm *swarm, json_object *listed)
+{
+    AUTO_JSON json_object *by_node = json_object_new_object();
+    for (size_t i = 0; listed && i < json_count(swarm->tasks_listed); i++) {
+        json_object *task = json_at(swarm->tasks_listed, i);
+        json_object *id = json_get(json_get_object(json_get_object(task, "Status"), "ContainerStatus"), "ContainerID");
+        const char *node_id = json_get_string(task, "NodeID");
+        bool runs = task_is_wanted(task) && !strcmp(task_state(task), "running");
+        if (runs && id && node_id && json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")) &&
+            json_set(by_node, node_id, json_ref(id)))
+            return NULL;
+    }
+    return STEAL(by_node);
+}
+
+int32_t containers_find(struct swarm *swarm, const char *service, struct container **list, size_t *count)
+{
+    AUTO_JSON json_object *by_node = containers_by_node(swarm, service_listed(swarm, service));
+    *list = plugin_allocate(swarm->call, (swarm->count + 1) * sizeof **list);
+    *count = 0;
+    if (!by_node || !*list)
+        return plugin_no_memory(swarm->call);
+    for (size_t i = 0; i < swarm->count; i++) {
+        const struct swarm_node *node = &swarm->nodes[i];
+        const char *id =
+            node->info && node->listed ? json_get_string(by_node, node->node_id ? node->node_id : "") : NULL;
+        if (id)
+            (*list)[(*count)++] = (struct container){ node, id };
+    }
+    return MEMORIES_OK;
+}
+
+/* ---- Running a program ---- */
+
+struct execution {
+    struct swarm *swarm;
+    const struct container *containers;
+    struct container_run *runs;
+    const char **ids; /* Docker's, of the execution in each container */
+    size_t count;
+    uint32_t timeout_ms;
+};
+
+/* Sends requests[i] to the i-th container, unless that has had a problem; then responses[i] stays NULL. So it does if
+ * the request is refused, which is the problem. */
+static int32_t send_round(const struct execution *execution, struct memories_http_request *requests,
+                          const struct memories_http_response **responses)
+{
+    struct swarm *swarm = execution->swarm;
+    const struct memories_http_response **answers = plugin_allocate(swarm->call, execution->count * sizeof *answers);
+    size_t sent = 0, taken = 0;
+    if (!answers)
+        return plugin_no_memory(swarm->call);
+    for (size_t i = 0; i < execution->count; i++) {
+        requests[i].timeout_ms = execution->timeout_ms;
+        requests[i].max_response_bytes = OUTPUT_BYTES_MAX;
+        if (!execution->runs[i].problem)
+            requests[sent++] = requests[i];
+    }
+    int32_t code = http_send_all(swarm->call, requests, sent, answers);
+    for (size_t i = 0; !code && i < execution->count; i++) {
+        const struct memories_http_response *answer = execution->runs[i].problem ? NULL : answers[taken++];
+        responses[i] = answer && swarm_accepted(answer) ? answer : NULL;
+        if (answer && !responses[i])
+            execution->runs[i].problem = swarm_keep(swarm, http_problem(swarm->call, answer));
+    }
+    return code;
+}
+
+static void take_id(const struct execution *execution, size_t i, const struct memories_http_response *response)
+{
+    AUTO_JSON json_object *answer = json_tokener_parse(response->body ? response->body : "");
+    execution->ids[i] = plugin_copy(execution->swarm->call, json_get_string(answer, "Id"));
+    if (!execution->ids[i])
+        execution->runs[i].problem = "its engine does not answer as a Docker Engine does";
+}
+
+/* The first line of what the frames of one of the two outputs have. */
+static const char *first_line(struct swarm *swarm, const struct memories_http_response *response, bool of_errors)
+{
+    struct plugin_text text = PLUGIN_TEXT(swarm->call);
+    const unsigned char *at = (const unsigned char *)response->body;
+    for (size_t left = response->body_bytes; left >= FRAME_HEAD_BYTES;) {
+        size_t length = (size_t)at[4] << 24 | (size_t)at[5] << 16 | (size_t)at[6] << 8 | at[7];
+        if (length > left - FRAME_HEAD_BYTES)
+            break;
+        if ((at[0] == STANDARD_ERROR) == of_errors)
+            plugin_text_printf(&text, "%.*s", (int)length, (const char *)at + FRAME_HEAD_BYTES);
+        at += FRAME_HEAD_BYTES + length;
+        left -= FRAME_HEAD_BYTES + length;
+    }
+    const char *all = swarm_keep(swarm, plugin_text_take(&text));
+    return swarm_keep(swarm, plugin_format(swarm->call, "%.*s", (int)strcspn(all, "\r\n"), all));
+}
+
+/* An engine that can't start the program says why in its standard output. It may not know the exit code yet when the
+ * output has ended: then errors tell. */
+static void judge(const struct execution *execution, size_t i, const struct memories_http_response *printed,
+                  const struct memories_http_response *inspected)
+{
+    struct swarm *swarm = execution->swarm;
+    AUTO_JSON json_object *told = json_tokener_parse(inspected->body ? inspected->body : "");
+    const char *output = first_line(swarm, printed, false), *errors = first_line(swarm, printed, true);
+    int64_t exit_code = json_get_int(told, "ExitCode", *errors != '\0');
+    if (!exit_code)
+        execution->runs[i].output = output;
+    else if (*errors || *output)
+        execution->runs[i].problem = *errors ? errors : output;
+    else
+        execution->runs[i].problem = swarm_keep(swarm, plugin_format(swarm->call, "exit %lld", (long long)exit_code));
+}
+
+static struct memories_http_request request_of(const struct execution *execution, size_t i, const char *kind,
+                                               const char *id, const char *action, const char *body)
+{
+    struct swarm *swarm = execution->swarm;
+    const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/%s/%s/%s", kind, id ? id : "", action));
+    return swarm_request(swarm, execution->containers[i].node, body ? "POST" : "GET", path, body);
+}
+
+static int32_t execute(const struct execution *execution, const char *definition)
+{
+    struct memories_call *call = execution->swarm->call;
+    size_t count = execution->count;
+    struct memories_http_request *requests = plugin_allocate(call, count * sizeof *requests);
+    const struct memories_http_response **responses = plugin_allocate(call, count * sizeof *responses);
+    const struct memories_http_response **printed = plugin_allocate(call, count * sizeof *printed);
+    if (!requests || !responses || !printed)
+        return plugin_no_memory(call);
+
+    for (size_t i = 0; i < count; i++)
+        requests[i] = request_of(execution, i, "containers", execution->containers[i].id, "exec", definition);
+    int32_t code = send_round(execution, requests, responses);
+    if (code)
+        return code;
+    for (size_t i = 0; i < count; i++) {
+        if (responses[i])
+            take_id(execution, i, responses[i]);
+        requests[i] = request_of(execution, i, "exec", execution->ids[i], "start", "{}");
+    }
+    code = send_round(execution, requests, printed);
+    if (code)
+        return code;
+    for (size_t i = 0; i < count; i++)
+        requests[i] = request_of(execution, i, "exec", execution->ids[i], "json", NULL);
+    code = send_round(execution, requests, responses);
+    for (size_t i = 0; !code && i < count; i++)
+        if (responses[i])
+            judge(execution, i, printed[i], responses[i]);
+    return code;
+}
+
+int32_t containers_run(struct swarm *swarm, const struct container *containers, size_t count, const char *const *words,
+                       uint32_t timeout_ms, struct container_run *runs)
+{
+    if (!count)
+        return MEMORIES_OK;
+    AUTO_JSON json_object *definition = json_object_new_object();
+    json_object *command = json_set_new_array(definition, "Cmd");
+    int failed = json_set_bool(definition, "AttachStdout", true) | json_set_bool(definition, "AttachStderr", true);
+    for (; *words; words++)
+        failed |= json_add_string(command, *words);
+    const char *text = failed ? NULL : json_object_to_json_string_ext(definition, JSON_C_TO_STRING_PLAIN);
+    const char **ids = plugin_allocate(swarm->call, count * sizeof *ids);
+    if (!text || !ids)
+        return plugin_no_memory(swarm->call);
+    memset(runs, 0, count * sizeof *runs);
+    return execute(&(struct execution){ swarm, containers, runs, ids, count, timeout_ms }, text);
+}

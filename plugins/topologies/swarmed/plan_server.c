@@ -1,0 +1,180 @@
+/*
+ * plan_server.c - the Memories Server as three services of the spec
+ *
+ * memories-db has the notes in its volume. Each task of memories-api keeps a copy, answers reads from it, and passes
+ * writes on. Each of them has a gateway in its container, so that tokens and notes go from node to node by TLS.
+ */
+#include <string.h>
+
+#include "plugins/common/cleanup.h"
+#include "plugins/common/json.h"
+#include "plugins/topologies/swarmed/swarmed.h"
+
+#define API_REPLICAS 3
+#define PORT MEMORIES_STRINGIFY(SERVER_PORT)
+/* All tasks of memories-api share one token, and their own gateways have limited their clients. */
+#define DATABASE_RATE "10000000"
+
+bool server_is_outdated(json_object *spec)
+{
+    return json_get_int(spec, "revision", 0) < REVISION_NOTES;
+}
+
+bool server_has_service(const char *name)
+{
+    return !strcmp(name, SERVER_API) || !strcmp(name, SERVER_WORKER) || !strcmp(name, SERVER_DATABASE);
+}
+
+/* ---- Beside other services ---- */
+
+static int32_t refuse_clash(struct spec *spec, size_t index, const char *key, const char *hint, const char *what)
+{
+    return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.services[%zu].%s", index, key),
+                       hint, "%s belongs to the Memories Server, which config.server asks for", what);
+}
+
+static int32_t check_neighbour(struct spec *spec, json_object *service, size_t index)
+{
+    const char *name = json_get_string(service, "name");
+    json_object *ports = json_get_array(service, "ports"), *volumes = json_get_array(service, "volumes");
+    if (server_has_service(name)) {
+        const char *what = plugin_format(spec->call, "the name %s", name);
+        return what ? refuse_clash(spec, index, "name", "give the service another name, or leave server out", what)
+                    : plugin_no_memory(spec->call);
+    }
+    for (size_t i = 0; i < json_count(ports); i++)
+        if (json_get_int(json_at(ports, i), "published", 0) == SERVER_PORT &&
+            !strcmp(json_get_string(json_at(ports, i), "protocol"), "tcp"))
+            return refuse_clash(spec, index, "ports", "publish another port, or leave server out", "port " PORT "/tcp");
+    for (size_t i = 0; i < json_count(volumes); i++)
+        if (!strcmp(json_get_string(json_at(volumes, i), "name"), SERVER_DATABASE))
+            return refuse_clash(spec, index, "volumes", "give the volume another name, or leave server out",
+                                "the volume " SERVER_DATABASE);
+    return MEMORIES_OK;
+}
+
+/* ---- The services ---- */
+
+static void add_words(struct spec *spec, json_object *service, const char *const *words)
+{
+    for (; *words; words++)
+        spec->failed |= json_add_string(json_get_array(service, "command"), *words);
+}
+#define ADD_WORDS(spec, service, ...) add_words(spec, service, (const char *const[]){ __VA_ARGS__, NULL })
+
+static json_object *add_service(struct spec *spec, const char *name, const char *role)
+{
+    json_object *service = json_add_new_object(json_get_array(spec->document, "services"));
+    spec->failed |= json_set_string(service, "name", name) | json_set_string(service, "image", BUILTIN_IMAGE);
+    spec->failed |= !json_set_new_array(service, "command");
+    ADD_WORDS(spec, service, SERVER_PROGRAM, "--listen", "0.0.0.0", "--port", PORT, "--deployment", spec->deployment,
+              "--role", role);
+    return service;
+}
+
+/* Each task publishes its node's port. */
+static json_object *add_api(struct spec *spec, int64_t replicas)
+{
+    json_object *api = add_service(spec, SERVER_API, "api");
+    spec->failed |= json_set_string(api, "mode", "replicated") | json_set_int(api, "replicas", replicas);
+    json_object *port = json_add_new_object(json_set_new_array(api, "ports"));
+    spec->failed |= json_set_int(port, "published", SERVER_PORT) | json_set_int(port, "target", SERVER_PORT);
+    spec->failed |= json_set_string(port, "protocol", "tcp");
+    return api;
+}
+
+/* One on each worker, so that new nodes get theirs. */
+static void add_worker(struct spec *spec)
+{
+    json_object *worker = add_service(spec, SERVER_WORKER, "worker");
+    spec->failed |= json_set_string(worker, "mode", "global");
+    spec->failed |= json_set_string(json_set_new_object(worker, "placement"), "role", "worker");
+}
+
+/* It stays with its volume. */
+static json_object *add_database(struct spec *spec)
+{
+    json_object *database = add_service(spec, SERVER_DATABASE, "db");
+    ADD_WORDS(spec, database, "--data", SERVER_DATA);
+    spec->failed |= json_set_string(database, "mode", "replicated") | json_set_int(database, "replicas", 1);
+    spec->failed |= json_set_string(json_set_new_object(database, "placement"), "node", SERVER_DATABASE_NODE);
+    json_object *volume = json_add_new_object(json_set_new_array(database, "volumes"));
+    spec->failed |= json_set_string(volume, "name", SERVER_DATABASE) | json_set_string(volume, "path", SERVER_DATA);
+    return database;
+}
+
+/* ---- Their keys and tokens ---- */
+
+/* One of Docker's secrets, and the option that names it. */
+static void add_secret(struct spec *spec, json_object *service, const char *option, const char *path,
+                       const char *content)
+{
+    json_object *secrets = json_get_array(service, "secrets");
+    json_object *file = json_add_new_object(secrets ? secrets : json_set_new_array(service, "secrets"));
+    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, "mode", "0400");
+    spec->failed |= json_set_string(file, "content", content);
+    ADD_WORDS(spec, service, option, path);
+}
+
+static void add_gateway_secrets(struct spec *spec, json_object *service, const char *tokens)
+{
+    add_secret(spec, service, "--tokens", SERVER_TOKENS_PATH, tokens);
+    add_secret(spec, service, "--digests", SERVER_DIGESTS_PATH, "secret:tokens/digests");
+    add_secret(spec, service, "--certificate", SECRETS_DIRECTORY "gateway.pem", "secret:gateway/pem");
+}
+
+/* It knows no client's token, and so goes on when these change. */
+static void make_primary(struct spec *spec, json_object *database)
+{
+    ADD_WORDS(spec, database, "--gateway", "--rate", DATABASE_RATE, "--write-rate", DATABASE_RATE);
+    add_gateway_secrets(spec, database, "replica replicate *\n");
+}
+
+static void make_replica(const struct server_plan *plan, json_object *api)
+{
+    struct spec *spec = plan->spec;
+    server_add_gateway_options(plan, json_get_array(api, "command"));
+    add_gateway_secrets(spec, api, plan->tokens);
+    if (plan->site_certificate)
+        add_secret(spec, api, "--site-certificate", SECRETS_DIRECTORY "site.pem", plan->site_certificate);
+    ADD_WORDS(spec, api, "--primary", SERVER_DATABASE ":" PORT, "--upstream-name", "memories-server");
+    add_secret(spec, api, "--authority", SECRETS_DIRECTORY "authority.crt", "secret:gateway/authority");
+    add_secret(spec, api, "--primary-token", SECRETS_DIRECTORY "replica-token", "secret:token/replica");
+}
+
+/* ---- All of it ---- */
+
+static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
+{
+    json_object *asked = json_get_object(spec->config, "server");
+    int64_t replicas = json_get_int(asked, "replicas", nodes < API_REPLICAS ? nodes : API_REPLICAS);
+    if (replicas > nodes)
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "add nodes, or lower replicas",
+                           "each node has room for one server: expected at most %d replicas, found %lld", nodes,
+                           (long long)replicas);
+    json_object *api = add_api(spec, replicas);
+    add_worker(spec);
+    json_object *database = add_database(spec);
+    if (!keeps_notes)
+        return MEMORIES_OK;
+    struct server_plan plan;
+    int32_t code = server_plan_read(&plan, spec, true);
+    if (code)
+        return code;
+    make_primary(spec, database);
+    make_replica(&plan, api);
+    return MEMORIES_OK;
+}
+
+int32_t plan_server(struct spec *spec, int nodes)
+{
+    json_object *services = json_get_array(spec->document, "services");
+    bool is_asked_for = json_get(spec->config, "server");
+    bool keeps_notes = spec_revision(spec, REVISION_LATEST) >= REVISION_NOTES || is_asked_for;
+    if (json_get(spec->config, "services") && !is_asked_for)
+        return MEMORIES_OK;
+    int32_t code = spec->failed ? plugin_no_memory(spec->call) : MEMORIES_OK;
+    for (size_t i = 0; !code && i < json_count(services); i++)
+        code = check_neighbour(spec, json_at(services, i), i);
+    return code ? code : add_services(spec, nodes, keeps_notes);
+}

@@ -1,0 +1,82 @@
+/*
+ * server_notes.c - the notes in the volume of memories-db, which is asked in its container while it goes on serving
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "plugins/common/json.h"
+#include "plugins/topologies/swarmed/swarmed.h"
+
+#define COUNT_TIMEOUT_MS 10000
+/* The program prints nothing until it has copied all notes. */
+#define SNAPSHOT_TIMEOUT_MS 3600000
+
+/* container->node stays NULL if it does not run. */
+static int32_t find_database(struct swarm *swarm, struct container *container)
+{
+    struct container *list = NULL;
+    size_t count = 0;
+    int32_t code =
+        server_is_planned(swarm->spec) ? containers_find(swarm, SERVER_DATABASE, &list, &count) : MEMORIES_OK;
+    *container = count ? list[0] : (struct container){ 0 };
+    return code;
+}
+
+static int32_t ask(struct swarm *swarm, const char *option, uint32_t timeout_ms, struct container_run *run)
+{
+    const char *const words[] = { SERVER_PROGRAM, "--data", SERVER_DATA, option, NULL };
+    struct container container;
+    int32_t code = find_database(swarm, &container);
+    *run = (struct container_run){ .problem = "its task does not run" };
+    return code || !container.node ? code : containers_run(swarm, &container, 1, words, timeout_ms, run);
+}
+
+/* The number that the program has printed; -1: none. */
+static int64_t number_of(const struct container_run *run)
+{
+    char *end;
+    errno = 0;
+    long long number = run->output ? strtoll(run->output, &end, 10) : -1;
+    return number < 0 || errno || end == run->output || *end ? -1 : number;
+}
+
+int32_t notes_are_served(struct swarm *swarm, bool *are_served)
+{
+    struct container container;
+    int32_t code = find_database(swarm, &container);
+    *are_served = container.node;
+    return code;
+}
+
+int32_t notes_count(struct swarm *swarm, int64_t *count)
+{
+    struct container_run run;
+    int32_t code = ask(swarm, "--count", COUNT_TIMEOUT_MS, &run);
+    *count = number_of(&run);
+    return code;
+}
+
+int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count)
+{
+    struct container_run run;
+    int32_t code = ask(swarm, "--snapshot", SNAPSHOT_TIMEOUT_MS, &run);
+    *count = number_of(&run);
+    if (code || *count >= 0)
+        return code;
+    return plugin_fail(swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
+                       "see that " SERVER_DATABASE_NODE " has room for a copy of the notes, and run the command again",
+                       SERVER_DATABASE " can't copy its notes: %s",
+                       run.problem ? run.problem : "it does not tell their number");
+}
+
+int32_t notes_drop_snapshot(struct swarm *swarm)
+{
+    struct container_run run;
+    int32_t code = ask(swarm, "--drop-snapshot", VOLUME_TIMEOUT_MS, &run);
+    if (!code && run.problem)
+        plugin_log(swarm->call, MEMORIES_LOG_WARNING,
+                   "a copy of the notes may stay in the volume " SERVER_DATABASE " until the next backup: %s",
+                   run.problem);
+    return code;
+}

@@ -1,0 +1,82 @@
+/* server_secrets.c - the values that the core has put into the secrets of the Memories Server's services */
+#include <string.h>
+
+#include "plugins/common/cleanup.h"
+#include "plugins/common/json.h"
+#include "plugins/common/text.h"
+#include "plugins/topologies/swarmed/swarmed.h"
+
+/* In a line of the digests: a SHA-256 in hexadecimal, and two spaces. */
+#define NAME_COLUMN 66
+
+static json_object *find_secret(json_object *service, const char *path)
+{
+    json_object *secrets = json_get_array(service, "secrets");
+    for (size_t i = 0; i < json_count(secrets); i++)
+        if (plugin_text_equals(json_get_string(json_at(secrets, i), "path"), path))
+            return json_at(secrets, i);
+    return NULL;
+}
+
+/* The core leaves a reference as it is if this machine lacks its value. */
+static int32_t require_values(struct swarm *swarm, json_object *service)
+{
+    static const char *const references[] = { "secret:token/", "secret:tokens/", "secret:gateway/" };
+    json_object *secrets = json_get_array(service, "secrets");
+    for (size_t i = 0; i < json_count(secrets); i++) {
+        const char *content = json_get_string(json_at(secrets, i), "content");
+        for (size_t k = 0; k < ARRAY_COUNT(references); k++)
+            if (!strncmp(content, references[k], strlen(references[k])))
+                return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, json_get_string(service, "name"),
+                                   plugin_format(swarm->call,
+                                                 "copy secrets/%s of the state directory from the machine that "
+                                                 "deployed it",
+                                                 swarm->deployment),
+                                   "this machine does not have %s, which the server needs", content);
+    }
+    return MEMORIES_OK;
+}
+
+static const char *next_line(const char *line)
+{
+    line += strcspn(line, "\n");
+    return line + (*line == '\n');
+}
+
+static bool names_token(const char *tokens, const char *name, size_t length)
+{
+    for (; *tokens; tokens = next_line(tokens))
+        if (!strncmp(tokens, name, length) && tokens[length] == ' ')
+            return true;
+    return false;
+}
+
+/* Another content replaces the tasks. So a service gets the digests of its own tokens only: the core has all in one
+ * file, from which revoked ones go when the update has worked. */
+static int narrow_digests(struct swarm *swarm, json_object *service)
+{
+    json_object *digests = find_secret(service, SERVER_DIGESTS_PATH);
+    const char *tokens = json_get_string(find_secret(service, SERVER_TOKENS_PATH), "content");
+    struct plugin_text own = PLUGIN_TEXT(swarm->call);
+    for (const char *line = json_get_string(digests, "content"); *line; line = next_line(line)) {
+        size_t length = strcspn(line, "\n");
+        if (length > NAME_COLUMN && names_token(tokens, line + NAME_COLUMN, length - NAME_COLUMN))
+            plugin_text_printf(&own, "%.*s\n", (int)length, line);
+    }
+    const char *content = plugin_text_take(&own);
+    return !content || json_set_string(digests, "content", content);
+}
+
+int32_t server_secrets_settle(struct swarm *swarm)
+{
+    static const char *const names[] = { SERVER_API, SERVER_DATABASE };
+    for (size_t i = 0; server_is_planned(swarm->spec) && i < ARRAY_COUNT(names); i++) {
+        json_object *service = service_of_spec(swarm, names[i]);
+        int32_t code = require_values(swarm, service);
+        if (code)
+            return code;
+        if (narrow_digests(swarm, service))
+            return plugin_no_memory(swarm->call);
+    }
+    return MEMORIES_OK;
+}
