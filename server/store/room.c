@@ -7,11 +7,13 @@
 #include <sys/statvfs.h>
 
 #include "common/cleanup.h"
+#include "server/base/clock.h"
 
 #define RESERVE_BYTES_MAX ((int64_t)32 << 20)
 #define RESERVE_SHARE 8 /* of a small disk it takes an eighth */
 #define RESERVE_SLICES 32
 #define READER_PATIENCE_MS 1000
+#define READER_PAUSE_MS 2
 
 static int64_t choose_reserve_bytes(int directory)
 {
@@ -94,12 +96,18 @@ void room_before_transaction(struct room *room, bool adds_notes)
 
 /* ---- The log ---- */
 
-/* A failure loses nothing: the pages stay in the log. */
+/* A failure loses nothing: the pages stay in the log. SQLite's own waiting is not used: it would go on waiting for a
+ * lock that has passed to new readers, which are not in the way. */
 static bool checkpoint(struct room *room, int mode, int patience_ms)
 {
-    sqlite3_busy_timeout(room->database->sqlite, patience_ms);
-    int code = sqlite3_wal_checkpoint_v2(room->database->sqlite, "main", mode, NULL, NULL);
-    sqlite3_busy_timeout(room->database->sqlite, DATABASE_PATIENCE_MS);
+    sqlite3 *sqlite = room->database->sqlite;
+    int64_t deadline_ms = monotonic_ms() + patience_ms;
+    int code;
+    sqlite3_busy_timeout(sqlite, 0);
+    while ((code = sqlite3_wal_checkpoint_v2(sqlite, "main", mode, NULL, NULL)) == SQLITE_BUSY &&
+           monotonic_ms() < deadline_ms)
+        sqlite3_sleep(READER_PAUSE_MS);
+    sqlite3_busy_timeout(sqlite, DATABASE_PATIENCE_MS);
     return code == SQLITE_OK;
 }
 
