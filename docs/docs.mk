@@ -16,6 +16,7 @@ server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/replication.md
 dist_server_doc_DATA += docs/server/gateway.md
 dist_server_doc_DATA += docs/server/page.md
+dist_server_doc_DATA += docs/server/store.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
 providers_docdir = $(docdir)/providers
