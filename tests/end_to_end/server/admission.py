@@ -3,10 +3,11 @@ import base64
 import contextlib
 import json
 import select
+import socket
 import time
 import unittest
 
-from harness import TOKEN, Server
+from harness import TOKEN, Server, wait_until
 from wire import LINES, MIB, chunked, connect, exchange, head, read_answer, refusal
 
 TOKENS = {"reader": ("read", "*"), "anna": ("write", "anna"), "replica": ("replicate", "*")}
@@ -31,7 +32,7 @@ class Direct(unittest.TestCase):
         cls.ask = cls.server.ask
 
     def test_old_routes_need_no_token(self):
-        foreign = {"Origin": "https://elsewhere.example", "Host": "a b"}
+        foreign = {"Origin": "https://elsewhere.example", "Host": "elsewhere.example"}
         health = self.ask("GET", "/healthz?space=%00", token=None, headers=foreign)
         self.assertEqual((health.body, health.headers["Memories-Notes"]), (b'{"status":"ok"}', "ready"))
         self.assertIn("uptime_s", self.ask("GET", "/v1/info", token="wrong").json)
@@ -168,6 +169,24 @@ class Direct(unittest.TestCase):
             while waiting:
                 waiting = self.trickle(waiting, silent)
                 self.assertLess(time.monotonic() - began, 120)
+
+    def test_a_client_that_does_not_read_is_ended(self):
+        def is_open():
+            """A socket that no process has any more has the inode 0."""
+            with open("/proc/net/tcp") as table:
+                return any(row[1:3] == ends and row[9] != "0" for row in map(str.split, table))
+
+        with Server(*self.options) as server:
+            self.assertEqual(server.ask("POST", "/v1/memories", lines(60, "n"), headers=LINES).status, 200)
+            server.stop()
+            server.command += ["--request-timeout", "2"]
+            with connect(server.start()) as reader:
+                ends = [f"0100007F:{port:04X}" for port in (server.port, reader.getsockname()[1])]
+                reader.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 16)
+                reader.sendall(head("GET", "/v1/memories?f=jsonl"))
+                self.assertEqual(reader.recv(12), b"HTTP/1.1 200")
+                wait_until(is_open, "the connection to show")
+                wait_until(lambda: not is_open(), "the connection to be closed")
 
     @staticmethod
     def trickle(connections, silent):

@@ -128,6 +128,18 @@ class Life(unittest.TestCase):
             self.assertEqual(notes_state(server), "ready")
             self.assertIn("starts the gateway again", server.log())
 
+    def test_the_server_gives_up_when_it_ends_again_and_again(self):
+        with Server("--gateway") as server:
+            while server.process.poll() is None:
+                with contextlib.suppress(OSError):
+                    notes_state(server)
+                    haproxy = haproxy_of(server)
+                    os.kill(haproxy, signal.SIGKILL)
+                    wait_until(lambda: not status_of(haproxy), "HAProxy to end")
+            self.assertEqual((server.process.returncode, temporary_directories(server)), (1, []))
+            self.assertIn("ends again and again", server.log())
+            server.kill()
+
     def test_the_server_ends_with_haproxys_reason(self):
         for certificate, reason in (OWN.certificate, "Private Key"), (OWN.both + "x", "No such file"):
             server = Server("--gateway", "--port", "0", "--certificate", certificate)
