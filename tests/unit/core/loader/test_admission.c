@@ -49,6 +49,7 @@ static const struct {
 
 START_TEST(advice_is_what_lets_this_machine_in)
 {
+    unsetenv("MEMORIES_ADDRESS_URL"); /* an empty one changes the advice; nothing is asked here */
     struct admission admission = learnt(records[_i].record, false);
     char *error = explained(&admission, silence);
     ck_assert_str_eq(error, records[_i].error);
