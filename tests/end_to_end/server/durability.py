@@ -21,7 +21,7 @@ BATCH = 5
 
 
 def text_of(name):
-    return f"{name} " * 600
+    return name + " " * 4000 + name  # large, but cheap to index
 
 
 def post(server, name):
