@@ -6,19 +6,27 @@ import json
 import os
 import re
 import shutil
-import signal
 import subprocess
 import tempfile
+import time
 
-from harness import PATIENCE_S, wait_until
+import harness
+from harness import PATIENCE_S
 
 TAB, ENTER, ESCAPE, END, UP, DOWN = "\ue004", "\ue007", "\ue00c", "\ue010", "\ue013", "\ue015"
 LOOPBACK_NAME = "memories.test"
 
-# It looks up no name, so neither the page nor Chromium itself can reach another machine.
+# It looks up no name, so neither the page nor Chromium itself can reach another machine. With the pipe it ends
+# when its driver does.
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--no-proxy-server", "--lang=en-US", "--disable-dev-shm-usage",
+         "--remote-debugging-pipe",
          f"--host-resolver-rules=MAP {LOOPBACK_NAME} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"]
+
+
+def wait_until(condition, what):
+    """As the harness's, but less often: each question takes time from the page that is waited for."""
+    return harness.wait_until(lambda: condition() or time.sleep(0.15), what)
 
 
 class Browser:
@@ -50,10 +58,10 @@ class Browser:
             return re.search(r"successfully on port (\d+)\.", said)
 
         with open(os.path.join(directory, "log"), "w") as log:
-            driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=log, stderr=log, start_new_session=True,
+            driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=log, stderr=log,
                                       env={**os.environ, "HOME": directory, "TMPDIR": directory})
         self.cleanup.callback(driver.wait)
-        self.cleanup.callback(os.killpg, driver.pid, signal.SIGKILL)
+        self.cleanup.callback(driver.kill)
         self.port = int(wait_until(listening, "chromedriver to listen").group(1))
 
     def command(self, path, body=None, method=None):

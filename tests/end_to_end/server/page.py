@@ -4,11 +4,11 @@ import os
 import unittest
 import urllib.parse
 
-from browser import DOWN, END, ENTER, ESCAPE, LOOPBACK_NAME, TAB, UP, Browser
-from harness import TOKEN, Server, wait_until
+from browser import DOWN, END, ENTER, ESCAPE, LOOPBACK_NAME, TAB, UP, Browser, wait_until
+from harness import TOKEN, Server
 
 READER = "token-of-a-reader"
-DESKTOP, TELEPHONE = (1280, 800), (360, 700)
+DESKTOP, TELEPHONE = (1024, 680), (360, 700)
 
 
 def point(longitude, latitude):
@@ -219,7 +219,7 @@ class Page(unittest.TestCase):
             self.browser.value("new Promise(done => requestAnimationFrame(done))")
             self.browser.click_at("#map")
             self.expect_text(".selected .id", note["id"])
-            self.browser.click_at("#map", -380, 300)
+            self.browser.click_at("#map", -300, 200)
             self.browser.wait_for("!$('.selected') && !$('.leaflet-tooltip')")
             self.browser.click(".note-text")
             self.expect_text(".leaflet-tooltip", note["text"])
