@@ -337,7 +337,8 @@ class Page(unittest.TestCase):
         self.picture("thousands")
         self.assertLess(len(self.browser.texts(".note")), 500)
         self.browser.value("$('#list').scrollTop = $('#list').scrollHeight * 0.2")
-        self.browser.wait_for("/Tree [3-6]\\d\\d /.test(document.elementFromPoint(99, 600).closest('li').textContent)")
+        self.browser.wait_for("/Tree [3-6]\\d\\d /.test("
+                              "document.elementFromPoint(250, 600).closest('li').textContent)")
         self.search("trees")
         self.expect_text("#summary", "The 50 best matches")
         self.browser.click("#more")
