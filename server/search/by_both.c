@@ -8,9 +8,9 @@
 
 #include "common/cleanup.h"
 
-#define DEVIATION_WEIGHT 0.1 /* of the best text score, for each standard deviation */
-#define DEVIATION_MIN 0.01   /* cosines that are closer together differ by noise */
-#define CONTEXT_WEIGHT 0.5
+#define DEVIATION_WEIGHT 0.125 /* of the best text score, for each standard deviation */
+#define DEVIATION_MIN 0.01     /* cosines that are closer together differ by noise */
+#define CONTEXT_GAIN_MAX 0.4   /* the neighbour of an outstanding note is not outstanding itself */
 #define LENGTH_FACTOR_MIN 0.5
 #define LENGTH_FACTOR_MAX 1.5
 #define CENTRE_NOTES_MAX 1024 /* whose mean stands for that of all */
@@ -89,14 +89,18 @@ static double weight_of(const struct view *view, const struct spread *spread, si
     return factor * DEVIATION_WEIGHT / spread->deviation;
 }
 
+/* A share of what the best of the notes around it gains. */
 static double gain_from_context(const struct view *view, const struct spread *spread, size_t position)
 {
-    double gain = 0;
-    for (size_t from = context_begin(position); from < context_end(view, position); from++)
-        if (has_vector(spread, from))
-            gain += view_context(view, from, position) * weight_of(view, spread, from) *
-                    (spread->estimates[from].cosine - spread->mean);
-    return CONTEXT_WEIGHT * gain;
+    double best = 0;
+    for (size_t from = context_begin(position); from < context_end(view, position); from++) {
+        double above_mean = spread->estimates[from].cosine - spread->mean;
+        if (!has_vector(spread, from) || above_mean <= 0)
+            continue;
+        double gain = view_context(view, from, position) * weight_of(view, spread, from) * above_mean;
+        best = gain > best ? gain : best;
+    }
+    return best < CONTEXT_GAIN_MAX ? best : CONTEXT_GAIN_MAX;
 }
 
 static int rank(const struct comparison *comparison, const struct spread *spread, const float *text_scores,
