@@ -17,6 +17,7 @@ dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/r
 dist_server_doc_DATA += docs/server/gateway.md
 dist_server_doc_DATA += docs/server/page.md
 dist_server_doc_DATA += docs/server/store.md
+dist_server_doc_DATA += docs/server/performance.md docs/server/search.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
 providers_docdir = $(docdir)/providers

@@ -96,7 +96,7 @@ def main() -> None:
     parser.add_argument("--notes", type=int, default=100000)
     parser.add_argument("--queries", type=int, default=50, help="of each kind")
     parser.add_argument("--binary-only", action="store_true", help="don't load vectors as decimal numbers too")
-    parser.add_argument("--locomo", type=Path, help="a directory with *.notes.jsonl and *.questions.jsonl, for real texts")
+    parser.add_argument("--locomo", type=Path, help="for real texts: has *.notes.jsonl and *.questions.jsonl")
     options = parser.parse_args()
     workload = Workload(options.notes, options.locomo)
     query = next(workload.queries(1, vector=True, box=0.01))

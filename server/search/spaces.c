@@ -149,8 +149,12 @@ static int load_index(struct spaces *spaces, struct reader *reader, int64_t spac
                       struct problem *problem)
 {
     struct database *database = &reader->database;
+    /* With IN the rows are read in the order in which they lie in the file, and not in that of their ids. */
     sqlite3_stmt *numbers =
-        database_query(database, "SELECT number FROM note WHERE space = ? ORDER BY revision, position", "i", space);
+        database_query(database,
+                       "SELECT number FROM note WHERE number IN (SELECT number FROM note WHERE space = ?)"
+                       " ORDER BY +revision, position",
+                       "i", space);
     int status = 0;
     while (!status && database_step(database, numbers))
         status = load_note(spaces, reader, sqlite3_column_int64(numbers, 0), index, problem);

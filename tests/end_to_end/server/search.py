@@ -1,4 +1,5 @@
 """Any text is a query, and answers say truly what has found them."""
+import json
 import unittest
 
 from harness import Server
@@ -49,6 +50,15 @@ class Search(unittest.TestCase):
         answer = self.server.ask("POST", "/v1/search", {"vector": [1, 0, 0], "model": "n"})
         self.assertEqual(answer.status, 400)
         self.assertIn('"m" with 3', answer.json["error"]["message"])
+
+    def test_an_import_leaves_the_last_note_of_each_id(self):
+        lines = (json.dumps({"id": str(number % 150), "text": f"round{number // 150}"}) for number in range(1350))
+        answer = self.server.ask("POST", "/v1/memories?space=import", "\n".join(lines).encode(),
+                                 headers={"Content-Type": "application/x-ndjson"})
+        self.assertEqual(answer.json["count"], 1350)
+        query = {"query": " ".join(f"round{number}" for number in range(9)), "limit": 1000}
+        hits = self.server.ask("POST", "/v1/search?space=import", query).json["memories"]
+        self.assertEqual([(hit["id"], hit["text"]) for hit in hits], [(str(id), "round8") for id in range(149, -1, -1)])
 
     def test_a_restart_changes_no_answer(self):
         query = {"query": "pump hail 冰雹", "vector": [1, 1, 0], "model": "m"}
