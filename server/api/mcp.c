@@ -190,6 +190,13 @@ static int run_tool(const struct tool *tool, struct request *request, struct jso
     if (request->right < tool->right)
         return problem_set(&request->problem, 403, "insufficient_right",
                            "this token may only read; for %s, ask the user for a token that may write", tool->name);
+    const char *rate = request_header(request, WRITE_RATE_HEADER);
+    if (tool->right == RIGHT_WRITE && rate)
+        return problem_set(&request->problem, 429, "rate_limit_exceeded",
+                           "this token has reached its rate of %.12s changes; nothing has changed: try again later",
+                           rate);
+    if (tool->right == RIGHT_WRITE)
+        request_add_header(request, WROTE_HEADER, "1");
     int status = tool->call(request, arguments, result);
     return !status && result->failed ? problem_no_memory(&request->problem) : status;
 }
@@ -326,6 +333,8 @@ static bool find_era(struct call *call)
 static int answer_message(struct request *request)
 {
     struct call call = { .request = request };
+    if (api_check_parameters(request, (const char *[]){ "revision", NULL }))
+        return request->problem.status;
     if (!read_message(&call))
         return 0;
     if (!call.id.length)

@@ -2,7 +2,8 @@
  * configuration.c - the sections of HAProxy's file, see configuration.h
  *
  *     port ──> "sorter" ──> tls.sock ───> "requests" ──> "service"
- *                       └─> plain.sock ─┘        └─> "refuser"
+ *                       └─> plain.sock ─┘        ├─> "anonymous": the same service, for requests without a token
+ *                                              └─> "refuser"
  *     tunnel.sock ──> "tunnel" ──> the upstream, by TLS
  */
 #include "server/gateway/configuration.h"
@@ -13,8 +14,7 @@
 #include "server/gateway/refuser.h"
 
 #define CLIENTS_MAX 1024ul
-#define SPARE_FILES 96ul /* for listeners, health checks, resolvers and threads */
-#define IDLE_CONNECTIONS_MAX 64
+#define SPARE_FILES 96ul   /* for listeners, health checks, resolvers and threads */
 #define READING_TIMEOUTS 6 /* the sockets' buffers hide a reader's progress for a while */
 
 static const char word_ends[] = " \t\r\n#";
@@ -159,13 +159,13 @@ static void write_resolver(struct buffer *text, const struct gateway_settings *s
 }
 
 /* The service of this process never closes an idle connection, so any request may take one. */
-static void write_own_service(struct buffer *text, const struct gateway_settings *settings)
+static void write_own_service(struct buffer *text, const char *name, unsigned requests_max)
 {
     buffer_printf(text,
-                  "\nbackend service\n"
+                  "\nbackend %s\n"
                   "    http-reuse always\n"
-                  "    server own unix@" GATEWAY_SERVICE_SOCKET " maxconn %u pool-max-conn %d\n",
-                  settings->requests_max, IDLE_CONNECTIONS_MAX);
+                  "    server own unix@" GATEWAY_SERVICE_SOCKET " maxconn %u pool-max-conn %u\n",
+                  name, requests_max, requests_max / 4);
 }
 
 static void write_other_service(struct buffer *text, const struct gateway_settings *settings,
@@ -222,10 +222,12 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
     write_sorter(text, settings, clients_max(circumstances));
     write_requests(text, settings);
     write_refuser(text);
-    if (settings->server_count)
+    if (settings->server_count) {
         write_other_service(text, settings, circumstances);
-    else
-        write_own_service(text, settings);
+    } else {
+        write_own_service(text, "service", settings->requests_max);
+        write_own_service(text, "anonymous", settings->requests_max / 4);
+    }
     if (settings->tunnel.authority)
         write_tunnel(text, &settings->tunnel, circumstances);
     buffer_printf(text, "\nfrontend ready\n    bind fd@%d\n    http-request return status 200\n",

@@ -17,6 +17,7 @@
 #include "server/base/local_socket.h"
 #include "server/gateway/configuration.h"
 #include "server/gateway/files.h"
+#include "server/gateway/messages.h"
 #include "server/gateway/refuser.h"
 
 #define READY_SOCKET "ready.sock"
@@ -29,6 +30,7 @@
 
 struct gateway {
     struct gateway_settings settings;
+    struct messages messages;
     struct refuser *refuser;
     pid_t pid; /* 0 while there is no process */
     int64_t started_ms;
@@ -65,18 +67,20 @@ static int open_ready_sockets(const char *directory, int *listener, int *client,
 }
 
 /* In the child of a process with threads: only calls that are async-signal-safe. HAProxy gets a process group of its
- * own, so that a signal to ours does not end it before the service, and no environment, where a token may be. */
-__attribute__((noreturn)) static void become_haproxy(const struct gateway_settings *settings, int ready_listener,
-                                                     pid_t parent)
+ * own and ignores SIGTERM, which systemd sends to all processes of a unit, so that it does not end before the service.
+ * It gets no environment, where a token may be. */
+__attribute__((noreturn)) static void become_haproxy(const struct gateway *gateway, int ready_listener, pid_t parent)
 {
+    const struct gateway_settings *settings = &gateway->settings;
     const char *const arguments[] = { "haproxy", "-db", "-f", CONFIGURATION_FILE, NULL };
     char *const environment[] = { NULL };
     sigset_t none;
     sigemptyset(&none);
-    signal(SIGTTOU, SIG_IGN);
+    signal(SIGTERM, SIG_IGN);
     if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent && !setpgid(0, 0) &&
         !sigprocmask(SIG_SETMASK, &none, NULL) && !fcntl(settings->listener, F_SETFD, 0) &&
-        !fcntl(ready_listener, F_SETFD, 0) && !chdir(settings->directory))
+        !fcntl(ready_listener, F_SETFD, 0) && dup2(gateway->messages.to, STDERR_FILENO) >= 0 &&
+        !chdir(settings->directory))
         execve(settings->program, (char *const *)arguments, environment);
     _exit(EXIT_NOT_RUN);
 }
@@ -138,7 +142,7 @@ static int spawn(struct gateway *gateway, int *client, struct problem *problem)
     if (child < 0)
         return FAIL(problem, "can't start the gateway: %m");
     if (!child)
-        become_haproxy(&gateway->settings, listener, parent);
+        become_haproxy(gateway, listener, parent);
     gateway->pid = child;
     gateway->started_ms = monotonic_ms();
     return 0;
@@ -156,7 +160,8 @@ int gateway_start(const struct gateway_settings *settings, struct gateway **star
     if (!gateway)
         return problem_no_memory(problem);
     gateway->settings = *settings;
-    if (refuser_start(settings->directory, &gateway->refuser, problem) || launch(gateway, problem)) {
+    if (messages_open(&gateway->messages, problem) || refuser_start(settings->directory, &gateway->refuser, problem) ||
+        launch(gateway, problem)) {
         gateway_stop(gateway);
         return problem->status;
     }
@@ -183,9 +188,11 @@ void gateway_stop(struct gateway *gateway)
     if (!gateway)
         return;
     if (gateway->pid) {
+        gateway->messages.are_dropped = true;
         kill(gateway->pid, SIGUSR1);
         end_process(gateway);
     }
     refuser_stop(gateway->refuser);
+    messages_close(&gateway->messages);
     free(gateway);
 }

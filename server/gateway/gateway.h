@@ -56,7 +56,7 @@ struct gateway_settings {
 
     const struct endpoint *servers; /* of the service; none: GATEWAY_SERVICE_SOCKET */
     size_t server_count;
-    const char *health_path; /* NULL: servers are well if they take connections */
+    const char *health_path; /* NULL: servers are well if they take connections. Never NULL for this process's own */
     unsigned requests_max;   /* that one server gets at a time; others wait */
 
     struct gateway_tunnel tunnel;

@@ -129,15 +129,16 @@ static void write_rule(struct buffer *text, const struct gateway_rule *rule)
     buffer_add(text, "\n");
 }
 
-/* Sets txn.needed and txn.bytes_max. Paths are compared as the service will see them: decoded. */
+/* Sets txn.needed and txn.bytes_max. Paths are compared as this process's service will see them: decoded. Another one
+ * may decode otherwise, so only the exact spelling of a path is open. */
 static void write_classes(struct buffer *text, const struct gateway_settings *settings)
 {
     buffer_printf(text,
                   "    acl ruled var(txn.rule) -m found\n"
                   "    acl guarded var(txn.needed) -m int ge %d\n"
                   "    acl writes var(txn.needed) -m int ge %d\n"
-                  "    http-request set-var(txn.path) path,url_dec\n",
-                  RIGHT_READ, RIGHT_WRITE);
+                  "    http-request set-var(txn.path) path%s\n",
+                  RIGHT_READ, RIGHT_WRITE, settings->server_count ? "" : ",url_dec");
     refuse_if(text, "!{ var(txn.path) -m beg / }",
               (struct refusal){ 400, "invalid_value", "the path is not valid: write % as %25", NO_HEADER });
     for (size_t i = 0; i < settings->rule_count; i++)
@@ -161,7 +162,8 @@ static void write_exposure(struct buffer *text)
                                 BEARER_CHALLENGE });
 }
 
-/* Sets txn.key and txn.grant. The challenges are chosen as in server/http/admission.c. */
+/* Sets txn.key and txn.grant. The challenges are chosen as in server/http/admission.c. http_auth_bearer would end a
+ * token at a comma. */
 static void write_authentication(struct buffer *text, const struct gateway_settings *settings)
 {
     static const char unknown[] = "this token is not known here";
@@ -173,7 +175,8 @@ static void write_authentication(struct buffer *text, const struct gateway_setti
     if (!settings->takes_plain_tokens)
         write_exposure(text);
     buffer_add(text, "    http-request set-var(txn.key) http_auth_pass,sha2(256),hex,lower if guarded\n"
-                     "    http-request set-var(txn.key) http_auth_bearer,sha2(256),hex,lower if guarded\n"
+                     "    http-request set-var(txn.key) \"req.fhdr(authorization,1),word(2,' '),sha2(256),hex,lower\" "
+                     "if guarded { req.fhdr(authorization,1) -i -m beg 'bearer ' }\n"
                      "    http-request set-var(txn.grant) var(txn.key),map(" TOKENS_FILE ")\n");
     refuse_if(text, "guarded !has_token script", (struct refusal){ 401, "missing_token", missing, BEARER_CHALLENGE });
     refuse_if(text, "guarded !has_token", (struct refusal){ 401, "missing_token", missing, BASIC_CHALLENGE });
@@ -228,6 +231,16 @@ static void write_rates(struct buffer *text, const struct gateway_settings *sett
                      "    http-request sc-inc-gpc1(0) if writes\n");
 }
 
+/* A request that needs only the right to read may ask for a change in its body. Only the service can tell. */
+static void write_rate_of_changes(struct buffer *text, const struct gateway_settings *settings)
+{
+    buffer_printf(text,
+                  "    http-request set-header " WRITE_RATE_HEADER " %ld if !writes { sc0_gpc1_rate ge %ld }\n"
+                  "    http-response sc-inc-gpc1(0) if { res.fhdr(" WROTE_HEADER ") -m found }\n"
+                  "    http-response del-header " WROTE_HEADER "\n",
+                  settings->write_rate, settings->write_rate);
+}
+
 /* One refusal for each limit that occurs, so that its message can name it. */
 static void refuse_sizes(struct buffer *text, const struct gateway_settings *settings, const char *size)
 {
@@ -255,13 +268,15 @@ static void write_sizes(struct buffer *text, const struct gateway_settings *sett
     refuse_sizes(text, settings, "req.body_len");
 }
 
-/* Another service learns what the token may do, and not the token. */
+/* Another service learns what the token may do, and not the token. CGI and its heirs take "_" in a header's name for
+ * "-", so such headers are dropped. */
 static void write_forwarding(struct buffer *text, const struct gateway_settings *settings)
 {
     buffer_add(text, "    http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]\n");
     if (!settings->server_count)
         return;
-    buffer_add(text, "    http-request set-header X-Forwarded-For %[src]\n"
+    buffer_add(text, "    option http-restrict-req-hdr-names delete\n"
+                     "    http-request set-header X-Forwarded-For %[src]\n"
                      "    http-request del-header Forwarded\n"
                      "    http-request del-header X-Forwarded-Host\n"
                      "    http-request del-header Memories-Right\n"
@@ -270,6 +285,18 @@ static void write_forwarding(struct buffer *text, const struct gateway_settings 
         buffer_add(text, "    http-request del-header Authorization\n"
                          "    http-request set-header Memories-Right %[var(txn.grant),field(2,:)] if known\n"
                          "    http-request set-header Memories-Space %[var(txn.space)] if known\n");
+}
+
+/* A client that stops sending or reading keeps its place at the service for a while. So those without a token have
+ * places of their own, and can't keep out the others, or a check of health. */
+static void write_backends(struct buffer *text, const struct gateway_settings *settings)
+{
+    buffer_add(text, "    use_backend refuser if refused\n");
+    if (!settings->server_count)
+        buffer_printf(text,
+                      "    use_backend anonymous unless guarded || ruled !uploads { req.body_size eq 0 } "
+                      "{ var(txn.path) -m str %s }\n",
+                      settings->health_path);
 }
 
 void policy_write_rules(struct buffer *text, const struct gateway_settings *settings)
@@ -283,7 +310,9 @@ void policy_write_rules(struct buffer *text, const struct gateway_settings *sett
         buffer_add(text, "    http-request set-var(txn.key) src\n");
     }
     write_rates(text, settings);
+    if (!settings->server_count)
+        write_rate_of_changes(text, settings);
     write_sizes(text, settings);
     write_forwarding(text, settings);
-    buffer_add(text, "    use_backend refuser if refused\n");
+    write_backends(text, settings);
 }

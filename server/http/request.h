@@ -16,6 +16,11 @@
 #define BODY_BYTES_MAX ((size_t)1 << 20)
 #define BULK_BYTES_MAX ((int64_t)1 << 30)
 
+/* For a route that needs only the right to read, and may still change something. A gateway sets the first in a request
+ * to the token's rate of writes, if that is reached. It counts an answer that has the second as a write. */
+#define WRITE_RATE_HEADER "Memories-Write-Rate-Reached"
+#define WROTE_HEADER "Memories-Wrote"
+
 /* Each includes those before it. */
 enum right {
     RIGHT_NONE, /* no token */
@@ -41,6 +46,7 @@ struct request {
     const char *base_url; /* under which the client has reached the server: "https://203.0.113.7:8000" */
     enum right right;
     const char *space;       /* the token's; for a token of all spaces the parameter `space`, or DEFAULT_SPACE */
+    bool has_all_spaces;     /* the token is not bound to one */
     bool is_space_parameter; /* links have to repeat it */
     const char *body;        /* with a NUL behind it; NULL if it lies in the file */
     int body_fd;             /* -1, or a file without a name, for a bulk route's body beyond BODY_BYTES_MAX */

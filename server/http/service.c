@@ -167,7 +167,7 @@ int service_start(const struct service_settings *settings, int listener, struct 
     service->settings = *settings;
     service->tally.lock = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
     deadlines_init(&service->deadlines);
-    /* A gateway keeps idle connections beside those with a request. */
+    /* A gateway also has idle connections, and some for requests without a token. */
     unsigned connections_max = settings->is_behind_gateway ? 2 * SERVICE_REQUESTS_MAX : SERVICE_REQUESTS_MAX;
     /* clang-format off */
     service->daemon = MHD_start_daemon(

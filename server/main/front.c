@@ -21,6 +21,7 @@ static int plan_own_service(const struct route *const *tables, struct arena *are
     struct gateway_rule *rule = arena_take(arena, count, sizeof *rule);
     if (!rule)
         return problem_no_memory(problem);
+    settings->health_path = "/healthz";
     settings->rules = rule;
     settings->rule_count = count;
     for (const struct route *const *table = tables; *table; table++) {

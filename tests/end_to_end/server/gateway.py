@@ -94,6 +94,30 @@ class Front(unittest.TestCase):
             self.assertEqual(set(statuses("replica", "PUT", "/v1/memories/a", NOTE)), {200})
             self.assertEqual(set(statuses("reader", "GET", "/healthz")), {200})
 
+    def test_tools_that_write_count_as_writes(self):
+        def fails(name, **arguments):
+            answer = server.ask("POST", "/mcp", {"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+                                                 "params": {"name": name, "arguments": arguments}})
+            self.assertNotIn("Memories-Wrote", answer.headers)
+            return answer.json["result"]["isError"] and answer.json["result"]["content"][0]["text"]
+
+        with Server("--gateway", "--write-rate", "2") as server:
+            self.assertEqual([fails("recall") for _ in range(3)], [False] * 3)
+            failures = [fails("remember", text="hail") for _ in range(12)]
+            self.assertEqual(failures[:2], [False] * 2)
+            self.assertIn("its rate of 2 changes", next(filter(None, failures), ""))
+            self.assertFalse(fails("recall"))
+            self.assertEqual(len(server.ask("GET", "/v1/memories").json["memories"]), failures.count(False))
+
+    def test_stalled_clients_without_a_token_keep_nobody_out(self):
+        with Server("--gateway", "--request-timeout", "120") as server, contextlib.ExitStack() as stack:
+            stalled = [stack.enter_context(connect(server)) for _ in range(300)]
+            for connection in stalled:
+                connection.sendall(head("POST", "/nowhere", {"Content-Length": 100000}, token=None))
+            wait_until(lambda: len(select.select(stalled, [], [], 0)[0]) >= 64, "their places to be taken")
+            for _ in range(10):
+                self.assertEqual((server.ask("GET", "/v1/memories").status, notes_state(server)), (200, "ready"))
+
     def test_one_token_leaves_places_for_others(self):
         with Server("--gateway", tokens={"reader": ("read", "*")}) as server, contextlib.ExitStack() as stack:
             polls = [stack.enter_context(connect(server)) for _ in range(260)]
@@ -119,6 +143,14 @@ class Life(unittest.TestCase):
             haproxy = haproxy_of(server)
             server.stop()
             self.assertEqual((temporary_directories(server), status_of(haproxy)), ([], {}))
+
+    def test_it_outlasts_a_signal_to_all_processes_and_stops_without_a_word(self):
+        with Server("--gateway") as server:
+            haproxy = haproxy_of(server)
+            os.kill(haproxy, signal.SIGTERM)
+            self.assertEqual((notes_state(server), haproxy_of(server)), ("ready", haproxy))
+            server.stop()
+            self.assertRegex(server.log(), r"\A.* listens on .*\n.* ended by SIGTERM .*\n\Z")
 
     def test_it_is_started_again(self):
         with Server("--gateway") as server:
@@ -281,12 +313,14 @@ class OtherService(unittest.TestCase):
     def test_tokens_are_checked_and_replaced(self):
         with Service() as service, without_data(Server("--gateway-for", service.address, "--health-path", "/well",
                                                        tokens={"reader": ("read", "anna")})) as gateway:
-            self.assertEqual(gateway.ask("GET", "/a", token=None).status, 401)
+            for path in "/a", "/well%00/../a", "/%77ell":
+                self.assertEqual(gateway.ask("GET", path, token=None).status, 401, path)
             self.assertEqual(gateway.ask("PUT", "/well", token="reader").status, 403)
-            forged = {"Memories-Right": "write", "Memories-Space": "*", "X-Forwarded-For": FAR}
+            forged = {"Memories-Right": "write", "Memories-Space": "*", "X-Forwarded-For": FAR, "Memories_Space": "*"}
             seen = gateway.ask("GET", "/a", token="reader", headers=forged).json
             self.assertEqual([seen.get(name) for name in ("memories-right", "memories-space", "x-forwarded-for",
                                                           "authorization")], [["read"], ["anna"], ["127.0.0.1"], None])
+            self.assertNotIn("memories_space", seen)
             self.assertNotIn("memories-right", gateway.ask("GET", "/well", token=None, headers=forged).json)
 
     def test_only_servers_that_are_well_get_requests_and_each_once(self):

@@ -61,6 +61,12 @@ class Protocol(unittest.TestCase):
             self.assertEqual((answer.status, answer.body), (202, b""))
         self.assertEqual(server.ask("GET", "/v1/memories/notified").status, 404)
 
+    def test_a_misspelt_space_is_not_the_default_one(self):
+        body = message("tools/call", name="remember", arguments={"id": "astray", "text": "x"})
+        answer = server.ask("POST", "/mcp?spcae=ann", body)
+        self.assertEqual((answer.status, answer.json["error"]["param"]), (400, "spcae"))
+        self.assertEqual(server.ask("GET", "/v1/memories/astray").status, 404)
+
     def test_what_is_not_json(self):
         for body in b"", b"{", b'{"jsonrpc": "2.0"} x', b'{"method": "\xff"}', b"[" * 100000:
             self.assert_error(post(body), 400, -32700)
