@@ -1,11 +1,9 @@
 /* changes.c - /v1/changes: what has changed since a revision, and the transactions that replicas pass on */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 
-#include "common/cleanup.h"
 #include "server/api/api.h"
 #include "server/base/clock.h"
 #include "server/log/wire.h"
@@ -27,37 +25,14 @@ struct poll {
     struct checkpoint reached;
 };
 
-static int read_number(struct request *request, const char *name, int64_t *number)
-{
-    const char *text = request_parameter(request, name);
-    if (!text)
-        return 0;
-    errno = 0;
-    *number = strtoll(text, NULL, 10);
-    if (*text && !text[strspn(text, "0123456789")] && !errno && *number < INT64_MAX)
-        return 0;
-    return problem_invalid(&request->problem, name, "expected a whole number from 0 on, found \"%.40s\"", text);
-}
-
-static int check_names(struct request *request)
-{
-    static const char *const known[] = { "after", "history", "limit", "wait", "revision" };
-    for (size_t i = 0; i < request->parameter_count; i++) {
-        size_t index = 0;
-        while (index < ARRAY_COUNT(known) && strcmp(request->parameters[i].name, known[index]))
-            index++;
-        if (index == ARRAY_COUNT(known))
-            return problem_invalid(&request->problem, request->parameters[i].name,
-                                   "unknown parameter; expected after, history, limit, wait or revision");
-    }
-    return 0;
-}
-
 static int read_poll(struct request *request, struct poll *poll)
 {
-    if (check_names(request) || read_number(request, "after", &poll->after.revision) ||
-        read_number(request, "wait", &poll->wait_s) || api_read_limit(request, DEFAULT_LIMIT, &poll->limit))
+    if (api_check_parameters(request, (const char *[]){ "after", "history", "limit", "wait", "revision", NULL }) ||
+        api_read_number(request, "after", 0, &poll->after.revision) ||
+        api_read_number(request, "wait", 0, &poll->wait_s) || api_read_limit(request, DEFAULT_LIMIT, &poll->limit))
         return request->problem.status;
+    if (poll->after.revision == INT64_MAX)
+        return problem_invalid(&request->problem, "after", "expected the \"revision\" of an earlier answer");
     const char *history = request_parameter(request, "history");
     if (history && *history && !wire_is_history(history))
         return problem_invalid(&request->problem, "history", "expected the \"history\" of an earlier answer");

@@ -24,13 +24,14 @@ static const struct collection *const collections[] = { &memories_collection };
 
 /* ---- Parts of answers ---- */
 
-/* RFC 3339; null for an open end. */
+/* RFC 3339; null for an open end, and for one that its offset has moved beyond the years of four digits. */
 static void add_instant(struct buffer *buffer, int64_t instant_us)
 {
     int64_t fraction_us = (instant_us % US_PER_S + US_PER_S) % US_PER_S;
     struct tm utc;
     if (instant_us == INT64_MIN || instant_us == INT64_MAX ||
-        !gmtime_r(&(time_t){ (instant_us - fraction_us) / US_PER_S }, &utc)) {
+        !gmtime_r(&(time_t){ (instant_us - fraction_us) / US_PER_S }, &utc) || utc.tm_year + 1900 < 0 ||
+        utc.tm_year + 1900 > 9999) {
         buffer_add(buffer, "null");
         return;
     }

@@ -3,9 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
-#include "common/cleanup.h"
 #include "server/api/bulk.h"
 #include "server/notes/members.h"
 
@@ -98,10 +96,8 @@ static int answer_note(const struct note *note, void *context, struct problem *p
     const char *none_match = request_header(request, "If-None-Match");
     int64_t known = none_match ? revision_of_tag(none_match) : 0;
     request_add_header(request, "ETag", "\"%" PRId64 "\"", note->revision);
-    if (known == note->revision || known == EXPECT_PRESENT) {
-        request->status = 304;
-        return 0;
-    }
+    if (known == note->revision || known == EXPECT_PRESENT)
+        request->status = 304; /* the body is not sent, but Content-Length has to be its length (RFC 9110, 8.6) */
     buffer_add(&request->answer, "{");
     add_note_members(&request->answer, note, VECTOR_AS_NUMBERS);
     buffer_add(&request->answer, "}");
@@ -119,28 +115,6 @@ static int get_note(struct request *request)
 }
 
 /* ---- Listing ---- */
-
-/* Whether a header that lists media types begins with one of a file of notes. */
-static bool names_bulk_format(const char *header, enum bulk_format *format)
-{
-    static const struct {
-        const char *name;
-        enum bulk_format format;
-    } types[] = {
-        { "application/x-ndjson", BULK_JSON_LINES },
-        { "application/ndjson", BULK_JSON_LINES },
-        { "application/jsonl", BULK_JSON_LINES },
-        { "application/geo+json", BULK_GEOJSON },
-    };
-    size_t length = header ? strcspn(header, ",; \t") : 0;
-    for (size_t i = 0; i < ARRAY_COUNT(types); i++) {
-        if (length == strlen(types[i].name) && !strncasecmp(header, types[i].name, length)) {
-            *format = types[i].format;
-            return true;
-        }
-    }
-    return false;
-}
 
 struct page {
     struct buffer *answer;
@@ -192,7 +166,7 @@ static int list_notes(struct request *request)
 
     request_add_header(request, "Vary", "Accept");
     enum bulk_format format = name && !strcmp(name, "geojson") ? BULK_GEOJSON : BULK_JSON_LINES;
-    bool is_bulk = name ? strcmp(name, "json") : names_bulk_format(request_header(request, "Accept"), &format);
+    bool is_bulk = name ? strcmp(name, "json") : bulk_find_format(request_header(request, "Accept"), &format);
     return is_bulk ? bulk_export(request, format, &listing, count) : answer_page(request, &listing);
 }
 
@@ -276,8 +250,6 @@ static int post_transaction(struct request *request)
 {
     const struct api *api = request->context;
     struct problem *problem = &request->problem;
-    if (request->body_bytes > BODY_BYTES_MAX)
-        return problem_set(problem, 413, "too_large", "a body of JSON may have %zu bytes; " BULK_HINT, BODY_BYTES_MAX);
     struct json_reader reader = json_reader_of(request->body, request->body_bytes);
     struct transaction transaction = { 0 };
     int64_t revision;
@@ -301,8 +273,8 @@ static int post_notes(struct request *request)
     int status = api_check_parameters(request, NULL);
     if (status)
         return status;
-    return names_bulk_format(request_header(request, "Content-Type"), &format) ? bulk_import(request, format)
-                                                                               : post_transaction(request);
+    return bulk_find_format(request_header(request, "Content-Type"), &format) ? bulk_import(request, format)
+                                                                              : post_transaction(request);
 }
 
 /* ---- Searching ---- */

@@ -74,6 +74,9 @@ static int answer_metrics(struct request *request)
 {
     const struct api *api = request->context;
     struct buffer *text = &request->answer;
+    if (!request->has_all_spaces)
+        return problem_set(&request->problem, 403, "foreign_space",
+                           "these figures are of all spaces: use a token whose space is *");
     size_t count;
     const struct tally_row *rows = tally_read(request_tally(request), &request->arena, &count);
     if (!rows)

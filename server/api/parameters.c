@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/utf8.h"
 #include "server/api/api.h"
 #include "server/notes/members.h"
 
@@ -36,11 +35,9 @@ static int unknown_parameter(struct request *request, const char *name, bool wit
 static int check_parameters(struct request *request, bool with_filter, const char *const *others)
 {
     for (size_t i = 0; i < request->parameter_count; i++) {
-        const char *name = request->parameters[i].name, *value = request->parameters[i].value;
+        const char *name = request->parameters[i].name;
         if (!is_among(name, others) && !(with_filter && is_of_filter(name)))
             return unknown_parameter(request, name, with_filter, others);
-        if (!utf8_is_valid(value, strlen(value)))
-            return problem_invalid(&request->problem, name, "the value is not percent-encoded UTF-8");
         for (size_t earlier = 0; earlier < i; earlier++)
             if (!strcmp(name, request->parameters[earlier].name))
                 return problem_invalid(&request->problem, name, "this parameter comes twice; give it once");

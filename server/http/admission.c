@@ -24,6 +24,13 @@ static char *decode(struct arena *arena, const char *encoded, bool *is_text)
 
 /* ---- The route ---- */
 
+/* The target may be a whole URL (RFC 9112, section 3.2.2). */
+static const char *path_of(const char *target)
+{
+    const char *scheme_end = target + strspn(target, LETTERS);
+    return strncmp(scheme_end, "://", strlen("://")) ? target : strchrnul(scheme_end + strlen("://"), '/');
+}
+
 /* What stands for the route's "*", or the empty end of the path; NULL if the path does not fit. */
 static const char *match(const struct route *route, const char *path)
 {
@@ -240,6 +247,7 @@ static int choose_space(struct request *request, const struct token *token, cons
         return 0;
     }
     request->space = asked ? asked : DEFAULT_SPACE;
+    request->has_all_spaces = true;
     request->is_space_parameter = asked;
     return 0;
 }
@@ -250,8 +258,9 @@ int admission_check(struct exchange *exchange, const char *method, const char *t
     const struct token *token = NULL;
     const char *space = NULL;
     bool is_text = true;
-    request->method = strcmp(method, "HEAD") ? method : "GET";
-    if (!(request->path = decode(&request->arena, target, &is_text)))
+    exchange->is_head = !strcmp(method, "HEAD");
+    request->method = exchange->is_head ? "GET" : method;
+    if (!(request->path = decode(&request->arena, path_of(target), &is_text)))
         return problem_no_memory(&request->problem);
     int status = find_route(exchange);
     if (status || exchange->is_settled || exchange->is_probe)

@@ -120,6 +120,9 @@ enum MHD_Result answer_send(struct exchange *exchange)
     struct MHD_Response *response = make_response(exchange);
     if (!response)
         return MHD_NO;
+    /* libmicrohttpd would send the last chunk even for HEAD, where it is taken for the next answer. */
+    if (exchange->is_head && request->produce)
+        MHD_set_response_options(response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
     add_headers(exchange, response);
     tally_add(&exchange->service->tally, exchange->route, request->status, monotonic_us() - exchange->began_us);
     client_allow(exchange->client, exchange->service->settings.timeout_ms);

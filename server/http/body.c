@@ -6,6 +6,7 @@
 
 #include "common/cleanup.h"
 #include "server/http/exchange.h"
+#include "server/notes/bulk.h"
 
 #define ALL_BODIES_BYTES_MAX ((size_t)32 << 20)
 #define ALL_SPOOLED_BYTES_MAX ((size_t)2 * BULK_BYTES_MAX)
@@ -19,16 +20,6 @@ static unsigned long long announced_bytes(const struct request *request)
 bool body_is_announced(const struct request *request)
 {
     return announced_bytes(request) || request_header(request, "Transfer-Encoding");
-}
-
-static bool has_bulk_type(const struct request *request)
-{
-    static const char *const types[] = { "application/x-ndjson", "application/jsonl", "application/geo+json" };
-    const char *type = request_header(request, "Content-Type");
-    for (size_t i = 0; type && i < ARRAY_COUNT(types); i++)
-        if (strcspn(type, "; \t") == strlen(types[i]) && !strncasecmp(type, types[i], strlen(types[i])))
-            return true;
-    return false;
 }
 
 static int refuse_size(struct exchange *exchange)
@@ -45,7 +36,9 @@ int body_expect(struct exchange *exchange)
     const char *encoding = request_header(request, "Content-Encoding");
     if (encoding && strcasecmp(encoding, "identity"))
         return problem_set(&request->problem, 415, "unsupported_encoding", "send the body without Content-Encoding");
-    exchange->body_bytes_max = exchange->route->is_bulk && has_bulk_type(request) ? BULK_BYTES_MAX : BODY_BYTES_MAX;
+    enum bulk_format format;
+    bool is_bulk = exchange->route->is_bulk && bulk_find_format(request_header(request, "Content-Type"), &format);
+    exchange->body_bytes_max = is_bulk ? BULK_BYTES_MAX : BODY_BYTES_MAX;
     return announced_bytes(request) > exchange->body_bytes_max ? refuse_size(exchange) : 0;
 }
 

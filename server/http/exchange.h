@@ -40,7 +40,7 @@ struct exchange {
     struct client *client;
     int64_t began_us;
     const struct route *route; /* NULL if none fits */
-    bool is_probe;
+    bool is_head, is_probe;
     bool is_settled;   /* the answer is known, and the route does not run */
     bool is_answering; /* it counts in service->answering */
 

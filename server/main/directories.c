@@ -12,6 +12,7 @@
 
 #include "common/cleanup.h"
 #include "server/base/failure.h"
+#include "server/store/files.h"
 #include "server/store/store.h"
 
 #define SCRATCH_PREFIX "memories-server-tmp."
@@ -99,6 +100,17 @@ int data_count_notes(const char *data, int64_t *notes, struct problem *problem)
     return is_missing(layout.snapshot) ? 0 : store_count(layout.snapshot, notes, problem);
 }
 
+/* Reading the copy has left SQLite's log, which is empty, and its index. */
+static int tidy_draft(const struct layout *layout, struct problem *problem)
+{
+    static const char *const left[] = { WAL_FILE, DATABASE_FILE "-shm" };
+    AUTO_FD int draft = open(layout->draft, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    for (size_t i = 0; i < ARRAY_COUNT(left); i++)
+        if (draft < 0 || (unlinkat(draft, left[i], 0) && errno != ENOENT))
+            return FAIL(problem, "can't remove %s/%s: %m", layout->draft, left[i]);
+    return 0;
+}
+
 int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem)
 {
     AUTO_LAYOUT struct layout layout;
@@ -108,7 +120,8 @@ int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem
     if (is_missing(layout.store))
         return is_missing(layout.snapshot) ? 0 : store_count(layout.snapshot, notes, problem);
     if (drop_snapshot(&layout, problem) || store_snapshot(layout.store, layout.draft, problem) ||
-        store_count(layout.draft, notes, problem) || move(&layout, layout.draft, layout.snapshot, problem)) {
+        store_count(layout.draft, notes, problem) || tidy_draft(&layout, problem) ||
+        move(&layout, layout.draft, layout.snapshot, problem)) {
         remove_tree(layout.draft);
         return problem->status;
     }

@@ -10,6 +10,9 @@ enum bulk_format {
     BULK_GEOJSON,    /* Features and FeatureCollections, likewise; or as a sequence of RFC 8142 */
 };
 
+/* Whether a header that lists media types begins with that of a format. Takes NULL. */
+bool bulk_find_format(const char *header, enum bulk_format *format);
+
 /* At first all zero, but for the format and the window's source. */
 struct bulk {
     enum bulk_format format;

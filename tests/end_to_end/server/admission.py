@@ -10,7 +10,7 @@ import unittest
 from harness import TOKEN, Server, wait_until
 from wire import LINES, MIB, chunked, connect, exchange, head, read_answer, refusal
 
-TOKENS = {"reader": ("read", "*"), "anna": ("write", "anna"), "replica": ("replicate", "*")}
+TOKENS = {"reader": ("read", "*"), "anna": ("write", "anna"), "replica": ("replicate", "*"), "a,b": ("read", "*")}
 NOTE = {"text": "hail"}
 
 
@@ -54,7 +54,8 @@ class Direct(unittest.TestCase):
             self.assertEqual(refusal(self.ask("GET", path, token=None)), (401, "missing_token"))
         for token in "wrong", TOKEN[:-1], TOKEN + "x", TOKEN.upper():
             self.assertEqual(refusal(self.ask("GET", "/metrics", token=token)), (401, "invalid_token"))
-        for headers in basic(f"anybody:{TOKEN}"), basic(f":{TOKEN}"), {"Authorization": f"bearer  {TOKEN}"}:
+        for headers in (basic(f"anybody:{TOKEN}"), basic(f":{TOKEN}"), {"Authorization": f"bearer  {TOKEN}"},
+                        {"Authorization": "Bearer a,b"}):
             self.assertEqual(self.ask("GET", "/metrics", headers=headers).status, 200, headers)
         for headers in basic(f"{TOKEN}:"), basic(TOKEN), {"Authorization": "Basic !"}, {"Authorization": TOKEN}:
             self.assertEqual(self.ask("GET", "/metrics", headers=headers).status, 401, headers)
@@ -78,6 +79,7 @@ class Direct(unittest.TestCase):
             self.assertEqual(self.ask("GET", "/v1/memories/hers?space=%61nna", token=token).status, 200)
         self.assertEqual(refusal(self.ask("GET", "/v1/memories?space=default", token="anna")), (403, "foreign_space"))
         self.assertEqual(self.ask("GET", "/v1/memories?%73pace=default", token="anna").status, 403)
+        self.assertEqual(refusal(self.ask("GET", "/metrics", token="anna")), (403, "foreign_space"))
         for query in "space=a/b", "space=", "space=a&space=b":
             self.assertEqual(refusal(self.ask("GET", f"/v1/memories?{query}")), (400, "invalid_value"))
 
@@ -112,7 +114,33 @@ class Direct(unittest.TestCase):
         exported = self.ask("GET", "/v1/memories?space=bulk&f=jsonl").body.splitlines()
         self.assertEqual({json.loads(line)["id"] for line in exported}, {f"n{i}" for i in range(40)})
         self.assertEqual(len(self.ask("GET", "/v1/memories?space=bulk&limit=30").json["memories"]), 30)
-        self.assertEqual(self.ask("HEAD", "/v1/memories?space=bulk&f=jsonl").status, 200)
+
+    def test_each_name_of_json_lines_allows_a_large_body(self):
+        for name in "application/ndjson", "application/JSONL; charset=utf-8":
+            answer = self.ask("POST", "/v1/memories", b'{"text": ""}'.ljust(MIB + 1), headers={"Content-Type": name})
+            self.assertEqual((answer.status, answer.json["count"]), (200, 1))
+
+    def test_nothing_follows_the_head_of_an_answer_without_a_body(self):
+        def fields(request):
+            with connect(self.server) as connection, connection.makefile("rb") as stream:
+                connection.sendall(request + head("GET", "/healthz", {"Connection": "close"}))
+                first, rest = stream.read().split(b"\r\n\r\n", 1)
+            self.assertIn(rest[:12], (b"", b"HTTP/1.1 200"))
+            return first.lower().split(b"\r\n")
+
+        self.ask("POST", "/v1/memories?space=heads", b'{"text": ""}\n' * 300, headers=LINES)
+        self.assertIn(b"http/1.1 200 ok", fields(head("HEAD", "/v1/memories?space=heads&f=jsonl")))
+        self.ask("PUT", "/v1/memories/same", NOTE)
+        whole = self.ask("GET", "/v1/memories/same")
+        unchanged = fields(head("GET", "/v1/memories/same", {"If-None-Match": whole.headers["ETag"]}))
+        self.assertIn(b"http/1.1 304 not modified", unchanged)
+        self.assertLessEqual({field for field in unchanged if field.startswith(b"content-length")},
+                             {b"content-length: %d" % len(whole.body)})
+
+    def test_the_target_may_be_a_whole_url(self):
+        for token, status in (TOKEN, 200), (None, 401):
+            answer = exchange(self.server, head("GET", "http://localhost/v1/memories?limit=1", token=token))
+            self.assertEqual(answer.status, status)
 
     def test_paths_and_parameters_are_text(self):
         self.assertEqual(self.ask("PUT", "/v1/memories/a%2Fb+%2541%C3%A4", NOTE).json["id"], "a/b+%41ä")

@@ -59,6 +59,12 @@ class Features(unittest.TestCase):
         self.assertEqual(get("/ogc/collections/memories", "stranger").json["extent"], {})
         self.assertEqual(ids(get(ITEMS, "stranger").json), [])
 
+    def test_an_extent_beyond_the_years_of_rfc_3339_is_open(self):
+        for id, time in ("a", "0000-01-01T00:00:00+01:00"), ("z", "9999-12-31T23:59:59-05:00"):
+            server.ask("PUT", f"/v1/memories/{id}?space=ages", {"text": "", "time": time})
+        extent = get("/ogc/collections/memories?space=ages", harness.TOKEN).json["extent"]
+        self.assertEqual(extent["temporal"]["interval"], [[None, None]])
+
     def test_pages_keep_their_filter_and_all_features_have_the_fields_of_the_schema(self):
         fields = ["id", *get("/ogc/collections/memories/schema").json["properties"]["properties"]["properties"]]
         self.assertEqual(fields, ["id", "text", "time", "revision", "parcel", "tag.text"])

@@ -67,6 +67,7 @@ class Program(unittest.TestCase):
             for count in 1, 2:
                 server.ask("PUT", f"/v1/memories/{count}", {"text": "kept"})
                 self.assertEqual(self.run_with(0, "--snapshot", "--data", server.data), f"{count}\n")
+            self.assertEqual(os.listdir(f"{server.data}/notes.snapshot"), ["notes.db"])
             server.ask("PUT", "/v1/memories/3", {"text": "later"})
             shutil.copytree(f"{server.data}/notes.snapshot", f"{restored}/notes.snapshot")
             self.run_with(0, "--drop-snapshot", "--data", server.data)
