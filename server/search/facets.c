@@ -136,7 +136,7 @@ void facets_keep_near(const struct facets *facets, const struct box *box, struct
         uint32_t slot = slots->items[at];
         const struct bounds *bounds = &facets->bounds[slot];
         slots->items[kept] = slot;
-        kept += bounds_meet(bounds, &first) | (has_two_parts && bounds_meet(bounds, &second));
+        kept += (has_two_parts && bounds_meet(bounds, &second)) || bounds_meet(bounds, &first);
     }
     slots->count = kept;
 }
