@@ -69,6 +69,8 @@ class Program(unittest.TestCase):
                 self.assertEqual(self.run_with(0, "--snapshot", "--data", server.data), f"{count}\n")
             self.assertEqual(os.listdir(f"{server.data}/notes.snapshot"), ["notes.db"])
             server.ask("PUT", "/v1/memories/3", {"text": "later"})
+            self.assertEqual(self.run_with(0, "--count", "--data", server.data), "3\n")
+            self.assertEqual(self.run_with(0, "--probe", "--port", str(server.port)), "ready\n")
             shutil.copytree(f"{server.data}/notes.snapshot", f"{restored}/notes.snapshot")
             self.run_with(0, "--drop-snapshot", "--data", server.data)
             self.assertEqual(os.listdir(server.data), ["notes"])
@@ -80,6 +82,7 @@ class Program(unittest.TestCase):
 
     def test_a_snapshot_of_no_store_is_none(self):
         self.assertEqual(self.run_with(0, "--snapshot", "--data", self.directory), "0\n")
+        self.assertEqual(self.run_with(0, "--count", "--data", self.directory), "0\n")
         self.assertEqual(os.listdir(self.directory), [])
 
 
