@@ -4,6 +4,8 @@
  * A task says so in a header of /healthz. A firewall may keep this machine from its port: then it is asked in its
  * container, which takes longer.
  */
+#include <string.h>
+
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
@@ -101,12 +103,12 @@ int32_t api_state_read(struct swarm *swarm, struct api_state *state)
 
 const char *api_state_warning(struct swarm *swarm, const struct api_state *state)
 {
-    if (state->missing)
+    if (state->missing) /* behind a colon it has advice that is no use in a container */
         return swarm_keep(swarm,
                           plugin_format(swarm->call,
-                                        "the server keeps no notes, and answers only /healthz and /v1/info: %s; "
+                                        "the server keeps no notes, and answers only /healthz and /v1/info: %.*s; "
                                         "build its image where HAProxy is installed, and run: memories update %s",
-                                        state->missing, swarm->deployment));
+                                        (int)strcspn(state->missing, ":"), state->missing, swarm->deployment));
     if (!state->late)
         return NULL;
     return swarm_keep(swarm, plugin_format(swarm->call, SERVER_API " on %s is not ready: %s; see: memories logs %s",
