@@ -17,15 +17,14 @@ texts="$sources $(find scripts docs tests bench examples cli common core plugins
     $(find . -maxdepth 1 -name '*.md' -o -maxdepth 1 -name '*.sh') Makefile.am configure.ac"
 unsafe='strcpy|stpcpy|sprintf|vsprintf|gets|strtok|system|popen|tmpnam|mktemp|alloca|rand|srand|asctime|ctime|gmtime|localtime'
 
-# The folders of the core from top to bottom, as the first table of docs/architecture.md has them.
-floors=$(sed -n 's,^| `core/\([a-z]*\)` |.*,\1,p' docs/architecture.md)
-
-# Prints the includes of the core that point to a folder above their own, and the folders that have no floor.
+# upward_includes TOP - prints the includes below core or server that point to a folder above their own, and the folders that
+# have no floor. The tables of docs/architecture.md have the floors from top to bottom.
 upward_includes() {
-    grep -rn --include='*.[ch]' '^#include "' core | floors=$floors awk -F '[/"]' '
+    floors=$(sed -n "s,^| \`$1/\([a-z]*\)\` |.*,\1,p" docs/architecture.md)
+    grep -rn --include='*.[ch]' '^#include "' "$1" | floors=$floors awk -F '[/"]' '
         BEGIN { for (count = split(ENVIRON["floors"], names, "\n"); count; count--) floor[names[count]] = count }
-        !($2 in floor) { if (!told[$2]++) print "core/" $2 " is not in the table"; next }
-        $4 != "common" && !($4 == "core" && floor[$5] >= floor[$2])'
+        !($2 in floor) { if (!told[$2]++) print $1 "/" $2 " is not in the table"; next }
+        $4 != "common" && !($4 == $1 && floor[$5] >= floor[$2])'
 }
 
 # shellcheck disable=SC2086 # lists of words on purpose; no name here has a space
@@ -40,7 +39,7 @@ upward_includes() {
     rule "calls that have a safer kind" "$(grep -nE "\\b($unsafe)\\(" $product)"
     rule "set-id programs must not obey their caller's environment: secure_getenv" \
         "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/screen\.c:')"
-    rule "a folder of the core uses only those below it in docs/architecture.md" "$(upward_includes)"
+    rule "a folder uses only those below it in docs/architecture.md" "$(upward_includes core; upward_includes server)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"

@@ -3,7 +3,7 @@
  *
  * Things are sorted by their level, which bounds their size, and then by where they begin. Whatever of one level
  * overlaps a query begins within it, or at most that size before it. Boxes begin at their south-west corner, and
- * corners are ordered along a Z-order curve. Such a key is several times cheaper to insert than an entry of an R*Tree.
+ * corners are ordered along a Z-order curve. Such a key costs one insertion into an ordinary index.
  *
  * The keys are part of the store's format.
  */
