@@ -13,9 +13,12 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 
+#define REFERENCE "secret:" GATEWAY_HOLDER "/certificate"
+#define DAY_MS INT64_C(86400000)
+
 static X509 *read_present(struct secrets *secrets)
 {
-    const char *text = secrets_get(secrets, "secret:" GATEWAY_HOLDER "/certificate", NULL, NULL);
+    const char *text = secrets_get(secrets, REFERENCE, NULL, NULL);
     BIO *memory = text ? BIO_new_mem_buf(text, -1) : NULL;
     X509 *certificate = memory ? PEM_read_bio_X509(memory, NULL, NULL, NULL) : NULL;
     BIO_free(memory);
@@ -44,6 +47,15 @@ static void append_own(struct text *list, X509 *certificate)
     GENERAL_NAMES_free(names);
 }
 
+/* One that was made for new addresses ends later than the others, and would not be due when these are renewed. It would
+ * then end first, and `status` warns only of them. */
+static bool ends_first(const struct secrets *secrets)
+{
+    struct validity own, client;
+    return secrets_validity(secrets, REFERENCE, &own) &&
+           secrets_validity(secrets, "secret:client/certificate", &client) && own.until_ms + DAY_MS < client.until_ms;
+}
+
 int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
                     memories_error **error)
 {
@@ -58,5 +70,7 @@ int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secret
     X509_free(present);
     ERR_pop_to_mark();
     AUTO_FREE char *text = text_take(&list);
-    return text ? secrets_renew_holder(secrets, GATEWAY_HOLDER, text, renewal, error) : error_no_memory(error);
+    if (!text)
+        return error_no_memory(error);
+    return secrets_renew_holder(secrets, GATEWAY_HOLDER, text, ends_first(secrets) ? RENEW_ALL : renewal, error);
 }

@@ -11,7 +11,7 @@
 
 #define GATEWAY_HOLDER "group/memories-server"
 
-/* Makes or renews it. Its addresses stay as long as all of these are among them. */
+/* Makes or renews it, at the latest with the client's. Its addresses stay as long as all of these are among them. */
 int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
                     memories_error **error);
 

@@ -11,7 +11,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
 #include "core/base/file.h"
+#include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/pki/gateway.h"
 #include "core/pki/pki.h"
 
 static char base[] = "/tmp/memories-pki.XXXXXX";
@@ -231,6 +233,28 @@ static int64_t days_until(int64_t at_ms)
 {
     return (at_ms - clock_now_ms() + DAY_MS / 2) / DAY_MS;
 }
+
+/* Prepares all certificates on that day, and returns the day on which the gateways' one ends. */
+static int64_t gateway_ends(int64_t day, const char *address)
+{
+    AUTO_JSON json_object *addresses = json_object_new_array();
+    ck_assert_int_eq(json_add_string(addresses, address), 0);
+    clock_set_offset_ms(day * DAY_MS);
+    struct secrets *secrets = prepared("node1", "10.0.0.1");
+    ck_assert_int_eq(gateway_prepare(secrets, addresses, RENEW_NOTHING, NULL), 0);
+    secrets_free(secrets);
+    return days_until(validity_of("secret:" GATEWAY_HOLDER "/certificate").until_ms);
+}
+
+START_TEST(the_gateways_certificate_does_not_end_before_the_others)
+{
+    ck_assert_int_eq(gateway_ends(0, "198.51.100.1"), 825);
+    ck_assert_int_eq(gateway_ends(100, "198.51.100.2"), 100 + 825);
+    ck_assert_int_eq(gateway_ends(549, "198.51.100.2"), 100 + 825);
+    ck_assert_int_eq(gateway_ends(551, "198.51.100.2"), 551 + 825);
+    ck_assert_int_eq(gateway_ends(560, "198.51.100.2"), 551 + 825);
+}
+END_TEST
 
 START_TEST(in_its_last_third_a_certificate_is_renewed)
 {
@@ -681,6 +705,7 @@ int main(void)
     tcase_add_test(certificates, only_the_owner_may_read);
     tcase_add_test(certificates, what_fits_stays_and_new_addresses_renew);
     tcase_add_test(certificates, in_its_last_third_a_certificate_is_renewed);
+    tcase_add_test(certificates, the_gateways_certificate_does_not_end_before_the_others);
     tcase_add_test(certificates, certificates_that_follow_at_once_end_later);
     tcase_add_test(certificates, the_authority_outlives_what_it_signs);
     tcase_add_loop_test(certificates, a_certificate_is_valid_at_once_whatever_the_clock_says, 0,
