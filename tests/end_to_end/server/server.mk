@@ -37,4 +37,5 @@ EXTRA_DIST += %D%/browser.py %D%/page.py %D%/page_files.py
 
 # In deployments
 sanitized_tests += %D%/cloud.sh %D%/consensus.sh %D%/standalone.sh
+plain_tests += %D%/install_haproxy.sh
 system_tests += %D%/booted.sh
