@@ -133,8 +133,8 @@ static const struct step to_running[] = {
     { hooks_catch_up, IF_WAITING },
     { restore_end, ALWAYS },
     { renew_finish_rotation, IF_WAITING },
-    { note_working, IF_WAITING },
     { server_secrets_drop_revoked, IF_WAITING },
+    { note_working, IF_WAITING },
     { strays_remove, ALWAYS },
     { settle_unseen, IF_NOT_WAITING },
     { settle_running, IF_WAITING },
@@ -144,6 +144,7 @@ static const struct step to_running[] = {
 static const struct step to_stopped[] = {
     { switch_off_all, ALWAYS },
     { drop_restart, ALWAYS },
+    { server_secrets_drop_revoked, ALWAYS },
     { settle_stopped, ALWAYS },
     { NULL, 0 },
 };

@@ -54,6 +54,16 @@ with_gateway 0 '{tokens: [{name: field-app}]}'
 connect one
 [ "$MEMORIES_SERVER_TOKEN_FIELD_APP" != "$ann" ] || fail "a revoked token has come back"
 
+echo "a token is revoked while the deployment is stopped, too"
+ann=$MEMORIES_SERVER_TOKEN_FIELD_APP
+expect 0 memories stop one
+with_gateway 0 '{tokens: []}'
+with_gateway 0 '{tokens: [{name: field-app}]}'
+expect 0 memories start one
+connect one
+equal "$(token=$ann call GET /v1/memories/hail)" 401
+equal "$(token=$MEMORIES_SERVER_TOKEN_FIELD_APP call GET /v1/memories/hail)" 200
+
 echo "a backup stops nothing"
 pid_of() { pgrep -of "memories-server .*--deployment $MEMORIES_DEPLOYMENT"; }
 before=$(pid_of)
