@@ -60,13 +60,22 @@ static bool has_new_programs(const struct session *session, const struct update 
             (reasons[update->reason].has_new_config && config_changes_programs(session->record, design)));
 }
 
+/* For a design without new programs: whether the nodes may run others, from which it has to go back. */
+static bool has_former_programs(const struct session *session, const struct update *update, json_object *design)
+{
+    return pending_changes_programs(session->record) ||
+           (update->former_spec && config_changes_programs(session->record, design));
+}
+
 static int note_untried(const struct session *session, const struct update *update, json_object *design,
                         json_object *changes)
 {
     bool is_new = has_new_programs(session, update, design);
+    bool is_former = !is_new && has_former_programs(session, update, design);
     json_object *untried = json_object_new_object();
     return !untried || pending_put(changes, session->record, PENDING_UNTRIED, untried) ||
            (is_new && json_set_bool(untried, "new_programs", true)) ||
+           (is_former && json_set_bool(untried, "former_programs", true)) ||
            json_set_string(untried, "roll_back", wish_of(session, update)) ||
            json_set_string(untried, "failure", update->failure);
 }

@@ -105,11 +105,9 @@ int ship_server_update(struct session *session, memories_error **error)
 {
     json_object *record = session->record;
     json_object_put(STEAL(session->shipped));
-    if (!pending_get(record, PENDING_SERVER_ARRIVED))
-        return 0;
-    if (!is_shipped(record))
-        return session_set_pending(session, PENDING_SERVER_ARRIVED, NULL, error);
-    return json_get_bool(pending_get(record, PENDING_UNTRIED), "new_programs", false) ? bring(session, true, error) : 0;
+    /* A server that was removed in between counts too: its nodes start it again with the tokens that it had. */
+    bool is_replaced = is_shipped(record) && pending_get(record, PENDING_SERVER_ARRIVED);
+    return is_replaced && pending_changes_programs(record) ? bring(session, true, error) : 0;
 }
 
 int ship_server(struct session *session, memories_error **error)

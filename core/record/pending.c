@@ -60,6 +60,12 @@ bool pending_is_restoring(json_object *record, const char *phase)
     return present && !strcmp(present, phase);
 }
 
+bool pending_changes_programs(json_object *record)
+{
+    json_object *untried = pending_get(record, PENDING_UNTRIED);
+    return json_get_bool(untried, "new_programs", false) || json_get_bool(untried, "former_programs", false);
+}
+
 bool pending_restarts_nodes(json_object *record)
 {
     return json_get_array(pending_get(record, PENDING_RESTART), "nodes");

@@ -39,6 +39,8 @@ int pending_end_replacement(json_object *changes, json_object *record);
 
 /* Whether a restoration is in this phase. */
 bool pending_is_restoring(json_object *record, const char *phase);
+/* Whether the configuration that has not worked yet gives nodes other programs: new ones, or former ones again. */
+bool pending_changes_programs(json_object *record);
 /* Whether nodes take turns for a restart. */
 bool pending_restarts_nodes(json_object *record);
 

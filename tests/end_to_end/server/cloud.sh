@@ -51,9 +51,11 @@ connect one
 equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 200
 
 echo "an update that can't revoke a token fails; a start that reaches no receiver does not"
-nft -f - <<'END'
-table ip closed { chain out { type filter hook output priority 0; tcp dport 8437 reject with tcp reset; }; }
-END
+close_receiver() {
+    echo 'table ip closed { chain out { type filter hook output priority 0; tcp dport 8437 reject with tcp reset; }; }' |
+        nft -f -
+}
+close_receiver
 expect 0 memories start one
 contains "$err" "could not be brought to node1, which goes on with what it has"
 memories update one --set 'server.gateway.tokens=[]' --timeout 3 --no-rollback 2>err && fail "the update counts as done"
@@ -61,6 +63,25 @@ contains "$(cat err)" "waiting for the receiver of node1"
 nft delete table ip closed
 expect 0 memories resume one
 equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401
+
+echo "so does a roll-back"
+expect 0 memories update one --set 'server.gateway.tokens=[{name: agent}]'
+connect one
+close_receiver
+memories rollback one --timeout 3 2>err && fail "the roll-back counts as done"
+nft delete table ip closed
+expect 0 memories resume one
+equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401
+
+echo "a server that does not start is replaced by the one that did"
+echo 'no certificate' >site.pem
+"$cloud_program" update one --set server.gateway.certificate=secret:site --secret site=site.pem 2>err &
+updating=$!
+wait_until 120 grep -q 'start memories-server on node1' err
+kill "$updating"
+wait "$updating" && fail "the update counts as done"
+expect 0 memories rollback one --timeout 120
+recalls maize hail
 
 echo "another address, and another authority"
 former=$MEMORIES_SERVER_URL
