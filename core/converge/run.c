@@ -81,6 +81,7 @@ int session_converge(struct session *session, memories_error **error)
     int failed = session->topology->ops.topology.converge ? converge(session, false, &answer, error) : 0;
     if (failed && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY && failed != MEMORIES_NO_MEMORY)
         error_from_converge(error, failed != MEMORIES_TIMEOUT || !session_is_out_of_time(session));
+    session->has_server = json_get_bool(answer, "has_server", false);
     return failed ? failed : store_result(session, answer, error);
 }
 

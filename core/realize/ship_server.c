@@ -78,6 +78,19 @@ static int excuse(struct session *session, const char *node, memories_error *pro
     return 0;
 }
 
+static int note_arrival(struct session *session, memories_error **error)
+{
+    if (pending_get(session->record, PENDING_SERVER_ARRIVED))
+        return 0;
+    return session_set_pending(session, PENDING_SERVER_ARRIVED, json_object_new_boolean(true), error);
+}
+
+/* A server that was removed in between counts too: its nodes start it again with the tokens that it had. */
+static bool replaces_server(json_object *record)
+{
+    return is_shipped(record) && pending_get(record, PENDING_SERVER_ARRIVED) && pending_changes_programs(record);
+}
+
 static int bring(struct session *session, bool is_required, memories_error **error)
 {
     AUTO_PROGRAM struct program program = { 0 };
@@ -96,24 +109,22 @@ static int bring(struct session *session, bool is_required, memories_error **err
     }
     if (problem)
         return is_required ? error_move(error, problem) : excuse(session, session->id, problem, error);
-    if (!json_object_object_length(session->shipped) || pending_get(session->record, PENDING_SERVER_ARRIVED))
-        return 0;
-    return session_set_pending(session, PENDING_SERVER_ARRIVED, json_object_new_boolean(true), error);
+    return json_object_object_length(session->shipped) ? note_arrival(session, error) : 0;
 }
 
 int ship_server_update(struct session *session, memories_error **error)
 {
-    json_object *record = session->record;
     json_object_put(STEAL(session->shipped));
-    /* A server that was removed in between counts too: its nodes start it again with the tokens that it had. */
-    bool is_replaced = is_shipped(record) && pending_get(record, PENDING_SERVER_ARRIVED);
-    return is_replaced && pending_changes_programs(record) ? bring(session, true, error) : 0;
+    return replaces_server(session->record) ? bring(session, true, error) : 0;
 }
 
 int ship_server(struct session *session, memories_error **error)
 {
     if (!is_shipped(session->record) || session->shipped)
         return 0;
-    int failed = bring(session, false, error);
+    /* The record may not know of it: it was recovered, or the node went on when its sender was interrupted. */
+    int failed = session->has_server ? note_arrival(session, error) : 0;
+    if (!failed)
+        failed = bring(session, replaces_server(session->record), error);
     return failed || !json_object_object_length(session->shipped) ? failed : session_converge(session, error);
 }

@@ -40,6 +40,7 @@ struct session {
     json_object *bootstrapped;
     /* {node: true} of the nodes that have got the Memories Server in this run of the main path; NULL: not tried yet */
     json_object *shipped;
+    bool has_server;    /* when the topology last converged, a Memories Server answered on a node */
     enum reason reason; /* has to be set before the work begins */
     int64_t began_ms;
     int64_t timeout_ms;          /* the time limit of the whole call, counted from began_ms; 0: none */

@@ -54,8 +54,10 @@ int32_t servers_await(struct cluster *cluster, const char **waiting)
         if (server_is_awaited(cluster->request, servers.names[i], &servers.health[i]))
             *waiting =
                 cluster_keep(cluster, plugin_format(cluster->call, "waiting for %s", describe(cluster, &servers, i)));
-    for (size_t i = 0; !code && !*waiting && i < servers.count; i++)
+    for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
         server_log_lack(cluster->call, cluster->request, servers.names[i], &servers.health[i]);
+        cluster->has_server |= servers.health[i].state != SERVER_STAND_IN;
+    }
     return code;
 }
 

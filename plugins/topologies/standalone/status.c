@@ -169,6 +169,8 @@ int32_t standalone_converge(struct memories_call *call, const char *request)
     server_log_lack(call, probe.request, probe.name, &probe.server);
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_bool(document, "done", true) | add_patience(&probe, document);
+    if (probe.is_server && probe.server.state != SERVER_STAND_IN)
+        failed |= json_set_bool(document, "has_server", true);
     json_object *result = json_set_new_object(document, "result");
     failed |= json_set_string(result, "instance_id", json_get_string(probe.outputs, "instance_id"));
     failed |= json_set_string(result, "public_ip", json_get_string(probe.outputs, "public_ip"));

@@ -73,6 +73,21 @@ nft delete table ip closed
 expect 0 memories resume one
 equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401
 
+echo "and an update whose record does not know that the server has arrived"
+expect 0 memories update one --set 'server.gateway.tokens=[{name: agent}]'
+connect one
+python3 - "$MEMORIES_STATE_DIR/memories.db" <<'END' || fail "can't change the record"
+import sqlite3, sys
+with sqlite3.connect(sys.argv[1]) as store:
+    assert store.execute("UPDATE deployments SET membership = json_remove(membership, '$.server_arrived')"
+                         " WHERE json_extract(membership, '$.server_arrived')").rowcount == 1
+END
+close_receiver
+memories update one --set 'server.gateway.tokens=[]' --timeout 3 --no-rollback 2>err && fail "the update counts as done"
+nft delete table ip closed
+expect 0 memories resume one
+equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401
+
 echo "a server that does not start is replaced by the one that did"
 echo 'no certificate' >site.pem
 "$cloud_program" update one --set server.gateway.certificate=secret:site --secret site=site.pem 2>err &
