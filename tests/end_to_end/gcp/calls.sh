@@ -22,7 +22,7 @@ cloud_count swarmed5 "$test_dir/swarmed5.yaml" 15 2
 batches=$(cloud_look batches)
 cloud_count swarmed97 "$test_dir/swarmed97.yaml" 15 2
 equal "$(($(cloud_look batches) - batches))" 3 # instances, firewalls and subnets: one request deletes all of a kind
-cloud_count private "$test_dir/private.yaml" 11 3
+cloud_count private "$test_dir/private.yaml" 12 3
 config static3 consensus 'consensus: {algorithm: raft, min_nodes: 3}, network: {static_ips: true}'
 cloud_count static3 "$test_dir/static3.yaml" 18 3
 config watched standalone 'monitoring: {metrics: [memory_usage], alerts: [{type: cpu, threshold: 80, duration: 300, notify: [ops@example.com]}]},
