@@ -115,7 +115,9 @@ static int describe_end(const struct gateway *gateway, int status, struct proble
         return FAIL(problem, "%s was ended by signal %d", program, WTERMSIG(status));
     if (WEXITSTATUS(status) == EXIT_NOT_RUN)
         return FAIL(problem, "%s can't be run", program);
-    return FAIL(problem, "%s has ended with status %d, for the reason above; it has to be version 2.6 or later",
+    return FAIL(problem,
+                "%s has ended with status %d, for the reason above; if that is an unknown keyword, install version "
+                "2.6 or later",
                 program, WEXITSTATUS(status));
 }
 

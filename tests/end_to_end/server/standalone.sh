@@ -36,6 +36,10 @@ with_gateway 3 '{first_token: false}'
 contains "$err" "nobody could use the server"
 with_gateway 3 '{tokens: [{name: twice}, {name: twice}]}'
 contains "$err" "has the same name"
+with_gateway 3 '{tokens: [{name: Ann}]}'
+contains "$err" "small letters, digits and hyphens"
+with_gateway 3 '{certificate: site.pem}'
+contains "$err" "--secret NAME=FILE"
 
 echo "an update that fails revokes nothing"
 echo 'no certificate' >site.pem
