@@ -58,6 +58,7 @@ static int converge(struct session *session, bool releases_data, json_object **a
         (restart && json_set(request, "restart", json_ref(restart))) ||
         certificates_tell_authority(session->secrets, request) ||
         (session->shipped && json_set(request, "shipped", json_ref(session->shipped))) ||
+        (session->engine.held_nodes && json_set(request, "unchanged", json_ref(session->engine.held_nodes))) ||
         (watch_ms && json_set_int(request, "watch_ms", watch_ms)) ||
         (pending_is_restoring(session->record, "check") && json_set_bool(request, "restored", true)))
         return error_no_memory(error);

@@ -37,6 +37,21 @@ static bool units_are_done(const struct executor *executor)
     return true;
 }
 
+static int pass_gate(struct executor *executor)
+{
+    struct engine *engine = executor->engine;
+    AUTO_JSON json_object *held = json_object_new_object();
+    for (size_t i = 0; i < executor->count; i++) {
+        const char *node = executor->tasks[i].operation->node;
+        if (executor->tasks[i].held && node && json_set_bool(held, node, true))
+            return error_no_memory(&executor->error);
+    }
+    engine->held_nodes = held;
+    int failed = engine->gate(engine->user_data, &executor->error);
+    engine->held_nodes = NULL;
+    return failed;
+}
+
 /* Releases the next running nodes that are to be changed, when the deployment works again after the change of the nodes
  * before them. */
 static void release_units(struct executor *executor)
@@ -51,7 +66,7 @@ static void release_units(struct executor *executor)
     /* The gate blocks this thread, so that other operations under way would not be seen to end. */
     if (is_gated && (executor->running || executor_has_open_tasks(executor)))
         return;
-    if (is_gated && engine->gate && engine->gate(engine->user_data, &executor->error)) {
+    if (is_gated && engine->gate && pass_gate(executor)) {
         executor->failing = true;
         return;
     }

@@ -49,6 +49,9 @@ static const char *describe_lack(struct memories_call *call, json_object *reques
 
 bool server_is_awaited(json_object *request, const char *node, const struct server_health *health)
 {
+    /* It may get its server only when its turn comes. */
+    if (json_get(json_get_object(request, "unchanged"), node))
+        return false;
     bool takes_over = health->state == SERVER_STAND_IN && json_get(json_get_object(request, "shipped"), node);
     return takes_over || health->state == SERVER_WAITING;
 }

@@ -24,6 +24,13 @@ echo "a new member has the notes"
 expect 0 memories heal three --node node2
 all_recall maize hail
 
+echo "the servers leave a running cluster, and come to it, in turns"
+echo '{topology: consensus, provider: local, config: {}}' >bare.yaml
+expect 0 memories update three bare.yaml
+expect 0 memories update three three.yaml
+connect three
+all_recall maize hail
+
 echo "a restore takes them all back"
 expect 0 memories backup three three.backup
 remember frost 'Frost on the maize'
