@@ -1,9 +1,5 @@
 /*
- * pki.c - the certificate authority of a deployment, and its secrets
- *
- *     DIRECTORY/ca.crt ca.key client.crt client.key nodes/NAME.crt nodes/NAME.key groups/NAME.crt groups/NAME.key
- *
- * and those of rotation.c, revocation.c and tokens.c.
+ * pki.c - the certificate authority of a deployment, and what it signs
  *
  * Certificates are X.509v3 (RFC 5280) with EC P-256 keys. A node's certificate serves both sides of TLS: etcd's JSON
  * gateway dials its own port with it, and peers dial each other. Where nodes are clients of nobody, it is a server's
@@ -11,7 +7,6 @@
  */
 #include "core/pki/pki.h"
 
-#include <ctype.h>
 #include <openssl/bio.h>
 #include <openssl/crypto.h>
 #include <openssl/decoder.h>
@@ -19,7 +14,6 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,29 +27,14 @@
 #include "core/base/text.h"
 #include "core/pki/certificate.h"
 #include "core/pki/revocation.h"
-#include "core/pki/tokens.h"
+#include "core/pki/secrets.h"
 
 /* The authority has to outlive what it signs: it is renewed, with its key, before the remaining time is too short. */
 #define CA_DAYS 3650
 #define LEAF_DAYS 825
 /* Renewal begins a third of the lifetime before the end. One command in nine months is enough to avoid an outage. */
 #define LEAF_RENEWAL_DAYS 275
-#define PEM_MAX_BYTES 65536
 #define DAY_MS INT64_C(86400000)
-
-struct secret {
-    char *reference;
-    char *text;
-    size_t bytes;
-    struct secret *next;
-};
-
-struct secrets {
-    char *directory;
-    char *deployment;
-    pthread_mutex_t lock; /* guards `known` */
-    struct secret *known;
-};
 
 static void pair_clear(struct pair *pair)
 {
@@ -82,60 +61,6 @@ static int openssl_error(const char *doing, const char *whose, memories_error **
     if (code)
         error_cause(error, "%s", words);
     return MEMORIES_FAILED;
-}
-
-/* ---- Opening, closing ---- */
-
-struct secrets *secrets_open(const char *directory, const char *deployment, memories_error **error)
-{
-    struct secrets *secrets = calloc(1, sizeof *secrets);
-    if (secrets) {
-        pthread_mutex_init(&secrets->lock, NULL);
-        secrets->directory = strdup(directory);
-        secrets->deployment = strdup(deployment);
-        if (secrets->directory && secrets->deployment)
-            return secrets;
-    }
-    secrets_free(secrets);
-    error_no_memory(error);
-    return NULL;
-}
-
-/* Empties the cache of secrets_get. */
-static void forget(struct secrets *secrets)
-{
-    pthread_mutex_lock(&secrets->lock);
-    while (secrets->known) {
-        struct secret *secret = secrets->known;
-        secrets->known = secret->next;
-        OPENSSL_cleanse(secret->text, secret->bytes);
-        free(secret->text);
-        free(secret->reference);
-        free(secret);
-    }
-    pthread_mutex_unlock(&secrets->lock);
-}
-
-void secrets_free(struct secrets *secrets)
-{
-    if (!secrets)
-        return;
-    forget(secrets);
-    pthread_mutex_destroy(&secrets->lock);
-    free(secrets->deployment);
-    free(secrets->directory);
-    free(secrets);
-}
-
-const char *secrets_directory(const struct secrets *secrets)
-{
-    return secrets->directory;
-}
-
-int secrets_remove(struct secrets *secrets, memories_error **error)
-{
-    forget(secrets);
-    return directory_remove(secrets->directory, error);
 }
 
 /* ---- Files ---- */
@@ -301,15 +226,6 @@ static int obtain_pair(const struct secrets *secrets, const char *name, const st
 
 /* ---- Who gets one ---- */
 
-static bool is_node_name(const char *name)
-{
-    size_t length = strlen(name);
-    for (const char *at = name; *at; at++)
-        if (!isalnum((unsigned char)*at) && *at != '-' && *at != '_' && *at != '.')
-            return false;
-    return length > 0 && length < 64 && *name != '.' && *name != '-';
-}
-
 /* "DNS:node1,DNS:localhost,IP:10.0.0.1,IP:127.0.0.1" */
 static char *alternative_names(const char *name, const char *addresses)
 {
@@ -327,29 +243,12 @@ static char *alternative_names(const char *name, const char *addresses)
     return text_take(&text);
 }
 
-/* The kinds of holders beside CA and client, and their directories: "node/node1" is in nodes/. References call the pair
- * of a "server/" holder "node/" as well. */
-static const struct kind {
-    const char *prefix, *directory, *extended_usage;
-} kinds[] = { { "node/", "nodes", "serverAuth,clientAuth" },
-              { "server/", "nodes", "serverAuth" },
-              { "group/", "groups", "serverAuth" } };
-
-/* NULL: neither. */
-static const struct kind *kind_of(const char *holder)
-{
-    for (size_t i = 0; i < ARRAY_COUNT(kinds); i++)
-        if (!strncmp(holder, kinds[i].prefix, strlen(kinds[i].prefix)))
-            return &kinds[i];
-    return NULL;
-}
-
 static int obtain_holder(const struct secrets *secrets, const char *holder, const char *addresses,
                          const struct pair *ca, enum secrets_renewal renewal, memories_error **error)
 {
-    const struct kind *kind = kind_of(holder);
+    const struct holder_kind *kind = holder_kind_of(holder);
     const char *name = kind ? holder + strlen(kind->prefix) : holder;
-    if (!kind || !is_node_name(name))
+    if (!kind || !holder_is_name(name))
         return error_set(error, MEMORIES_INVALID, "\"%s\" can't be the name of a node", name);
     AUTO_FREE char *names = alternative_names(name, addresses);
     AUTO_FREE char *file = text_format("%s/%s", kind->directory, name);
@@ -451,26 +350,16 @@ static int obtain_all(const struct secrets *secrets, const char *const *holders,
     return failed;
 }
 
-static int make_directories(const struct secrets *secrets, memories_error **error)
-{
-    int failed = directory_make(secrets->directory, 0700, error);
-    for (size_t i = 0; !failed && i < ARRAY_COUNT(kinds); i++) {
-        AUTO_FREE char *path = text_format("%s/%s", secrets->directory, kinds[i].directory);
-        failed = path ? directory_make(path, 0700, error) : error_no_memory(error);
-    }
-    return failed;
-}
-
 int secrets_renew(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
                   enum secrets_renewal renewal, memories_error **error)
 {
     KEEP_OPENSSL_ERRORS;
-    int failed = make_directories(secrets, error);
+    int failed = secrets_make_directories(secrets, error);
     struct pair ca = { 0 };
     if (!failed)
         failed = obtain_all(secrets, holders, addresses, count, renewal, &ca, error);
     pair_clear(&ca);
-    forget(secrets); /* cached files may be renewed now */
+    secrets_forget(secrets); /* cached files may be renewed now */
     return failed;
 }
 
@@ -482,7 +371,7 @@ int secrets_renew_holder(struct secrets *secrets, const char *holder, const char
     int failed = ca.key && ca.certificate ? obtain_holder(secrets, holder, addresses, &ca, renewal, error)
                                           : no_authority(secrets, holder, error);
     pair_clear(&ca);
-    forget(secrets);
+    secrets_forget(secrets);
     return failed;
 }
 
@@ -501,7 +390,7 @@ int secrets_rotate(struct secrets *secrets, bool authority, memories_error **err
     if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && has_authority))
         return 0;
     enum rotation first = !authority ? ROTATION_KEYS : has_authority ? ROTATION_TRUST : ROTATION_AT_ONCE;
-    int failed = make_directories(secrets, error);
+    int failed = secrets_make_directories(secrets, error);
     if (!failed)
         failed = rotation_clear(secrets->directory, error);
     return failed ? failed : rotation_write(secrets->directory, first, error);
@@ -553,7 +442,7 @@ int secrets_prepare_revocations(struct secrets *secrets, memories_error **error)
     /* Without the authority's key the list stays as it is. */
     int failed = ca.key && ca.certificate ? revocation_prepare(secrets->directory, &ca, is_only, error) : 0;
     pair_clear(&ca);
-    forget(secrets);
+    secrets_forget(secrets);
     return failed;
 }
 
@@ -563,7 +452,7 @@ int secrets_revoke(struct secrets *secrets, const char *node, memories_error **e
     AUTO_FREE char *name = text_format("nodes/%s", node);
     if (!name)
         return error_no_memory(error);
-    X509 *certificate = is_node_name(node) ? read_certificate(secrets, name) : NULL;
+    X509 *certificate = holder_is_name(node) ? read_certificate(secrets, name) : NULL;
     if (!certificate)
         return 0;
     struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
@@ -571,7 +460,7 @@ int secrets_revoke(struct secrets *secrets, const char *node, memories_error **e
                                           : openssl_error("read the key", "ca", error);
     X509_free(certificate);
     pair_clear(&ca);
-    forget(secrets);
+    secrets_forget(secrets);
     return failed;
 }
 
@@ -581,81 +470,12 @@ int64_t secrets_revocations_number(const struct secrets *secrets)
     return revocation_number(secrets->directory);
 }
 
-/* ---- References ---- */
-
-/* "secret:node/node1/key" -> "nodes/node1.key"; NULL when it is none. */
-static char *file_of(const char *reference)
-{
-    static const struct {
-        const char *reference, *file;
-    } fixed[] = { { "secret:ca/certificate", "ca.crt" },
-                  { SECRET_REVOCATIONS, REVOCATION_FILE },
-                  { SECRET_DIGESTS, DIGESTS_FILE },
-                  { "secret:client/certificate", "client.crt" },
-                  { "secret:client/key", "client.key" } };
-    for (size_t i = 0; i < ARRAY_COUNT(fixed); i++)
-        if (!strcmp(reference, fixed[i].reference))
-            return strdup(fixed[i].file);
-    if (!strncmp(reference, SECRET_TOKEN, strlen(SECRET_TOKEN))) {
-        const char *token = reference + strlen(SECRET_TOKEN);
-        return is_node_name(token) ? text_format(TOKENS_DIRECTORY "/%s", token) : NULL;
-    }
-    static const char prefix[] = "secret:";
-    bool is_secret = !strncmp(reference, prefix, strlen(prefix));
-    const struct kind *kind = is_secret ? kind_of(reference + strlen(prefix)) : NULL;
-    if (!kind)
-        return NULL;
-    const char *begin = reference + strlen(prefix) + strlen(kind->prefix), *slash = strrchr(begin, '/');
-    if (!slash)
-        return NULL;
-    const char *suffix = !strcmp(slash, "/certificate") ? "crt" : !strcmp(slash, "/key") ? "key" : NULL;
-    AUTO_FREE char *name = strndup(begin, (size_t)(slash - begin));
-    return suffix && name && is_node_name(name) ? text_format("%s/%s.%s", kind->directory, name, suffix) : NULL;
-}
-
-json_object *secrets_client_files(const struct secrets *secrets)
-{
-    static const struct {
-        const char *key, *reference;
-    } files[] = { { "ca_certificate", "secret:ca/certificate" },
-                  { "client_certificate", "secret:client/certificate" },
-                  { "client_key", "secret:client/key" } };
-    AUTO_JSON json_object *found = json_object_new_object();
-    for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
-        AUTO_FREE char *file = file_of(files[i].reference);
-        AUTO_FREE char *path = file ? text_format("%s/%s", secrets->directory, file) : NULL;
-        if (!path || access(path, R_OK) || json_set_string(found, files[i].key, path))
-            return NULL;
-    }
-    return STEAL(found);
-}
-
-static struct secret *load(const struct secrets *secrets, const char *reference, memories_error **error)
-{
-    AUTO_FREE char *file = file_of(reference);
-    AUTO_FREE char *path = file ? text_format("%s/%s", secrets->directory, file) : NULL;
-    struct secret *secret = path ? calloc(1, sizeof *secret) : NULL;
-    if (!file) {
-        error_set(error, MEMORIES_NOT_FOUND, "there is no secret \"%s\"", reference);
-        return NULL;
-    }
-    if (secret) {
-        secret->reference = strdup(reference);
-        secret->text = secret->reference ? file_read(path, PEM_MAX_BYTES, &secret->bytes, error) : NULL;
-        if (secret->text)
-            return secret;
-        free(secret->reference);
-        free(secret);
-    }
-    error_no_memory(error); /* does nothing when there is an error already */
-    error_deployment_hint(error, "`memories resume %s` makes missing certificates again", secrets->deployment);
-    return NULL;
-}
+/* ---- Validity ---- */
 
 bool secrets_validity(const struct secrets *secrets, const char *reference, struct validity *validity)
 {
     KEEP_OPENSSL_ERRORS;
-    AUTO_FREE char *file = file_of(reference);
+    AUTO_FREE char *file = secrets_file_of(reference);
     char *suffix = file ? strstr(file, ".crt") : NULL;
     if (!suffix || strcmp(suffix, ".crt"))
         return false;
@@ -669,37 +489,4 @@ bool secrets_validity(const struct secrets *secrets, const char *reference, stru
                                        .is_revoked = revocation_has(secrets->directory, certificate) };
     X509_free(certificate);
     return certificate != NULL;
-}
-
-const char *secrets_get(struct secrets *secrets, const char *reference, size_t *bytes, memories_error **error)
-{
-    pthread_mutex_lock(&secrets->lock);
-    struct secret *secret = secrets->known;
-    while (secret && strcmp(secret->reference, reference) != 0)
-        secret = secret->next;
-    if (!secret) {
-        secret = load(secrets, reference, error);
-        if (secret) {
-            secret->next = secrets->known;
-            secrets->known = secret;
-        }
-    }
-    pthread_mutex_unlock(&secrets->lock);
-    if (secret && bytes)
-        *bytes = secret->bytes;
-    return secret ? secret->text : NULL;
-}
-
-int secrets_put(struct secrets *secrets, const char *reference, const char *text, memories_error **error)
-{
-    AUTO_FREE char *file = file_of(reference);
-    AUTO_FREE char *path = file ? text_format("%s/%s", secrets->directory, file) : NULL;
-    if (!file)
-        return error_set(error, MEMORIES_INVALID, "\"%s\" is not a reference to a secret", reference);
-    if (!path)
-        return error_no_memory(error);
-    int failed = make_directories(secrets, error);
-    if (failed || access(path, F_OK) == 0)
-        return failed;
-    return file_write(path, text, strlen(text), 0600, true, error);
 }
