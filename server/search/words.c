@@ -59,6 +59,7 @@ static const struct {
     { 0xAC00, 0xD7A3 },   /* Hangul */
     { 0xF900, 0xFAFF },   /* Han, for compatibility */
     { 0xFF66, 0xFF9F },   /* Katakana of half width */
+    { 0x1F300, 0x1FAFF }, /* emoji */
     { 0x20000, 0x3FFFF }, /* rare Han */
 };
 

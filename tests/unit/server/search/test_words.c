@@ -39,6 +39,7 @@ static const struct {
     { SPLIT_NOTE, "\u2764\uFE0Fgreat", "great|" },
     { SPLIT_NOTE, "पानी नहीं", "पानी|नहीं|" },
     { SPLIT_NOTE, "東京都", "東|東京|京|京都|都|" },
+    { SPLIT_NOTE, "🌽down", "🌽|down|" },
     { SPLIT_QUERY, "東京都、雨", "東京|京都|雨|" },
     { SPLIT_KEYWORDS, "用the pumps抽水", "用|pump|抽水|" },
 };
