@@ -10,7 +10,7 @@
 
 #include "server/store/select.h"
 
-#define NOTES_PER_ROW 1024 /* one row of the store's indexes is read for so many notes */
+#define NOTES_PER_ROW 256 /* one row of the store's indexes is read for so many notes */
 
 static int compare_slots(const void *left, const void *right)
 {
