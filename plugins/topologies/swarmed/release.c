@@ -455,6 +455,10 @@ static int32_t check_volumes(struct release *release)
         named[at] = true;
         code = lose_volume(release, swarm->nodes[at].name, volume);
     }
+    /* While its node is down, no task shows where the notes are. */
+    for (size_t at = 0; !code && server_is_planned(swarm->spec) && at < swarm->count; at++)
+        if (release->leaving[at] && !named[at] && !strcmp(swarm->nodes[at].name, SERVER_DATABASE_NODE))
+            code = lose_volume(release, SERVER_DATABASE_NODE, SERVER_DATABASE);
     return code;
 }
 
