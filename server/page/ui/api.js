@@ -55,6 +55,10 @@ export async function ask(method, path, { parameters = {}, body, headers = {} } 
     const answer = parse(text);
     if (response.ok && answer)
         return answer;
+    if (answer?.error?.code === "behind" && parameters.revision) {
+        written = 0; // a restored backup may never get there
+        return ask(method, path, { parameters: { ...parameters, revision: 0 }, body, headers });
+    }
     const message = answer?.error?.message ?? `the server answers with HTTP status ${response.status} and no reason`;
     throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z]* )/, letter => letter.toUpperCase()));
 }

@@ -323,6 +323,23 @@ class Page(unittest.TestCase):
         self.browser.click("#retry")
         self.expect_text(".note-text", "Changed by somebody else")
 
+    def test_search_goes_on_when_a_restore_has_undone_a_change(self):
+        self.expected_complaints = ["503"]
+        self.visit(NOTES)
+        # The server is behind the revision that it has acknowledged.
+        self.browser.value("""(real => void (window.fetch = async (url, options) => {
+            const response = await real(url, options);
+            if (options.method !== "POST" || url.pathname !== "/v1/memories")
+                return response;
+            return Response.json({ ...await response.json(), revision: 1e9 });
+        }))(window.fetch.bind(window))""")
+        self.browser.click("#add")
+        self.browser.value("$('#text').value = 'Undone'")
+        self.browser.click("#save")
+        self.browser.wait_for("!document.querySelector('dialog[open]')")
+        self.search("insurers")
+        self.expect_notes("hail")
+
     def test_thousands_come_in_parts(self):
         self.visit([{"id": f"{number:04}", "text": f"Tree {number} was measured", "tags": {"row": str(number // 50)},
                      "place": point(9 + number * 0.6180339 % 1 * 8, 46 + number * 0.4142135 % 1 * 5)}
