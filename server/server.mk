@@ -7,6 +7,7 @@ include server/http/http.mk
 include server/log/log.mk
 include server/notes/notes.mk
 include server/page/page.mk
+include server/relay/relay.mk
 include server/search/search.mk
 include server/store/store.mk
 # The assembler finds the files of base/embedded.h by -I.

@@ -4,6 +4,7 @@
 
 #include "server/http/request.h"
 #include "server/log/log.h"
+#include "server/relay/relay.h"
 #include "server/search/search.h"
 
 #define OPENAPI_MEDIA_TYPE "application/vnd.oai.openapi+json;version=3.0"
@@ -17,6 +18,7 @@ struct api {
     struct store *store;
     struct search *search;
     struct log *log;
+    struct relay *relay; /* NULL without a worker */
 };
 
 /* Each table ends with a route whose path is NULL. */

@@ -1,0 +1,36 @@
+/*
+ * relay.h - the server's way to its worker, which has the sources and the models
+ *
+ * Many threads may use it at once. Only a part of the server's requests may wait for the worker at one time, so that
+ * notes go on whatever it does: further ones get 503 `worker_busy`. A worker that does not answer is 503 `worker_away`.
+ */
+#ifndef SERVER_RELAY_RELAY_H
+#define SERVER_RELAY_RELAY_H
+
+#include "server/http/request.h"
+
+struct relay;
+
+/* `address` is as client_open takes it. It connects only when it is used. */
+int relay_open(const char *address, const char *token, struct relay **relay, struct problem *problem);
+/* Ends all calls, and those to come. Each takes NULL. */
+void relay_interrupt(struct relay *relay);
+void relay_close(struct relay *relay);
+
+struct errand {
+    const char *path;          /* with its query, escaped */
+    const struct buffer *body; /* JSON; NULL for GET */
+    int64_t timeout_ms;        /* for the whole answer; in relay_pass for its head, and for each further piece */
+};
+
+/* Adds the worker's whole answer to the buffer. A status other than 200 becomes the problem, in the worker's words. */
+int relay_ask(struct relay *relay, const struct errand *errand, struct buffer *answer, struct problem *problem);
+
+/* Makes the worker's answer that of the request: its status, type, Retry-After and body, each piece as it comes. The
+ * worker's links begin with the request's base URL. */
+int relay_pass(struct relay *relay, const struct errand *errand, struct request *request);
+
+/* Adds the request's path and query for an errand, without `space`. */
+void relay_add_target(struct buffer *path, const struct request *request);
+
+#endif

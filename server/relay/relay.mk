@@ -1,0 +1,1 @@
+server_sources += %D%/relay.h

@@ -1,0 +1,1 @@
+worker_gdal_sources += %D%/raster.h

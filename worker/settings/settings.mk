@@ -1,0 +1,1 @@
+worker_sources += %D%/settings.h %D%/source_kind.h
