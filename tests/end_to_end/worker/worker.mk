@@ -3,6 +3,7 @@
 # The guard, and rasters
 
 # Catalogues
+EXTRA_DIST += %D%/catalogue.py
 
 # Vector sources
 
