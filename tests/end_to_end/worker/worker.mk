@@ -8,6 +8,7 @@ EXTRA_DIST += %D%/catalogue.py
 # Vector sources
 
 # Models
+EXTRA_DIST += %D%/endpoint.py
 
 # Vectors for notes
 
