@@ -16,6 +16,8 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/cloud_init/service.h \
 	plugins/common/doctor.c \
 	plugins/common/doctor.h \
+	plugins/common/header.c \
+	plugins/common/header.h \
 	plugins/common/http.c \
 	plugins/common/http.h \
 	plugins/common/json.h \
@@ -38,7 +40,10 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/tar.c \
 	plugins/common/tar.h \
 	plugins/common/text.c \
-	plugins/common/text.h
+	plugins/common/text.h \
+	plugins/common/worker.h \
+	plugins/common/worker_node.c \
+	plugins/common/worker_plan.c
 nodist_plugins_common_libcommon_la_SOURCES = common/memories_server.py.c
 plugins_common_libcommon_la_CFLAGS = $(plugin_cflags)
 plugin_libs = plugins/common/libcommon.la $(JSON_C_LIBS)

@@ -20,11 +20,17 @@ struct server_plan {
 /* Checks config.server, which may be missing, and names in the spec the tokens that the core is to make. With
  * `has_replicas` there is also the token "replica", whose value is "secret:token/replica". */
 int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_replicas);
+/* The same for server_add_to_node. */
+int32_t server_plan_read_for_nodes(struct server_plan *plan, struct spec *spec);
+
+/* Whether only the deployment's own programs use the token of this name. */
+bool server_token_is_internal(const char *name);
 
 /* Adds to a command --gateway and those of its options that name no file. */
 void server_add_gateway_options(const struct server_plan *plan, json_object *command);
 
-/* Adds the server to a node's bootstrap as a service of its own. Returns the array that takes further arguments. */
+/* Adds the server to a node's bootstrap as a service of its own, with its worker if one is wanted. Returns the array
+ * that takes further arguments. */
 json_object *server_add_to_node(const struct server_plan *plan, json_object *bootstrap, const char *role);
 /* Adds only the service, with /healthz and /v1/info. */
 void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role);
@@ -44,13 +50,14 @@ enum server_state {
 struct server_health {
     enum server_state state;
     const char *reason; /* NULL if it is ready; otherwise when memory has run out */
+    const char *worker; /* why its worker does not answer; NULL if it does, or there is none */
 };
 
 /* Judges the answer to GET /healthz. */
 struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response);
 
-/* For `converge`: whether the server of this node has to be waited for. */
-bool server_is_awaited(json_object *request, const char *node, const struct server_health *health);
+/* For `converge`: why the server of this node has to be waited for; NULL if it need not. */
+const char *server_awaited(json_object *request, const char *node, const struct server_health *health);
 /* For its last answer: logs as a warning what the server says that it lacks. */
 void server_log_lack(struct memories_call *call, json_object *request, const char *node,
                      const struct server_health *health);

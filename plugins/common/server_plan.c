@@ -5,6 +5,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/server.h"
+#include "plugins/common/worker.h"
 
 #define SERVICE "memories-server"
 #define PLACE "%c/server/"
@@ -16,13 +17,12 @@ static json_object *gateway_of(const struct spec *spec)
     return json_get_object(json_get_object(spec->config, "server"), "gateway");
 }
 
-static void add_words(struct spec *spec, json_object *array, const char *const *words)
-{
-    for (; *words; words++)
-        spec->failed |= json_add_string(array, *words);
-}
-
 /* ---- Tokens ---- */
+
+bool server_token_is_internal(const char *name)
+{
+    return !strcmp(name, REPLICA_TOKEN) || !strcmp(name, WORKER_NAME) || !strcmp(name, MODEL_TOKEN_NAME);
+}
 
 /* sha256: NULL for a token that the core makes. */
 static void grant(struct server_plan *plan, const char *name, const char *right, const char *space, const char *sha256)
@@ -44,7 +44,7 @@ static int32_t check_token(struct memories_call *call, json_object *tokens, size
     if (!name && !sha256)
         return plugin_fail(call, MEMORIES_INVALID, where, "give it a name, and memories makes the token",
                            "expected name or sha256, found neither");
-    if (name && (!strcmp(name, FIRST_TOKEN) || !strcmp(name, REPLICA_TOKEN)))
+    if (name && (!strcmp(name, FIRST_TOKEN) || server_token_is_internal(name)))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another name",
                            "\"%s\" is the name of a token that memories makes itself", name);
     for (size_t i = 0; i < index; i++) {
@@ -94,7 +94,14 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
         grant(plan, FIRST_TOKEN, "write", "*", NULL);
     if (has_replicas)
         grant(plan, REPLICA_TOKEN, "replicate", "*", NULL);
-    return read_tokens(plan, tokens);
+    int32_t code = read_tokens(plan, tokens);
+    return code ? code : worker_plan_read(spec);
+}
+
+int32_t server_plan_read_for_nodes(struct server_plan *plan, struct spec *spec)
+{
+    int32_t code = server_plan_read(plan, spec, false);
+    return code ? code : worker_check_for_nodes(spec);
 }
 
 /* ---- Commands ---- */
@@ -121,10 +128,9 @@ void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role
     spec->failed |= json_add_string(json_set_new_array(package, "commands"), SERVICE);
     json_object *service = json_add_new_object(json_ensure_array(bootstrap, "services"));
     spec->failed |= json_set_string(service, "name", SERVICE);
-    add_words(spec, json_set_new_array(service, "command"),
-              (const char *const[]){ SERVICE, "--listen", "%a", "--port", MEMORIES_STRINGIFY(SERVER_PORT),
-                                     "--deployment", spec->deployment, "--node", "%n", "--role", role, "--data", "%d",
-                                     NULL });
+    SPEC_ADD_WORDS(spec, json_set_new_array(service, "command"), SERVICE, "--listen", "%a", "--port",
+                   MEMORIES_STRINGIFY(SERVER_PORT), "--deployment", spec->deployment, "--node", "%n", "--role", role,
+                   "--data", "%d");
     spec->failed |= json_set_string(service, "restart", "always");
     spec_set_user(spec, service, NULL);
 }
@@ -153,7 +159,9 @@ json_object *server_add_to_node(const struct server_plan *plan, json_object *boo
         spec->failed |= json_set_string(file, "path", files[i].path);
         spec->failed |= json_set_string(file, files[i].member, files[i].value);
         spec->failed |= json_set_string(file, "mode", "0600");
-        add_words(spec, arguments, (const char *const[]){ files[i].option, files[i].path, NULL });
+        SPEC_ADD_WORDS(spec, arguments, files[i].option, files[i].path);
     }
+    if (worker_is_wanted(spec))
+        worker_add_to_node(spec, bootstrap);
     return arguments;
 }

@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "plugins/common/header.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/server.h"
@@ -19,18 +20,17 @@ static const char *after(const char *text, const char *prefix)
 
 struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response)
 {
-    const char *said = NULL, *reason;
     if (response->status < 200 || response->status > 299)
-        return (struct server_health){ SERVER_WAITING, http_problem(call, response) };
-    for (const char *const *header = response->headers; !said && header && *header; header++)
-        said = after(*header, "memories-notes: ");
-    if (!said)
-        return (struct server_health){ SERVER_STAND_IN, "the server has not arrived" };
-    if ((reason = after(said, "missing: ")))
-        return (struct server_health){ SERVER_MISSING, reason };
-    if ((reason = after(said, "waiting: ")))
-        return (struct server_health){ SERVER_WAITING, reason };
-    return (struct server_health){ SERVER_READY, NULL };
+        return (struct server_health){ .state = SERVER_WAITING, .reason = http_problem(call, response) };
+    const char *notes = header_find(response, "memories-notes"), *worker = header_find(response, "memories-worker");
+    const char *reason;
+    if (!notes)
+        return (struct server_health){ .state = SERVER_STAND_IN, .reason = "the server has not arrived" };
+    if ((reason = after(notes, "missing: ")))
+        return (struct server_health){ .state = SERVER_MISSING, .reason = reason };
+    if ((reason = after(notes, "waiting: ")))
+        return (struct server_health){ .state = SERVER_WAITING, .reason = reason };
+    return (struct server_health){ .state = SERVER_READY, .worker = worker ? after(worker, "waiting: ") : NULL };
 }
 
 static const char *describe_lack(struct memories_call *call, json_object *request, const char *node,
@@ -47,13 +47,18 @@ static const char *describe_lack(struct memories_call *call, json_object *reques
         health->reason, id);
 }
 
-bool server_is_awaited(json_object *request, const char *node, const struct server_health *health)
+const char *server_awaited(json_object *request, const char *node, const struct server_health *health)
 {
+    json_object *unchanged = json_get_object(request, "unchanged");
     /* It may get its server only when its turn comes. */
-    if (json_get(json_get_object(request, "unchanged"), node))
-        return false;
-    bool takes_over = health->state == SERVER_STAND_IN && json_get(json_get_object(request, "shipped"), node);
-    return takes_over || health->state == SERVER_WAITING;
+    if (json_get(unchanged, node))
+        return NULL;
+    if (health->state == SERVER_STAND_IN && json_get(json_get_object(request, "shipped"), node))
+        return "the server is about to start";
+    if (health->state == SERVER_WAITING)
+        return health->reason ? health->reason : "no answer";
+    /* Workers are shipped after the last turn. */
+    return unchanged ? NULL : health->worker;
 }
 
 /* Why a server has not arrived is the core's to tell. */
@@ -93,7 +98,7 @@ int server_add_environment(struct memories_call *call, json_object *spec, const 
     for (size_t i = 0; !failed && i < json_count(tokens); i++) {
         const char *name = json_object_get_string(json_at(tokens, i));
         const char *variable = variable_of(call, name), *reference = plugin_format(call, "secret:token/%s", name);
-        if (strcmp(name, "replica"))
+        if (!server_token_is_internal(name))
             failed = !variable || !reference || json_set_string(environment, variable, reference);
     }
     return failed;

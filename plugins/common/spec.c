@@ -99,6 +99,12 @@ int64_t spec_revision(struct spec *spec, int64_t latest)
     return revision;
 }
 
+void spec_add_words(struct spec *spec, json_object *array, const char *const *words, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        spec->failed |= json_add_string(array, words[i]);
+}
+
 void spec_warn(struct spec *spec, const char *format, ...)
 {
     char text[512];

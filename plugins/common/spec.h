@@ -72,6 +72,12 @@ void spec_require_isolation(struct spec *spec);
  * the nodes have. It is noted in the spec. */
 int64_t spec_revision(struct spec *spec, int64_t latest);
 
+/* Adds texts to an array. One that is NULL counts as a failed allocation. */
+void spec_add_words(struct spec *spec, json_object *array, const char *const *words, size_t count);
+#define SPEC_ADD_WORDS(spec, array, ...)                              \
+    spec_add_words(spec, array, (const char *const[]){ __VA_ARGS__ }, \
+                   sizeof(const char *const[]){ __VA_ARGS__ } / sizeof(const char *))
+
 /* A line that deploy and validate print. */
 void spec_warn(struct spec *spec, const char *format, ...) PRINTF_LIKE(2, 3);
 

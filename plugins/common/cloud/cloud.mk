@@ -11,8 +11,6 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/api/client.h \
 	plugins/common/cloud/api/digest.c \
 	plugins/common/cloud/api/digest.h \
-	plugins/common/cloud/api/header.c \
-	plugins/common/cloud/api/header.h \
 	plugins/common/cloud/api/reason.c \
 	plugins/common/cloud/api/reason.h \
 	plugins/common/cloud/api/rest.c \

@@ -149,6 +149,7 @@ struct missing {
     json_object *checked; /* programs looked for, true: found */
     char *search_path;
     const char *path; /* the first program that the configuration names by its path and that can't be executed */
+    const char *hint; /* of a package that is missing; or NULL */
     char programs[512];
     char packages[512];
 };
@@ -177,7 +178,9 @@ static void check_packages(struct missing *missing, json_object *bootstrap)
             bool is_news = !json_get(missing->checked, program);
             is_missing |= !is_installed(missing, program) && is_news;
         }
-        if (is_missing && name)
+        if (is_missing && json_get(json_at(packages, i), "hint"))
+            missing->hint = json_get_string(json_at(packages, i), "hint");
+        else if (is_missing && name)
             add_word(missing->packages, sizeof missing->packages, " ", name);
     }
 }
@@ -246,6 +249,8 @@ static int32_t check_programs(struct preparation *preparation)
     problem_cause(&preparation->problem, "looked for in %s", search_path);
     if (missing.packages[0])
         problem_hint(&preparation->problem, "install what is missing: apt-get install %s", missing.packages);
+    else if (missing.hint)
+        problem_hint(&preparation->problem, "%s", missing.hint);
     else
         problem_hint(&preparation->problem, "install it, or name it by its whole path");
     return preparation->problem.code;

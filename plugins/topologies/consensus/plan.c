@@ -484,7 +484,7 @@ int32_t consensus_plan(struct memories_call *call, const char *request)
     if (!code)
         code = check(&wish);
     if (!code && wish.has_server)
-        code = server_plan_read(&wish.server, &spec, false);
+        code = server_plan_read_for_nodes(&wish.server, &spec);
     if (!code)
         code = add_network(&wish);
     if (code)

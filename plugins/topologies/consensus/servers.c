@@ -38,10 +38,10 @@ static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
     return code;
 }
 
-static const char *describe(struct cluster *cluster, const struct servers *servers, size_t index)
+static const char *describe(struct cluster *cluster, const char *node, const char *reason)
 {
-    return cluster_keep(cluster, plugin_format(cluster->call, "the server on %s: %s", servers->names[index],
-                                               cluster_keep(cluster, servers->health[index].reason)));
+    return cluster_keep(cluster,
+                        plugin_format(cluster->call, "the server on %s: %s", node, cluster_keep(cluster, reason)));
 }
 
 int32_t servers_await(struct cluster *cluster, const char **waiting)
@@ -50,10 +50,12 @@ int32_t servers_await(struct cluster *cluster, const char **waiting)
     if (!server_is_planned(json_get(cluster->request, "spec")))
         return MEMORIES_OK;
     int32_t code = ask_servers(cluster, &servers);
-    for (size_t i = 0; !code && !*waiting && i < servers.count; i++)
-        if (server_is_awaited(cluster->request, servers.names[i], &servers.health[i]))
+    for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
+        const char *name = servers.names[i], *reason = server_awaited(cluster->request, name, &servers.health[i]);
+        if (reason)
             *waiting =
-                cluster_keep(cluster, plugin_format(cluster->call, "waiting for %s", describe(cluster, &servers, i)));
+                cluster_keep(cluster, plugin_format(cluster->call, "waiting for %s", describe(cluster, name, reason)));
+    }
     for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
         server_log_lack(cluster->call, cluster->request, servers.names[i], &servers.health[i]);
         cluster->has_server |= servers.health[i].state != SERVER_STAND_IN;
@@ -77,7 +79,9 @@ int32_t servers_report(struct cluster *cluster, json_object *document, const cha
         if (!ready && servers.health[i].state == SERVER_READY)
             ready = servers.authorities[i];
         if (!*problem && servers.health[i].state == SERVER_WAITING)
-            *problem = describe(cluster, &servers, i);
+            *problem = describe(cluster, servers.names[i], servers.health[i].reason);
+        if (!*problem && servers.health[i].worker)
+            *problem = describe(cluster, servers.names[i], servers.health[i].worker);
         failed |= server_add_warning(cluster->call, cluster->request, servers.names[i], &servers.health[i], document);
     }
     failed |= server_add_environment(cluster->call, spec, ready ? ready : first, document);

@@ -97,7 +97,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         wish->health_path = "/healthz";
         wish->health_port = SERVER_PORT;
         wish->keeps_notes = spec_revision(spec, REVISION_WITH_NOTES) >= REVISION_WITH_NOTES;
-        int32_t code = wish->keeps_notes ? server_plan_read(&wish->server, spec, false) : MEMORIES_OK;
+        int32_t code = wish->keeps_notes ? server_plan_read_for_nodes(&wish->server, spec) : MEMORIES_OK;
         return code ? code : add_port(wish, SERVER_PORT);
     }
     if (json_get(spec->config, "server"))

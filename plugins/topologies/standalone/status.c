@@ -162,8 +162,8 @@ int32_t standalone_converge(struct memories_call *call, const char *request)
     int32_t code = probe_node(&probe, call, request);
     if (code)
         return code;
-    if (!probe.problem && probe.is_server && server_is_awaited(probe.request, probe.name, &probe.server))
-        probe.problem = "the server is about to start";
+    if (!probe.problem && probe.is_server)
+        probe.problem = server_awaited(probe.request, probe.name, &probe.server);
     if (probe.problem)
         return wait_on(&probe);
     server_log_lack(call, probe.request, probe.name, &probe.server);
@@ -198,6 +198,8 @@ int32_t standalone_status(struct memories_call *call, const char *request)
     int32_t code = probe_node(&probe, call, request);
     if (code)
         return code;
+    if (!probe.problem)
+        probe.problem = probe.server.worker;
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_string(document, "status", judge(&probe));
     failed |= json_set_string(document, "message", probe.problem ? probe.problem : "the workload runs");

@@ -41,7 +41,7 @@ static int32_t ask_ports(struct swarm *swarm, const struct container *tasks, siz
 static struct server_health judge_probe(struct swarm *swarm, const struct container_run *run)
 {
     if (run->problem)
-        return (struct server_health){ SERVER_WAITING, run->problem };
+        return (struct server_health){ .state = SERVER_WAITING, .reason = run->problem };
     const char *const headers[] = { swarm_keep(swarm, plugin_format(swarm->call, "memories-notes: %s", run->output)),
                                     NULL };
     return server_judge(swarm->call, &(struct memories_http_response){ .status = 200, .headers = headers });

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/header.h"
+#include "plugins/common/header.h"
 #include "plugins/common/json.h"
 
 #define TIMEOUT_MS 60000

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/header.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
+#include "plugins/common/header.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"

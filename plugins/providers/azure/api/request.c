@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/header.h"
+#include "plugins/common/header.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/api/failure.h"

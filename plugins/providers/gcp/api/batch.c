@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cloud/api/header.h"
+#include "plugins/common/header.h"
 #include "plugins/common/text.h"
 
 #define BATCH_LEAST 2

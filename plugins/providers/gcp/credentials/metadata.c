@@ -4,7 +4,7 @@
 #include <strings.h>
 
 #include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/header.h"
+#include "plugins/common/header.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/sources.h"

@@ -6,8 +6,8 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/cloud/api/header.h"
 #include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/header.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/api/failure.h"

@@ -1,6 +1,6 @@
 /* header.h - the headers of a response */
-#ifndef PLUGINS_COMMON_CLOUD_HEADER_H
-#define PLUGINS_COMMON_CLOUD_HEADER_H
+#ifndef PLUGINS_COMMON_HEADER_H
+#define PLUGINS_COMMON_HEADER_H
 
 #include <stdint.h>
 

@@ -1,5 +1,5 @@
 /* header.c - the headers of a response, see header.h */
-#include "plugins/common/cloud/api/header.h"
+#include "plugins/common/header.h"
 
 #include <stdlib.h>
 #include <string.h>

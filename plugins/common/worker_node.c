@@ -1,0 +1,164 @@
+/* worker_node.c - the worker and the local models as services of a node, see worker.h */
+#include <inttypes.h>
+#include <string.h>
+
+#include "plugins/common/json.h"
+#include "plugins/common/worker.h"
+
+#define PLACE "%c/worker/"
+#define SERVER_TOKEN_PATH "%c/server/worker-token"
+#define PROGRAM_HINT \
+    "give the model program: DIRECTORY, with a release of llama.cpp or its environment from conda-forge"
+#define SYSTEM_PATH "/usr/local/bin:/usr/bin:/bin"
+
+/* What is being added to one bootstrap. */
+struct addition {
+    struct spec *spec;
+    json_object *bootstrap;
+    json_object *services, *files, *trees; /* of "worker" in its "memories_server" */
+    const char *address;
+    struct worker_places places;
+};
+
+static bool is_on_this_machine(const struct spec *spec)
+{
+    return json_get_bool(spec->request, "on_this_machine", false);
+}
+
+int32_t worker_check_for_nodes(struct spec *spec)
+{
+    json_object *models = worker_models(spec);
+    for (size_t i = 0; i < json_count(models); i++) {
+        json_object *model = json_at(models, i);
+        const char *where = plugin_format(spec->call, "config.server.models[%zu]", i);
+        if (json_get(model, "image"))
+            return plugin_fail(spec->call, MEMORIES_INVALID, where, "give program or package in its place",
+                               "only a swarm runs a model's image");
+        if (json_get(model, "program") && json_get(model, "package"))
+            return plugin_fail(spec->call, MEMORIES_INVALID, where, "leave one out",
+                               "expected either program or package, found both");
+        bool has_program = json_get(model, "program") || json_get(model, "package") || is_on_this_machine(spec);
+        if (json_get(model, "file") && !has_program)
+            return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                               PROGRAM_HINT ", or package: NAME if the nodes' distribution has one",
+                               "the model's file is run by " MODEL_PROGRAM ", and nothing says where the nodes get it");
+    }
+    return MEMORIES_OK;
+}
+
+static void add_file(struct spec *spec, json_object *files, const char *path, const char *member, const char *value)
+{
+    json_object *file = json_add_new_object(files);
+    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, member, value) |
+                    json_set_string(file, "mode", "0600");
+}
+
+/* Returns the place of the bundle on the node. */
+static const char *add_tree(struct addition *addition, const char *reference)
+{
+    SPEC_ADD_WORDS(addition->spec, addition->trees, reference);
+    return worker_bundle_path(addition->spec, &addition->places, reference);
+}
+
+static json_object *add_service(struct addition *addition, const char *name, const char *program)
+{
+    struct spec *spec = addition->spec;
+    json_object *service = json_add_new_object(addition->services);
+    spec->failed |= json_set_string(service, "name", name) | json_set_string(service, "restart", "always");
+    SPEC_ADD_WORDS(spec, json_set_new_array(service, "command"), program);
+    spec_set_user(spec, service, NULL);
+    return service;
+}
+
+/* given: NULL for the program that this machine has. */
+static void add_package(struct addition *addition, const char *given)
+{
+    const char *name = given ? given : "llama.cpp";
+    json_object *packages = json_get_array(addition->bootstrap, "packages");
+    for (size_t i = 0; i < json_count(packages); i++)
+        if (!strcmp(json_get_string(json_at(packages, i), "name"), name))
+            return;
+    json_object *package = json_add_new_object(packages);
+    addition->spec->failed |= json_set_string(package, "name", name);
+    if (!given)
+        addition->spec->failed |=
+            json_set_string(package, "hint", "put " MODEL_PROGRAM " into the PATH, or " PROGRAM_HINT);
+    SPEC_ADD_WORDS(addition->spec, json_set_new_array(package, "commands"), MODEL_PROGRAM);
+}
+
+static void add_model(struct addition *addition, json_object *model, size_t index)
+{
+    struct spec *spec = addition->spec;
+    const char *program = json_get_string(model, "program"), *package = json_get_string(model, "package");
+    int port = WORKER_PORT + 1 + (int)index;
+    json_object *service = add_service(addition, worker_model_service(spec, model), MODEL_PROGRAM);
+    json_object *command = json_get(service, "command");
+    SPEC_ADD_WORDS(spec, command, "--host", addition->address, "--port", plugin_format(spec->call, "%d", port));
+    worker_add_model_arguments(spec, &addition->places, model, command);
+    add_tree(addition, json_get_string(model, "file"));
+    addition->places.model_urls[index] = plugin_format(spec->call, "http://%s:%d/v1", addition->address, port);
+    spec->failed |= !addition->places.model_urls[index];
+    if (!program) {
+        add_package(addition, package);
+        return;
+    }
+    const char *tree = add_tree(addition, program);
+    const char *path = tree ? plugin_format(spec->call, "%s/bin:%s:" SYSTEM_PATH, tree, tree) : NULL;
+    spec->failed |= !path || json_set_string(json_set_new_object(service, "environment"), "PATH", path);
+}
+
+/* A changed file restarts the services that name it, or all if none does. So the worker's variables name its keys. */
+static void add_keys(struct addition *addition, json_object *worker)
+{
+    struct spec *spec = addition->spec;
+    json_object *models = worker_models(spec);
+    for (size_t i = 0; i < json_count(models); i++) {
+        const char *path = worker_key_path(spec, &addition->places, json_at(models, i));
+        const char *variable = plugin_format(spec->call, "MEMORIES_KEY_FILE_%zu", i);
+        if (!path)
+            continue;
+        add_file(spec, addition->files, path, "content", worker_key(spec, &addition->places, json_at(models, i)));
+        spec->failed |= !variable || json_set_string(json_ensure_object(worker, "environment"), variable, path);
+    }
+}
+
+static void add_worker(struct addition *addition)
+{
+    struct spec *spec = addition->spec;
+    json_object *sources = worker_sources(spec), *worker = add_service(addition, WORKER_NAME, WORKER_NAME);
+    SPEC_ADD_WORDS(spec, json_get(worker, "command"), "--listen", addition->address, "--port",
+                   MEMORIES_STRINGIFY(WORKER_PORT), "--settings", PLACE "settings.json", "--token", PLACE "token",
+                   "--memory-mib", plugin_format(spec->call, "%" PRId64, worker_memory_mib(spec)));
+    if (is_on_this_machine(spec))
+        SPEC_ADD_WORDS(spec, json_get(worker, "command"), "--plain");
+    for (size_t i = 0; i < json_count(sources); i++)
+        if (json_get(json_at(sources, i), "path"))
+            add_tree(addition, json_get_string(json_at(sources, i), "path"));
+    add_file(spec, addition->files, PLACE "settings.json", "content", worker_settings(spec, &addition->places));
+    add_file(spec, addition->files, PLACE "token", "content", WORKER_TOKEN);
+    add_keys(addition, worker);
+}
+
+void worker_add_to_node(struct spec *spec, json_object *bootstrap)
+{
+    json_object *server = json_get(bootstrap, "memories_server"), *worker = json_set_new_object(server, "worker");
+    json_object *models = worker_models(spec);
+    struct addition addition = {
+        .spec = spec,
+        .bootstrap = bootstrap,
+        .services = json_set_new_array(worker, "services"),
+        .files = json_set_new_array(worker, "files"),
+        .trees = json_set_new_array(worker, "trees"),
+        /* Nodes on this machine may share one loopback. */
+        .address = is_on_this_machine(spec) ? "%a" : "127.0.0.1",
+        .places = { .bundles = "%c/shipping/trees/", .keys = PLACE "keys/", .has_specifiers = true },
+    };
+    for (size_t i = 0; i < json_count(models); i++)
+        if (json_get(json_at(models, i), "file"))
+            add_model(&addition, json_at(models, i), i);
+    add_worker(&addition);
+    SPEC_ADD_WORDS(spec, json_get(server, "arguments"), "--worker",
+                   plugin_format(spec->call, "%s:%d", addition.address, WORKER_PORT), "--worker-token",
+                   SERVER_TOKEN_PATH);
+    add_file(spec, json_get(server, "files"), SERVER_TOKEN_PATH, "secret", WORKER_TOKEN);
+}
