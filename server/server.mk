@@ -2,11 +2,13 @@
 server_sources =
 include server/api/api.mk
 include server/base/base.mk
+include server/client/client.mk
 include server/gateway/gateway.mk
 include server/http/http.mk
 include server/log/log.mk
 include server/notes/notes.mk
 include server/page/page.mk
+include server/program/program.mk
 include server/relay/relay.mk
 include server/search/search.mk
 include server/store/store.mk

@@ -2,7 +2,7 @@
 #ifndef SERVER_API_API_H
 #define SERVER_API_API_H
 
-#include "server/http/request.h"
+#include "server/http/parameters.h"
 #include "server/log/log.h"
 #include "server/relay/relay.h"
 #include "server/search/search.h"
@@ -31,25 +31,7 @@ extern const struct route mcp_routes[];      /* mcp.c */
 extern const struct route openapi_routes[];  /* openapi.c */
 extern const struct route page_routes[];     /* server/page/page.c: /ui */
 
-/* ---- parameters.c ---- */
-
-/* Refuses parameters that come twice, or are not among `known`, whose last one is NULL. NULL: there are none. */
-int api_check_parameters(struct request *request, const char *const *known);
-
-/* A parameter that is a whole number; one that is too large is INT64_MAX. Without it the number stays as it is. */
-int api_read_number(struct request *request, const char *name, int64_t least, int64_t *number);
-
-/* Comes before each read: log_catch_up with the parameter `revision`. */
+/* revision.c: comes before each read. It is log_catch_up with the parameter `revision`. */
 int api_catch_up(struct request *request);
-
-/* Reads bbox, datetime and tag.NAME of the query, and the request's space. Refuses parameters that are neither these,
- * nor `revision`, nor among `others`, whose last one is NULL. */
-int api_read_filter(struct request *request, const char *const *others, struct filter *filter);
-
-/* The parameter `limit`; one that is too large is cut to LIMIT_MAX. */
-int api_read_limit(struct request *request, size_t otherwise, size_t *limit);
-
-/* Adds the absolute URL of this request as a JSON string, with this value for the parameter `name` (NULL: as it is). */
-void api_add_link(struct buffer *buffer, const struct request *request, const char *name, const char *value);
 
 #endif

@@ -5,7 +5,7 @@ server_sources += %D%/bulk.h
 server_sources += %D%/export.c
 server_sources += %D%/import.c
 server_sources += %D%/memories.c
-server_sources += %D%/parameters.c
+server_sources += %D%/revision.c
 
 # The log
 server_sources += %D%/changes.c

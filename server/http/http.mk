@@ -14,3 +14,5 @@ server_sources += %D%/tally.c
 server_sources += %D%/tally.h
 server_sources += %D%/tokens.c
 server_sources += %D%/tokens.h
+server_sources += %D%/parameters.c
+server_sources += %D%/parameters.h

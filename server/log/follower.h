@@ -8,7 +8,7 @@
 
 #include <pthread.h>
 
-#include "server/log/client.h"
+#include "server/client/client.h"
 #include "server/log/kind.h"
 
 /* The first member of the struct of each log that lies elsewhere. */

@@ -6,7 +6,7 @@
 #include "server/base/failure.h"
 #include "server/main/directories.h"
 #include "server/main/serve.h"
-#include "server/main/sockets.h"
+#include "server/program/sockets.h"
 
 static int probe(const struct options *options, struct problem *problem)
 {

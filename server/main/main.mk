@@ -12,5 +12,3 @@ server_main_sources += %D%/routes.c
 server_main_sources += %D%/routes.h
 server_main_sources += %D%/serve.c
 server_main_sources += %D%/serve.h
-server_main_sources += %D%/sockets.c
-server_main_sources += %D%/sockets.h

@@ -12,7 +12,7 @@
 
 #include "common/cleanup.h"
 #include "server/gateway/gateway.h"
-#include "server/main/sockets.h"
+#include "server/program/sockets.h"
 
 #define EXIT_USAGE 2
 #define RATE_MAX 1000000000

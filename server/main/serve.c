@@ -18,7 +18,7 @@
 #include "server/main/directories.h"
 #include "server/main/front.h"
 #include "server/main/routes.h"
-#include "server/main/sockets.h"
+#include "server/program/sockets.h"
 
 #define IDLE_PAUSE_MS 3600000
 

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/log/reply.h"
+#include "server/client/reply.h"
 #include "server/log/wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

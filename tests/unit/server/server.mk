@@ -37,11 +37,11 @@ check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_w
 %C%_search_test_words_LDADD = $(server_libs) $(CHECK_LIBS)
 EXTRA_DIST += %D%/search/support.h
 
-# server/log
-check_PROGRAMS += %D%/log/test_client %D%/log/test_follower %D%/log/test_reply %D%/log/test_wire
-%C%_log_test_client_LDADD = $(server_libs) $(CHECK_LIBS)
+# server/client, server/log
+check_PROGRAMS += %D%/client/test_client %D%/client/test_reply %D%/log/test_follower %D%/log/test_wire
+%C%_client_test_client_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_log_test_follower_LDADD = $(server_libs) $(CHECK_LIBS)
-%C%_log_test_reply_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_client_test_reply_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_log_test_wire_LDADD = $(server_libs) $(CHECK_LIBS)
 
 # server/api

@@ -1,5 +1,5 @@
 /* client.c - sends HTTP/1.1 requests to one server on this machine, see client.h */
-#include "server/log/client.h"
+#include "server/client/client.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

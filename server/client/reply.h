@@ -1,6 +1,6 @@
 /* reply.h - reads the reply to an HTTP/1.1 request (RFC 9112), in pieces of any size */
-#ifndef SERVER_LOG_REPLY_H
-#define SERVER_LOG_REPLY_H
+#ifndef SERVER_CLIENT_REPLY_H
+#define SERVER_CLIENT_REPLY_H
 
 #include <stdint.h>
 

@@ -1,5 +1,5 @@
 /* reply.c - reads the reply to an HTTP/1.1 request, see reply.h */
-#include "server/log/reply.h"
+#include "server/client/reply.h"
 
 #include <stdlib.h>
 #include <string.h>

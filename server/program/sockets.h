@@ -1,6 +1,6 @@
 /* sockets.h - the socket on which the server listens, and the request of --check */
-#ifndef SERVER_MAIN_SOCKETS_H
-#define SERVER_MAIN_SOCKETS_H
+#ifndef SERVER_PROGRAM_SOCKETS_H
+#define SERVER_PROGRAM_SOCKETS_H
 
 #include <stdbool.h>
 

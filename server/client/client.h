@@ -4,11 +4,11 @@
  * It has no TLS: other machines are reached through the gateway's tunnel. Many threads may use one client at once.
  * A call that gets no reply fails with 503 if the request has surely not been carried out, and with 504 otherwise.
  */
-#ifndef SERVER_LOG_CLIENT_H
-#define SERVER_LOG_CLIENT_H
+#ifndef SERVER_CLIENT_CLIENT_H
+#define SERVER_CLIENT_CLIENT_H
 
 #include "server/base/problem.h"
-#include "server/log/reply.h"
+#include "server/client/reply.h"
 
 struct client;
 

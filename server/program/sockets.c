@@ -1,5 +1,5 @@
 /* sockets.c - the socket on which the server listens, and the request of --check; see sockets.h */
-#include "server/main/sockets.h"
+#include "server/program/sockets.h"
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>

@@ -1,8 +1,9 @@
-/* parameters.c - the parameters of a query that several routes have, and links that repeat them, see api.h */
+/* parameters.c - the parameters of a query that several routes have, see parameters.h */
+#include "server/http/parameters.h"
+
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/api/api.h"
 #include "server/notes/members.h"
 
 #define TAG_PREFIX "tag."
@@ -61,14 +62,6 @@ int api_read_number(struct request *request, const char *name, int64_t least, in
                                (long long)least);
     *number = value;
     return 0;
-}
-
-int api_catch_up(struct request *request)
-{
-    const struct api *api = request->context;
-    int64_t revision = 0;
-    int status = api_read_number(request, "revision", 0, &revision);
-    return status ? status : log_catch_up(api->log, revision, &request->problem);
 }
 
 int api_read_limit(struct request *request, size_t otherwise, size_t *limit)
@@ -136,21 +129,33 @@ static void add_parameter(struct buffer *url, const char **separator, const char
     *separator = "&";
 }
 
+/* `space` and `changed` may be NULL. */
+static void add_target(struct buffer *url, const struct request *request, const char *space,
+                       const struct parameter *changed)
+{
+    const char *separator = "?", *argument = request->argument ? request->argument : "";
+    add_encoded(url, request->path, strlen(request->path) - strlen(argument), "/");
+    add_encoded(url, argument, strlen(argument), "");
+    if (space)
+        add_parameter(url, &separator, "space", space);
+    for (size_t i = 0; i < request->parameter_count; i++)
+        if (!changed || strcmp(request->parameters[i].name, changed->name))
+            add_parameter(url, &separator, request->parameters[i].name, request->parameters[i].value);
+    if (changed)
+        add_parameter(url, &separator, changed->name, changed->value);
+}
+
 void api_add_link(struct buffer *buffer, const struct request *request, const char *name, const char *value)
 {
     AUTO_BUFFER struct buffer url = { 0 };
-    const char *separator = "?", *argument = request->argument ? request->argument : "";
-    bool replaces = name && value;
+    const struct parameter changed = { name, value };
     buffer_add(&url, request->base_url);
-    add_encoded(&url, request->path, strlen(request->path) - strlen(argument), "/");
-    add_encoded(&url, argument, strlen(argument), "");
-    if (request->is_space_parameter)
-        add_parameter(&url, &separator, "space", request->space);
-    for (size_t i = 0; i < request->parameter_count; i++)
-        if (!replaces || strcmp(request->parameters[i].name, name))
-            add_parameter(&url, &separator, request->parameters[i].name, request->parameters[i].value);
-    if (replaces)
-        add_parameter(&url, &separator, name, value);
+    add_target(&url, request, request->is_space_parameter ? request->space : NULL, name && value ? &changed : NULL);
     buffer->failed |= url.failed;
     buffer_add_string(buffer, url.data);
+}
+
+void api_add_target(struct buffer *target, const struct request *request)
+{
+    add_target(target, request, NULL, NULL);
 }

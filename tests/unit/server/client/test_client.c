@@ -8,7 +8,7 @@
 
 #include "common/cleanup.h"
 #include "server/base/clock.h"
-#include "server/log/client.h"
+#include "server/client/client.h"
 
 #define PATIENCE_MS 100000
 #define REPLY "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"

@@ -1,0 +1,1 @@
+server_sources += %D%/sockets.c %D%/sockets.h
