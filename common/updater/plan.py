@@ -11,8 +11,14 @@ from .store import checked, entries
 
 
 def bundles_of(settings: Any) -> list[str]:
-    references = [settings.get("directory"), *(file.get("source") for file in settings.get("files", []))]
-    return sorted({checked(reference[7:]) for reference in references if reference})
+    references = [file.get("source") for file in settings.get("files", [])]
+    return sorted({*trees_of(settings), *(checked(reference[7:]) for reference in references if reference)})
+
+
+def trees_of(settings: Any) -> set[str]:
+    """The bundles that lie in TREES."""
+    references = [settings.get("directory"), *settings.get("trees", [])]
+    return {checked(reference[7:]) for reference in references if reference}
 
 
 def directory_of(settings: Any) -> Any:

@@ -155,7 +155,7 @@ def build_tree(digest: str, may_share: bool) -> None:
             place("objects/" + rest[1], target, 0o755 if kind == "program" else 0o644, may_share)
     if os.path.isdir(TREES + digest):
         subprocess.call(["cp", "-aln", TREES + digest + "/.", "tree"])
-        remove(TREES + digest)
+    remove(TREES + digest)
     os.renames("tree", TREES + digest)
 
 

@@ -11,7 +11,8 @@ from typing import Any
 from .accounts import accounts, find_accounts, give_data
 from .files import put_files
 from .node import APP, DATA, TREES, USERS, Refusal, digest_of, load, remember, remove, require, spawn, state
-from .plan import bundles_of, check_programs, check_start, directory_of, expand, files_of, programs_of, tree_of
+from .plan import (bundles_of, check_programs, check_start, directory_of, expand, files_of, programs_of, tree_of,
+                   trees_of)
 from .processes import give_sockets, is_alive, is_bootstrap_at_work, offer, restart, run, running, send_signal
 from .store import build_tree, is_whole, pending, store_lock, sweep
 
@@ -21,7 +22,7 @@ job: dict[str, Any] = {"settings": {}, "message": "", "end": threading.Event()}
 
 
 def trees_in_use() -> set[str]:
-    return {directory_of(state["settings"]), *(each["tree"] for each in list(running.values()) if is_alive(each))}
+    return {*trees_of(state["settings"]), *(each["tree"] for each in list(running.values()) if is_alive(each))}
 
 
 def tidy() -> None:
@@ -107,11 +108,12 @@ def run_release(settings: Any, wanted: dict[str, Any]) -> list[str]:
 
 
 def apply(settings: Any) -> dict[str, Any]:
-    former, directory = state["settings"], directory_of(settings)
+    former = state["settings"]
     await_bootstrap()
-    if directory and not has_tree(directory):
-        forget_commands_in(directory)
-        build_tree(directory, len(accounts) == len(USERS))
+    for digest in trees_of(settings):
+        if not has_tree(digest):
+            forget_commands_in(digest)
+            build_tree(digest, len(accounts) == len(USERS))
     try:
         put_files(files_of(settings))
         check_programs(settings, may_lack=bool(settings.get("commands")))  # A command may make it, as pip does.
@@ -150,7 +152,7 @@ def work(this: dict[str, Any]) -> None:
         settings = this["settings"]
         with store_lock:
             lacking = [digest for digest in bundles_of(settings)
-                       if not (digest == directory_of(settings) and has_tree(digest) or is_whole(digest))]
+                       if not (digest in trees_of(settings) and has_tree(digest) or is_whole(digest))]
         this["answer"] = (409, {"message": "waiting for the files that are new", "bundles": lacking}) if lacking else (
             200, apply(settings))
     except Exception as error:

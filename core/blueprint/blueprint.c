@@ -19,6 +19,7 @@
 #include "core/config/resolve.h"
 #include "core/config/schema.h"
 #include "core/config/schema_node.h"
+#include "core/context/model_files.h"
 #include "core/context/packing.h"
 #include "core/engine/graph.h"
 #include "core/loader/document.h"
@@ -256,7 +257,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     bool revokes = blueprint->revokes || (environment->secrets && secrets_revocations_number(environment->secrets));
     blueprint->request =
         topology_request(environment->deployment, config->config, membership, blueprint->earlier, revokes);
-    if (!blueprint->notes || !blueprint->request ||
+    if (!blueprint->notes || !blueprint->request || (context && model_files_tell(context, blueprint->request)) ||
         keep_revision(blueprint->request, blueprint->is_new_config ? NULL : blueprint->earlier))
         return error_no_memory(error);
     failed = settle_secrets(schema, config, blueprint, error);

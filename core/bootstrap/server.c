@@ -13,6 +13,35 @@
 /* The text of core/bootstrap/install_haproxy.sh. */
 extern const char script_install_haproxy[];
 
+static int set_program(json_object *command, const char *program)
+{
+    json_object *word = json_object_new_string(program);
+    return !word || json_object_array_put_idx(command, 0, word);
+}
+
+/* ---- The worker ---- */
+
+static json_object *add_shipment(json_object *node, json_object *server)
+{
+    json_object *shipment = json_set_new_object(json_get(node, "bootstrap"), "shipment");
+    return json_set_int(shipment, "port", json_get_int(server, "receiver_port", 0)) ? NULL : shipment;
+}
+
+/* It is shipped to any node, since it comes with the user's files. program: NULL for the one that the node has. */
+static int ship_worker(json_object *node, json_object *worker, const char *program)
+{
+    json_object *shipment = shipment_of(node), *services = json_get_array(worker, "services");
+    int failed = json_add_all(json_ensure_array(shipment, "files"), json_get_array(worker, "files")) ||
+                 json_set(shipment, "trees", json_ref(json_get_array(worker, "trees")));
+    for (size_t i = 0; !failed && i < json_count(services); i++) {
+        AUTO_JSON json_object *service = json_copy(json_object_array_get_idx(services, i));
+        bool is_worker = service && !strcmp(json_get_string(service, "name"), WORKER_NAME);
+        failed = !service || (program && is_worker && set_program(json_get(service, "command"), program)) ||
+                 shipment_add_service(node, STEAL(service));
+    }
+    return failed;
+}
+
 /* ---- On this machine ---- */
 
 /* The node's own certificate has all of its addresses, so that it can be the gateway's. */
@@ -32,7 +61,10 @@ static int run_directly(json_object *node, json_object *service, json_object *se
     int failed = !files || json_add_all(json_get(service, "command"), json_get_array(server, "arguments"));
     for (size_t i = 0; !failed && i < json_count(given); i++)
         failed = add_own_file(files, json_object_array_get_idx(given, i), json_get_string(node, "name"));
-    return failed;
+    json_object *worker = json_get_object(server, "worker");
+    if (failed || !worker)
+        return failed;
+    return !add_shipment(node, server) || ship_worker(node, worker, NULL) || shipment_add_receiver(node);
 }
 
 /* ---- On other machines ---- */
@@ -52,8 +84,7 @@ static int add_shipped_service(json_object *shipment, json_object *service, json
     json_object *shipped = json_object_new_object(), *command = json_copy(json_get(service, "command"));
     return json_add(json_set_new_array(shipment, "services"), shipped) ||
            json_set_string(shipped, "name", SERVER_NAME) || json_set_new(shipped, "command", command) ||
-           json_object_array_put_idx(command, 0, json_object_new_string(SERVER_SHIPPED_PATH)) ||
-           json_add_all(command, json_get_array(server, "arguments")) ||
+           set_program(command, SERVER_SHIPPED_PATH) || json_add_all(command, json_get_array(server, "arguments")) ||
            json_set_string(json_set_new_object(shipped, "environment"), "MEMORIES_SERVER_PROGRAM",
                            SERVER_SHIPPED_PATH) ||
            json_set_string(shipped, "restart", "always");
@@ -69,15 +100,16 @@ static int add_installation(json_object *shipment)
 
 static int ship(json_object *node, json_object *service, json_object *server)
 {
-    json_object *shipment = json_set_new_object(json_get(node, "bootstrap"), "shipment");
+    json_object *shipment = add_shipment(node, server), *worker = json_get_object(server, "worker");
     json_object *given = json_get_array(server, "files");
-    int failed = json_set_int(shipment, "port", json_get_int(server, "receiver_port", 0)) ||
-                 json_set_bool(shipment, "is_server", true) || add_installation(shipment) ||
+    int failed = !shipment || json_set_bool(shipment, "is_server", true) || add_installation(shipment) ||
                  add_shipped_service(shipment, service, server);
     json_object *files = failed ? NULL : json_set_new_array(shipment, "files");
     for (size_t i = 0; files && !failed && i < json_count(given); i++)
         failed = add_shipped_file(files, json_object_array_get_idx(given, i));
-    return failed || !files || shipment_add_stand_in(node, service);
+    if (!failed && worker)
+        failed = json_set_bool(shipment, "has_worker", true) || ship_worker(node, worker, "%p/run");
+    return failed || !files || shipment_add_stand_in(service) || shipment_add_receiver(node);
 }
 
 /* ---- Either ---- */

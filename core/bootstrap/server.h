@@ -11,12 +11,15 @@
 
 /* The name of the package, the program and the service. */
 #define SERVER_NAME "memories-server"
+/* The name of its worker's service, and of the folder that has the worker with its libraries. */
+#define WORKER_NAME "memories-worker"
 /* Where a node has the program that was shipped. */
 #define SERVER_SHIPPED_PATH "%c/server/" SERVER_NAME
 
 /* If the choices say that the nodes run the programs of this installation, options and files join the bootstrap.
  * Otherwise they become a shipment, which core/realize/ship_server.c completes with the program; until that has
- * arrived, the service as it was planned stands in. 0 or MEMORIES_NO_MEMORY. */
+ * arrived, the service as it was planned stands in. The worker is part of a shipment in both cases. 0 or
+ * MEMORIES_NO_MEMORY. */
 int server_place(json_object *spec, json_object *choices);
 
 #endif

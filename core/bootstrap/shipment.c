@@ -25,6 +25,11 @@ bool shipment_is_server(json_object *shipment)
     return json_get_bool(shipment, "is_server", false);
 }
 
+bool shipment_has_worker(json_object *shipment)
+{
+    return json_get_bool(shipment, "has_worker", false);
+}
+
 /* words: the last one is NULL. */
 static int set_command(json_object *service, const char *const *words)
 {
@@ -125,7 +130,7 @@ static int add_receiver(json_object *services, json_object *shipment)
            json_set_string(receiver, "user", "root");
 }
 
-static int equip(json_object *node)
+int shipment_add_receiver(json_object *node)
 {
     json_object *bootstrap = json_get_object(node, "bootstrap");
     return add_files(json_ensure_array(bootstrap, "files"), json_get_string(node, "name")) || add_python(bootstrap) ||
@@ -139,13 +144,19 @@ static int split(json_object *node)
     int failed = !services || !moved || move_files(bootstrap, shipment) || move_commands(bootstrap, shipment);
     for (size_t i = 0; !failed && i < json_count(services); i++)
         failed = move_service(json_object_array_get_idx(services, i), moved);
-    return failed || equip(node);
+    return failed || shipment_add_receiver(node);
 }
 
-int shipment_add_stand_in(json_object *node, json_object *service)
+int shipment_add_stand_in(json_object *service)
 {
     AUTO_JSON json_object *stand_in = json_ref(json_get_array(service, "command"));
-    return become_launcher(service) || json_add_all(json_get_array(service, "command"), stand_in) || equip(node);
+    return become_launcher(service) || json_add_all(json_get_array(service, "command"), stand_in);
+}
+
+int shipment_add_service(json_object *node, json_object *service)
+{
+    return json_add(json_get_array(json_get_object(node, "bootstrap"), "services"), service) ||
+           move_service(service, json_ensure_array(shipment_of(node), "services"));
 }
 
 static bool has_source(json_object *node)

@@ -24,10 +24,17 @@ json_object *shipment_of(json_object *node);
 
 /* Whether it is that of the Memories Server (server.h). shipment: may be NULL. */
 bool shipment_is_server(json_object *shipment);
+/* Whether its directory is the folder of the server's worker, which is packed only when it is shipped. */
+bool shipment_has_worker(json_object *shipment);
 
-/* For a node whose shipment is filled, and has a program for this service: adds the receiver, and makes the service a
- * launcher that runs its present command until that program has arrived. 0 or MEMORIES_NO_MEMORY. */
-int shipment_add_stand_in(json_object *node, json_object *service);
+/* The parts of a node whose shipment is put together outside of shipments_split. Each gives 0 or MEMORIES_NO_MEMORY. */
+
+/* Makes a service a launcher that runs its present command until the shipment's program for it has arrived. */
+int shipment_add_stand_in(json_object *service);
+/* Takes a further service: its program joins the shipment, and its launcher the bootstrap. */
+int shipment_add_service(json_object *node, json_object *service);
+/* After all services. */
+int shipment_add_receiver(json_object *node);
 
 /* For a spec as the topology has planned it: fills the shipments, and puts launchers and the receiver in their place.
  */

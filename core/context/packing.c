@@ -19,6 +19,7 @@
 #include "core/config/config.h"
 #include "core/config/schema.h"
 #include "core/config/schema_node.h"
+#include "core/context/model_files.h"
 #include "core/context/sources.h"
 
 struct packed {
@@ -230,7 +231,7 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
         config_locate(config, problem);
         failed = error_move(error, problem);
     }
-    return failed;
+    return failed ? failed : model_files_check(context, config, error);
 }
 
 /* ---- References ---- */
@@ -251,8 +252,8 @@ const struct manifest *packing_manifest(const memories_context *context, const c
     return packed ? &packed->manifest : manifest_load(context->state_dir, digest, loaded, NULL) ? NULL : loaded;
 }
 
-/* New string; NULL if there is no such file. The manifest of a directory may be long, and is not read. */
-static char *find_file(const memories_context *context, const char *digest)
+/* The manifest of a directory may be long, and is not read. */
+char *packing_file(const memories_context *context, const char *digest)
 {
     const struct packed *packed = find_looked_at(context, digest);
     if (packed)
@@ -271,7 +272,7 @@ int packing_tell_files(const memories_context *context, json_object *request)
     AUTO_JSON json_object *digests = json_object_new_object();
     int failed = digests ? bundle_collect(request, digests) : MEMORIES_NO_MEMORY;
     json_each_member(digests, digest, unused) {
-        AUTO_FREE char *path = failed ? NULL : find_file(context, digest);
+        AUTO_FREE char *path = failed ? NULL : packing_file(context, digest);
         AUTO_FREE char *reference = path ? text_format(BUNDLE_PREFIX "%s", digest) : NULL;
         if (path)
             failed = reference ? json_set_string(json_ensure_object(request, "bundle_files"), reference, path)

@@ -36,6 +36,10 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
  * call, or is `loaded`, which the caller clears in any case. */
 const struct manifest *packing_manifest(const memories_context *context, const char *digest, struct manifest *loaded);
 
+/* The absolute path at which the bundle of a single file can be read during this call. New string; NULL if there is no
+ * such file. */
+char *packing_file(const memories_context *context, const char *digest);
+
 /* Adds "bundle_files" to a request for a topology, if it refers to bundles of single files: {reference: the absolute
  * path at which the content can be read during this call}. 0 or MEMORIES_NO_MEMORY. */
 int packing_tell_files(const memories_context *context, json_object *request);

@@ -223,5 +223,9 @@ int receiver_offer(const struct receiver *receiver, json_object *settings, json_
     for (size_t i = 0; !failed && i < json_count(files); i++)
         failed =
             send_if_asked(receiver, asked, json_get_string(json_object_array_get_idx(files, i), "source"), sent, error);
+    json_object *trees = json_get_array(settings, "trees");
+    for (size_t i = 0; !failed && i < json_count(trees); i++)
+        failed =
+            send_if_asked(receiver, asked, json_object_get_string(json_object_array_get_idx(trees, i)), sent, error);
     return failed;
 }

@@ -159,6 +159,7 @@ static int walk(struct session *session, const struct step *path, bool wait, mem
 {
     unsigned holds = ELSE_SWITCH_ON | (wait ? IF_WAITING : IF_NOT_WAITING) |
                      (session->reason == FOR_START ? IF_START : 0) | (session->reason == FOR_HEAL ? IF_HEAL : 0);
+    json_object_put(STEAL(session->shipped));
     /* Settling gives the lease back. */
     for (const struct step *step = path; step->take && session->lease; step++) {
         int failed = step->flags & ~holds ? 0 : step->take(session, error);

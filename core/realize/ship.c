@@ -141,7 +141,9 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
     AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL;
     AUTO_FREE char *doing = text_format("bringing %s its files", name);
     json_object *file = delivery->shipping->file;
-    if (!settings || !doing || (file && json_add(json_ensure_array(settings, "files"), json_ref(file))))
+    const char *directory = delivery->shipping->directory;
+    if (!settings || !doing || (file && json_add(json_ensure_array(settings, "files"), json_ref(file))) ||
+        (directory && json_set_string(settings, "directory", directory)))
         return error_no_memory(error);
     delivery->settings = settings;
     delivery->began_ms = delivery->answered_ms = clock_monotonic_ms();
@@ -162,14 +164,16 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
 
 /* ---- All of them ---- */
 
-static bool has_own_shipments(json_object *record)
+/* {node: true} of those whose shipments are not the server's. New reference; NULL without memory. */
+static json_object *find_own_shipments(json_object *record)
 {
+    AUTO_JSON json_object *names = json_object_new_object();
     for (size_t i = 0; i < json_count(record_nodes(record)); i++) {
-        json_object *shipment = shipment_of(json_object_array_get_idx(record_nodes(record), i));
-        if (shipment && !shipment_is_server(shipment))
-            return true;
+        json_object *node = json_object_array_get_idx(record_nodes(record), i), *shipment = shipment_of(node);
+        if (shipment && !shipment_is_server(shipment) && json_set_bool(names, json_get_string(node, "name"), true))
+            return NULL;
     }
-    return false;
+    return STEAL(names);
 }
 
 /* It grows whenever a node is created again. */
@@ -215,13 +219,17 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
 
 int ship_all(struct session *session, memories_error **error)
 {
-    if (!has_own_shipments(session->record))
-        return 0;
+    AUTO_JSON json_object *names = find_own_shipments(session->record);
+    if (!names || !json_object_object_length(names))
+        return names ? 0 : error_no_memory(error);
     AUTO_JSON json_object *resources = session_recorded(session, error);
     json_object *noted = pending_get(session->record, PENDING_SHIPPED);
     if (!resources)
         return MEMORIES_FAILED;
-    if (record_has_worked(session->record) && noted && json_object_get_int64(noted) == sum_generations(resources))
-        return 0;
-    return ship_nodes(session, &(struct shipping){ 0 }, error);
+    bool is_done =
+        record_has_worked(session->record) && noted && json_object_get_int64(noted) == sum_generations(resources);
+    int failed = is_done ? 0 : ship_nodes(session, &(struct shipping){ 0 }, error);
+    if (!failed)
+        session->shipped = STEAL(names);
+    return failed;
 }

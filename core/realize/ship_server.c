@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "common/images.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -17,41 +18,58 @@
 /* A receiver starts together with the programs that have just answered. */
 #define REACH_WITHIN_MS 5000
 
-static bool is_shipped(json_object *record)
+/* That of the first node, if the server is shipped; otherwise NULL. */
+static json_object *shipment_in(json_object *record)
 {
     json_object *first = json_count(record_nodes(record)) ? json_object_array_get_idx(record_nodes(record), 0) : NULL;
-    return shipment_is_server(shipment_of(first));
+    return shipment_is_server(shipment_of(first)) ? shipment_of(first) : NULL;
 }
 
-/* ---- The program ---- */
+/* ---- The programs ---- */
 
-struct program {
-    struct intake *intake; /* no configuration refers to the bundle, so only this keeps it from being swept away */
-    json_object *file;     /* for the `files` of the settings */
+struct programs {
+    struct intake *intake; /* no configuration refers to the bundles, so only this keeps them from being swept away */
+    json_object *server;   /* for the `files` of the settings */
+    char *worker;          /* the reference to its folder; NULL if none is wanted */
 };
 
-static void program_close(struct program *program)
+static void programs_close(struct programs *programs)
 {
-    intake_close(program->intake);
-    json_object_put(program->file);
+    intake_close(programs->intake);
+    json_object_put(programs->server);
+    free(programs->worker);
 }
-#define AUTO_PROGRAM __attribute__((cleanup(program_close)))
+#define AUTO_PROGRAMS __attribute__((cleanup(programs_close)))
 
-static int program_pack(struct program *program, memories_context *context, memories_error **error)
+/* Packs a file or folder of the installation. Returns the reference, a new string. */
+static char *pack_installed(const char *name, struct intake *intake, memories_context *context, memories_error **error)
 {
-    const char *directory = secure_getenv("MEMORIES_IMAGE_DIR");
-    AUTO_FREE char *path = text_format("%s/" SERVER_NAME, directory && *directory == '/' ? directory : IMAGE_DIRECTORY);
+    AUTO_FREE char *path = text_format("%s/%s", image_directory(), name);
     AUTO_MANIFEST struct manifest manifest = { 0 };
     char digest[BUNDLE_DIGEST_BYTES];
-    const struct tree tree = { path, false, context->state_dir, &context->cancel };
-    program->intake = path ? intake_open(context->state_dir, error) : error_null(error);
-    int failed = program->intake ? pack_tree(&tree, program->intake, &manifest, digest, error) : MEMORIES_FAILED;
-    if (failed)
-        return failed;
-    AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", digest);
-    program->file = json_object_new_object();
-    return !reference || json_set_string(program->file, "path", SERVER_SHIPPED_PATH) ||
-                   json_set_string(program->file, "source", reference) || json_set_string(program->file, "mode", "0755")
+    const struct tree tree = { path, true, context->state_dir, &context->cancel };
+    if (!path)
+        return error_null(error);
+    if (pack_tree(&tree, intake, &manifest, digest, error))
+        return NULL;
+    char *reference = text_format(BUNDLE_PREFIX "%s", digest);
+    return reference ? reference : error_null(error);
+}
+
+static int programs_pack(struct programs *programs, struct session *session, memories_error **error)
+{
+    memories_context *context = session->context;
+    programs->intake = intake_open(context->state_dir, error);
+    AUTO_FREE char *server = programs->intake ? pack_installed(SERVER_NAME, programs->intake, context, error) : NULL;
+    if (!server)
+        return MEMORIES_FAILED;
+    if (shipment_has_worker(shipment_in(session->record)) &&
+        !(programs->worker = pack_installed(WORKER_NAME, programs->intake, context, error)))
+        return MEMORIES_FAILED;
+    programs->server = json_object_new_object();
+    return json_set_string(programs->server, "path", SERVER_SHIPPED_PATH) ||
+                   json_set_string(programs->server, "source", server) ||
+                   json_set_string(programs->server, "mode", "0755")
                ? error_no_memory(error)
                : 0;
 }
@@ -88,20 +106,21 @@ static int note_arrival(struct session *session, memories_error **error)
 /* A server that was removed in between counts too: its nodes start it again with the tokens that it had. */
 static bool replaces_server(json_object *record)
 {
-    return is_shipped(record) && pending_get(record, PENDING_SERVER_ARRIVED) && pending_changes_programs(record);
+    return shipment_in(record) && pending_get(record, PENDING_SERVER_ARRIVED) && pending_changes_programs(record);
 }
 
 static int bring(struct session *session, bool is_required, memories_error **error)
 {
-    AUTO_PROGRAM struct program program = { 0 };
+    AUTO_PROGRAMS struct programs programs = { 0 };
     memories_error *problem = NULL;
     json_object_put(session->shipped);
     session->shipped = json_object_new_object();
     int failed = session->shipped ? server_secrets_certify(session, RENEW_NOTHING, error) : error_no_memory(error);
     if (failed)
         return failed;
-    if (!program_pack(&program, session->context, &problem)) {
-        const struct shipping shipping = { .file = program.file,
+    if (!programs_pack(&programs, session, &problem)) {
+        const struct shipping shipping = { .file = programs.server,
+                                           .directory = programs.worker,
                                            .reach_within_ms = is_required ? 0 : REACH_WITHIN_MS,
                                            .excuse = is_required ? NULL : excuse,
                                            .reached = session->shipped };
@@ -114,13 +133,12 @@ static int bring(struct session *session, bool is_required, memories_error **err
 
 int ship_server_update(struct session *session, memories_error **error)
 {
-    json_object_put(STEAL(session->shipped));
     return replaces_server(session->record) ? bring(session, true, error) : 0;
 }
 
 int ship_server(struct session *session, memories_error **error)
 {
-    if (!is_shipped(session->record) || session->shipped)
+    if (!shipment_in(session->record) || session->shipped)
         return 0;
     /* The record may not know of it: it was recovered, or the node went on when its sender was interrupted. */
     int failed = session->has_server ? note_arrival(session, error) : 0;

@@ -38,7 +38,7 @@ struct session {
     int64_t seen_ms; /* when the records were last refreshed, if nothing was done since; 0: they may be out of date */
     /* {node: inputs} of the nodes that are known to have stored their bootstrap; NULL: unknown */
     json_object *bootstrapped;
-    /* {node: true} of the nodes that have got the Memories Server in this run of the main path; NULL: not tried yet */
+    /* {node: true} of the nodes that have got their shipments in this run of the main path; NULL: not tried yet */
     json_object *shipped;
     bool has_server;    /* when the topology last converged, a Memories Server answered on a node */
     enum reason reason; /* has to be set before the work begins */

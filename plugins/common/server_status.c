@@ -49,16 +49,15 @@ static const char *describe_lack(struct memories_call *call, json_object *reques
 
 const char *server_awaited(json_object *request, const char *node, const struct server_health *health)
 {
-    json_object *unchanged = json_get_object(request, "unchanged");
+    bool is_shipped = json_get(json_get_object(request, "shipped"), node);
     /* It may get its server only when its turn comes. */
-    if (json_get(unchanged, node))
+    if (json_get(json_get_object(request, "unchanged"), node))
         return NULL;
-    if (health->state == SERVER_STAND_IN && json_get(json_get_object(request, "shipped"), node))
+    if (health->state == SERVER_STAND_IN && is_shipped)
         return "the server is about to start";
     if (health->state == SERVER_WAITING)
         return health->reason ? health->reason : "no answer";
-    /* Workers are shipped after the last turn. */
-    return unchanged ? NULL : health->worker;
+    return is_shipped ? health->worker : NULL;
 }
 
 /* Why a server has not arrived is the core's to tell. */

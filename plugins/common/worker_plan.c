@@ -6,6 +6,8 @@
 #include "plugins/common/worker.h"
 
 #define MEMORY_MIB 1024
+#define CHAT_TOKENS "8192"
+#define TEXT_TOKENS "2048" /* a text to embed has to fit into one batch */
 #define BUNDLE_PREFIX "bundle:"
 
 json_object *worker_sources(const struct spec *spec)
@@ -254,7 +256,12 @@ void worker_add_model_arguments(struct spec *spec, const struct worker_places *p
                    "--alias", json_get_string(model, "name"), "--api-key-file", worker_key_path(spec, places, model),
                    "--offline", "--no-webui", "--no-slots", "--cache-ram", "0");
     if (use && !strcmp(use, "embeddings"))
-        SPEC_ADD_WORDS(spec, command, "--embeddings");
+        SPEC_ADD_WORDS(spec, command, "--embeddings", "--ctx-size", TEXT_TOKENS, "--batch-size", TEXT_TOKENS,
+                       "--ubatch-size", TEXT_TOKENS);
+    else
+        SPEC_ADD_WORDS(spec, command, "--ctx-size", CHAT_TOKENS);
+    if (json_get(json_get_object(spec->request, "without_pooling"), json_get_string(model, "file")))
+        SPEC_ADD_WORDS(spec, command, "--pooling", "mean");
     for (size_t i = 0; i < json_count(arguments); i++)
         SPEC_ADD_WORDS(spec, command, literal(spec, places, json_object_get_string(json_at(arguments, i))));
 }

@@ -30,7 +30,7 @@ for file in "$srcdir"/examples/*.yaml; do
     *" $topology "*) examples="$examples $(basename "$file" .yaml)" ;;
     esac
 done
-equal "$examples" " consensus custom-hardware custom-network monitoring server standalone"
+equal "$examples" " consensus custom-hardware custom-network fields monitoring server standalone"
 
 # Deployments that begin in the same second, next to each other.
 walk() {
@@ -44,12 +44,12 @@ walk() {
         contains "$(cat "$test_dir/$name.out")" "Status: running"
     done
     expect 0 memories list
-    equal "$(printf '%s\n' "$out" | grep -c ' running ')" 6
+    equal "$(printf '%s\n' "$out" | grep -c ' running ')" 7
     addresses=$(for name in $examples; do
         memories show "$name" --json | python3 -c 'import json, sys
 print(*(r["outputs"]["address"] for r in json.load(sys.stdin)["resources"] if r.get("node")), sep="\n")'
     done)
-    equal "$(printf '%s\n' "$addresses" | sort -u | wc -l)" 12
+    equal "$(printf '%s\n' "$addresses" | sort -u | wc -l)" 13
     for name in $examples; do expect 0 memories delete "$name"; done
 }
 
