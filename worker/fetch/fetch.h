@@ -2,7 +2,8 @@
  * fetch.h - the only way out of the worker: each request to another server, also GDAL's, goes through fetch_begin
  *
  * It follows no redirect, takes no proxy from the environment, and keeps connections. Many threads may fetch at once.
- * A request that gets no reply fails with 502, or with 504 at its deadline. A reply's status is the caller's to judge.
+ * A request that gets no reply fails with 502, or with 504 at its deadline. A reply's status is the caller's to judge,
+ * but a redirect fails, and so does a success that has other bytes than the range that was asked for.
  */
 #ifndef WORKER_FETCH_FETCH_H
 #define WORKER_FETCH_FETCH_H
@@ -11,8 +12,9 @@
 
 #include "server/base/buffer.h"
 #include "worker/fetch/reach.h"
+#include "worker/fetch/url.h"
 
-/* Before there are threads, and after they have ended. */
+/* Before there are threads, and after they have ended. $SSL_CERT_FILE may name the system's authorities. */
 int fetch_set_up(struct problem *problem);
 void fetch_tear_down(void);
 /* Ends all requests, and those to come: the worker is stopping. */
@@ -21,12 +23,12 @@ void fetch_interrupt(void);
 struct fetch {
     const struct reach *reach;
     const char *url;
-    const struct buffer *body;  /* JSON, for POST; NULL: GET */
-    const char *bearer;         /* a token for the header Authorization; or NULL */
-    int64_t offset, count;      /* a range of bytes to ask for; count 0: all */
-    int64_t deadline_ms;        /* of the monotonic clock */
-    int64_t silence_ms;         /* without a byte, after which it fails; 0: only the deadline counts */
-    size_t bytes_max;           /* of the reply's body, unpacked */
+    const struct buffer *body; /* JSON, for POST; NULL: GET */
+    const char *bearer;        /* a token for the header Authorization; or NULL */
+    int64_t offset, count;     /* a range of bytes to ask for; count 0: all */
+    int64_t deadline_ms;       /* of the monotonic clock */
+    int64_t silence_ms;        /* without a byte, after which it fails; 0: only the deadline counts */
+    size_t bytes_max;          /* of the reply's body, unpacked */
 
     /* The results */
     int status;

@@ -2,6 +2,7 @@
 #ifndef WORKER_FETCH_REACH_H
 #define WORKER_FETCH_REACH_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "server/base/problem.h"
@@ -24,5 +25,8 @@ int reach_validate(const struct reach *reach, struct problem *problem);
 
 /* 502 `out_of_reach`, with what to add to the configuration. It resolves no name. */
 int reach_check(const struct reach *reach, const char *url, struct problem *problem);
+
+/* Whether a URL within reach, which has this host, may be asked for at this IP address. */
+bool reach_allows_address(const struct reach *reach, const char *host, const char *address);
 
 #endif

@@ -1,0 +1,201 @@
+/* fetch.c - waits for replies and judges their heads, see fetch.h */
+#include "worker/fetch/fetch.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "server/base/clock.h"
+#include "server/base/failure.h"
+#include "worker/fetch/pool.h"
+#include "worker/fetch/transfer.h"
+
+#define POLL_MS_MAX 60000
+
+static atomic_bool is_interrupted;
+static int interrupt_fd = -1; /* readable from then on */
+
+int fetch_set_up(struct problem *problem)
+{
+    CURLcode code = curl_global_init(CURL_GLOBAL_DEFAULT);
+    if (code)
+        return FAIL(problem, "libcurl does not start: %s", curl_easy_strerror(code));
+    is_interrupted = false;
+    interrupt_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    return interrupt_fd < 0 ? FAIL(problem, "can't create an eventfd: %s", strerror(errno)) : 0;
+}
+
+void fetch_tear_down(void)
+{
+    if (interrupt_fd < 0)
+        return;
+    pool_clear();
+    curl_global_cleanup();
+    close(interrupt_fd);
+    interrupt_fd = -1;
+}
+
+void fetch_interrupt(void)
+{
+    is_interrupted = true;
+    eventfd_write(interrupt_fd, 1);
+}
+
+void fetch_clear(struct fetch *fetch)
+{
+    if (fetch->transfer)
+        transfer_free(fetch->transfer);
+    fetch->transfer = NULL;
+    buffer_clear(&fetch->reply);
+}
+
+const char *fetch_header(struct fetch *fetch, const char *name)
+{
+    struct curl_header *header;
+    if (!fetch->transfer || curl_easy_header(fetch->transfer->easy, name, 0, CURLH_HEADER, -1, &header))
+        return NULL;
+    return header->value;
+}
+
+static int64_t time_left_ms(const struct fetch *fetch)
+{
+    int64_t silent_ms = fetch->transfer->heard_ms + fetch->silence_ms;
+    return (fetch->silence_ms && silent_ms < fetch->deadline_ms ? silent_ms : fetch->deadline_ms) - monotonic_ms();
+}
+
+static bool has_news(const struct transfer *transfer, bool had_head, size_t had_bytes)
+{
+    return transfer->has_ended || (had_head ? transfer->body_bytes > had_bytes : transfer->has_head);
+}
+
+static void give_up(struct transfer *transfer)
+{
+    transfer->has_ended = true;
+    if (is_interrupted)
+        problem_set(&transfer->problem, 503, "stopping", "the worker is stopping; try again in a moment");
+    else
+        problem_set(&transfer->problem, 504, "timeout", "%s %s in time; try again later", transfer->shown.text,
+                    transfer->has_head ? "has not finished its reply" : "has not answered");
+}
+
+/* Until the head has come, or after it more of the body, or the end. */
+static void await_news(struct fetch *fetch)
+{
+    struct transfer *transfer = fetch->transfer;
+    bool had_head = transfer->has_head;
+    size_t had_bytes = transfer->body_bytes;
+    while (!transfer->has_ended && !is_interrupted && monotonic_ms() < fetch->deadline_ms) {
+        transfer_step(fetch);
+        if (has_news(transfer, had_head, had_bytes))
+            return;
+        int64_t left_ms = time_left_ms(fetch);
+        if (left_ms <= 0)
+            break;
+        struct curl_waitfd interrupt = { .fd = interrupt_fd, .events = CURL_WAIT_POLLIN };
+        curl_multi_poll(transfer->multi, &interrupt, 1, left_ms < POLL_MS_MAX ? (int)left_ms : POLL_MS_MAX, NULL);
+    }
+    if (!transfer->has_ended)
+        give_up(transfer);
+}
+
+/* Reads a number and the byte `behind` it. */
+static bool scan_number(const char **text, char behind, int64_t *number)
+{
+    char *end;
+    if (!isdigit((unsigned char)**text))
+        return false;
+    *number = strtoll(*text, &end, 10);
+    *text = end + 1;
+    return *end == behind && *number < INT64_MAX;
+}
+
+/* "bytes 0-99/1234" (RFC 9110, section 14.4). Only the end of the file may cut a range short. */
+static bool has_range_asked_for(struct fetch *fetch)
+{
+    const char *text = fetch_header(fetch, "Content-Range");
+    if (!text || strncasecmp(text, "bytes ", strlen("bytes ")))
+        return false;
+    text += strlen("bytes ");
+    int64_t first, last, end = fetch->offset + fetch->count;
+    if (!scan_number(&text, '-', &first) || !scan_number(&text, '/', &last))
+        return false;
+    if (strcmp(text, "*") && !scan_number(&text, '\0', &fetch->total_bytes))
+        return false;
+    if (fetch->total_bytes >= 0 && fetch->total_bytes < end)
+        end = fetch->total_bytes;
+    return first == fetch->offset && first <= last && last + 1 == end;
+}
+
+static int judge_head(struct fetch *fetch, struct problem *problem)
+{
+    const char *url = fetch->transfer->shown.text, *location = fetch_header(fetch, "Location");
+    if (fetch->status / 100 == 3 && location)
+        return problem_set(problem, 502, "redirected",
+                           "%s redirects to %s, and redirects are not followed; configure the final address", url,
+                           url_shown(location).text);
+    curl_off_t length = -1;
+    if (fetch->status == 200 && !fetch_header(fetch, "Content-Encoding"))
+        curl_easy_getinfo(fetch->transfer->easy, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+    fetch->total_bytes = length;
+    if (!fetch->count || fetch->status / 100 != 2)
+        return 0;
+    if (fetch->status != 206 && (fetch->offset || length < 0 || length > fetch->count))
+        return problem_set(problem, 502, "no_ranges",
+                           "%s ignores the header Range; put the file on a server that answers range requests", url);
+    if (fetch->status == 206 && !has_range_asked_for(fetch))
+        return problem_set(problem, 502, "bad_reply", "%s answers with another range of bytes than was asked for", url);
+    return 0;
+}
+
+static int report(struct fetch *fetch, struct problem *problem)
+{
+    const struct transfer *transfer = fetch->transfer;
+    fetch->is_whole = transfer->has_ended && !transfer->problem.status;
+    if (transfer->problem.status)
+        *problem = transfer->problem;
+    return transfer->problem.status;
+}
+
+int fetch_begin(struct fetch *fetch, struct problem *problem)
+{
+    fetch_clear(fetch);
+    fetch->status = 0;
+    fetch->total_bytes = -1;
+    fetch->is_whole = false;
+    if (reach_check(fetch->reach, fetch->url, problem))
+        return problem->status;
+    if (fetch->bearer && strpbrk(fetch->bearer, "\r\n"))
+        return FAIL(problem, "the key for %s has a line break; give it as one line", url_shown(fetch->url).text);
+    struct transfer *transfer = fetch->transfer = transfer_new(fetch);
+    if (!transfer)
+        return problem_no_memory(problem);
+    await_news(fetch);
+    if (!transfer->has_head)
+        return report(fetch, problem);
+    if (judge_head(fetch, problem))
+        return problem->status;
+    /* A failure within the body is for fetch_continue to tell, however early it came. */
+    return transfer->problem.status ? 0 : report(fetch, problem);
+}
+
+int fetch_continue(struct fetch *fetch, struct problem *problem)
+{
+    size_t had_bytes = fetch->transfer->body_bytes;
+    await_news(fetch);
+    bool has_grown = fetch->transfer->body_bytes > had_bytes;
+    return has_grown && fetch->transfer->problem.status ? 0 : report(fetch, problem);
+}
+
+int fetch_all(struct fetch *fetch, struct problem *problem)
+{
+    int status = fetch_begin(fetch, problem);
+    while (!status && !fetch->is_whole)
+        status = fetch_continue(fetch, problem);
+    return status;
+}
