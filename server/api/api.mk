@@ -10,6 +10,9 @@ server_sources += %D%/revision.c
 # The log
 server_sources += %D%/changes.c
 
+# Sources
+server_sources += %D%/sources.c
+
 # Health and metrics
 server_sources += %D%/health.c
 server_sources += %D%/metrics.c

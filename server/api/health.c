@@ -19,6 +19,12 @@ static void tell_of_notes(struct request *request, const struct api *api)
         request_add_header(request, "Memories-Notes", "waiting: %s", log.why);
 }
 
+static void tell_of_worker(struct request *request, struct relay *relay)
+{
+    struct relay_figures worker = relay_figures(relay);
+    request_add_header(request, WORKER_HEALTH_HEADER, "%s%s", worker.is_ready ? "ready" : "waiting: ", worker.why);
+}
+
 /* A server that can't write to its data directory is no good to anybody. */
 static int answer_health(struct request *request)
 {
@@ -27,6 +33,8 @@ static int answer_health(struct request *request)
     request->status = is_usable ? 200 : 503;
     buffer_printf(&request->answer, "{\"status\":\"%s\"}", is_usable ? "ok" : "data directory not writable");
     tell_of_notes(request, api);
+    if (api->relay)
+        tell_of_worker(request, api->relay);
     return 0;
 }
 

@@ -7,6 +7,8 @@
 
 #define REQUESTS "memories_http_requests_total"
 #define DURATION "memories_http_request_duration_seconds"
+#define CALLS "memories_worker_calls_total"
+#define FAILURES "memories_worker_failures_total"
 
 static void add_heading(struct buffer *text, const char *name, const char *type, const char *help)
 {
@@ -70,6 +72,19 @@ static void add_requests(struct buffer *text, const struct tally_row *rows, size
     }
 }
 
+static void add_worker(struct buffer *text, struct relay *relay)
+{
+    struct relay_figures worker = relay_figures(relay);
+    add_gauge(text, "memories_worker_up", "1 if the worker has answered lately, else 0.", worker.is_ready);
+    add_gauge(text, "memories_worker_waiting_calls", "Calls that are waiting for the worker.", worker.waiting);
+    add_heading(text, CALLS, "counter", "Calls of the worker, for clients and for the vectors of notes.");
+    buffer_printf(text, CALLS " %" PRIu64 "\n", worker.calls);
+    add_heading(text, FAILURES, "counter", "Calls that found no place, no answer, or a status of 500 or more.");
+    buffer_printf(text, FAILURES "{reason=\"busy\"} %" PRIu64 "\n", worker.busy);
+    buffer_printf(text, FAILURES "{reason=\"unanswered\"} %" PRIu64 "\n", worker.unanswered);
+    buffer_printf(text, FAILURES "{reason=\"error\"} %" PRIu64 "\n", worker.failed);
+}
+
 static int answer_metrics(struct request *request)
 {
     const struct api *api = request->context;
@@ -91,6 +106,8 @@ static int answer_metrics(struct request *request)
     add_gauge(text, "memories_log_up", "1 if the log of changes has answered lately, else 0.", log.is_in_touch);
     add_gauge(text, "memories_uptime_seconds", "Time since the server began to listen.",
               (monotonic_ms() - api->started_ms) / 1000);
+    if (api->relay)
+        add_worker(text, api->relay);
     add_requests(text, rows, count);
     return 0;
 }

@@ -14,6 +14,7 @@
 
 #include "common/cleanup.h"
 #include "server/base/clock.h"
+#include "server/base/endpoint.h"
 
 #define KEPT_MAX 16
 /* Servers close idle connections later than this. A write that crossed such a close would have an unknown outcome. */
@@ -52,28 +53,22 @@ static bool take_path(struct client *client, const char *path)
     return (size_t)snprintf(address->sun_path, sizeof address->sun_path, "%s", path) < sizeof address->sun_path;
 }
 
-static bool take_loopback(struct client *client, const char *text)
+static bool take_endpoint(struct client *client, const char *text)
 {
-    const char *colon = strrchr(text, ':');
-    char host[INET_ADDRSTRLEN], *end;
-    if (!colon || (size_t)(colon - text) >= sizeof host)
+    struct endpoint endpoint;
+    union address *address = &client->address;
+    if (!endpoint_parse(text, &endpoint))
         return false;
-    snprintf(host, sizeof host, "%.*s", (int)(colon - text), text);
-    long port = strtol(colon + 1, &end, 10);
-    if (*end || port < 1 || port > UINT16_MAX)
-        return false;
-    if (!strcmp(host, "[::1]")) {
-        client->address.v6 = (struct sockaddr_in6){ .sin6_family = AF_INET6,
-                                                    .sin6_port = htons((uint16_t)port),
-                                                    .sin6_addr = in6addr_loopback };
-        client->address_bytes = sizeof client->address.v6;
-        return true;
+    uint16_t port = htons((uint16_t)endpoint.port);
+    if (endpoint.family == AF_INET6) {
+        address->v6 = (struct sockaddr_in6){ .sin6_family = AF_INET6, .sin6_port = port };
+        client->address_bytes = sizeof address->v6;
+        return inet_pton(AF_INET6, endpoint.host, &address->v6.sin6_addr) == 1;
     }
-    struct sockaddr_in *address = &client->address.v4;
-    *address = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
-    client->address_bytes = sizeof *address;
-    return inet_pton(AF_INET, strcmp(host, "localhost") ? host : "127.0.0.1", &address->sin_addr) == 1 &&
-           ntohl(address->sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+    address->v4 = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = port };
+    client->address_bytes = sizeof address->v4;
+    const char *host = strcmp(endpoint.host, "localhost") ? endpoint.host : "127.0.0.1";
+    return inet_pton(AF_INET, host, &address->v4.sin_addr) == 1;
 }
 
 static int prepare(struct client *client, const char *address, const char *headers, struct problem *problem)
@@ -81,9 +76,9 @@ static int prepare(struct client *client, const char *address, const char *heade
     bool is_path = strchr(address, '/');
     if (is_path && !take_path(client, address))
         return problem_invalid(problem, NULL, "the path of the socket for %s is too long: %s", client->name, address);
-    if (!is_path && !take_loopback(client, address))
+    if (!is_path && !take_endpoint(client, address))
         return problem_invalid(problem, NULL,
-                               "can't reach %s at \"%s\": expected HOST:PORT on loopback, such as 127.0.0.1:8000; "
+                               "can't reach %s at \"%s\": expected ADDRESS:PORT, such as 127.0.0.1:8000; "
                                "other machines are reached by TLS, with --gateway and --authority",
                                client->name, address);
     buffer_printf(&client->headers, "Host: %s\r\n%s", is_path ? "localhost" : address, headers);
@@ -115,6 +110,11 @@ void client_interrupt(struct client *client)
     eventfd_write(client->interrupt_fd, 1);
 }
 
+bool client_pause(struct client *client, int time_ms)
+{
+    return poll(&(struct pollfd){ .fd = client->interrupt_fd, .events = POLLIN }, 1, time_ms) <= 0;
+}
+
 void client_close(struct client *client)
 {
     if (!client)
@@ -129,15 +129,22 @@ void client_close(struct client *client)
 
 /* ---- Connections. Functions without a problem return 0 or a value of errno. ---- */
 
-static int await(struct client *client, int fd, short events, int64_t until_ms)
+static int await(struct client *client, struct call *call, short events, int64_t until_ms)
 {
-    struct pollfd waits[] = { { .fd = client->interrupt_fd, .events = POLLIN }, { .fd = fd, .events = events } };
+    struct pollfd waits[] = {
+        { .fd = client->interrupt_fd, .events = POLLIN },
+        { .fd = call->watched_fd ? *call->watched_fd : -1, .events = POLLRDHUP },
+        { .fd = call->fd, .events = events },
+    };
     int ready;
     do {
         int64_t left_ms = until_ms - monotonic_ms();
         ready = left_ms > 0 ? poll(waits, ARRAY_COUNT(waits), (int)left_ms) : 0;
     } while (ready < 0 && errno == EINTR);
-    return ready < 0 ? errno : !ready ? ETIMEDOUT : waits[0].revents ? ECANCELED : 0;
+    if (ready <= 0)
+        return ready < 0 ? errno : ETIMEDOUT;
+    call->is_abandoned = waits[1].revents;
+    return waits[0].revents ? ECANCELED : call->is_abandoned ? EOWNERDEAD : 0;
 }
 
 static void disconnect(struct call *call)
@@ -185,7 +192,7 @@ static int connect_to(struct client *client, struct call *call)
         setsockopt(call->fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
     if (!connect(call->fd, &client->address.any, client->address_bytes))
         return 0;
-    int error = errno == EINPROGRESS ? await(client, call->fd, POLLOUT, call->deadline_ms) : errno;
+    int error = errno == EINPROGRESS ? await(client, call, POLLOUT, call->deadline_ms) : errno;
     if (!error && getsockopt(call->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof error }))
         return errno;
     return error;
@@ -194,7 +201,7 @@ static int connect_to(struct client *client, struct call *call)
 static int send_all(struct client *client, struct call *call, const struct buffer *bytes, int flags)
 {
     for (size_t at = 0; at < bytes->length;) {
-        int error = await(client, call->fd, POLLOUT, call->deadline_ms);
+        int error = await(client, call, POLLOUT, call->deadline_ms);
         if (error)
             return error;
         ssize_t sent = send(call->fd, bytes->data + at, bytes->length - at, flags | MSG_NOSIGNAL);
@@ -208,7 +215,8 @@ static int send_all(struct client *client, struct call *call, const struct buffe
 static int send_request(struct client *client, struct call *call)
 {
     AUTO_BUFFER struct buffer head = { 0 };
-    buffer_printf(&head, "%s %s HTTP/1.1\r\n%s", call->body ? "POST" : "GET", call->path, client->headers.data);
+    buffer_printf(&head, "%s %s HTTP/1.1\r\n%s%s", call->body ? "POST" : "GET", call->path, client->headers.data,
+                  call->headers ? call->headers : "");
     if (call->body)
         buffer_printf(&head, "Content-Type: %s\r\nContent-Length: %zu\r\n",
                       call->content_type ? call->content_type : "application/json", call->body->length);
@@ -224,6 +232,8 @@ static int send_request(struct client *client, struct call *call)
 
 static const char *describe(int error)
 {
+    if (error == EOWNERDEAD)
+        return "the client has gone";
     return error == ECANCELED ? "this server is stopping" : strerror(error);
 }
 
@@ -251,12 +261,17 @@ static int receive(struct client *client, struct call *call, struct problem *pro
     return call->is_too_large ? unanswered(client, "it is too large", problem) : 0;
 }
 
+static int await_and_receive(struct client *client, struct call *call, struct problem *problem)
+{
+    int error = await(client, call, POLLIN, call->deadline_ms);
+    return error ? unanswered(client, describe(error), problem) : receive(client, call, problem);
+}
+
 static int receive_reply(struct client *client, struct call *call, bool is_stream, struct problem *problem)
 {
     const struct reply *reply = &call->reply;
     while (reply->part < (is_stream && reply->status == 200 ? REPLY_BODY : REPLY_WHOLE)) {
-        int error = await(client, call->fd, POLLIN, call->deadline_ms);
-        int status = error ? unanswered(client, describe(error), problem) : receive(client, call, problem);
+        int status = await_and_receive(client, call, problem);
         if (status)
             return status;
     }
@@ -282,7 +297,7 @@ static int begin(struct client *client, struct call *call, bool is_stream, struc
     if (take_kept(client, call)) {
         int status = exchange(client, call, is_stream, problem);
         bool may_repeat = call->is_repeatable || status == 503;
-        if (!status || call->reply.status || !may_repeat || monotonic_ms() >= call->deadline_ms)
+        if (!status || call->reply.status || !may_repeat || call->is_abandoned || monotonic_ms() >= call->deadline_ms)
             return status;
         call_clear(call);
     }
@@ -336,7 +351,7 @@ int client_read_line(struct client *client, struct call *call, int64_t until_ms,
     while (!(*line = take_line(call, length))) {
         if (call->reply.part == REPLY_WHOLE)
             return unanswered(client, "its stream has ended", problem);
-        int error = await(client, call->fd, POLLIN, until_ms);
+        int error = await(client, call, POLLIN, until_ms);
         if (error == ETIMEDOUT)
             return 0;
         int status = error ? unanswered(client, describe(error), problem) : receive(client, call, problem);
@@ -344,4 +359,24 @@ int client_read_line(struct client *client, struct call *call, int64_t until_ms,
             return status;
     }
     return 0;
+}
+
+static int read_on(struct client *client, struct call *call, bool to_the_end, struct problem *problem)
+{
+    while (call->reply.part != REPLY_WHOLE && (to_the_end || !call->reply.body.length))
+        if (await_and_receive(client, call, problem))
+            return problem->status;
+    if (call->reply.part == REPLY_WHOLE && call->is_connected)
+        keep(client, call);
+    return 0;
+}
+
+int client_read_piece(struct client *client, struct call *call, struct problem *problem)
+{
+    return read_on(client, call, false, problem);
+}
+
+int client_read_rest(struct client *client, struct call *call, struct problem *problem)
+{
+    return read_on(client, call, true, problem);
 }

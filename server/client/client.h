@@ -12,18 +12,22 @@
 
 struct client;
 
-/* `name` is a literal for messages: "etcd". `address` is the path of a socket, or HOST:PORT on loopback. `headers` are
+/* `name` is a literal for messages: "etcd". `address` is the path of a socket, or ADDRESS:PORT. `headers` are
  * lines, each with its CR LF, for all requests. */
 int client_open(const char *name, const char *address, const char *headers, struct client **client,
                 struct problem *problem);
 /* Ends all calls, and those to come. */
 void client_interrupt(struct client *client);
+/* Waits that long, and returns false as soon as the client is interrupted. */
+bool client_pause(struct client *client, int time_ms);
 void client_close(struct client *client);
 
 struct call {
     const char *path;
     const struct buffer *body; /* NULL for GET */
     const char *content_type;  /* NULL: JSON */
+    const char *headers;       /* further ones, as for client_open; or NULL */
+    const int *watched_fd;     /* a socket: the call ends when its peer has gone; or NULL */
     int64_t deadline_ms;       /* of the monotonic clock */
     size_t reply_bytes_max;    /* of the body, or of one line of a stream */
     bool is_repeatable;        /* it changes nothing, so it is sent again if a kept connection turns out to be closed */
@@ -31,6 +35,7 @@ struct call {
     /* The results */
     struct reply reply;
     bool is_too_large;
+    bool is_abandoned; /* by the peer of `watched_fd` */
 
     bool is_connected;
     int fd;
@@ -49,5 +54,9 @@ int client_begin_stream(struct client *client, struct call *call, struct problem
  * failure. */
 int client_read_line(struct client *client, struct call *call, int64_t until_ms, const char **line, size_t *length,
                      struct problem *problem);
+/* Waits for more of a stream's body, unless there is some, or its end. The caller takes it out of `reply.body`. */
+int client_read_piece(struct client *client, struct call *call, struct problem *problem);
+/* Waits for all of it. */
+int client_read_rest(struct client *client, struct call *call, struct problem *problem);
 
 #endif

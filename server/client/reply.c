@@ -1,6 +1,7 @@
 /* reply.c - reads the reply to an HTTP/1.1 request, see reply.h */
 #include "server/client/reply.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -28,7 +29,8 @@ static const char *take_status(struct reply *reply, const char *line)
         return "it has no status";
     reply->status = (int)strtol(code, NULL, 10);
     reply->is_last = is_old;
-    reply->is_chunked = reply->has_length = reply->is_unsent = false;
+    reply->is_chunked = reply->has_length = reply->is_unsent = reply->is_challenge = false;
+    *reply->content_type = *reply->retry_after = '\0';
     reply->part = REPLY_HEADERS;
     return NULL;
 }
@@ -57,6 +59,12 @@ static const char *take_header(struct reply *reply, const char *line)
         reply->is_last |= strcasestr(value, "close") != NULL;
     } else if ((value = value_of(line, "Memories-Unsent"))) {
         reply->is_unsent = !strcmp(value, "1");
+    } else if ((value = value_of(line, "Content-Type"))) {
+        snprintf(reply->content_type, sizeof reply->content_type, "%s", value);
+    } else if ((value = value_of(line, "Retry-After"))) {
+        snprintf(reply->retry_after, sizeof reply->retry_after, "%s", value);
+    } else if (value_of(line, "WWW-Authenticate")) {
+        reply->is_challenge = true;
     }
     return NULL;
 }

@@ -7,6 +7,7 @@
 #include "server/base/buffer.h"
 
 #define REPLY_HEAD_BYTES_MAX ((size_t)32 << 10)
+#define REPLY_LINE_BYTES 128
 
 enum reply_part {
     REPLY_STATUS,
@@ -24,15 +25,17 @@ enum reply_part {
 struct reply {
     enum reply_part part;
     int status;
-    bool is_unsent;     /* the gateway's tunnel says that it has passed nothing on */
-    bool is_last;       /* the connection can't be used again */
+    bool is_unsent;    /* the gateway's tunnel says that it has passed nothing on */
+    bool is_last;      /* the connection can't be used again */
+    bool is_challenge; /* it asks for a token */
+    char content_type[REPLY_LINE_BYTES], retry_after[REPLY_LINE_BYTES]; /* empty if it has none */
     struct buffer body; /* the caller clears it, and may take bytes out of it at any time */
 
     bool is_chunked, has_length;
     uint64_t left_bytes;  /* of the body, or of the chunk */
     size_t framing_bytes; /* since the last byte of the body */
     size_t line_bytes;
-    char line[128]; /* the beginning of a line is all that matters here */
+    char line[REPLY_LINE_BYTES]; /* the beginning of a line is all that matters here */
 };
 
 /* Each returns NULL, or what is wrong with the reply. The body grows by `count` at most. */

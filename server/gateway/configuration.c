@@ -4,7 +4,7 @@
  *     port ──> "sorter" ──> tls.sock ───> "requests" ──> "service"
  *                       └─> plain.sock ─┘        ├─> "anonymous": the same service, for requests without a token
  *                                              └─> "refuser"
- *     tunnel.sock ──> "tunnel" ──> the upstream, by TLS
+ *     tunnel-N.sock ──> "tunnel-N" ──> an upstream, by TLS
  */
 #include "server/gateway/configuration.h"
 
@@ -19,7 +19,7 @@
 
 static const char word_ends[] = " \t\r\n#";
 
-/* A client takes two of HAProxy's connections, one in "sorter" and one in "requests", and the tunnel may take half as
+/* A client takes two of HAProxy's connections, one in "sorter" and one in "requests", and the tunnels may take half as
  * many as there are clients. Each connection has two descriptors. */
 static unsigned long clients_max(const struct circumstances *circumstances)
 {
@@ -146,7 +146,9 @@ static void write_address(struct buffer *text, const struct endpoint *endpoint,
 static void write_resolver(struct buffer *text, const struct gateway_settings *settings,
                            const struct circumstances *circumstances)
 {
-    bool is_needed = settings->tunnel.authority && needs_resolver(&settings->tunnel.upstream, circumstances);
+    bool is_needed = false;
+    for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++)
+        is_needed |= settings->tunnels[i].authority && needs_resolver(&settings->tunnels[i].upstream, circumstances);
     for (size_t i = 0; i < settings->server_count; i++)
         is_needed |= needs_resolver(&settings->servers[i], circumstances);
     if (is_needed)
@@ -196,21 +198,28 @@ static void write_refuser(struct buffer *text)
 
 /* A connection upstream lasts as long as the client's own, so the client knows how long it has been idle. The client
  * tries again by itself. */
-static void write_tunnel(struct buffer *text, const struct gateway_tunnel *tunnel,
+static void write_tunnel(struct buffer *text, const struct gateway_settings *settings, size_t index,
                          const struct circumstances *circumstances)
 {
+    const struct gateway_tunnel *tunnel = &settings->tunnels[index];
+    unsigned count = 0;
+    for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++)
+        count += settings->tunnels[i].authority != NULL;
     buffer_printf(text,
-                  "\nlisten tunnel\n"
+                  "\nlisten tunnel-%zu\n"
                   "    bind unix@" GATEWAY_TUNNEL_SOCKET "\n"
                   "    maxconn %lu\n"
                   "    retries 0\n"
                   "    http-reuse never\n"
                   "    option abortonclose\n"
                   "    server upstream ",
-                  clients_max(circumstances) / 2);
+                  index, index, clients_max(circumstances) / 2 / count);
     write_address(text, &tunnel->upstream, circumstances);
-    buffer_printf(text, " ssl alpn http/1.1 verify required ca-file " AUTHORITY_FILE " verifyhost %s sni str(%s)%s\n",
-                  tunnel->name, tunnel->name, tunnel->client.certificate ? " crt " CLIENT_CERTIFICATE_FILE : "");
+    buffer_printf(text, " ssl alpn http/1.1 verify required ca-file " AUTHORITY_FILE " verifyhost %s sni str(%s)",
+                  index, tunnel->name, tunnel->name);
+    if (tunnel->client.certificate)
+        buffer_printf(text, " crt " CLIENT_CERTIFICATE_FILE, index);
+    buffer_add(text, "\n");
 }
 
 void configuration_write(struct buffer *text, const struct gateway_settings *settings,
@@ -228,8 +237,9 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
         write_own_service(text, "service", settings->requests_max);
         write_own_service(text, "anonymous", settings->requests_max / 4);
     }
-    if (settings->tunnel.authority)
-        write_tunnel(text, &settings->tunnel, circumstances);
+    for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++)
+        if (settings->tunnels[i].authority)
+            write_tunnel(text, settings, i, circumstances);
     buffer_printf(text, "\nfrontend ready\n    bind fd@%d\n    http-request return status 200\n",
                   circumstances->ready_listener);
 }

@@ -10,8 +10,8 @@
 #define TOKENS_FILE "tokens.map"
 #define CERTIFICATE_FILE "certificate.pem"
 #define SITE_CERTIFICATE_FILE "site-certificate.pem"
-#define CLIENT_CERTIFICATE_FILE "client-certificate.pem"
-#define AUTHORITY_FILE "authority.pem"
+#define CLIENT_CERTIFICATE_FILE "client-certificate-%zu.pem" /* with the tunnel's index */
+#define AUTHORITY_FILE "authority-%zu.pem"
 #define ERROR_FILE "%d.http" /* with the status */
 #define KEY_SUFFIX ".key"
 

@@ -12,6 +12,7 @@
 #include "server/gateway/configuration.h"
 
 #define THREADS_MAX 4
+#define NAME_BYTES 64
 
 static int write_file(int directory, const char *name, const struct buffer *text, struct problem *problem)
 {
@@ -28,7 +29,7 @@ static int write_errors(int directory, struct problem *problem)
 {
     for (size_t i = 0; policy_error_status(i); i++) {
         AUTO_BUFFER struct buffer answer = { 0 };
-        char name[32];
+        char name[NAME_BYTES];
         snprintf(name, sizeof name, ERROR_FILE, policy_error_status(i));
         policy_write_error(&answer, i);
         if (write_file(directory, name, &answer, problem))
@@ -37,27 +38,40 @@ static int write_errors(int directory, struct problem *problem)
     return 0;
 }
 
+/* `path` may be NULL. */
+static int link_file(int directory, const char *name, const char *path, struct problem *problem)
+{
+    if (!path)
+        return 0;
+    AUTO_FREE char *target = realpath(path, NULL);
+    if (!target || access(target, R_OK))
+        return FAIL(problem, "can't read %s: %m", path);
+    if ((unlinkat(directory, name, 0) && errno != ENOENT) || symlinkat(target, directory, name))
+        return FAIL(problem, "can't link the gateway's %s: %m", name);
+    return 0;
+}
+
+static int link_identity(int directory, const char *name, struct gateway_identity identity, struct problem *problem)
+{
+    char key_name[NAME_BYTES + sizeof KEY_SUFFIX];
+    snprintf(key_name, sizeof key_name, "%s" KEY_SUFFIX, name);
+    if (link_file(directory, name, identity.certificate, problem))
+        return problem->status;
+    return link_file(directory, key_name, identity.key, problem);
+}
+
 static int link_files(int directory, const struct gateway_settings *settings, struct problem *problem)
 {
-    const struct {
-        const char *name, *path;
-    } links[] = {
-        { CERTIFICATE_FILE, settings->identity.certificate },
-        { CERTIFICATE_FILE KEY_SUFFIX, settings->identity.key },
-        { SITE_CERTIFICATE_FILE, settings->site.certificate },
-        { SITE_CERTIFICATE_FILE KEY_SUFFIX, settings->site.key },
-        { CLIENT_CERTIFICATE_FILE, settings->tunnel.client.certificate },
-        { CLIENT_CERTIFICATE_FILE KEY_SUFFIX, settings->tunnel.client.key },
-        { AUTHORITY_FILE, settings->tunnel.authority },
-    };
-    for (size_t i = 0; i < ARRAY_COUNT(links); i++) {
-        if (!links[i].path)
-            continue;
-        AUTO_FREE char *target = realpath(links[i].path, NULL);
-        if (!target || access(target, R_OK))
-            return FAIL(problem, "can't read %s: %m", links[i].path);
-        if ((unlinkat(directory, links[i].name, 0) && errno != ENOENT) || symlinkat(target, directory, links[i].name))
-            return FAIL(problem, "can't link the gateway's %s: %m", links[i].name);
+    if (link_identity(directory, CERTIFICATE_FILE, settings->identity, problem) ||
+        link_identity(directory, SITE_CERTIFICATE_FILE, settings->site, problem))
+        return problem->status;
+    for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++) {
+        char client[NAME_BYTES], authority[NAME_BYTES];
+        snprintf(client, sizeof client, CLIENT_CERTIFICATE_FILE, i);
+        snprintf(authority, sizeof authority, AUTHORITY_FILE, i);
+        if (link_identity(directory, client, settings->tunnels[i].client, problem) ||
+            link_file(directory, authority, settings->tunnels[i].authority, problem))
+            return problem->status;
     }
     return 0;
 }

@@ -181,7 +181,7 @@ int gateway_supervise(struct gateway *gateway, struct problem *problem)
     gateway->short_lives = monotonic_ms() - gateway->started_ms < SHORT_LIFE_MS ? gateway->short_lives + 1 : 0;
     if (gateway->short_lives == SHORT_LIVES_MAX)
         return FAIL(problem, "the gateway ends again and again: %s", problem->message);
-    fprintf(stderr, "memories-server: starts the gateway again: %s\n", problem->message);
+    fprintf(stderr, "%s: starts the gateway again: %s\n", program_invocation_short_name, problem->message);
     return launch(gateway, problem);
 }
 

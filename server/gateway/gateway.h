@@ -2,19 +2,21 @@
  * gateway.h - HAProxy before an HTTP service, as a child of this process
  *
  * It has TLS and plain HTTP on one port, checks tokens, sizes and rates, and ends slow clients. It can also carry this
- * process's own requests to another machine by TLS. It knows nothing of the service but the rules that it is given.
+ * process's own requests to other machines by TLS. It knows nothing of the service but the rules that it is given.
  */
 #ifndef SERVER_GATEWAY_GATEWAY_H
 #define SERVER_GATEWAY_GATEWAY_H
 
 #include <limits.h>
 
-#include "server/gateway/endpoint.h"
+#include "server/base/endpoint.h"
 #include "server/http/tokens.h"
 
 /* Sockets in the gateway's directory. A service in this process listens on the first; the gateway on the second. */
 #define GATEWAY_SERVICE_SOCKET "service.sock"
-#define GATEWAY_TUNNEL_SOCKET "tunnel.sock"
+#define GATEWAY_TUNNEL_SOCKET "tunnel-%zu.sock" /* with the tunnel's index */
+
+#define GATEWAY_TUNNELS_MAX 2
 
 #define GATEWAY_RATE_PERIOD_S 10
 
@@ -59,7 +61,7 @@ struct gateway_settings {
     const char *health_path; /* NULL: servers are well if they take connections. Never NULL for this process's own */
     unsigned requests_max;   /* that one server gets at a time; others wait */
 
-    struct gateway_tunnel tunnel;
+    struct gateway_tunnel tunnels[GATEWAY_TUNNELS_MAX];
 };
 
 /* Whether this may be the path of a rule or of the health check: "/", letters, digits and "-._~". */

@@ -1,7 +1,5 @@
 server_sources += %D%/configuration.c
 server_sources += %D%/configuration.h
-server_sources += %D%/endpoint.c
-server_sources += %D%/endpoint.h
 server_sources += %D%/files.c
 server_sources += %D%/files.h
 server_sources += %D%/gateway.c

@@ -100,6 +100,12 @@ static size_t host_name_bytes(const char *host)
     return *rest || rest - host > HOST_BYTES_MAX ? 0 : length;
 }
 
+static bool is_base_url(const char *url)
+{
+    bool has_scheme = !strncmp(url, "http://", strlen("http://")) || !strncmp(url, "https://", strlen("https://"));
+    return has_scheme && host_name_bytes(strstr(url, "://") + strlen("://"));
+}
+
 /* Whether nobody can make this host mean another machine by a record of DNS. */
 static bool is_fixed_host(const char *host)
 {
@@ -125,7 +131,10 @@ static int check_site(struct exchange *exchange)
     bool is_tls = came_by_tls(exchange);
     char url[sizeof "https://" + HOST_BYTES_MAX];
     snprintf(url, sizeof url, "%s://%s", is_tls ? "https" : "http", host);
-    if (!(request->base_url = arena_copy(&request->arena, url, strlen(url))))
+    const char *relayed = exchange->service->settings.is_relayed ? request_header(request, BASE_URL_HEADER) : NULL;
+    if (relayed && !is_base_url(relayed))
+        return problem_invalid(&request->problem, BASE_URL_HEADER, "expected http:// or https://, and NAME[:PORT]");
+    if (!(request->base_url = relayed ? relayed : arena_copy(&request->arena, url, strlen(url))))
         return problem_no_memory(&request->problem);
     if (origin && strcasecmp(origin, url))
         return problem_set(&request->problem, 403, "foreign_origin", "pages of other sites may not call this server");

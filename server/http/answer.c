@@ -1,4 +1,5 @@
 /* answer.c - sends what a route has made, or its problem; a large answer step by step, as the client takes it */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -47,8 +48,8 @@ static bool produce_part(struct exchange *exchange)
     if (!status && request->answer.failed)
         status = problem_no_memory(&request->problem);
     if (status)
-        fprintf(stderr, "memories-server: an answer to %s %s is broken off: %s\n", exchange->route->method,
-                exchange->route->path, request->problem.message);
+        fprintf(stderr, "%s: an answer to %s %s is broken off: %s\n", program_invocation_short_name,
+                exchange->route->method, exchange->route->path, request->problem.message);
     hold(exchange, request->answer.length);
     return !status;
 }
@@ -133,6 +134,8 @@ enum MHD_Result answer_send(struct exchange *exchange)
 
 void answer_release(struct exchange *exchange)
 {
+    if (exchange->request.release)
+        exchange->request.release(exchange->request.produce_context);
     hold(exchange, 0);
     buffer_clear(&exchange->request.answer);
 }

@@ -21,6 +21,11 @@ const char *request_parameter(const struct request *request, const char *name)
     return NULL;
 }
 
+int request_socket(const struct request *request)
+{
+    return request->exchange->client->fd;
+}
+
 void request_add_header(struct request *request, const char *name, const char *format, ...)
 {
     char *formatted;

@@ -21,6 +21,9 @@
 #define WRITE_RATE_HEADER "Memories-Write-Rate-Reached"
 #define WROTE_HEADER "Memories-Wrote"
 
+/* In a request that a server passes on to its worker: the `base_url` of its own client. */
+#define BASE_URL_HEADER "Memories-Base-Url"
+
 /* Each includes those before it. */
 enum right {
     RIGHT_NONE, /* no token */
@@ -60,6 +63,7 @@ struct request {
     struct buffer answer;
     answer_producer *produce; /* for what follows `answer`; or NULL */
     void *produce_context;
+    void (*release)(void *produce_context); /* called when the request has ended, in whatever way; or NULL */
 
     struct exchange *exchange;
 };
@@ -67,6 +71,9 @@ struct request {
 /* NULL if the request has none of this name. */
 const char *request_header(const struct request *request, const char *name);
 const char *request_parameter(const struct request *request, const char *name);
+
+/* The client's connection, only to be polled: POLLRDHUP says that the client has gone. */
+int request_socket(const struct request *request);
 
 /* Adds a header to the answer. */
 void request_add_header(struct request *request, const char *name, const char *format, ...)

@@ -1,6 +1,7 @@
 /* service.c - leads each request of libmicrohttpd through its steps, see service.h and exchange.h */
 #include "server/http/service.h"
 
+#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -94,8 +95,8 @@ static void run_route(struct exchange *exchange)
     if (!exchange->route->answer(request))
         return;
     if (request->problem.status == 500)
-        fprintf(stderr, "memories-server: %s %s: %s\n", exchange->route->method, exchange->route->path,
-                request->problem.message);
+        fprintf(stderr, "%s: %s %s: %s\n", program_invocation_short_name, exchange->route->method,
+                exchange->route->path, request->problem.message);
     answer_with_problem(exchange);
 }
 

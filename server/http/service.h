@@ -17,6 +17,7 @@ struct service_settings {
     const struct tokens *tokens;
     bool is_behind_gateway;  /* nobody else can connect, so X-Forwarded-Proto is true */
     bool takes_plain_tokens; /* from other addresses than loopback too */
+    bool is_relayed;         /* its clients are servers, so BASE_URL_HEADER is true */
     const char *spool;       /* the directory for bulk bodies */
     int64_t timeout_ms;      /* for a request to arrive; for a large body, for each step of progress */
 };

@@ -1,4 +1,4 @@
-/* directories.h - the server's directories: the notes and their snapshot in the data directory, and a temporary one */
+/* directories.h - the notes and their snapshot in the data directory */
 #ifndef SERVER_MAIN_DIRECTORIES_H
 #define SERVER_MAIN_DIRECTORIES_H
 
@@ -16,18 +16,5 @@ int data_count_notes(const char *data, int64_t *notes, struct problem *problem);
 int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem);
 /* Removes it, unless it is the only copy. */
 int data_drop_snapshot(const char *data, struct problem *problem);
-
-/* Leaves room for the name of a socket in it. */
-#define SCRATCH_PATH_BYTES 80
-
-/* A temporary directory that only this user can enter. */
-struct scratch {
-    char path[SCRATCH_PATH_BYTES]; /* empty while there is none */
-    int lock;
-};
-
-/* Creates it unless that has been done, and removes those that killed servers have left. */
-int scratch_ensure(struct scratch *scratch, struct problem *problem);
-void scratch_remove(struct scratch *scratch);
 
 #endif

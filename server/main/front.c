@@ -1,39 +1,15 @@
-/* front.c - the gateway's settings, from the options and the routes; see front.h */
+/* front.c - the gateway's settings, from the options; see front.h */
 #include "server/main/front.h"
 
 #include <string.h>
 
-#include "server/http/service.h"
+#include "server/program/daemon.h"
 
 /* GDAL reads ten notes a request, as fast as it gets them, and takes a refusal for their end. */
 #define DEFAULT_RATE 20000
 #define DEFAULT_WRITE_RATE 10000
-/* Less than HAProxy's buffer, so that no body without a token keeps the service waiting. */
-#define OPEN_BODY_BYTES_MAX 4096
-
-static int plan_own_service(const struct route *const *tables, struct arena *arena, struct gateway_settings *settings,
-                            struct problem *problem)
-{
-    size_t count = 1;
-    for (const struct route *const *table = tables; *table; table++)
-        for (const struct route *route = *table; route->path; route++)
-            count++;
-    struct gateway_rule *rule = arena_take(arena, count, sizeof *rule);
-    if (!rule)
-        return problem_no_memory(problem);
-    settings->health_path = "/healthz";
-    settings->rules = rule;
-    settings->rule_count = count;
-    for (const struct route *const *table = tables; *table; table++) {
-        for (const struct route *route = *table; route->path; route++) {
-            int64_t bytes_max = route->is_bulk ? BULK_BYTES_MAX : (int64_t)BODY_BYTES_MAX;
-            *rule++ = (struct gateway_rule){ route->method, route->path, route->right,
-                                             route->right == RIGHT_NONE ? OPEN_BODY_BYTES_MAX : bytes_max };
-        }
-    }
-    *rule = (struct gateway_rule){ "GET", NULL, RIGHT_NONE, OPEN_BODY_BYTES_MAX };
-    return 0;
-}
+/* All servers and workers of a deployment have this name. */
+#define WORKER_CERTIFICATE_NAME "memories-server"
 
 static int plan_other_service(const struct options *options, struct arena *arena, struct gateway_settings *settings,
                               struct problem *problem)
@@ -59,8 +35,20 @@ static int plan_other_service(const struct options *options, struct arena *arena
     return 0;
 }
 
-int front_plan(const struct options *options, const struct route *const *tables, struct arena *arena,
-               struct gateway_settings *settings, struct problem *problem)
+static int plan_log_tunnel(const struct options *options, struct arena *arena, struct gateway_tunnel *tunnel,
+                           struct problem *problem)
+{
+    *tunnel = (struct gateway_tunnel){ .name = options->upstream_name,
+                                       .authority = options->authority,
+                                       .client = { options->client_certificate, options->client_key } };
+    endpoint_parse(options_upstream(options), &tunnel->upstream);
+    if (!tunnel->name && !(tunnel->name = arena_copy(arena, tunnel->upstream.host, strlen(tunnel->upstream.host))))
+        return problem_no_memory(problem);
+    return 0;
+}
+
+int front_plan(const struct options *options, struct arena *arena, struct gateway_settings *settings,
+               struct problem *problem)
 {
     *settings = (struct gateway_settings){
         .identity = { options->certificate, options->key },
@@ -71,17 +59,11 @@ int front_plan(const struct options *options, const struct route *const *tables,
         .timeout_s = options->request_timeout_s,
         .health_path = options->health_path,
         .requests_max = SERVICE_REQUESTS_MAX,
-        .tunnel = { .name = options->upstream_name,
-                    .authority = options->authority,
-                    .client = { options->client_certificate, options->client_key } },
+        .tunnels[TUNNEL_WORKER] = { .name = WORKER_CERTIFICATE_NAME, .authority = options->worker_authority },
     };
-    if (options->authority) {
-        struct gateway_tunnel *tunnel = &settings->tunnel;
-        endpoint_parse(options_upstream(options), &tunnel->upstream);
-        if (!tunnel->name && !(tunnel->name = arena_copy(arena, tunnel->upstream.host, strlen(tunnel->upstream.host))))
-            return problem_no_memory(problem);
-    }
-    if (options->gateway_for.count)
-        return plan_other_service(options, arena, settings, problem);
-    return plan_own_service(tables, arena, settings, problem);
+    if (options->worker_authority)
+        endpoint_parse(options->worker, &settings->tunnels[TUNNEL_WORKER].upstream);
+    if (options->authority && plan_log_tunnel(options, arena, &settings->tunnels[TUNNEL_LOG], problem))
+        return problem->status;
+    return options->gateway_for.count ? plan_other_service(options, arena, settings, problem) : 0;
 }

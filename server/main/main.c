@@ -11,7 +11,7 @@
 static int probe(const struct options *options, struct problem *problem)
 {
     char notes[HEALTH_HEADER_BYTES];
-    if (socket_check_health(options->address, options->port, notes, problem))
+    if (socket_check_health(options->address, options->port, "Memories-Notes", notes, problem))
         return problem->status;
     return options->probe && (puts(notes) < 0 || fflush(stdout)) ? FAIL(problem, "can't print: %m") : 0;
 }

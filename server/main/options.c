@@ -1,20 +1,13 @@
 /* options.c - the command line of memories-server, see options.h */
 #include "server/main/options.h"
 
-#include <errno.h>
-#include <getopt.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-
-#include <memories/version.h>
 
 #include "common/cleanup.h"
 #include "server/gateway/gateway.h"
 #include "server/program/sockets.h"
 
-#define EXIT_USAGE 2
 #define RATE_MAX 1000000000
 
 static const char usage[] =
@@ -55,6 +48,11 @@ static const char usage[] =
     "  --client-certificate FILE, --client-key FILE\n"
     "                       what to show there\n"
     "\n"
+    "Sources and models:\n"
+    "  --worker HOST:PORT   ask this memories-worker, with the token in --worker-token FILE\n"
+    "  --worker-authority FILE\n"
+    "                       reach it by TLS, through the gateway, and trust this authority\n"
+    "\n"
     "In place of serving:\n"
     "  --check              end with 0 if the server at --listen and --port is well\n"
     "  --probe              the same, and print whether it has the notes: ready, or why not\n"
@@ -64,55 +62,11 @@ static const char usage[] =
     "  --help               print this text\n"
     "  --version            print the version\n";
 
-/* An option, and where its value goes: one of the four pointers is set. */
-struct rule {
-    const char *name;
-    bool *flag;
-    const char **text;
-    struct option_values *values;
-    long *number, least, most;
-};
-
-__attribute__((format(printf, 1, 2), noreturn)) static void wrong_usage(const char *format, ...)
+static void read_arguments(int count, char **arguments, struct options *options)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    fputs("memories-server: ", stderr);
-    vfprintf(stderr, format, arguments);
-    fputs("\nTry 'memories-server --help'.\n", stderr);
-    va_end(arguments);
-    exit(EXIT_USAGE);
-}
-
-static long parse_number(const struct rule *rule, const char *text)
-{
-    char *end = NULL;
-    errno = 0;
-    long number = strtol(text, &end, 10);
-    if (errno || end == text || *end || number < rule->least || number > rule->most)
-        wrong_usage("--%s: expected %ld to %ld, found: %s", rule->name, rule->least, rule->most, text);
-    return number;
-}
-
-static void apply(const struct rule *rule, const char *value)
-{
-    if (rule->flag)
-        *rule->flag = true;
-    else if (rule->text)
-        *rule->text = value;
-    else if (rule->number)
-        *rule->number = parse_number(rule, value);
-    else if (rule->values->count < OPTION_VALUES_MAX)
-        rule->values->items[rule->values->count++] = value;
-    else
-        wrong_usage("--%s: given more than %d times", rule->name, OPTION_VALUES_MAX);
-}
-
-static void read_arguments(int count, char **arguments, struct options *options, bool *help, bool *version)
-{
-    const struct rule rules[] = {
+    const struct option_rule rules[] = {
         { "listen", .text = &options->address },
-        { "port", .number = &options->port, .least = 0, .most = 65535 },
+        { "port", .number = &options->port, .least = 0, .most = 65535, .abbreviation = "p" },
         { "deployment", .text = &options->deployment },
         { "node", .text = &options->node },
         { "role", .text = &options->role },
@@ -126,7 +80,7 @@ static void read_arguments(int count, char **arguments, struct options *options,
         { "key", .text = &options->key },
         { "site-certificate", .text = &options->site_certificate },
         { "rate", .number = &options->rate, .least = 1, .most = RATE_MAX },
-        { "write-rate", .number = &options->write_rate, .least = 1, .most = RATE_MAX },
+        { "write-rate", .number = &options->write_rate, .least = 1, .most = RATE_MAX, .abbreviation = "w" },
         { "gateway-for", .values = &options->gateway_for },
         { "health-path", .text = &options->health_path },
         { "primary", .text = &options->primary },
@@ -137,34 +91,17 @@ static void read_arguments(int count, char **arguments, struct options *options,
         { "upstream-name", .text = &options->upstream_name },
         { "client-certificate", .text = &options->client_certificate },
         { "client-key", .text = &options->client_key },
-        { "check", .flag = &options->check },
+        { "worker", .text = &options->worker },
+        { "worker-token", .text = &options->worker_token },
+        { "worker-authority", .text = &options->worker_authority },
+        { "check", .flag = &options->check, .abbreviation = "c" },
         { "probe", .flag = &options->probe },
         { "count", .flag = &options->count },
         { "snapshot", .flag = &options->snapshot },
         { "drop-snapshot", .flag = &options->drop_snapshot },
-        { "help", .flag = help },
-        { "version", .flag = version },
     };
-    /* Abbreviations that worked before other options began with the same letters. */
-    static const char *const abbreviations[][2] = {
-        { "p", "port" }, { "c", "check" }, { "h", "help" }, { "he", "help" }
-    };
-    struct option known[ARRAY_COUNT(rules) + ARRAY_COUNT(abbreviations) + 1] = { 0 }, *next = known;
-    for (size_t i = 0; i < ARRAY_COUNT(rules); i++) {
-        struct option option = { rules[i].name, rules[i].flag ? no_argument : required_argument, NULL, (int)i };
-        *next++ = option;
-        for (size_t k = 0; k < ARRAY_COUNT(abbreviations); k++)
-            if (!strcmp(abbreviations[k][1], rules[i].name))
-                *next++ = (struct option){ abbreviations[k][0], option.has_arg, NULL, option.val };
-    }
-    _Static_assert(ARRAY_COUNT(rules) < '?', "getopt_long's sign of an error is not the number of a rule");
-    for (int found; (found = getopt_long(count, arguments, "", known, NULL)) != -1;) {
-        if (found == '?') { /* getopt_long has said what is wrong */
-            fputs("Try 'memories-server --help'.\n", stderr);
-            exit(EXIT_USAGE);
-        }
-        apply(&rules[found], optarg);
-    }
+    const struct command_line line = { "memories-server", usage, rules, ARRAY_COUNT(rules) };
+    command_line_read(&line, count, arguments);
 }
 
 static void check_combinations(const struct options *options)
@@ -193,6 +130,10 @@ static void check_combinations(const struct options *options)
         { (options->upstream_name || options->client_certificate) && !options->authority,
           "--upstream-name and --client-certificate need --authority" },
         { options->client_key && !options->client_certificate, "--client-key needs --client-certificate" },
+        { !options->worker != !options->worker_token, "--worker and --worker-token need each other" },
+        { options->worker && is_front, "--gateway-for keeps no notes: it takes no --worker" },
+        { options->worker_authority && !(options->gateway && options->worker),
+          "--worker-authority needs --gateway and --worker" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(checks); i++)
         if (checks[i].is_wrong)
@@ -207,6 +148,15 @@ static struct endpoint check_endpoint(const char *option, const char *text)
     return endpoint;
 }
 
+static void check_worker(const struct options *options)
+{
+    struct endpoint worker = check_endpoint("--worker", options->worker);
+    if (!options->worker_authority && !endpoint_is_loopback(&worker) && strcmp(worker.host, options->address))
+        wrong_usage("--worker: %s is neither on loopback nor the address of --listen, so it needs TLS: give --gateway "
+                    "and --worker-authority",
+                    worker.host);
+}
+
 static void check_addresses(const struct options *options)
 {
     if (!socket_is_address(options->address))
@@ -218,6 +168,8 @@ static void check_addresses(const struct options *options)
     if (options->health_path && !gateway_is_path(options->health_path))
         wrong_usage("--health-path: expected / and then letters, digits and / - . _ ~, found: %s",
                     options->health_path);
+    if (options->worker)
+        check_worker(options);
     if (!options_upstream(options))
         return;
     const char *option = options->primary ? "--primary" : "--etcd";
@@ -231,7 +183,6 @@ static void check_addresses(const struct options *options)
 
 void options_parse(int count, char **arguments, struct options *options)
 {
-    bool help = false, version = false;
     *options = (struct options){
         .address = "127.0.0.1",
         .port = 8000,
@@ -239,13 +190,7 @@ void options_parse(int count, char **arguments, struct options *options)
         .node = getenv("MEMORIES_NODE_NAME"),
         .etcd_quota_mib = 2048,
     };
-    read_arguments(count, arguments, options, &help, &version);
-    if (help || version) {
-        fputs(help ? usage : "memories-server " MEMORIES_VERSION "\n", stdout);
-        exit(EXIT_SUCCESS);
-    }
-    if (optind < count)
-        wrong_usage("unexpected argument: %s", arguments[optind]);
+    read_arguments(count, arguments, options);
     check_combinations(options);
     check_addresses(options);
 }

@@ -2,15 +2,7 @@
 #ifndef SERVER_MAIN_OPTIONS_H
 #define SERVER_MAIN_OPTIONS_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
-#define OPTION_VALUES_MAX 32
-
-struct option_values {
-    const char *items[OPTION_VALUES_MAX];
-    size_t count;
-};
+#include "server/program/command_line.h"
 
 /* Texts that were not given are NULL. */
 struct options {
@@ -23,6 +15,8 @@ struct options {
 
     const char *primary, *primary_token, *etcd;
     long etcd_quota_mib;
+
+    const char *worker, *worker_token, *worker_authority;
 
     bool gateway;
     const char *certificate, *key, *site_certificate;

@@ -1,10 +1,8 @@
 /* serve.c - puts the server together, runs it, and takes it apart; see serve.h */
 #include "server/main/serve.h"
 
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/resource.h>
 
 #include <memories/version.h>
 
@@ -12,78 +10,64 @@
 #include "server/api/api.h"
 #include "server/base/clock.h"
 #include "server/base/failure.h"
-#include "server/base/local_socket.h"
-#include "server/http/service.h"
 #include "server/main/credentials.h"
 #include "server/main/directories.h"
 #include "server/main/front.h"
 #include "server/main/routes.h"
-#include "server/program/sockets.h"
+#include "server/program/daemon.h"
+#include "server/program/text_file.h"
 
-#define IDLE_PAUSE_MS 3600000
+#define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
 
 struct server {
     const struct options *options;
-    sigset_t signals;
-    struct tokens tokens;
+    struct daemon daemon;
     char *primary_token;
-    int listener; /* on --listen and --port; -1 once the service has it */
-    long port;
-    char haproxy[PATH_MAX]; /* empty without a gateway */
-    struct arena arena;
-    struct gateway *gateway;
-    int inner_listener; /* behind the gateway; -1 once the service has it */
-    struct scratch scratch;
     struct api api;
-    struct service *service;
 };
-
-/* Before any thread exists, so that only sigtimedwait sees them. A write that fails is told by its result. */
-static void block_signals(sigset_t *signals)
-{
-    sigemptyset(signals);
-    sigaddset(signals, SIGTERM);
-    sigaddset(signals, SIGINT);
-    sigaddset(signals, SIGCHLD);
-    pthread_sigmask(SIG_BLOCK, signals, NULL);
-    signal(SIGCHLD, SIG_DFL);
-    signal(SIGPIPE, SIG_IGN);
-    signal(SIGXFSZ, SIG_IGN);
-}
-
-static void raise_open_files(void)
-{
-    struct rlimit limit;
-    if (getrlimit(RLIMIT_NOFILE, &limit))
-        return;
-    limit.rlim_cur = limit.rlim_max;
-    setrlimit(RLIMIT_NOFILE, &limit);
-}
 
 /* NULL if the server can keep notes. */
 static const char *what_is_missing(const struct server *server)
 {
-    if (!server->tokens.count)
+    if (!server->daemon.tokens.count)
         return "the server has no token";
     if (!server->options->data && !options_upstream(server->options))
         return "the server has no data directory: give it --data";
-    if (server->options->gateway && !*server->haproxy)
+    if (server->options->gateway && !*server->daemon.haproxy)
         return "HAProxy is not installed: apt-get install haproxy, and restart the server";
     return NULL;
+}
+
+static const char *tunnel_path(const struct server *server, enum tunnel tunnel, char path[TUNNEL_PATH_BYTES])
+{
+    snprintf(path, TUNNEL_PATH_BYTES, "%s/" GATEWAY_TUNNEL_SOCKET, server->daemon.scratch.path, (size_t)tunnel);
+    return path;
+}
+
+static int open_relay(struct server *server, struct problem *problem)
+{
+    const struct options *options = server->options;
+    AUTO_FREE char *token = NULL;
+    char tunnel[TUNNEL_PATH_BYTES];
+    if (!options->worker)
+        return 0;
+    if (text_file_read_token("--worker-token", options->worker_token, &token, problem))
+        return problem->status;
+    const char *address = options->worker_authority ? tunnel_path(server, TUNNEL_WORKER, tunnel) : options->worker;
+    return relay_open(address, token, &server->api.relay, problem);
 }
 
 static int open_log(struct server *server, struct problem *problem)
 {
     const struct options *options = server->options;
     struct api *api = &server->api;
-    char tunnel[SCRATCH_PATH_BYTES + sizeof "/" GATEWAY_TUNNEL_SOCKET];
-    snprintf(tunnel, sizeof tunnel, "%s/" GATEWAY_TUNNEL_SOCKET, server->scratch.path);
-    const char *address = options->authority ? tunnel : options_upstream(options);
+    char tunnel[TUNNEL_PATH_BYTES];
+    const char *address = options->authority ? tunnel_path(server, TUNNEL_LOG, tunnel) : options_upstream(options);
     if (options->etcd)
         return log_open_etcd(api->store, address, (int64_t)options->etcd_quota_mib << 20, &api->log, problem);
     if (!options->primary)
         return log_open_own(api->store, &api->log, problem);
-    if (credentials_read_primary_token(options, &server->primary_token, problem))
+    if (text_file_read_token("--primary-token", options->primary_token, &server->primary_token, problem))
         return problem->status;
     return log_open_primary(api->store, address, server->primary_token, &api->log, problem);
 }
@@ -92,9 +76,9 @@ static int find_store(struct server *server, char directory[PATH_MAX], struct pr
 {
     if (server->options->data)
         return data_find_store(server->options->data, directory, problem);
-    if (scratch_ensure(&server->scratch, problem))
+    if (scratch_ensure(&server->daemon.scratch, problem))
         return problem->status;
-    snprintf(directory, PATH_MAX, "%s/notes", server->scratch.path);
+    snprintf(directory, PATH_MAX, "%s/notes", server->daemon.scratch.path);
     return 0;
 }
 
@@ -117,34 +101,22 @@ static const struct route *const *served_tables(const struct server *server)
 static int start_gateway(struct server *server, struct problem *problem)
 {
     struct gateway_settings settings;
-    if (scratch_ensure(&server->scratch, problem) ||
-        front_plan(server->options, served_tables(server), &server->arena, &settings, problem))
+    if (front_plan(server->options, &server->daemon.arena, &settings, problem))
         return problem->status;
-    settings.program = server->haproxy;
-    settings.directory = server->scratch.path;
-    settings.listener = server->listener;
-    settings.tokens = &server->tokens;
-    if (!settings.server_count &&
-        local_socket_listen(settings.directory, GATEWAY_SERVICE_SOCKET, &server->inner_listener, problem))
-        return problem->status;
-    return gateway_start(&settings, &server->gateway, problem);
+    return daemon_start_gateway(&server->daemon, &settings, served_tables(server), problem);
 }
 
 static int start_service(struct server *server, struct problem *problem)
 {
-    const struct service_settings settings = {
+    struct service_settings settings = {
         .probes = health_routes,
         .tables = served_tables(server),
         .context = &server->api,
-        .tokens = &server->tokens,
-        .is_behind_gateway = server->gateway,
         .takes_plain_tokens = server->options->plain,
-        .spool = server->options->data ? server->options->data : server->scratch.path,
+        .spool = server->options->data ? server->options->data : server->daemon.scratch.path,
         .timeout_ms = (int64_t)server->options->request_timeout_s * 1000,
     };
-    int *owner = server->gateway ? &server->inner_listener : &server->listener, listener = *owner;
-    *owner = -1;
-    return service_start(&settings, listener, &server->service, problem);
+    return daemon_start_service(&server->daemon, &settings, problem);
 }
 
 /* A server without notes needs its gateway only for TLS. */
@@ -152,9 +124,9 @@ static int start_own_service(struct server *server, struct problem *problem)
 {
     const struct options *options = server->options;
     bool has_notes = !(server->api.missing = what_is_missing(server));
-    bool has_gateway = *server->haproxy && (has_notes || options->certificate || options->site_certificate);
+    bool has_gateway = *server->daemon.haproxy && (has_notes || options->certificate || options->site_certificate);
     if ((has_notes && open_store(server, problem)) || (has_gateway && start_gateway(server, problem)) ||
-        (has_notes && open_log(server, problem)))
+        (has_notes && (open_log(server, problem) || open_relay(server, problem))))
         return problem->status;
     server->api.started_ms = monotonic_ms();
     return start_service(server, problem);
@@ -165,14 +137,14 @@ static int start(struct server *server, struct problem *problem)
     const struct options *options = server->options;
     if (options->data && access(options->data, R_OK | W_OK | X_OK))
         return FAIL(problem, "--data %s: %m", options->data);
-    if (credentials_read_tokens(options, &server->tokens, problem) ||
-        socket_listen(options->address, &server->port, &server->listener, problem))
+    if (credentials_read_tokens(options, &server->daemon.tokens, problem) ||
+        daemon_listen(&server->daemon, options->address, options->port, problem))
         return problem->status;
-    if ((options->gateway || options->gateway_for.count) && !gateway_find_program(server->haproxy))
-        *server->haproxy = '\0';
+    if ((options->gateway || options->gateway_for.count) && !gateway_find_program(server->daemon.haproxy))
+        *server->daemon.haproxy = '\0';
     if (!options->gateway_for.count)
         return start_own_service(server, problem);
-    if (!*server->haproxy)
+    if (!*server->daemon.haproxy)
         return FAIL(problem, "--gateway-for needs HAProxy: apt-get install haproxy");
     server->api.started_ms = monotonic_ms();
     return start_gateway(server, problem);
@@ -182,24 +154,10 @@ static void announce(const struct server *server)
 {
     const struct options *options = server->options;
     fprintf(stderr, "memories-server %s listens on %s port %ld (deployment %s, node %s)\n", MEMORIES_VERSION,
-            options->address, server->port, options->deployment ? options->deployment : "-",
+            options->address, server->daemon.port, options->deployment ? options->deployment : "-",
             options->node ? options->node : "-");
-    if (server->api.missing && server->tokens.count)
+    if (server->api.missing && server->daemon.tokens.count)
         fprintf(stderr, "memories-server: keeps no notes, since %s\n", server->api.missing);
-}
-
-/* Waits for the signal to end, and meanwhile looks after slow clients and the gateway. */
-static int run(struct server *server, int *received, struct problem *problem)
-{
-    for (;;) {
-        int64_t left_ms = server->service ? service_enforce_deadlines(server->service) : IDLE_PAUSE_MS;
-        struct timespec left = { .tv_sec = left_ms / 1000, .tv_nsec = left_ms % 1000 * 1000000 };
-        *received = sigtimedwait(&server->signals, NULL, &left);
-        if (*received == SIGTERM || *received == SIGINT)
-            return 0;
-        if (*received == SIGCHLD && server->gateway && gateway_supervise(server->gateway, problem))
-            return problem->status;
-    }
 }
 
 /* Takes apart as much as start has put together. */
@@ -207,19 +165,15 @@ static void stop(struct server *server)
 {
     struct api *api = &server->api;
     log_interrupt(api->log);
-    if (server->service)
-        service_stop(server->service);
-    gateway_stop(server->gateway);
+    relay_interrupt(api->relay);
+    daemon_stop(&server->daemon);
+    relay_close(api->relay);
     log_close(api->log);
     if (api->search)
         search_close(api->search);
     if (api->store)
         store_close(api->store);
-    cleanup_fd(&server->listener);
-    cleanup_fd(&server->inner_listener);
-    arena_clear(&server->arena);
-    scratch_remove(&server->scratch);
-    tokens_clear(&server->tokens);
+    daemon_clear(&server->daemon);
     free(server->primary_token);
 }
 
@@ -227,20 +181,16 @@ int serve(const struct options *options, struct problem *problem)
 {
     struct server server = {
         .options = options,
-        .listener = -1,
-        .inner_listener = -1,
-        .port = options->port,
         .api = { .deployment = options->deployment,
                  .node = options->node,
                  .role = options->role,
                  .data = options->data },
     };
-    block_signals(&server.signals);
-    raise_open_files();
+    daemon_init(&server.daemon);
     int received = 0, status = start(&server, problem);
     if (!status) {
         announce(&server);
-        status = run(&server, &received, problem);
+        status = daemon_run(&server.daemon, &received, problem);
     }
     stop(&server);
     if (!status)

@@ -1,4 +1,4 @@
-/* sockets.c - the socket on which the server listens, and the request of --check; see sockets.h */
+/* sockets.c - the socket on which a program listens, and the request of --probe; see sockets.h */
 #include "server/program/sockets.h"
 
 #include <arpa/inet.h>
@@ -58,9 +58,9 @@ int socket_listen(const char *text, long *port, int *fd, struct problem *problem
     return 0;
 }
 
-int socket_check_health(const char *text, long port, char notes[HEALTH_HEADER_BYTES], struct problem *problem)
+int socket_check_health(const char *text, long port, const char *header, char value[HEALTH_HEADER_BYTES],
+                        struct problem *problem)
 {
-    static const char name[] = "\r\nMemories-Notes: ";
     static const char request[] = "GET /healthz HTTP/1.0\r\n\r\n";
     static const struct timeval patience = { .tv_sec = CHECK_TIMEOUT_S };
     union address address;
@@ -71,8 +71,10 @@ int socket_check_health(const char *text, long port, char notes[HEALTH_HEADER_BY
         connect(fd, &address.any, size) || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0 ||
         recv(fd, answer, sizeof answer - 1, MSG_WAITALL) < 0)
         return FAIL(problem, "no answer from %s port %ld: %m", text, port);
-    const char *header = strcasestr(answer, name), *value = header ? header + strlen(name) : "";
-    snprintf(notes, HEALTH_HEADER_BYTES, "%.*s", (int)strcspn(value, "\r\n"), value);
+    char name[HEALTH_HEADER_BYTES];
+    snprintf(name, sizeof name, "\r\n%s: ", header);
+    const char *line = strcasestr(answer, name), *found = line ? line + strlen(name) : "";
+    snprintf(value, HEALTH_HEADER_BYTES, "%.*s", (int)strcspn(found, "\r\n"), found);
     int status = 0;
     if (sscanf(answer, "HTTP/%*d.%*d %d", &status) == 1 && status == 200)
         return 0;

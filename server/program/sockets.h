@@ -1,4 +1,4 @@
-/* sockets.h - the socket on which the server listens, and the request of --check */
+/* sockets.h - the socket on which a program listens, and the request of --probe */
 #ifndef SERVER_PROGRAM_SOCKETS_H
 #define SERVER_PROGRAM_SOCKETS_H
 
@@ -14,7 +14,8 @@ int socket_listen(const char *address, long *port, int *fd, struct problem *prob
 
 #define HEALTH_HEADER_BYTES 512
 
-/* Fails unless the server there answers /healthz with 200. `notes` gets the header Memories-Notes, or "". */
-int socket_check_health(const char *address, long port, char notes[HEALTH_HEADER_BYTES], struct problem *problem);
+/* Fails unless the server there answers /healthz with 200. `value` gets its header of this name, or "". */
+int socket_check_health(const char *address, long port, const char *header, char value[HEALTH_HEADER_BYTES],
+                        struct problem *problem);
 
 #endif

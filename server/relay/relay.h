@@ -9,18 +9,27 @@
 
 #include "server/http/request.h"
 
+#define RELAY_CALLS_MAX 48u /* at one time: fewer than the connections that one address may have */
+#define RELAY_ANSWER_BYTES_MAX ((size_t)64 << 20) /* of an answer that is not a stream */
+
+/* The worker answers it with 200 for its token. */
+#define WORKER_READY_PATH "/v1/ready"
+/* In the answer to /healthz: "ready", or "waiting: WHY". */
+#define WORKER_HEALTH_HEADER "Memories-Worker"
+
 struct relay;
 
-/* `address` is as client_open takes it. It connects only when it is used. */
+/* `address` is as client_open takes it. The worker need not be there yet. */
 int relay_open(const char *address, const char *token, struct relay **relay, struct problem *problem);
 /* Ends all calls, and those to come. Each takes NULL. */
 void relay_interrupt(struct relay *relay);
 void relay_close(struct relay *relay);
 
 struct errand {
-    const char *path;          /* with its query, escaped */
-    const struct buffer *body; /* JSON; NULL for GET */
-    int64_t timeout_ms;        /* for the whole answer; in relay_pass for its head, and for each further piece */
+    const char *path;              /* with its query, escaped */
+    const struct buffer *body;     /* JSON; NULL for GET */
+    int64_t timeout_ms;            /* for the whole answer; in relay_pass for its head, and for each further piece */
+    const struct request *request; /* for relay_ask: it ends when this one's client goes away; or NULL */
 };
 
 /* Adds the worker's whole answer to the buffer. A status other than 200 becomes the problem, in the worker's words. */
@@ -32,5 +41,19 @@ int relay_pass(struct relay *relay, const struct errand *errand, struct request 
 
 /* Adds the request's path and query for an errand, without `space`. */
 void relay_add_target(struct buffer *path, const struct request *request);
+
+/* For a route that needs the worker of a server that has none: 501. */
+int relay_absent(struct problem *problem);
+
+struct relay_figures {
+    bool is_ready;                     /* at the latest look, which is taken each second */
+    char why[400];                     /* if it is not */
+    uint64_t calls;                    /* of relay_ask and relay_pass. Of these: */
+    uint64_t busy, unanswered, failed; /* were refused here; got no whole answer; got a status of 500 or more */
+    unsigned waiting;                  /* now */
+};
+
+/* It never waits for the worker. */
+struct relay_figures relay_figures(struct relay *relay);
 
 #endif

@@ -224,7 +224,7 @@ class Names(contextlib.AbstractContextManager):
 
 def through_tunnel(replica, request):
     with socket.socket(socket.AF_UNIX) as tunnel:
-        tunnel.connect(f"/proc/{haproxy_of(replica)}/cwd/tunnel.sock")
+        tunnel.connect(f"/proc/{haproxy_of(replica)}/cwd/tunnel-0.sock")
         tunnel.sendall(request)
         return read_answer(tunnel)
 

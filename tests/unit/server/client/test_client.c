@@ -153,9 +153,9 @@ START_TEST(a_stream_gives_whole_lines)
 END_TEST
 
 /* Opening connects to nothing. */
-START_TEST(only_loopback_is_taken)
+START_TEST(only_addresses_are_taken)
 {
-    static const char *const refused[] = { "192.0.2.1:80", "db.example:80", "127.0.0.1", "127.0.0.1:65536", ":80", "" };
+    static const char *const refused[] = { "db.example:80", "127.0.0.1", "127.0.0.1:65536", ":80", "" };
     for (size_t i = 0; i < ARRAY_COUNT(refused); i++)
         ck_assert_int_eq(client_open("the peer", refused[i], "", &client, &problem), 400);
 }
@@ -171,7 +171,7 @@ int main(void)
     tcase_add_test(tests, a_refused_connection_has_sent_nothing);
     tcase_add_test(tests, a_call_ends_at_its_limits);
     tcase_add_test(tests, a_stream_gives_whole_lines);
-    tcase_add_test(tests, only_loopback_is_taken);
+    tcase_add_test(tests, only_addresses_are_taken);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

@@ -1,6 +1,6 @@
 /* endpoint.h - HOST:PORT, checked so that it can stand in HAProxy's file as it is */
-#ifndef SERVER_GATEWAY_ENDPOINT_H
-#define SERVER_GATEWAY_ENDPOINT_H
+#ifndef SERVER_BASE_ENDPOINT_H
+#define SERVER_BASE_ENDPOINT_H
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
 /* endpoint.c - HOST:PORT, see endpoint.h */
-#include "server/gateway/endpoint.h"
+#include "server/base/endpoint.h"
 
 #include <arpa/inet.h>
 #include <stdint.h>

@@ -1,0 +1,49 @@
+/* daemon.h - a program that serves HTTP on one port, perhaps behind a gateway, until SIGTERM or SIGINT */
+#ifndef SERVER_PROGRAM_DAEMON_H
+#define SERVER_PROGRAM_DAEMON_H
+
+#include <signal.h>
+
+#include "server/gateway/gateway.h"
+#include "server/http/service.h"
+#include "server/program/scratch.h"
+
+/* Less than HAProxy's buffer, so that no body without a token keeps the service waiting. */
+#define OPEN_BODY_BYTES_MAX 4096
+
+struct daemon {
+    struct tokens tokens;
+    struct scratch scratch;
+    struct arena arena;     /* lasts as long as the gateway */
+    char haproxy[PATH_MAX]; /* empty without a gateway */
+    long port;
+
+    sigset_t signals;
+    int listener;       /* -1 once the service has it */
+    int inner_listener; /* behind the gateway; likewise */
+    struct gateway *gateway;
+    struct service *service;
+};
+
+/* Before the program starts a thread. The other functions follow in their order, and in the same thread. */
+void daemon_init(struct daemon *daemon);
+
+/* Port 0 is any free one. */
+int daemon_listen(struct daemon *daemon, const char *address, long port, struct problem *problem);
+
+/* Fills in the program, the directory, the listener and the tokens. Unless the settings name other servers, the gateway
+ * stands before this program's service, and gets its rules from the `tables` of that. */
+int daemon_start_gateway(struct daemon *daemon, struct gateway_settings *settings, const struct route *const *tables,
+                         struct problem *problem);
+
+/* Fills in the tokens, and whether there is a gateway. */
+int daemon_start_service(struct daemon *daemon, struct service_settings *settings, struct problem *problem);
+
+/* Waits for the signal to end, and meanwhile looks after slow clients and the gateway. */
+int daemon_run(struct daemon *daemon, int *received, struct problem *problem);
+
+/* Both take apart as much as there is. After the first no route runs. */
+void daemon_stop(struct daemon *daemon);
+void daemon_clear(struct daemon *daemon);
+
+#endif

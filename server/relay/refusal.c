@@ -1,0 +1,58 @@
+/* refusal.c - makes a problem of the worker's answer, see refusal.h */
+#include "server/relay/refusal.h"
+
+#include <pthread.h>
+#include <string.h>
+
+#include "common/cleanup.h"
+
+#define CODES_MAX 128
+#define CODE_BYTES 48
+#define OTHER_CODE "worker_failed"
+
+/* A problem's code has to last as a literal does, so each of the worker's is kept once. */
+static const char *lasting_code(const char *code)
+{
+    static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+    static char codes[CODES_MAX][CODE_BYTES];
+    size_t length = code ? strspn(code, "abcdefghijklmnopqrstuvwxyz0123456789_") : 0, i = 0;
+    if (!length || length >= CODE_BYTES || code[length])
+        return OTHER_CODE;
+    pthread_mutex_lock(&mutex);
+    while (i < CODES_MAX && *codes[i] && strcmp(codes[i], code))
+        i++;
+    if (i < CODES_MAX && !*codes[i])
+        memcpy(codes[i], code, length);
+    pthread_mutex_unlock(&mutex);
+    return i < CODES_MAX ? codes[i] : OTHER_CODE;
+}
+
+static const char *text_of(json_object *error, const char *name)
+{
+    json_object *member = json_object_object_get(error, name);
+    return json_object_is_type(member, json_type_string) ? json_object_get_string(member) : NULL;
+}
+
+int refusal_of_token(const struct reply *reply, struct problem *problem)
+{
+    if (!reply->is_challenge)
+        return 0;
+    return problem_set(problem, 503, "worker_away",
+                       "the worker does not take this server's token: --worker-token of the server and --token of the "
+                       "worker have to hold the same one");
+}
+
+int refusal_read(const struct reply *reply, struct problem *problem)
+{
+    AUTO_JSON json_object *body = reply->body.length ? json_tokener_parse(reply->body.data) : NULL;
+    json_object *error = json_object_object_get(body, "error");
+    const char *message = text_of(error, "message"), *where = text_of(error, "param");
+    if (!message || reply->status < 400)
+        return problem_set(problem, 502, OTHER_CODE,
+                           "the worker has answered with the status %d and no reason; see that it is a "
+                           "memories-worker of the server's version",
+                           reply->status);
+    problem_invalid(problem, where, "%s", message);
+    problem->code = lasting_code(text_of(error, "code"));
+    return problem->status = reply->status;
+}
