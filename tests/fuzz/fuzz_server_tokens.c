@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/cleanup.h"
-#include "server/gateway/endpoint.h"
+#include "server/base/endpoint.h"
 #include "server/http/tokens.h"
 
 #define SPECIAL " \t\r\n#'\"\\$%{}(),"

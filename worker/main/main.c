@@ -1,0 +1,27 @@
+/* main.c - memories-worker: reads maps and satellite data and asks models, for a memories-server */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "server/base/failure.h"
+#include "server/program/sockets.h"
+#include "server/relay/relay.h"
+#include "worker/main/serve.h"
+
+static int probe(const struct options *options, struct problem *problem)
+{
+    char state[HEALTH_HEADER_BYTES];
+    if (socket_check_health(options->address, options->port, WORKER_HEALTH_HEADER, state, problem))
+        return problem->status;
+    return puts(state) < 0 || fflush(stdout) ? FAIL(problem, "can't print: %m") : 0;
+}
+
+int main(int count, char **arguments)
+{
+    struct options options;
+    struct problem problem;
+    options_parse(count, arguments, &options);
+    if (!(options.probe ? probe : options.check ? check_settings : serve)(&options, &problem))
+        return EXIT_SUCCESS;
+    fprintf(stderr, "memories-worker: %s\n", problem.message);
+    return EXIT_FAILURE;
+}
