@@ -7,26 +7,13 @@
 #define WORKER_GDAL_DATASET_H
 
 #include <gdal.h>
-#include <stdint.h>
 
-#include "worker/fetch/reach.h"
-
-#define SOURCE_BYTES_MAX ((int64_t)64 << 20) /* that are fetched for one value or one page of scenes */
+#include "worker/gdal/allowance.h"
 
 /* After fetch_set_up, before there are threads; and after they have ended. */
 int dataset_set_up(struct problem *problem);
 void dataset_tear_down(void);
 
-/* What the datasets of one piece of work may fetch together. It has to last as long as they do. */
-struct allowance {
-    const struct reach *reach;
-    int64_t deadline_ms; /* of the monotonic clock */
-    int64_t left_bytes;
-    struct problem problem; /* of the first fetch that has failed; GDAL passes no reason on */
-};
-
-/* A GeoTIFF at this URL, read by range requests. */
-int dataset_open_raster(const char *url, struct allowance *allowance, GDALDatasetH *dataset, struct problem *problem);
 /* A GeoPackage, GeoJSON or FlatGeobuf file of this machine, whatever its name ends with. */
 int dataset_open_vector(const char *path, GDALDatasetH *dataset, struct problem *problem);
 
