@@ -30,6 +30,7 @@ include common/common.mk
 include core/core.mk
 include plugins/plugins.mk
 include server/server.mk
+include worker/worker.mk
 include cli/cli.mk
 include sdk/sdk.mk
 include tests/tests.mk

@@ -121,6 +121,24 @@ AC_SUBST([NATURAL_EARTH], [$with_natural_earth])
 AM_CONDITIONAL([HAVE_LEAFLET], [test $have_leaflet = yes])
 AM_CONDITIONAL([HAVE_NATURAL_EARTH], [test $have_natural_earth = yes])
 
+dnl Sources of maps and satellite data (docs/server/worker.md). GDAL's headers are not held to our warnings.
+AC_ARG_WITH([gdal], [AS_HELP_STRING([--without-gdal],
+    [build memories-worker for models alone @<:@with GDAL if that is found@:>@])], [], [with_gdal=check])
+have_gdal=no
+AS_IF([test "x$with_gdal" != xno], [PKG_CHECK_MODULES([GDAL], [gdal >= 3.6], [have_gdal=yes],
+    [AS_IF([test "x$with_gdal" = xcheck],
+        [AC_MSG_WARN([gdal >= 3.6 not found, so the server gets no sources: apt-get install libgdal-dev])],
+        [AC_MSG_ERROR([gdal >= 3.6 not found: apt-get install libgdal-dev (or run ./quickstart.sh)])])])])
+AC_ARG_VAR([PROJ_DATA_DIR], [directory of PROJ's proj.db, overriding pkg-config])
+AS_IF([test $have_gdal = yes], [
+    GDAL_CFLAGS="-DHAVE_GDAL=1 `echo " $GDAL_CFLAGS" | $SED 's/ -I/ -isystem /g'`"
+    test -n "$PROJ_DATA_DIR" || PROJ_DATA_DIR=`$PKG_CONFIG --variable=datadir proj`
+    test -f "$PROJ_DATA_DIR/proj.db" ||
+        AC_MSG_ERROR([proj.db not found: apt-get install proj-data libproj-dev, or set PROJ_DATA_DIR])],
+    [GDAL_CFLAGS= GDAL_LIBS= PROJ_DATA_DIR=])
+AC_SUBST([have_gdal])
+AM_CONDITIONAL([HAVE_GDAL], [test $have_gdal = yes])
+
 AC_SUBST([plugindir], ['${libdir}/memories/plugins-1'])
 dnl Images that come with memories, for nodes that run containers.
 AC_SUBST([imagedir], ['${pkgdatadir}/images'])

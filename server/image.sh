@@ -11,6 +11,7 @@
 # whose digest is the image's id.
 set -eu
 umask 022 # modes of what is made here are part of the image
+. "$(dirname "$0")/gather.sh"
 other=
 if [ "$1" = --with ]; then
     other=$2
@@ -31,23 +32,15 @@ aarch64) architecture=arm64 ;;
 *) architecture=$(uname -m) ;;
 esac
 
-# add_other PROGRAM - each library goes where the loader has found it
-add_other() {
-    libraries=$(env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$1" | grep -o '/[^ ]*' || true)
-    install -m 0755 "$1" "$work/root/"
-    for library in $libraries; do install -D -m 0755 "$library" "$work/root$library"; done
-    # dpkg knows a file below /usr by either name.
-    # shellcheck disable=SC2086 # a list of paths without spaces
-    packages=$(realpath "$1" $libraries | sed 'p; s,^/usr,,' | xargs dpkg-query -S 2>/dev/null | sed -n 's/^\([^ :]*\):.*/\1/p')
-    for package in $packages; do
-        license=/usr/share/doc/$package/copyright
-        [ ! -f "$license" ] || install -D -m 0644 "$license" "$work/root$license"
-    done
-}
-
 mkdir "$work/root" "$work/root/data" "$work/root/tmp" "$work/image"
 install -m 0755 "$program" "$work/root/$name"
-[ -z "$other" ] || add_other "$other"
+# shellcheck disable=SC2086 # a list of paths without spaces
+if [ -n "$other" ]; then
+    libraries=$(libraries_of "$other")
+    install -m 0755 "$other" "$work/root/"
+    [ -z "$libraries" ] || add_libraries "$work/root" "$other" $libraries
+    add_licenses "$work/root" "$other" $libraries
+fi
 chmod 1777 "$work/root/tmp"
 archive "$work/root" "$work/layer.tar" .
 layer=$(digest "$work/layer.tar")

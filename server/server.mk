@@ -55,11 +55,11 @@ $(static_server): $(server_memories_server_OBJECTS) server/libserver.a server/ma
 
 # An image for nodes that run containers, without a base image (docs/topologies/swarmed.md): that program, and this
 # machine's HAProxy if it has one.
-EXTRA_DIST += server/image.sh
+EXTRA_DIST += server/gather.sh server/image.sh
 image_archive = server/image/memories-server.tar
 image_DATA = $(image_archive)
 image_haproxy = $(firstword $(wildcard /usr/sbin/haproxy /usr/local/sbin/haproxy /usr/bin/haproxy))
-$(image_archive): $(static_server) $(image_haproxy) server/image.sh
+$(image_archive): $(static_server) $(image_haproxy) server/image.sh server/gather.sh
 	$(AM_V_GEN)$(SHELL) $(srcdir)/server/image.sh $(addprefix --with ,$(image_haproxy)) $(static_server) $@ \
 	  memories-server:$(VERSION) --listen 0.0.0.0 >server/image/id
 image: $(image_archive)

@@ -16,3 +16,4 @@ server_sources += %D%/tokens.c
 server_sources += %D%/tokens.h
 server_sources += %D%/parameters.c
 server_sources += %D%/parameters.h
+server_sources += %D%/relayed.h

@@ -21,9 +21,6 @@
 #define WRITE_RATE_HEADER "Memories-Write-Rate-Reached"
 #define WROTE_HEADER "Memories-Wrote"
 
-/* In a request that a server passes on to its worker: the `base_url` of its own client. */
-#define BASE_URL_HEADER "Memories-Base-Url"
-
 /* Each includes those before it. */
 enum right {
     RIGHT_NONE, /* no token */

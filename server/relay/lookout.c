@@ -8,8 +8,8 @@
 
 #include "server/base/clock.h"
 #include "server/base/failure.h"
+#include "server/http/relayed.h"
 #include "server/relay/refusal.h"
-#include "server/relay/relay.h"
 
 #define PAUSE_MS 1000
 #define PATIENCE_MS 3000

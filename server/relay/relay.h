@@ -7,15 +7,11 @@
 #ifndef SERVER_RELAY_RELAY_H
 #define SERVER_RELAY_RELAY_H
 
+#include "server/http/relayed.h"
 #include "server/http/request.h"
 
 #define RELAY_CALLS_MAX 48u /* at one time: fewer than the connections that one address may have */
 #define RELAY_ANSWER_BYTES_MAX ((size_t)64 << 20) /* of an answer that is not a stream */
-
-/* The worker answers it with 200 for its token. */
-#define WORKER_READY_PATH "/v1/ready"
-/* In the answer to /healthz: "ready", or "waiting: WHY". */
-#define WORKER_HEALTH_HEADER "Memories-Worker"
 
 struct relay;
 

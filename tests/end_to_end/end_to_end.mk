@@ -13,6 +13,7 @@ include %D%/server/server.mk
 include %D%/shipping/shipping.mk
 include %D%/standalone/standalone.mk
 include %D%/swarm/swarm.mk
+include %D%/worker/worker.mk
 
 # The program with crash points.
 EXTRA_PROGRAMS += %D%/memories-crash

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "server/base/failure.h"
+#include "server/http/relayed.h"
 #include "server/program/sockets.h"
-#include "server/relay/relay.h"
 #include "worker/main/serve.h"
 
 static int probe(const struct options *options, struct problem *problem)

@@ -4,7 +4,7 @@
 #include <memories/version.h>
 
 #include "server/base/clock.h"
-#include "server/relay/relay.h"
+#include "server/http/relayed.h"
 
 #ifdef HAVE_GDAL
 #define HAS_GDAL "true"

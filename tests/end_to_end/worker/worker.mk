@@ -1,4 +1,5 @@
 # The program, and the way to it
+EXTRA_DIST += %D%/stage.py
 
 # The guard, and rasters
 

@@ -1,0 +1,39 @@
+# gather.sh - copies programs of this machine, with all that they load, into a folder that can be a container's root
+# shellcheck shell=sh
+
+# libraries_of FILE… - prints the paths of their libraries, and of the loader
+libraries_of() {
+    env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$@" 2>/dev/null | sed -n 's,^\t[^/]*\(/[^ ]*\) (0x.*,\1,p' | sort -u
+}
+
+# loader_of PROGRAM
+loader_of() {
+    env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$1" | sed -n 's,^\t\(/[^ ]*\) (0x.*,\1,p'
+}
+
+# library_directory_of PROGRAM - that of the C library, where the loader looks without being told
+library_directory_of() {
+    dirname "$(libraries_of "$1" | grep '/libc\.so')"
+}
+
+# add_libraries ROOT PROGRAM LIBRARY… - the program tells where the loader and the others belong
+add_libraries() (
+    root=$1 loader=$(loader_of "$2") directory=$(library_directory_of "$2")
+    shift 2
+    install -D -m 0755 "$loader" "$root$loader"
+    mkdir -p "$root$directory"
+    printf '%s\n' "$@" | grep -Fvx "$loader" | awk -F / '!seen[$NF]++' | xargs cp --reflink=auto -t "$root$directory"
+    chmod 0755 "$root$directory"/*
+)
+
+# add_licenses ROOT FILE… - those of the Debian packages that have these files
+add_licenses() (
+    root=$1
+    shift
+    # dpkg knows a file below /usr by either name.
+    for package in $(realpath "$@" | sed 'p; s,^/usr,,' | xargs dpkg-query -S 2>/dev/null |
+        sed -n 's/^\([^ :]*\):.*/\1/p' | sort -u); do
+        license=/usr/share/doc/$package/copyright
+        [ ! -f "$license" ] || install -D -m 0644 "$license" "$root$license"
+    done
+)

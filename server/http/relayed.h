@@ -1,0 +1,13 @@
+/* relayed.h - what a server and its worker have agreed on, beyond the routes that both have */
+#ifndef SERVER_HTTP_RELAYED_H
+#define SERVER_HTTP_RELAYED_H
+
+/* In a request that a server passes on to its worker: the `base_url` of its own client. */
+#define BASE_URL_HEADER "Memories-Base-Url"
+
+/* The worker answers it with 200 for its token. */
+#define WORKER_READY_PATH "/v1/ready"
+/* In the answer to /healthz: "ready", or "waiting: WHY". */
+#define WORKER_HEALTH_HEADER "Memories-Worker"
+
+#endif
