@@ -21,6 +21,7 @@
 #include "core/config/schema_node.h"
 #include "core/context/model_files.h"
 #include "core/context/packing.h"
+#include "core/pki/gateway.h"
 #include "core/engine/graph.h"
 #include "core/loader/document.h"
 #include "core/pki/pki.h"
@@ -240,6 +241,15 @@ static int pin(const memories_context *context, const struct plugin *topology,
     return failed ? failed : document_check(schema_spec, blueprint->spec, topology, "spec", error);
 }
 
+/* A gateway would refuse it only when it has been stopped for it. */
+static int check_site(const memories_config *config, const struct blueprint *blueprint, memories_error **error)
+{
+    json_object *gateway = json_get(json_get(blueprint->config, "server"), "gateway");
+    const char *reference = json_get_string(gateway, "certificate"), *name = reference ? secret_name(reference) : NULL;
+    const char *pem = name && json_get(config->secrets, name) ? secret_values_get(blueprint->spec, blueprint->secrets, name) : NULL;
+    return pem ? gateway_check_site(pem, error) : 0;
+}
+
 int blueprint_plan(const memories_context *context, const struct plugin *topology, const struct plugin *provider,
                    const struct call_environment *environment, const memories_config *config, json_object *membership,
                    struct blueprint *blueprint, memories_error **error)
@@ -271,7 +281,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     failed = pin(context, topology, environment, blueprint, error);
     if (failed)
         return failed;
-    if (secret_values_check(blueprint->spec, blueprint->secrets, error))
+    if (secret_values_check(blueprint->spec, blueprint->secrets, error) || check_site(config, blueprint, error))
         return MEMORIES_INVALID;
     return add_warnings(blueprint) || note_static_ips(provider, blueprint) ? error_no_memory(error) : 0;
 }

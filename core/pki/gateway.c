@@ -74,3 +74,38 @@ int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secret
         return error_no_memory(error);
     return secrets_renew_holder(secrets, GATEWAY_HOLDER, text, ends_first(secrets) ? RENEW_ALL : renewal, error);
 }
+
+/* ---- The user's own ---- */
+
+/* NULL if nothing is. */
+static const char *what_is_wrong(const char *pem)
+{
+    static char no_passphrase[] = "";
+    BIO *first = BIO_new_mem_buf(pem, -1), *second = BIO_new_mem_buf(pem, -1);
+    X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
+    EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
+    const char *wrong = NULL;
+    if (!certificate)
+        wrong = "it has no certificate in PEM";
+    else if (!key)
+        wrong = "it has no key, or one with a passphrase";
+    else if (X509_check_private_key(certificate, key) != 1)
+        wrong = "its key does not belong to its first certificate";
+    EVP_PKEY_free(key);
+    X509_free(certificate);
+    BIO_free(second);
+    BIO_free(first);
+    ERR_clear_error();
+    return wrong;
+}
+
+int gateway_check_site(const char *pem, memories_error **error)
+{
+    const char *wrong = what_is_wrong(pem);
+    if (!wrong)
+        return 0;
+    error_set(error, MEMORIES_INVALID, "the site's certificate can't be used: %s", wrong);
+    error_where(error, "config.server.gateway.certificate");
+    error_hint(error, "join the certificate, its chain and its key: cat fullchain.pem privkey.pem >site.pem");
+    return MEMORIES_INVALID;
+}

@@ -15,4 +15,7 @@
 int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
                     memories_error **error);
 
+/* Refuses a certificate of the user's that is not PEM with the key that belongs to it. */
+int gateway_check_site(const char *pem, memories_error **error);
+
 #endif

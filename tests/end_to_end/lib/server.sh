@@ -31,3 +31,12 @@ print(*sorted(note["id"] for note in json.load(sys.stdin)["memories"]))' <"$test
 }
 
 plainly() { curl -sS --noproxy '*' -m 120 "http://${MEMORIES_SERVER_URL#https://}$1"; }
+
+# write_site NAME KEY... - site.crt, site.key, and both in site.pem. HAProxy refuses a key of rsa:512.
+write_site() {
+    name=$1
+    shift
+    openssl req -x509 -newkey "$@" -nodes -subj "/CN=$name" -days 2 -addext "subjectAltName=DNS:$name" \
+        -keyout site.key -out site.crt 2>/dev/null
+    cat site.crt site.key >site.pem
+}

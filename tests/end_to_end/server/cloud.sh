@@ -89,7 +89,7 @@ expect 0 memories resume one
 equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401
 
 echo "a server that does not start is replaced by the one that did"
-echo 'no certificate' >site.pem
+write_site weak.example rsa:512
 "$cloud_program" update one --set server.gateway.certificate=secret:site --secret site=site.pem 2>err &
 updating=$!
 wait_until 120 grep -q 'start memories-server on node1' err

@@ -42,14 +42,18 @@ with_gateway 3 '{certificate: site.pem}'
 contains "$err" "--secret NAME=FILE"
 
 echo "an update that fails revokes nothing"
-echo 'no certificate' >site.pem
+write_site weak.example rsa:512
 expect 1 memories update one --set 'server={gateway: {certificate: "secret:site"}}' --secret site=site.pem
 equal "$(token=$ann call GET /v1/memories/hail)" 200
 
 echo "the user's certificate is for its names, and the deployment's for the address"
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=notes.example -days 2 \
-    -addext subjectAltName=DNS:notes.example -keyout site.key -out site.crt 2>/dev/null
-cat site.crt site.key >site.pem
+mv site.key other.key
+write_site notes.example ec -pkeyopt ec_paramgen_curve:P-256
+cat site.crt other.key >mixed.pem
+for wrong in 'site.key no certificate' 'site.crt no key' 'mixed.pem does not belong'; do
+    expect 3 memories update one --set 'server={gateway: {certificate: "secret:site"}}' --secret "site=${wrong%% *}"
+    contains "$err" "${wrong#* }"
+done
 expect 0 memories update one --set 'server={gateway: {certificate: "secret:site"}}' --secret site=site.pem
 equal "$(curl -sS --noproxy '*' --cacert site.crt --connect-to "notes.example:8000:${MEMORIES_SERVER_URL#https://}" \
     https://notes.example:8000/healthz)" '{"status":"ok"}'
