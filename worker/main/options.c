@@ -9,12 +9,12 @@
 #define MEMORY_MIB_MOST (1 << 20)
 
 static const char usage[] =
-    "Usage: memories-worker --settings FILE --token FILE --cache DIRECTORY [OPTION]…\n"
+    "Usage: memories-worker --settings FILE --token FILE [OPTION]…\n"
     "Read maps and satellite data and ask models for a memories-server, until SIGTERM or SIGINT.\n"
     "\n"
     "  --settings FILE      the sources and models, as JSON\n"
     "  --token FILE         the one token that it takes\n"
-    "  --cache DIRECTORY    the only place where it writes\n"
+    "  --cache DIRECTORY    the only place where it writes (default: a temporary one)\n"
     "  --listen ADDRESS     IP address to listen on (default: 127.0.0.1)\n"
     "  --port N             TCP port, 0 for any free one (default: 8001)\n"
     "  --plain              take the token by plain HTTP from anybody, not only from loopback\n"
@@ -34,8 +34,8 @@ static void check(const struct options *options)
         wrong_usage("--check and --probe exclude each other");
     if (!options->probe && !options->settings)
         wrong_usage("--settings is missing");
-    if (!options->probe && !options->check && (!options->token || !options->cache))
-        wrong_usage("%s is missing", options->token ? "--cache" : "--token");
+    if (!options->probe && !options->check && !options->token)
+        wrong_usage("--token is missing");
     if (options->gateway != (options->certificate != NULL))
         wrong_usage("--gateway and --certificate need each other");
     if (options->key && !options->certificate)
