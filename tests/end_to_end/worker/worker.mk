@@ -16,3 +16,6 @@ EXTRA_DIST += %D%/endpoint.py
 # The page
 
 # Deployments
+sanitized_tests += %D%/deployed.sh
+plain_tests += %D%/cluster.sh %D%/shipped.sh
+EXTRA_DIST += tests/end_to_end/lib/sources.sh
