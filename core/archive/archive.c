@@ -62,10 +62,25 @@ static int find_device(const char *path, const struct stat *info, int type, stru
     return S_ISBLK(info->st_mode) || S_ISCHR(info->st_mode);
 }
 
+struct archive_command archive_command(const char *file, const char *directory, const char *exclusion)
+{
+    struct archive_command command = {
+        { "tar", "--create", "--file", file, "--sparse", "--numeric-owner", "--one-file-system", "--acls", "--xattrs",
+          "--xattrs-include=*", "--exclude=./lost+found", "--exclude=./.memories-restore", "--directory", directory }
+    };
+    const char **end = command.words;
+    while (*end)
+        end++;
+    if (exclusion)
+        *end++ = exclusion;
+    *end = ".";
+    return command;
+}
+
 int archive_write(const char *directory, const char *file, const atomic_int *cancel, memories_error **error)
 {
-    const char *const command[] = ARCHIVE_COMMAND(file, directory);
-    const struct child tar = { .arguments = command, .cancel = cancel, .has_own_environment = true };
+    const struct archive_command command = archive_command(file, directory, NULL);
+    const struct child tar = { .arguments = command.words, .cancel = cancel, .has_own_environment = true };
     return run(&tar, 0, NULL, "make an archive of the data", error);
 }
 

@@ -15,14 +15,11 @@
 
 /* The words of a tar command that writes a directory to a file; "-" is its standard output. Left out are other file
  * systems that are mounted there, lost+found, and what an interrupted restoration has left (node_data.sh).
- * `exclusion` is one more option --exclude. */
-#define ARCHIVE_COMMAND(file, directory) ARCHIVE_COMMAND_WITHOUT(file, directory, "--exclude=./lost+found")
-#define ARCHIVE_COMMAND_WITHOUT(file, directory, exclusion)                                                            \
-    {                                                                                                                  \
-        "tar", "--create", "--file", file, "--sparse", "--numeric-owner", "--one-file-system", "--acls", "--xattrs",   \
-            "--xattrs-include=*", "--exclude=./lost+found", "--exclude=./.memories-restore", exclusion, "--directory", \
-            directory, ".", NULL                                                                                       \
-    }
+ * `exclusion` is one more option --exclude, or NULL. */
+struct archive_command {
+    const char *words[20];
+};
+struct archive_command archive_command(const char *file, const char *directory, const char *exclusion);
 /* Runs such a command, on this machine or through a login, whose own failure has the exit code lost_code (0: none).
  * changes: NULL if files must not change while they are read; otherwise an array, which gets a text for those that did.
  */

@@ -90,9 +90,9 @@ static int write_data(struct session *session, struct backup_output *output, mem
 static int archive_there(struct session *session, const char *exclusion, json_object *changes,
                          struct backup_writer *writer, memories_error **error)
 {
-    const char *const command[] = ARCHIVE_COMMAND_WITHOUT("-", ".", exclusion);
+    const struct archive_command command = archive_command("-", ".", exclusion);
     AUTO_LOGIN struct login login = { 0 };
-    if (login_open(&login, session, &(struct node_command){ .words = command }, error))
+    if (login_open(&login, session, &(struct node_command){ .words = command.words }, error))
         return MEMORIES_FAILED;
     const struct child tar = { login.arguments, .on_output = on_archive, .user_data = writer,
                                .cancel = &session->context->cancel };
@@ -108,9 +108,9 @@ static int archive_here(struct session *session, const char *exclusion, json_obj
     if (json_count(places) != 1)
         return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are in %zu places, not in one", session->id,
                          json_count(places));
-    const char *const command[] =
-        ARCHIVE_COMMAND_WITHOUT("-", json_get_string(json_object_array_get_idx(places, 0), "path"), exclusion);
-    const struct child tar = { command, .on_output = on_archive, .user_data = writer,
+    const struct archive_command command =
+        archive_command("-", json_get_string(json_object_array_get_idx(places, 0), "path"), exclusion);
+    const struct child tar = { command.words, .on_output = on_archive, .user_data = writer,
                                .cancel = &session->context->cancel, .has_own_environment = true };
     return archive_make(&tar, 0, changes, error);
 }
@@ -133,8 +133,8 @@ static int archive(struct session *session, bool is_used, struct backup_output *
     memories_error *problem = NULL;
     AUTO_JSON json_object *changes = is_used ? json_object_new_array() : NULL;
     const char *left_out = is_used ? hooks_left_out(session) : NULL;
-    AUTO_FREE char *exclusion = text_format("--exclude=./%s", left_out ? left_out : "lost+found");
-    if (!exclusion)
+    AUTO_FREE char *exclusion = left_out ? text_format("--exclude=./%s", left_out) : NULL;
+    if (left_out && !exclusion)
         return error_no_memory(error);
     session_say(session, MEMORIES_EVENT_PHASE, "backup", "reading the data");
     int failed = restore_is_here(session->provider)
