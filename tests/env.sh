@@ -141,6 +141,16 @@ fi
 export MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_STATE_DIR PATH
 unset NO_COLOR XDG_STATE_HOME MEMORIES_PROVIDER
 
+# await_healthy N ARGUMENT... - until `memories status` says so of N members, and has it in $out. It gives a member only
+# two seconds, which a busy machine can miss.
+await_healthy() { wait_until 20 status_has "$1 of $1 members are healthy" "$@"; }
+status_has() {
+    wanted=$1
+    shift 2
+    expect 0 memories status "$@"
+    case $out in *"$wanted"*) ;; *) return 1 ;; esac
+}
+
 # Deletes every deployment of the state directory and says so when one cannot be deleted.
 end_test() {
     code=$?

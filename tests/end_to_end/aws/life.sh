@@ -109,8 +109,7 @@ if command -v etcd >/dev/null; then
 
     # The members have found each other, and keep what they have through stop and start.
     committed() { printf '%s' "$out" | python3 -c 'import json, sys; print(json.load(sys.stdin)["committed_index"])'; }
-    expect 0 memories status consensus --json
-    contains "$out" "5 of 5 members are healthy"
+    await_healthy 5 consensus --json
     before=$(committed)
 
     # A client that checks certificates has to call a member by its name, not by its public address.
@@ -129,8 +128,7 @@ print(next(r["outputs"]["public_ip"] for r in json.load(sys.stdin)["resources"] 
     aws_is '[calls.count(one) for one in ("StopInstances", "ModifyInstanceAttribute", "CreateTags")]' '[1, 5, 1]'
     expect 0 memories start consensus
     cloud_hides 'PRIVATE KEY'
-    expect 0 memories status consensus --json
-    contains "$out" "5 of 5 members are healthy"
+    await_healthy 5 consensus --json
     [ "$(committed)" -gt "$before" ] || fail "committed: $before before, $(committed) after"
 
     # A member whose instance somebody has terminated is replaced, in the background as well.

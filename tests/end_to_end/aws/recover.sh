@@ -141,19 +141,13 @@ expect 0 "$aws_program" resume "$id" --no-wait
 aws_is 'len(state["instance"])' 3
 gone "$id"
 
-# One look gives each member 2 s, its TLS handshake included, which a busy machine may not keep.
-all_are_healthy() {
-    expect 0 memories status "$id"
-    echo "$out" | grep -q "$1 of $1 members are healthy" || { echo "$out"; return 1; }
-}
-
 if command -v etcd >/dev/null; then
     expect 0 memories deploy "$test_dir/consensus.yaml"
     id=$(identity)
     original=$MEMORIES_STATE_DIR
     recover_from "$test_dir/consensus.yaml"
     contains "$err" "certificates: were found on the nodes, and the key of their authority is lost"
-    wait_until 20 all_are_healthy 3
+    await_healthy 3 "$id"
     unchanged "$id" "$test_dir/consensus.yaml"
     expect 0 memories stop "$id"
     expect 0 memories start "$id"
@@ -168,7 +162,7 @@ if command -v etcd >/dev/null; then
     # With the key from where it was deployed nothing is lost.
     cp "$original/secrets/$id/ca.key" "$MEMORIES_STATE_DIR/secrets/$id/ca.key"
     expect 0 memories update "$id" "$test_dir/larger.yaml"
-    wait_until 20 all_are_healthy 5
+    await_healthy 5 "$id"
     gone "$id"
 
     # Who may not see what the nodes were given can't speak with them, and is told so.
@@ -188,7 +182,7 @@ if command -v etcd >/dev/null; then
     contains "$out" "Rotated the keys of deployment $id: stopped"
     contains "$err" "memories start $id"
     expect 0 memories start "$id"
-    wait_until 20 all_are_healthy 3
+    await_healthy 3 "$id"
     gone "$id"
 else
     echo "skipped: etcd is not installed"

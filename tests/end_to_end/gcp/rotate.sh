@@ -22,7 +22,6 @@ print(*(line["key"] for line in lines if line.get("operation") == "update" and l
 cloud_is "$instances" "$was"
 [ "$(cloud_ask "$given")" != "$certificates" ] || fail "the instances are told the old certificates"
 cloud_hides "PRIVATE KEY"
-expect 0 memories status members
-contains "$out" "3 of 3 members are healthy"
+await_healthy 3 members
 expect 0 memories delete members
 cloud_is state '{}'

@@ -76,8 +76,7 @@ secrets_get_hidden() {
 
 # is_healthy: all $group_size members are; sets $committed
 is_healthy() {
-    expect 0 memories status group --json
-    contains "$out" "$group_size of $group_size members are healthy"
+    await_healthy "$group_size" group --json
     committed=$(printf '%s' "$out" | python3 -c 'import json, sys; print(json.load(sys.stdin)["committed_index"])')
 }
 

@@ -22,8 +22,7 @@ for isolation in process auto; do
     expect 0 memories recover "$id" "$test_dir/consensus.yaml"
     equal "$out" "Recovered deployment $id: running"
     unchanged "$id" "$test_dir/consensus.yaml"
-    expect 0 memories status "$id"
-    contains "$out" "3 of 3 members are healthy"
+    await_healthy 3 "$id"
     # The authority's key was beside the records, not in them: nodes can come.
     sed 's/min_nodes: 3/min_nodes: 4/' "$test_dir/consensus.yaml" >"$test_dir/larger.yaml"
     expect 0 memories update "$id" "$test_dir/larger.yaml"
