@@ -3,7 +3,8 @@
  *
  *     port ──> "sorter" ──> tls.sock ───> "requests" ──> "service"
  *                       └─> plain.sock ─┘        ├─> "anonymous": the same service, for requests without a token
- *                                              └─> "refuser"
+ *                                              ├─> "refuser"
+ *                                              └─> "head_refuser"
  *     tunnel-N.sock ──> "tunnel-N" ──> an upstream, by TLS
  */
 #include "server/gateway/configuration.h"
@@ -93,10 +94,11 @@ static void write_sorter(struct buffer *text, const struct gateway_settings *set
 }
 
 /* Only HTTP/1.1: by HTTP/2 clients take a refused upload for a broken connection. The first certificate is the default.
- */
+ * A connection becomes one of HTTP when its first head is known to be whole and valid; refuser.h says why. */
 static void write_requests(struct buffer *text, const struct gateway_settings *settings)
 {
     buffer_add(text, "\nfrontend requests\n"
+                     "    mode tcp\n"
                      "    bind unix@plain.sock accept-proxy\n");
     if (has_tls(settings))
         buffer_printf(text, "    bind unix@tls.sock accept-proxy ssl alpn http/1.1%s%s\n",
@@ -108,8 +110,12 @@ static void write_requests(struct buffer *text, const struct gateway_settings *s
                   "    timeout http-request %lds\n"
                   "    timeout http-keep-alive 15s\n"
                   "    timeout client %lds\n"
+                  "    tcp-request inspect-delay %lds\n"
+                  "    tcp-request content switch-mode http if HTTP\n"
+                  "    tcp-request content reject if !HTTP !{ req.len gt 0 } || !HTTP { be_conn(head_refuser) ge %d }\n"
                   "    default_backend service\n",
-                  settings->timeout_s, READING_TIMEOUTS * settings->timeout_s);
+                  settings->timeout_s, READING_TIMEOUTS * settings->timeout_s, settings->timeout_s,
+                  REFUSER_CONNECTIONS_MAX);
     policy_write_rules(text, settings);
 }
 
@@ -177,6 +183,7 @@ static void write_other_service(struct buffer *text, const struct gateway_settin
                      "    balance roundrobin\n"
                      "    option redispatch 1\n"
                      "    timeout check 5s\n");
+    policy_write_forwarding(text, settings);
     if (settings->health_path)
         buffer_printf(text, "    option httpchk\n    http-check send meth GET uri %s ver HTTP/1.1 hdr Host localhost\n",
                       settings->health_path);
@@ -193,7 +200,10 @@ static void write_refuser(struct buffer *text)
     buffer_add(text, "\nbackend refuser\n"
                      "    http-reuse never\n"
                      "    http-request set-uri /%[var(txn.refusal)]\n"
-                     "    server refuser unix@" REFUSER_SOCKET "\n");
+                     "    server refuser unix@" REFUSER_SOCKET "\n"
+                     "\nbackend head_refuser\n"
+                     "    mode tcp\n"
+                     "    server refuser unix@" HEAD_REFUSER_SOCKET "\n");
 }
 
 /* A connection upstream lasts as long as the client's own, so the client knows how long it has been idle. The client

@@ -28,12 +28,15 @@ struct circumstances {
 void configuration_write(struct buffer *text, const struct gateway_settings *settings,
                          const struct circumstances *circumstances);
 
-/* policy.c: the rules of the frontend, and the file of tokens. */
+/* policy.c: the rules of the frontend, those of another service's backend, and the file of tokens. */
 void policy_write_rules(struct buffer *text, const struct gateway_settings *settings);
+void policy_write_forwarding(struct buffer *text, const struct gateway_settings *settings);
 void policy_write_tokens(struct buffer *text, const struct tokens *tokens);
 
 /* The answers to HAProxy's own errors. The status is 0 behind the last one. */
 int policy_error_status(size_t index);
 void policy_write_error(struct buffer *text, size_t index);
+/* The answer to a first request whose head is broken, too large or too slow. */
+void policy_write_head_refusal(struct buffer *text);
 
 #endif

@@ -31,7 +31,8 @@
 struct gateway {
     struct gateway_settings settings;
     struct messages messages;
-    struct refuser *refuser;
+    struct refuser *refuser, *head_refuser;
+    struct buffer head_refusal;
     pid_t pid; /* 0 while there is no process */
     int64_t started_ms;
     unsigned short_lives;
@@ -156,14 +157,24 @@ static int launch(struct gateway *gateway, struct problem *problem)
     return spawn(gateway, &client, problem) ? problem->status : await_ready(gateway, client, problem);
 }
 
+static int start_refusers(struct gateway *gateway, struct problem *problem)
+{
+    const char *directory = gateway->settings.directory;
+    policy_write_head_refusal(&gateway->head_refusal);
+    if (gateway->head_refusal.failed)
+        return problem_no_memory(problem);
+    if (refuser_start(directory, REFUSER_SOCKET, NULL, &gateway->refuser, problem))
+        return problem->status;
+    return refuser_start(directory, HEAD_REFUSER_SOCKET, &gateway->head_refusal, &gateway->head_refuser, problem);
+}
+
 int gateway_start(const struct gateway_settings *settings, struct gateway **started, struct problem *problem)
 {
     struct gateway *gateway = calloc(1, sizeof *gateway);
     if (!gateway)
         return problem_no_memory(problem);
     gateway->settings = *settings;
-    if (messages_open(&gateway->messages, problem) || refuser_start(settings->directory, &gateway->refuser, problem) ||
-        launch(gateway, problem)) {
+    if (messages_open(&gateway->messages, problem) || start_refusers(gateway, problem) || launch(gateway, problem)) {
         gateway_stop(gateway);
         return problem->status;
     }
@@ -195,6 +206,8 @@ void gateway_stop(struct gateway *gateway)
         end_process(gateway);
     }
     refuser_stop(gateway->refuser);
+    refuser_stop(gateway->head_refuser);
+    buffer_clear(&gateway->head_refusal);
     messages_close(&gateway->messages);
     free(gateway);
 }

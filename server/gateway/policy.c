@@ -82,7 +82,6 @@ static void write_refusing(struct buffer *text)
                   SMALL_BODY_BYTES, REFUSER_CONNECTIONS_MAX);
 }
 
-/* For a head that is broken or too slow, HAProxy 2.6 has pages of its own, whatever it is given. */
 static const struct refusal errors[] = {
     { 400, "bad_request", "the request is not valid HTTP/1.1, or its head is too large", NO_HEADER },
     { 408, "too_slow", "the request has not arrived in time", NO_HEADER },
@@ -101,6 +100,14 @@ int policy_error_status(size_t index)
 void policy_write_error(struct buffer *text, size_t index)
 {
     write_answer(text, errors[index]);
+}
+
+void policy_write_head_refusal(struct buffer *text)
+{
+    write_answer(text, (struct refusal){ 400, "bad_request",
+                                         "the head of the request is not valid HTTP/1.1, has more than 15 KiB, or has "
+                                         "not arrived in time; in a URL, write a space as %20",
+                                         NO_HEADER });
 }
 
 /* Lines `SHA256 RIGHT:NAME OF THE RIGHT:SPACE`. */
@@ -270,11 +277,8 @@ static void write_sizes(struct buffer *text, const struct gateway_settings *sett
 
 /* Another service learns what the token may do, and not the token. CGI and its heirs take "_" in a header's name for
  * "-", so such headers are dropped. */
-static void write_forwarding(struct buffer *text, const struct gateway_settings *settings)
+void policy_write_forwarding(struct buffer *text, const struct gateway_settings *settings)
 {
-    buffer_add(text, "    http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]\n");
-    if (!settings->server_count)
-        return;
     buffer_add(text, "    option http-restrict-req-hdr-names delete\n"
                      "    http-request set-header X-Forwarded-For %[src]\n"
                      "    http-request del-header Forwarded\n"
@@ -282,7 +286,8 @@ static void write_forwarding(struct buffer *text, const struct gateway_settings 
                      "    http-request del-header Memories-Right\n"
                      "    http-request del-header Memories-Space\n");
     if (settings->tokens->count)
-        buffer_add(text, "    http-request del-header Authorization\n"
+        buffer_add(text, "    acl known var(txn.grant) -m found\n"
+                         "    http-request del-header Authorization\n"
                          "    http-request set-header Memories-Right %[var(txn.grant),field(2,:)] if known\n"
                          "    http-request set-header Memories-Space %[var(txn.space)] if known\n");
 }
@@ -291,7 +296,8 @@ static void write_forwarding(struct buffer *text, const struct gateway_settings 
  * places of their own, and can't keep out the others, or a check of health. */
 static void write_backends(struct buffer *text, const struct gateway_settings *settings)
 {
-    buffer_add(text, "    use_backend refuser if refused\n");
+    buffer_add(text, "    use_backend head_refuser if !HTTP\n"
+                     "    use_backend refuser if refused\n");
     if (!settings->server_count)
         buffer_printf(text,
                       "    use_backend anonymous unless guarded || ruled !uploads { req.body_size eq 0 } "
@@ -313,6 +319,7 @@ void policy_write_rules(struct buffer *text, const struct gateway_settings *sett
     if (!settings->server_count)
         write_rate_of_changes(text, settings);
     write_sizes(text, settings);
-    write_forwarding(text, settings);
+    buffer_add(text, "    http-request set-header X-Forwarded-Proto https if { ssl_fc }\n"
+                     "    http-request set-header X-Forwarded-Proto http unless { ssl_fc }\n");
     write_backends(text, settings);
 }

@@ -20,6 +20,7 @@
 
 struct refuser {
     pthread_t thread;
+    const struct buffer *only_answer;
     size_t count;
     struct pollfd polled[1 + REFUSER_CONNECTIONS_MAX]; /* the listener, and `count` connections */
     struct refused {
@@ -40,8 +41,14 @@ static bool answer(int fd, const char *piece)
            send(fd, bytes, count, MSG_NOSIGNAL) > 0;
 }
 
+/* HAProxy does not read this answer as HTTP, so the client learns of its end only from here. */
+static bool answer_and_end(int fd, const struct buffer *text)
+{
+    return send(fd, text->data, text->length, MSG_NOSIGNAL) > 0 && !shutdown(fd, SHUT_WR);
+}
+
 /* Whether the connection goes on. */
-static bool attend(const struct pollfd *polled, struct refused *refused)
+static bool attend(const struct refuser *refuser, const struct pollfd *polled, struct refused *refused)
 {
     char piece[PIECE_BYTES + 1];
     if (!polled->revents)
@@ -53,7 +60,7 @@ static bool attend(const struct pollfd *polled, struct refused *refused)
         return monotonic_ms() < refused->end_ms;
     piece[count] = '\0';
     *refused = (struct refused){ .end_ms = monotonic_ms() + LINGER_MS, .is_answered = true };
-    return answer(polled->fd, piece);
+    return refuser->only_answer ? answer_and_end(polled->fd, refuser->only_answer) : answer(polled->fd, piece);
 }
 
 static void drop(struct refuser *refuser, size_t index)
@@ -85,7 +92,7 @@ static void *run(void *context)
         if (poll(refuser->polled, 1 + refuser->count, refuser->count ? TICK_MS : -1) < 0)
             continue;
         for (size_t i = refuser->count; i--;)
-            if (!attend(&refuser->polled[1 + i], &refuser->connections[i]))
+            if (!attend(refuser, &refuser->polled[1 + i], &refuser->connections[i]))
                 drop(refuser, i);
         if (listener->revents == POLLIN)
             admit(refuser);
@@ -95,12 +102,14 @@ static void *run(void *context)
     return NULL;
 }
 
-int refuser_start(const char *directory, struct refuser **started, struct problem *problem)
+int refuser_start(const char *directory, const char *name, const struct buffer *only_answer, struct refuser **started,
+                  struct problem *problem)
 {
     AUTO_FREE struct refuser *refuser = calloc(1, sizeof *refuser);
     if (!refuser)
         return problem_no_memory(problem);
-    if (local_socket_listen(directory, REFUSER_SOCKET, &refuser->polled[0].fd, problem))
+    refuser->only_answer = only_answer;
+    if (local_socket_listen(directory, name, &refuser->polled[0].fd, problem))
         return problem->status;
     if ((errno = pthread_create(&refuser->thread, NULL, run, refuser))) {
         close(refuser->polled[0].fd);

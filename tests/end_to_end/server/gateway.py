@@ -59,7 +59,10 @@ class Front(unittest.TestCase):
                 self.assertTrue(links[0]["href"].startswith(f"https://{identity.name}/"), links)
             self.assertEqual(server.ask("GET", "/ogc").status, 200)
             subprocess.run([program(), "--check", "--port", str(server.port)], check=True)
-            self.assertEqual(exchange(server, b"nonsense\r\n\r\n").status, 400)
+            for broken in (b"nonsense\r\n\r\n", head("GET", "/v1/memories?q=a b"), head("GET", "/", {"A b": "c"}),
+                           head("GET", "/", {"Long": "x" * 100000}), head("PUT", "/", {"Content-Length": "many"})):
+                for send in exchange, OWN.exchange:
+                    self.assertEqual(refusal(send(server, broken)), (400, "bad_request"), broken[:60])
 
     @needs_namespaces
     def test_no_token_is_taken_in_the_clear_from_afar(self):
