@@ -62,6 +62,20 @@ function nextSubmission() {
         resolve({ token: $("token").value.trim(), space: $("space").value.trim() }), { once: true }));
 }
 
+// A made-up token shows, at no risk, whether the server takes any by this connection.
+async function needsHttps() {
+    if (isSecureContext)
+        return false;
+    useCredentials("no-token", "");
+    return ask("GET", "/v1/token").then(() => false, error => error.status !== 401);
+}
+
+function showHttpsAddress() {
+    $("https-address").href = $("https-address").textContent = `https://${location.host}/ui`;
+    $("use-https").hidden = false;
+    $("welcome").remove();
+}
+
 // A new page has none of the notes.
 function signOut() {
     withStorage(storage => storage.removeItem(KEY));
@@ -70,6 +84,8 @@ function signOut() {
 
 async function firstGrant() {
     const linked = takeFragment();
+    if (await needsHttps())
+        return new Promise(showHttpsAddress); // nobody signs in here
     const known = linked ?? withStorage(storage => JSON.parse(storage.getItem(KEY)));
     // A link must not send its token unencrypted before the person has seen the warning.
     if (known && (isSecureContext || !linked))

@@ -15,13 +15,17 @@ from harness import PATIENCE_S
 
 TAB, ENTER, ESCAPE, END, UP, DOWN = "\ue004", "\ue007", "\ue00c", "\ue010", "\ue013", "\ue015"
 LOOPBACK_NAME = "memories.test"
+FAR = "192.0.2.1"  # not loopback, but this machine in a network of the test's own
 
 # It looks up no name, so neither the page nor Chromium itself can reach another machine. With the pipe it ends
 # when its driver does.
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--no-proxy-server", "--lang=en-US", "--disable-dev-shm-usage",
          "--remote-debugging-pipe",
-         f"--host-resolver-rules=MAP {LOOPBACK_NAME} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"]
+         f"--host-resolver-rules=MAP {LOOPBACK_NAME} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE {FAR}"]
+
+# It has the same engine, and costs far less, since it has no windows of its own to prepare.
+SHELL = shutil.which("chromium-headless-shell")
 
 
 def wait_until(condition, what):
@@ -39,7 +43,8 @@ class Browser:
             flags = [*FLAGS, f"--user-data-dir={directory}/profile", *(["--no-sandbox"] if os.geteuid() == 0 else [])]
             self.session = "/session"
             self.session += "/" + self.command("", {"capabilities": {"alwaysMatch": {
-                "goog:chromeOptions": {"binary": shutil.which("chromium"), "args": flags},
+                "browserName": "chrome-headless-shell" if SHELL else "chrome",
+                "goog:chromeOptions": {"binary": SHELL or shutil.which("chromium"), "args": flags},
                 "goog:loggingPrefs": {"browser": "ALL", "performance": "ALL"},
                 "timeouts": {"script": PATIENCE_S * 1000},
             }}})["sessionId"]
@@ -127,9 +132,9 @@ class Browser:
         return [entry["message"] for entry in entries if entry["level"] in ("SEVERE", "WARNING")]
 
     def take_requests(self):
-        """The URLs that were asked for since the last call."""
+        """The requests since the last call, each with its url and headers."""
         events = [json.loads(entry["message"])["message"] for entry in self.command("/se/log", {"type": "performance"})]
-        return [event["params"]["request"]["url"] for event in events if event["method"] == "Network.requestWillBeSent"]
+        return [event["params"]["request"] for event in events if event["method"] == "Network.requestWillBeSent"]
 
     def screenshot(self):
         return base64.b64decode(self.command("/screenshot"))

@@ -4,7 +4,7 @@ import os
 import unittest
 import urllib.parse
 
-from browser import DOWN, END, ENTER, ESCAPE, LOOPBACK_NAME, TAB, UP, Browser, wait_until
+from browser import DOWN, END, ENTER, ESCAPE, FAR, LOOPBACK_NAME, TAB, UP, Browser, wait_until
 from harness import TOKEN, Server
 
 READER = "token-of-a-reader"
@@ -68,7 +68,11 @@ class Page(unittest.TestCase):
 
     def requested(self):
         self.requests += self.browser.take_requests()
-        return self.requests
+        return [request["url"] for request in self.requests]
+
+    def tokens_sent(self):
+        self.requested()
+        return {request["headers"].get("Authorization") for request in self.requests} - {None}
 
     def need_map(self):
         if not self.has_map:
@@ -132,13 +136,25 @@ class Page(unittest.TestCase):
         self.browser.element("#token")
         self.assertEqual(self.browser.value("[sessionStorage.length, $$('.note').length]"), [0, 0])
 
+    @unittest.skipUnless(os.environ.get("MEMORIES_TEST_ALONE"), "no network of its own")
+    def test_no_token_is_asked_for_where_none_is_taken(self):
+        self.expected_complaints = ["Cross-Origin-Opener-Policy", "403"]
+        server = self.enterContext(Server("--listen", FAR))
+        self.origin = f"http://{FAR}:{server.port}"
+        self.browser.open(f"{self.origin}/ui#token={TOKEN}")
+        self.expect_text("#use-https a", f"https://{FAR}:{server.port}/ui")
+        self.picture("use-https")
+        self.assertEqual(self.browser.value("[location.hash, $('#token'), sessionStorage.length]"), ["", None, 0])
+        self.assertEqual(self.tokens_sent(), {"Bearer no-token"})
+
     def test_unencrypted_link_sends_no_token_unasked(self):
+        self.expected_complaints = ["401"]
         script = self.browser.devtools("Page.addScriptToEvaluateOnNewDocument",
                                        source="Object.defineProperty(window, 'isSecureContext', {value: false})")
         self.addCleanup(self.browser.devtools, "Page.removeScriptToEvaluateOnNewDocument", **script)
         self.browser.open(f"{self.origin}/ui#token={TOKEN}")
         self.expect_text("#insecure", "not encrypted")
-        self.assertEqual([url for url in self.requested() if "/v1/" in url], [])
+        self.assertEqual(self.tokens_sent(), {"Bearer no-token"})
         self.browser.press(ENTER)
         self.expect_text("#empty", "No notes yet")
 
