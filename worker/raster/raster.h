@@ -9,6 +9,7 @@
 #include "worker/fetch/reach.h"
 
 #define WINDOW_PIXELS_MAX (1024 * 1024)
+#define PICTURE_SIDE_MAX 1024
 
 enum formula {
     FORMULA_BAND,                  /* a */
@@ -58,7 +59,13 @@ struct statistics {
 int raster_measure(const struct reading *reading, struct statistics *statistics, struct problem *problem);
 
 /* A PNG of exactly the box, north up, in degrees of longitude and latitude, whose longer side has this many pixels.
- * What is not clear is transparent; FORMULA_COLOR shows the clouds. */
+ * What is not clear is transparent; FORMULA_COLOR shows the clouds. A large box is drawn from overviews.
+ *
+ *   FORMULA_NORMALIZED_DIFFERENCE  a fixed scale, linear between these stops, and beyond them like the last one:
+ *                                  -0.2 #543005, 0 #a6611a, 0.2 #dfc27d, 0.4 #d9f0a3, 0.6 #78c679, 0.8 #238443, 1
+ * #004529 FORMULA_BAND                   grey, from black for the lowest value in the picture to white for the highest
+ *   FORMULA_COLOR                  reflectances from 0 to 0.4, with a gamma of 2; files of 8 bits as they are. One file
+ *                                  that is named three times gives its first three bands. */
 int raster_draw(const struct reading *reading, int size, struct buffer *png, struct problem *problem);
 
 #endif
