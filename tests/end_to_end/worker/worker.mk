@@ -1,5 +1,7 @@
 # The program, and the way to it
-EXTRA_DIST += %D%/stage.py
+EXTRA_DIST += %D%/program.py %D%/relay.py %D%/stage.py %D%/tree.py
+sanitized_tests += %D%/program.sh %D%/relay.sh
+plain_tests += %D%/tree.sh
 
 # The guard, and rasters
 
