@@ -20,9 +20,8 @@
 static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
 {
     (void)status;
-    (void)type;
     (void)place;
-    return remove(path);
+    return type == FTW_DP ? rmdir(path) : unlink(path); /* `remove` gives up where only rmdir is allowed */
 }
 
 bool remove_tree(const char *path)

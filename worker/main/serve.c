@@ -89,7 +89,6 @@ static int start(struct program *program, struct problem *problem)
         .context = &program->worker,
         .takes_plain_tokens = options->plain,
         .is_relayed = true,
-        .spool = options->cache,
         .timeout_ms = REQUEST_TIMEOUT_S * 1000,
     };
     if (read_token(program, problem) || open_worker(program, problem) ||

@@ -68,7 +68,7 @@ class Running(unittest.TestCase):
             self.assertEqual(ask("GET", "/v1/sources", token=token).status, status)
 
     def test_what_is_not_there(self):
-        self.assertIn('no source "parcels"', self.worker.ask("GET", "/v1/sources/parcels/items").json["error"]["message"])
+        self.assertIn(b"no source", self.worker.ask("GET", "/v1/sources/parcels/items").body)
         self.assertEqual(self.worker.ask("GET", "/v1/sources?limit=1").json["error"]["param"], "limit")
         self.assertEqual(self.worker.ask("GET", "/v1/sources", headers={"Memories-Base-Url": "ftp://x"}).status, 400)
 

@@ -43,10 +43,13 @@ class Tree(unittest.TestCase):
         self.worker.command[:1] = "unshare", "-m", "sh", "-c", script + 'exec chroot "$@"', "sh", self.root, *program
         with self.worker:
             answer = self.worker.ask("GET", "/v1/sources/point/items")
+            with open(f"/proc/{self.worker.process.pid}/maps") as maps:
+                loaded = {line.split(maxsplit=5)[5] for line in maps if ".so" in line}
         self.assertEqual(answer.status, 200, answer)
         longitude, latitude = json.loads(answer.body)["features"][0]["geometry"]["coordinates"]
         self.assertAlmostEqual(longitude, 15, 6)
         self.assertAlmostEqual(latitude, 0, 6)
+        return loaded
 
     def test_as_the_root_of_a_container(self):
         self.check({f"/{name}": f"{TREE}/{name}" for name in os.listdir(TREE) if name != "etc"}, "/memories-worker")
@@ -57,7 +60,8 @@ class Tree(unittest.TestCase):
         needed = subprocess.run(["ldd", shell], capture_output=True, text=True, check=True).stdout.split()
         mounts = {path: os.path.realpath(path) for path in needed if path.startswith("/")}
         mounts.update({"/bin/sh": shell, "/opt/a folder": TREE})
-        self.check(mounts, "/opt/a folder/run")
+        loaded = self.check(mounts, "/opt/a folder/run")
+        self.assertEqual({"/opt/a folder/" in path for path in loaded}, {True}, loaded)
 
     def test_it_has_no_links_and_the_license_of_gdal(self):
         paths = [os.path.join(folder, name) for folder, folders, files in os.walk(TREE) for name in folders + files]
