@@ -35,7 +35,7 @@ static inline bool walk_on(const struct comparison *comparison, struct walk *wal
         walk->position = walk->next_position++;
         uint32_t slot = comparison->view->slots.items[walk->position];
         walk->row = vector_seek(set, walk->row, slot);
-        if (walk->row < set->count && set->rows[walk->row].slot == slot)
+        if (walk->row < set->count && set->rows[walk->row].slot == slot && !set->rows[walk->row].is_dropped)
             return true;
     }
     return false;

@@ -89,9 +89,26 @@ void index_remove(struct index *index, int64_t number, int64_t generation)
     index->removals++;
 }
 
+bool index_add_vector(struct index *index, int64_t number, const struct note *embedding)
+{
+    uint32_t slot = index_find(index, number);
+    return slot == NO_SLOT ||
+           vectors_add(&index->vectors, embedding->model, embedding->vector, embedding->dimensions, slot);
+}
+
+void index_drop_vector(struct index *index, int64_t number)
+{
+    uint32_t slot = index_find(index, number);
+    if (slot == NO_SLOT)
+        return;
+    vectors_drop(&index->vectors, slot);
+    index->dropped_vectors++;
+}
+
 bool index_is_wasteful(const struct index *index)
 {
-    return index->removals >= REMOVALS_MIN && index->removals >= index->count / 4;
+    size_t waste = index->removals + index->dropped_vectors;
+    return waste >= REMOVALS_MIN && waste >= index->count / 4;
 }
 
 bool index_compact(struct index *index)
@@ -110,7 +127,7 @@ bool index_compact(struct index *index)
         if (new_slots[index->by_number[from]] != NO_SLOT)
             index->by_number[to++] = new_slots[index->by_number[from]];
     index->count = kept;
-    index->removals = 0;
+    index->removals = index->dropped_vectors = 0;
     return postings_renumber(&index->postings, new_slots) && vectors_renumber(&index->vectors, new_slots) &&
            facets_renumber(&index->facets, new_slots);
 }

@@ -29,7 +29,7 @@ struct index {
     size_t count, entries_capacity, by_number_capacity;
     int64_t last_revision; /* of the last note that was added */
     uint32_t last_position;
-    size_t removals; /* since the last compaction */
+    size_t removals, dropped_vectors; /* since the last compaction */
     struct postings postings;
     struct vectors vectors;
     struct facets facets;
@@ -44,6 +44,11 @@ bool index_add(struct index *index, struct splitter *splitter, int64_t number, c
 /* Has to follow additions whose numbers have not ascended. */
 void index_sort_numbers(struct index *index);
 void index_remove(struct index *index, int64_t number, int64_t generation);
+
+/* These two change a note in its slot, for all readers. The first is for one without a vector, and fails as index_add.
+ */
+bool index_add_vector(struct index *index, int64_t number, const struct note *embedding);
+void index_drop_vector(struct index *index, int64_t number);
 
 /* The slot of the note with this number, or NO_SLOT. */
 uint32_t index_find(const struct index *index, int64_t number);

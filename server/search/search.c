@@ -39,7 +39,8 @@ void search_close(struct search *search)
 static bool set_is_seen(const struct visit *visit, const struct vector_set *set)
 {
     for (size_t row = set->count; row--;)
-        if (entry_is_seen(&visit->index->entries[set->rows[row].slot], &visit->reader->state))
+        if (!set->rows[row].is_dropped &&
+            entry_is_seen(&visit->index->entries[set->rows[row].slot], &visit->reader->state))
             return true;
     return false;
 }

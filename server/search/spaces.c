@@ -2,23 +2,35 @@
  * spaces.c - keeps an index for each space in step with the store, see spaces.h
  *
  * Borrowing a reader may wait for the observer, and the observer waits for a space's lock. So a reader is always
- * borrowed before a lock is taken. It may be too old for the index by then, and another one is borrowed.
+ * borrowed before that lock is taken. It may be too old for the index by then, and another one is borrowed.
+ *
+ * An index is built without that lock, from one reader. The observer meanwhile keeps a backlog, which the new index
+ * gets before it takes its place.
  */
 #include "server/search/spaces.h"
 
 #include <pthread.h>
+#include <semaphore.h>
 #include <signal.h>
 #include <stdatomic.h>
 
 #include "server/search/array.h"
+#include "server/search/backlog.h"
+#include "server/store/embeddings.h"
 #include "server/store/rows.h"
 
+#define BUILDERS_MAX 4    /* each holds one of the store's readers */
+#define LAST_BACKLOG 256  /* so many effects are applied with the lock, */
+#define BACKLOG_ROUNDS 16 /* or all that are left after so many rounds without it */
+
 struct space {
-    pthread_rwlock_t lock; /* for all of it */
+    pthread_mutex_t building; /* is taken without a reader */
+    pthread_rwlock_t lock;    /* for what follows */
     struct index index;
     bool is_loaded;
-    /* Readers of an older generation can neither use the index nor load it. */
-    int64_t oldest_generation;
+    int64_t oldest_generation; /* readers of an older one can't use the index */
+    bool keeps_backlog;        /* it is being built, and the backlog lacks nothing */
+    struct backlog backlog;
 };
 
 struct spaces {
@@ -27,6 +39,7 @@ struct spaces {
     pthread_t loader;
     bool has_loader;
     atomic_bool is_closing;
+    sem_t builders;
 
     pthread_mutex_t mutex;    /* for what follows */
     struct space **by_number; /* NULL where none was needed yet; a space stays until the end */
@@ -46,6 +59,7 @@ static struct space *space_new(bool is_loaded, int64_t oldest_generation)
     pthread_rwlockattr_setkind_np(&attributes, PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP);
     pthread_rwlock_init(&space->lock, &attributes);
     pthread_rwlockattr_destroy(&attributes);
+    pthread_mutex_init(&space->building, NULL);
     space->is_loaded = is_loaded;
     space->oldest_generation = oldest_generation;
     return space;
@@ -75,6 +89,10 @@ static struct space *space_of(struct spaces *spaces, int64_t number, int64_t gen
 
 static bool apply(struct spaces *spaces, struct index *index, const struct effect *effect, int64_t generation)
 {
+    if (effect->had_embedding)
+        index_drop_vector(index, effect->embedded);
+    if (effect->embedded)
+        return !effect->note || !effect->note->vector || index_add_vector(index, effect->embedded, effect->note);
     if (effect->removed)
         index_remove(index, effect->removed, generation);
     return !effect->added ||
@@ -89,16 +107,19 @@ static void apply_all(struct spaces *spaces, const struct effect *effects, size_
     if (!space)
         return;
     pthread_rwlock_wrlock(&space->lock);
-    for (size_t i = 0; space->is_loaded && i < count; i++)
+    for (size_t i = 0; space->keeps_backlog && i < count; i++)
+        space->keeps_backlog = backlog_add(&space->backlog, &effects[i], generation);
+    for (size_t i = 0; space->is_loaded && i < count; i++) {
         space->is_loaded = apply(spaces, &space->index, &effects[i], generation);
+        if (effects[i].embedded)
+            space->oldest_generation = generation;
+    }
     if (space->is_loaded && index_is_wasteful(&space->index)) {
         space->is_loaded = index_compact(&space->index);
         space->oldest_generation = generation;
     }
-    if (!space->is_loaded) {
+    if (!space->is_loaded)
         index_clear(&space->index);
-        space->oldest_generation = generation;
-    }
     pthread_rwlock_unlock(&space->lock);
 }
 
@@ -112,6 +133,7 @@ static void empty_all(struct spaces *spaces, int64_t generation)
         pthread_rwlock_wrlock(&space->lock);
         index_clear(&space->index);
         space->is_loaded = true;
+        space->keeps_backlog = false;
         space->oldest_generation = generation;
         pthread_rwlock_unlock(&space->lock);
     }
@@ -139,15 +161,32 @@ static int load_note(struct spaces *spaces, struct reader *reader, int64_t numbe
         return problem_set(problem, 503, "unavailable", "the server is stopping; ask again later");
     AUTO_ARENA struct arena arena = { 0 };
     struct note note;
-    int status = reader_note(reader, number, true, &arena, &note, problem);
+    struct change embedding;
+    bool is_embedded = embeddings_read(&reader->database, number, &arena, &embedding);
+    int status = reader_note(reader, number, !is_embedded, &arena, &note, problem);
     if (status)
         return status;
+    if (is_embedded) {
+        note.vector = embedding.note.vector;
+        note.dimensions = embedding.note.dimensions;
+        note.model = embedding.note.model;
+    }
     return index_add(index, spaces->splitter, number, &note) ? 0 : problem_no_memory(problem);
 }
 
-static int load_index(struct spaces *spaces, struct reader *reader, int64_t space, struct index *index,
-                      struct problem *problem)
+/* An index that no search knows yet. */
+struct draft {
+    struct index index;
+    int64_t read_generation; /* of the reader that it was built from */
+    int64_t generation;      /* of the last effect that it has */
+};
+
+static int read_draft(struct spaces *spaces, int64_t space, struct draft *draft, struct problem *problem)
 {
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(spaces->store, &reader, problem))
+        return problem->status;
+    draft->generation = draft->read_generation = reader->state.generation;
     struct database *database = &reader->database;
     /* With IN the rows are read in the order in which they lie in the file, and not in that of their ids. */
     sqlite3_stmt *numbers =
@@ -157,24 +196,71 @@ static int load_index(struct spaces *spaces, struct reader *reader, int64_t spac
                        "i", space);
     int status = 0;
     while (!status && database_step(database, numbers))
-        status = load_note(spaces, reader, sqlite3_column_int64(numbers, 0), index, problem);
-    index_sort_numbers(index);
+        status = load_note(spaces, reader, sqlite3_column_int64(numbers, 0), &draft->index, problem);
+    index_sort_numbers(&draft->index);
     return status ? status : database_problem(database, problem);
 }
 
-/* Does nothing if it is loaded, or if the reader is too old. */
-static int load(struct spaces *spaces, struct reader *reader, int64_t number, struct space *space,
-                struct problem *problem)
+/* Fails as `apply`. */
+static bool catch_up(struct spaces *spaces, struct draft *draft, const struct backlog *backlog)
+{
+    for (size_t i = 0; i < backlog->count; i++) {
+        const struct deferred *item = &backlog->items[i];
+        if (item->generation <= draft->read_generation)
+            continue;
+        if (!apply(spaces, &draft->index, &item->effect, item->generation))
+            return false;
+        draft->generation = item->generation;
+    }
+    return true;
+}
+
+/* Ends the backlog. The space gets the index of a sound draft, unless that turns out to be of no use. */
+static void finish_draft(struct spaces *spaces, struct space *space, struct draft *draft, bool is_sound)
+{
+    pthread_rwlock_wrlock(&space->lock);
+    for (int round = 0; is_sound && space->backlog.count > LAST_BACKLOG && round < BACKLOG_ROUNDS; round++) {
+        AUTO_BACKLOG struct backlog taken = space->backlog;
+        space->backlog = (struct backlog){ 0 };
+        pthread_rwlock_unlock(&space->lock);
+        is_sound = catch_up(spaces, draft, &taken);
+        pthread_rwlock_wrlock(&space->lock);
+    }
+    if (is_sound && space->keeps_backlog && catch_up(spaces, draft, &space->backlog)) {
+        space->index = draft->index;
+        space->is_loaded = true;
+        space->oldest_generation = draft->generation;
+        draft->index = (struct index){ 0 };
+    }
+    space->keeps_backlog = false;
+    backlog_clear(&space->backlog);
+    pthread_rwlock_unlock(&space->lock);
+    index_clear(&draft->index);
+}
+
+/* Returns false if the space is loaded. */
+static bool begin_backlog(struct space *space)
+{
+    pthread_rwlock_wrlock(&space->lock);
+    bool is_needed = space->keeps_backlog = !space->is_loaded;
+    pthread_rwlock_unlock(&space->lock);
+    return is_needed;
+}
+
+/* For a thread without a reader. The space may be without an index all the same afterwards, as after apply_all. */
+static int load(struct spaces *spaces, int64_t number, struct space *space, struct problem *problem)
 {
     int status = 0;
-    pthread_rwlock_wrlock(&space->lock);
-    if (!space->is_loaded && reader->state.generation >= space->oldest_generation) {
-        status = load_index(spaces, reader, number, &space->index, problem);
-        space->is_loaded = !status;
-        if (status)
-            index_clear(&space->index);
+    pthread_mutex_lock(&space->building);
+    while (sem_wait(&spaces->builders))
+        continue;
+    if (begin_backlog(space)) {
+        struct draft draft = { 0 };
+        status = read_draft(spaces, number, &draft, problem);
+        finish_draft(spaces, space, &draft, !status);
     }
-    pthread_rwlock_unlock(&space->lock);
+    sem_post(&spaces->builders);
+    pthread_mutex_unlock(&space->building);
     return status;
 }
 
@@ -188,9 +274,8 @@ static void *load_all(void *context)
 
     struct problem problem;
     for (int64_t number = 1; number <= last && !spaces->is_closing; number++) {
-        AUTO_READER struct reader *reader = NULL;
         struct space *space = space_of(spaces, number, 0);
-        if (!space || reader_borrow(spaces->store, &reader, &problem) || load(spaces, reader, number, space, &problem))
+        if (!space || load(spaces, number, space, &problem))
             break;
     }
     return NULL;
@@ -226,6 +311,7 @@ int spaces_open(struct store *store, struct splitter *splitter, struct spaces **
     *spaces = (struct spaces){
         .store = store, .splitter = splitter, .mutex = PTHREAD_MUTEX_INITIALIZER, .last_unknown = INT64_MAX
     };
+    sem_init(&spaces->builders, 0, BUILDERS_MAX);
     store_observe(store, observe, spaces);
     int status = begin_loading(spaces, problem);
     if (status) {
@@ -250,10 +336,12 @@ void spaces_close(struct spaces *spaces)
             continue;
         index_clear(&space->index);
         pthread_rwlock_destroy(&space->lock);
+        pthread_mutex_destroy(&space->building);
         free(space);
     }
     free(spaces->by_number);
     pthread_mutex_destroy(&spaces->mutex);
+    sem_destroy(&spaces->builders);
     free(spaces);
 }
 
@@ -278,13 +366,15 @@ static int try_visit(struct spaces *spaces, const char *name, struct visit *visi
         return problem_no_memory(problem);
 
     pthread_rwlock_rdlock(&space->lock);
-    if (space->is_loaded && visit->reader->state.generation >= space->oldest_generation) {
+    bool is_loaded = space->is_loaded;
+    if (is_loaded && visit->reader->state.generation >= space->oldest_generation) {
         visit->locked = space;
         visit->index = &space->index;
         return 0;
     }
     pthread_rwlock_unlock(&space->lock);
-    return load(spaces, visit->reader, number, space, problem);
+    reader_return(&visit->reader);
+    return is_loaded ? 0 : load(spaces, number, space, problem);
 }
 
 int visit_begin(struct spaces *spaces, const char *name, struct visit *visit, struct problem *problem)

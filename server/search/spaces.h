@@ -2,7 +2,7 @@
  * spaces.h - keeps an index for each space in step with the store
  *
  * A write is in the index before it is acknowledged. The notes that the store has at the start are loaded by a thread,
- * or by the first search that needs them; writes to a space wait while it is loaded.
+ * or by the first search that needs them; only searches of that space wait for it.
  */
 #ifndef SERVER_SEARCH_SPACES_H
 #define SERVER_SEARCH_SPACES_H

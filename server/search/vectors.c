@@ -84,14 +84,37 @@ static bool set_reserve(struct vector_set *set)
                  : array_reserve(&set->blocks[0], &set->first_block_rows, set->count + 1, row_bytes);
 }
 
+/* Puts a row before the one that is there, which may be the end. */
+static bool set_insert(struct vector_set *set, size_t row, uint32_t slot)
+{
+    if (set->count == INT32_MAX || !set_reserve(set))
+        return false;
+    memmove(&set->rows[row + 1], &set->rows[row], (set->count - row) * sizeof *set->rows);
+    set->rows[row] = (struct vector_row){ .slot = slot, .place = (uint32_t)set->count++ };
+    return true;
+}
+
 bool vectors_add(struct vectors *vectors, const char *model, const float *vector, size_t dimensions, uint32_t slot)
 {
     struct vector_set *set = set_of(vectors, model, dimensions);
-    if (!set || !set_reserve(set))
+    if (!set)
         return false;
-    set->rows[set->count] = (struct vector_row){ slot, codes_make(vector, dimensions, vector_codes(set, set->count)) };
-    set->count++;
+    size_t row = set->count && set->rows[set->count - 1].slot >= slot ? vector_seek(set, 0, slot) : set->count;
+    if ((row == set->count || set->rows[row].slot != slot) && !set_insert(set, row, slot))
+        return false;
+    set->rows[row].coding = codes_make(vector, dimensions, vector_codes(set, row));
+    set->rows[row].is_dropped = false;
     return true;
+}
+
+void vectors_drop(struct vectors *vectors, uint32_t slot)
+{
+    for (size_t i = 0; i < vectors->count; i++) {
+        struct vector_set *set = &vectors->sets[i];
+        size_t row = vector_seek(set, 0, slot);
+        if (row < set->count && set->rows[row].slot == slot)
+            set->rows[row].is_dropped = true;
+    }
 }
 
 static bool copy_set(const struct vector_set *from, const uint32_t *new_slots, struct vectors *to)
@@ -99,12 +122,12 @@ static bool copy_set(const struct vector_set *from, const uint32_t *new_slots, s
     struct vector_set *set = NULL;
     for (size_t row = 0; row < from->count; row++) {
         uint32_t slot = new_slots[from->rows[row].slot];
-        if (slot == NO_SLOT)
+        if (slot == NO_SLOT || from->rows[row].is_dropped)
             continue;
-        if ((!set && !(set = set_of(to, from->model, from->dimensions))) || !set_reserve(set))
+        if ((!set && !(set = set_of(to, from->model, from->dimensions))) || !set_insert(set, set->count, slot))
             return false;
-        memcpy(vector_codes(set, set->count), vector_codes(from, row), codes_bytes(set->dimensions));
-        set->rows[set->count++] = (struct vector_row){ slot, from->rows[row].coding };
+        memcpy(vector_codes(set, set->count - 1), vector_codes(from, row), codes_bytes(set->dimensions));
+        set->rows[set->count - 1].coding = from->rows[row].coding;
     }
     return true;
 }

@@ -10,6 +10,8 @@
 struct vector_row {
     uint32_t slot; /* of its note */
     struct coding coding;
+    uint32_t place : 31;     /* of its codes in the blocks, which are filled in the order in which rows come */
+    uint32_t is_dropped : 1; /* the note has lost this vector */
 };
 
 struct vector_set {
@@ -30,8 +32,11 @@ struct vectors {
 
 void vectors_clear(struct vectors *vectors);
 
-/* Slots come in ascending order. False if memory runs out: the vectors can only be cleared then. */
+/* For a slot without a vector. Slots in ascending order cost least. False if memory runs out: the vectors can only be
+ * cleared then. */
 bool vectors_add(struct vectors *vectors, const char *model, const float *vector, size_t dimensions, uint32_t slot);
+/* Takes the slot's vector away, if it has one. It keeps its room until vectors_renumber. */
+void vectors_drop(struct vectors *vectors, uint32_t slot);
 
 /* As postings_renumber. */
 bool vectors_renumber(struct vectors *vectors, const uint32_t *new_slots);
@@ -41,7 +46,8 @@ const struct vector_set *vectors_find(const struct vectors *vectors, const char 
 
 static inline int8_t *vector_codes(const struct vector_set *set, size_t row)
 {
-    return set->blocks[row / BLOCK_ROWS] + row % BLOCK_ROWS * codes_bytes(set->dimensions);
+    size_t place = set->rows[row].place;
+    return set->blocks[place / BLOCK_ROWS] + place % BLOCK_ROWS * codes_bytes(set->dimensions);
 }
 
 /* The first row from `begin` on whose slot is not lower than this one; or the count. */

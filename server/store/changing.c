@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "server/store/embeddings.h"
 #include "server/store/history.h"
 #include "server/store/rows.h"
 #include "server/store/schema.h"
@@ -17,9 +18,15 @@ static int check_role(const struct store *store, enum store_role role, struct pr
 
 static void write_changes(struct transaction *transaction, const struct job *job)
 {
-    for (size_t i = 0; i < job->count; i++)
-        transaction->effects[transaction->effect_count++] =
-            rows_write_change(transaction->database, &transaction->state, &job->changes[i]);
+    for (size_t i = 0; i < job->count; i++) {
+        struct change *change = &job->changes[i];
+        struct effect effect = change->is_embedding
+                                   ? embeddings_write(transaction->database, change)
+                                   : rows_write_change(transaction->database, &transaction->state, change);
+        change->existed = effect.removed || effect.embedded;
+        if (effect.space)
+            transaction->effects[transaction->effect_count++] = effect;
+    }
     transaction->is_changed = true;
 }
 
@@ -45,7 +52,7 @@ int store_check_expectation(const struct change *change, int64_t revision, struc
 
 static int check_expectation(struct database *database, const struct change *change, struct problem *problem)
 {
-    if (change->expected == EXPECT_ANYTHING && !change->is_deletion)
+    if (change->is_embedding || (change->expected == EXPECT_ANYTHING && !change->is_deletion))
         return 0;
     int64_t revision = database_run(
         database, "SELECT revision FROM note WHERE space = (SELECT number FROM space WHERE name = ?) AND id = ?", "tt",
@@ -55,7 +62,7 @@ static int check_expectation(struct database *database, const struct change *cha
 
 static int run_change(struct transaction *transaction, const struct job *job)
 {
-    struct change *changes = job->context;
+    struct change *changes = job->changes;
     for (size_t i = 0; i < job->count; i++)
         if (check_expectation(transaction->database, &changes[i], job->problem))
             return job->problem->status;
@@ -67,10 +74,7 @@ static int run_change(struct transaction *transaction, const struct job *job)
         changes[i].note.revision = revision;
         changes[i].note.position = (uint32_t)i;
     }
-    const struct effect *effects = &transaction->effects[transaction->effect_count];
     write_changes(transaction, job);
-    for (size_t i = 0; i < job->count; i++)
-        changes[i].existed = effects[i].removed != 0;
     return 0;
 }
 
@@ -89,7 +93,7 @@ int store_change(struct store *store, struct change *changes, size_t count, int6
 {
     if (check_role(store, STORE_PRIMARY, problem) || check_ids(changes, count, problem))
         return problem->status;
-    struct job job = { .run = run_change, .context = changes, .changes = changes, .count = count, .problem = problem };
+    struct job job = { .run = run_change, .changes = changes, .count = count, .problem = problem };
     if (count && writer_submit(store, &job))
         return problem->status;
     *revision = count ? changes[0].note.revision : store_checkpoint(store).revision;
@@ -103,10 +107,8 @@ static int run_change_all(struct transaction *transaction, const struct job *job
     int status = 0;
     for (size_t i = 0, done = 0; !status && done < job->count; done += (*lists)[i++].count) {
         const struct change_list *list = &(*lists)[i];
-        status = run_change(transaction, &(struct job){ .context = list->changes,
-                                                        .changes = list->changes,
-                                                        .count = list->count,
-                                                        .problem = job->problem });
+        status = run_change(transaction,
+                            &(struct job){ .changes = list->changes, .count = list->count, .problem = job->problem });
     }
     return status;
 }
@@ -138,7 +140,7 @@ static int run_apply(struct transaction *transaction, const struct job *job)
     return 0;
 }
 
-int store_apply(struct store *store, const struct change *changes, size_t count, const struct checkpoint *reached,
+int store_apply(struct store *store, struct change *changes, size_t count, const struct checkpoint *reached,
                 struct problem *problem)
 {
     struct checkpoint copy = *reached;

@@ -167,15 +167,26 @@ static int ensure_database(const struct files *files, enum store_role role, stru
 
 /* ---- Opening ---- */
 
-static void check_content(struct database *database, struct state *state)
+static void check_pages(struct database *database)
 {
     sqlite3_stmt *row = database_query(database, "PRAGMA quick_check(1)", "");
     const char *verdict = database_step(database, row) ? database_text(database, row, 0) : NULL;
     if (!verdict || strcmp(verdict, "ok"))
         database_fail(database, SQLITE_CORRUPT);
     sqlite3_reset(row);
+}
+
+static void check_content(struct database *database, struct state *state, bool is_outdated)
+{
+    check_pages(database);
+    if (is_outdated) {
+        database_script(database, "PRAGMA synchronous = FULL; BEGIN IMMEDIATE");
+        schema_upgrade(database);
+    }
     schema_check(database);
     state_read(database, state);
+    if (is_outdated)
+        database_script(database, "COMMIT");
     if (database->failure == SQLITE_ERROR)
         database->failure = SQLITE_CORRUPT;
 }
@@ -210,7 +221,10 @@ static int try_database(const struct files *files, enum store_role role, struct 
     database_open(database, path, SQLITE_OPEN_READWRITE);
     if (files_check_format(database, path, problem))
         return problem->status;
-    check_content(database, state);
+    bool is_outdated = database_run(database, "PRAGMA user_version", "") < STORE_FORMAT;
+    if (is_outdated && role == STORE_REPLICA) /* it has passed over the embeddings in its log */
+        return problem_set(problem, 500, "store_outdated", "%s has an earlier format", path);
+    check_content(database, state, is_outdated);
     configure(database, role);
     if (database->failure)
         return files_database_problem(database, "open", path, problem);
@@ -225,7 +239,7 @@ static bool clear_the_way(const struct files *files, enum store_role role, const
     if (problem->status == 507)
         return files_cut_reserve(files, files_bytes(files, RESERVE_FILE) / 2);
     if (role != STORE_REPLICA || (strcmp(problem->code, "store_damaged") && strcmp(problem->code, "store_too_new") &&
-                                  strcmp(problem->code, "store_foreign")))
+                                  strcmp(problem->code, "store_foreign") && strcmp(problem->code, "store_outdated")))
         return false;
     unlinkat(files->directory, DATABASE_FILE, 0);
     unlinkat(files->directory, WAL_FILE, 0);

@@ -18,6 +18,7 @@
 #include <sys/random.h>
 
 #include "common/hex.h"
+#include "server/store/embeddings.h"
 #include "server/store/rows.h"
 
 #define NAME_RANDOM_BYTES 8
@@ -132,19 +133,31 @@ static int check_point(struct reader *reader, const struct point *present, const
     return 0;
 }
 
-/* SQLite merges the two parts by their indexes. A space of NULL stands for all. */
-static const char changes_sql[] =
-    "SELECT revision, position, number, NULL, NULL FROM note INDEXED BY note_by_revision"
-    " WHERE revision > ?1 AND (?2 IS NULL OR space = ?3)"
-    " UNION ALL SELECT revision, position, 0, (SELECT name FROM space WHERE number = deletion.space), id"
-    " FROM deletion INDEXED BY deletion_by_revision WHERE revision > ?1 AND (?2 IS NULL OR space = ?3) ORDER BY 1, 2";
+/* SQLite merges the parts by their indexes. A space of NULL stands for all. An embedding has its note's number negated.
+ */
+#define NOTES_AND_DELETIONS                                                                               \
+    "SELECT revision, position, number, NULL, NULL FROM note INDEXED BY note_by_revision"                 \
+    " WHERE revision > ?1 AND (?2 IS NULL OR space = ?3)"                                                 \
+    " UNION ALL SELECT revision, position, 0, (SELECT name FROM space WHERE number = deletion.space), id" \
+    " FROM deletion INDEXED BY deletion_by_revision WHERE revision > ?1 AND (?2 IS NULL OR space = ?3)"
+
+static const char changes_sql[] = NOTES_AND_DELETIONS " ORDER BY 1, 2";
+static const char changes_and_embeddings_sql[] = NOTES_AND_DELETIONS
+    " UNION ALL SELECT revision, position, -number, NULL, NULL FROM embedding INDEXED BY embedding_by_revision"
+    " WHERE revision > ?1 AND (?2 IS NULL OR (SELECT space FROM note WHERE number = embedding.number) = ?3)"
+    " ORDER BY 1, 2";
 
 static bool read_change(struct database *database, sqlite3_stmt *row, struct arena *arena, struct change *change)
 {
     int64_t number = sqlite3_column_int64(row, 2);
     *change = (struct change){ .is_deletion = !number, .expected = EXPECT_ANYTHING };
-    if (number)
+    if (number > 0)
         return rows_read_indexed_note(database, number, true, arena, &change->note);
+    if (number < 0) {
+        if (!embeddings_read(database, -number, arena, change))
+            database_fail(database, SQLITE_CORRUPT);
+        return !database->failure;
+    }
     change->note = (struct note){ .revision = sqlite3_column_int64(row, 0),
                                   .position = (uint32_t)sqlite3_column_int64(row, 1),
                                   .space = database_text(database, row, 3),
@@ -154,8 +167,9 @@ static bool read_change(struct database *database, sqlite3_stmt *row, struct are
     return !database->failure;
 }
 
-int store_changes(struct store *store, const char *space, const struct checkpoint *after, size_t limit,
-                  change_taker *take, void *context, struct checkpoint *reached, struct problem *problem)
+static int tell_changes(struct store *store, const char *sql, const char *space, const struct checkpoint *after,
+                        size_t limit, change_taker *take, void *context, struct checkpoint *reached,
+                        struct problem *problem)
 {
     AUTO_READER struct reader *reader = NULL;
     if (reader_borrow(store, &reader, problem))
@@ -166,7 +180,7 @@ int store_changes(struct store *store, const char *space, const struct checkpoin
         return problem->status;
     end.began = asked.revision ? asked.began : later(end.revision, end.began);
 
-    sqlite3_stmt *rows = database_query(database, changes_sql, "iti", asked.revision, space,
+    sqlite3_stmt *rows = database_query(database, sql, "iti", asked.revision, space,
                                         space ? rows_find_space(database, space) : (int64_t)0);
     int64_t last = 0;
     for (size_t count = 0, bytes = 0; database_step(database, rows); count++) {
@@ -188,4 +202,16 @@ int store_changes(struct store *store, const char *space, const struct checkpoin
     if (!database->failure)
         *reached = write_point(&end);
     return database_problem(database, problem);
+}
+
+int store_changes(struct store *store, const char *space, const struct checkpoint *after, size_t limit,
+                  change_taker *take, void *context, struct checkpoint *reached, struct problem *problem)
+{
+    return tell_changes(store, changes_sql, space, after, limit, take, context, reached, problem);
+}
+
+int store_changes_and_embeddings(struct store *store, const char *space, const struct checkpoint *after, size_t limit,
+                                 change_taker *take, void *context, struct checkpoint *reached, struct problem *problem)
+{
+    return tell_changes(store, changes_and_embeddings_sql, space, after, limit, take, context, reached, problem);
 }

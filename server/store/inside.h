@@ -18,6 +18,7 @@ struct state {
     int64_t last_number; /* no note has a higher one */
     int64_t forgotten;   /* deletions up to this revision may be missing in the table `deletion` */
     int64_t notes, deletions;
+    int64_t embeddable; /* notes with a text, and without a vector of their own */
 };
 
 /* ---- Reading ---- */
@@ -59,7 +60,9 @@ void selection_clear(struct selection *selection);
 struct effect {
     int64_t space;           /* its number */
     int64_t removed, added;  /* the numbers of the note before and after; 0: there is none */
-    const struct note *note; /* the added one, or NULL */
+    int64_t embedded;        /* or the number of a note that stays, and gets or loses an embedding */
+    bool had_embedding;      /* that note, before */
+    const struct note *note; /* the added one, or the new embedding; or NULL */
 };
 
 struct commit {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "server/store/embeddings.h"
 #include "server/store/grid.h"
 
 #define NO_CELL ((int64_t)-1)
@@ -13,7 +14,8 @@
 void state_read(struct database *database, struct state *state)
 {
     sqlite3_stmt *row = database_query(
-        database, "SELECT history, revision, generation, last_number, forgotten, notes, deletions FROM state", "");
+        database,
+        "SELECT history, revision, generation, last_number, forgotten, notes, deletions, embeddable FROM state", "");
     const char *history = database_step(database, row) ? database_text(database, row, 0) : NULL;
     if (!history) {
         database_fail(database, SQLITE_CORRUPT);
@@ -26,6 +28,7 @@ void state_read(struct database *database, struct state *state)
         .forgotten = sqlite3_column_int64(row, 4),
         .notes = sqlite3_column_int64(row, 5),
         .deletions = sqlite3_column_int64(row, 6),
+        .embeddable = sqlite3_column_int64(row, 7),
     };
     snprintf(state->checkpoint.history, HISTORY_BYTES, "%s", history);
     sqlite3_reset(row);
@@ -35,9 +38,9 @@ void state_write(struct database *database, const struct state *state)
 {
     database_run(database,
                  "UPDATE state SET history = ?, revision = ?, generation = ?, last_number = ?, forgotten = ?,"
-                 " notes = ?, deletions = ? WHERE rowid = 1",
-                 "tiiiiii", state->checkpoint.history, state->checkpoint.revision, state->generation,
-                 state->last_number, state->forgotten, state->notes, state->deletions);
+                 " notes = ?, deletions = ?, embeddable = ? WHERE rowid = 1",
+                 "tiiiiiii", state->checkpoint.history, state->checkpoint.revision, state->generation,
+                 state->last_number, state->forgotten, state->notes, state->deletions, state->embeddable);
 }
 
 int64_t rows_find_space(struct database *database, const char *name)
@@ -73,8 +76,7 @@ static void order_floats(void *floats, size_t count)
 
 /* ---- Reading ---- */
 
-/* A copy of the value's bytes, with a NUL behind them; NULL for SQL's NULL, and after a failure. */
-static void *copy_column(struct database *database, sqlite3_stmt *row, int column, struct arena *arena)
+void *rows_copy_column(struct database *database, sqlite3_stmt *row, int column, struct arena *arena)
 {
     if (sqlite3_column_type(row, column) == SQLITE_NULL)
         return NULL;
@@ -88,7 +90,7 @@ static void *copy_column(struct database *database, sqlite3_stmt *row, int colum
 
 static void read_tags(struct database *database, sqlite3_stmt *row, int column, struct arena *arena, struct note *note)
 {
-    const char *texts = copy_column(database, row, column, arena);
+    const char *texts = rows_copy_column(database, row, column, arena);
     if (!texts)
         return;
     size_t ends = 0;
@@ -109,7 +111,7 @@ static void read_tags(struct database *database, sqlite3_stmt *row, int column, 
 void rows_read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note)
 {
     sqlite3_stmt *row = database_query(database, "SELECT floats FROM vector WHERE number = ?", "i", number);
-    float *vector = database_step(database, row) ? copy_column(database, row, 0, arena) : NULL;
+    float *vector = database_step(database, row) ? rows_copy_column(database, row, 0, arena) : NULL;
     if (vector) {
         note->vector = vector;
         note->dimensions = (size_t)sqlite3_column_bytes(row, 0) / sizeof *vector;
@@ -128,12 +130,12 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
     if (!database_step(database, row))
         return false;
     *note = (struct note){
-        .space = copy_column(database, row, 0, arena),
-        .id = copy_column(database, row, 1, arena),
-        .text = copy_column(database, row, 2, arena),
-        .model = copy_column(database, row, 3, arena),
-        .place = copy_column(database, row, 4, arena),
-        .time = copy_column(database, row, 5, arena),
+        .space = rows_copy_column(database, row, 0, arena),
+        .id = rows_copy_column(database, row, 1, arena),
+        .text = rows_copy_column(database, row, 2, arena),
+        .model = rows_copy_column(database, row, 3, arena),
+        .place = rows_copy_column(database, row, 4, arena),
+        .time = rows_copy_column(database, row, 5, arena),
         .period = { sqlite3_column_int64(row, 6), sqlite3_column_int64(row, 7) },
         .revision = sqlite3_column_int64(row, 8),
         .position = (uint32_t)sqlite3_column_int64(row, 9),
@@ -142,7 +144,7 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
     sqlite3_reset(row);
     if (!note->space || !note->id || !note->text || !note->model)
         database_fail(database, SQLITE_CORRUPT);
-    if (with_vector)
+    if (with_vector && !database_run(database, "SELECT 1 FROM embedding WHERE number = ?", "i", number))
         rows_read_vector(database, number, arena, note);
     return !database->failure;
 }
@@ -179,7 +181,7 @@ static void settle_places(struct database *database)
                     " WHERE is_recent = 1; DELETE FROM place WHERE is_recent = 1");
 }
 
-static void add_vector(struct database *database, int64_t number, const struct note *note)
+void rows_add_vector(struct database *database, int64_t number, const struct note *note)
 {
     AUTO_ARENA struct arena arena = { 0 };
     size_t bytes = note->dimensions * sizeof(float);
@@ -219,7 +221,7 @@ static void add_note(struct database *database, int64_t space, int64_t number, c
         database_run(database, "INSERT INTO period VALUES(?, ?, ?, ?, ?)", "iiiii", space,
                      (int64_t)period_level(&period), period.begins_us, number, period.ends_us);
     if (note->vector)
-        add_vector(database, number, note);
+        rows_add_vector(database, number, note);
     database_run(database, "INSERT INTO note VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "iitiittiiiibtt",
                  number, space, note->id, note->revision, (int64_t)note->position, note->model ? note->model : "",
                  note->time, period.begins_us, period.ends_us, cells[0], cells[1], tags.data, tags.length, note->place,
@@ -235,7 +237,7 @@ static void remove_place(struct database *database, int64_t space, int64_t numbe
                      "iii", space, cells[i], number);
 }
 
-static void remove_note(struct database *database, int64_t space, int64_t number)
+static void remove_note(struct database *database, struct state *state, int64_t space, int64_t number)
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct note note;
@@ -249,7 +251,9 @@ static void remove_note(struct database *database, int64_t space, int64_t number
     if (note.time)
         database_run(database, "DELETE FROM period WHERE space = ? AND level = ? AND begins = ? AND number = ?", "iiii",
                      space, (int64_t)period_level(&note.period), note.period.begins_us, number);
+    embeddings_remove(database, number);
     database_run(database, "DELETE FROM vector WHERE number = ?", "i", number);
+    state->embeddable -= *note.text && !sqlite3_changes(database->sqlite);
     database_run(database, "DELETE FROM note WHERE number = ?", "i", number);
 }
 
@@ -268,7 +272,7 @@ struct effect rows_write_change(struct database *database, struct state *state, 
     struct effect effect = { .space = ensure_space(database, note->space) };
     effect.removed = rows_find_note(database, effect.space, note->id);
     if (effect.removed) {
-        remove_note(database, effect.space, effect.removed);
+        remove_note(database, state, effect.space, effect.removed);
     } else if (state->deletions) {
         database_run(database, "DELETE FROM deletion WHERE space = ? AND id = ?", "it", effect.space, note->id);
         state->deletions -= sqlite3_changes(database->sqlite);
@@ -281,6 +285,7 @@ struct effect rows_write_change(struct database *database, struct state *state, 
         effect.added = ++state->last_number;
         effect.note = note;
         add_note(database, effect.space, effect.added, note);
+        state->embeddable += *note->text && !note->vector;
     }
     int64_t growth = (effect.added != 0) - (effect.removed != 0);
     if (growth)

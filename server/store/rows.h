@@ -18,8 +18,12 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
 bool rows_read_indexed_note(struct database *database, int64_t number, bool with_vector, struct arena *arena,
                             struct note *note);
 
-/* Sets only the vector and its length, if the note with this number has one. */
+/* Sets only the vector and its length, if the note with this number has one: its own, or that of its embedding. */
 void rows_read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note);
+void rows_add_vector(struct database *database, int64_t number, const struct note *note);
+
+/* A copy of the value's bytes, with a NUL behind them; NULL for SQL's NULL, and after a failure. */
+void *rows_copy_column(struct database *database, sqlite3_stmt *row, int column, struct arena *arena);
 
 /* Writes the note, or the deletion, in place of what the store has for its id, and counts it in the state. */
 struct effect rows_write_change(struct database *database, struct state *state, const struct change *change);

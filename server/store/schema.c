@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-static const char tables[] =
+static const char format_1[] =
     /* One row: struct state. */
     "CREATE TABLE state(history TEXT NOT NULL, revision INTEGER NOT NULL, generation INTEGER NOT NULL,"
     " last_number INTEGER NOT NULL, forgotten INTEGER NOT NULL, notes INTEGER NOT NULL, deletions INTEGER NOT NULL);"
@@ -41,18 +41,40 @@ static const char tables[] =
     " PRIMARY KEY(space, id)) WITHOUT ROWID;"
     "CREATE INDEX deletion_by_revision ON deletion(revision, position);";
 
+static const char format_2[] =
+    "ALTER TABLE state ADD COLUMN embeddable INTEGER NOT NULL DEFAULT 0;"
+    "UPDATE state SET embeddable ="
+    " (SELECT count(*) FROM note WHERE text != '' AND NOT EXISTS (SELECT 1 FROM vector WHERE number = note.number));"
+
+    /* A note that has a row here has no vector of its own. Its row in `vector` is the model's, or the model has refused
+     * its text. */
+    "CREATE TABLE embedding(number INTEGER PRIMARY KEY, revision INTEGER NOT NULL, position INTEGER NOT NULL,"
+    " model INTEGER NOT NULL);"
+    "CREATE INDEX embedding_by_revision ON embedding(revision, position);"
+
+    /* `embeddings` counts the `refusals` too. */
+    "CREATE TABLE model(number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, embeddings INTEGER NOT NULL,"
+    " refusals INTEGER NOT NULL);";
+
 void schema_create(struct database *database)
+{
+    database_script(database, format_1);
+    schema_upgrade(database);
+}
+
+void schema_upgrade(struct database *database)
 {
     char marks[96];
     snprintf(marks, sizeof marks, "PRAGMA application_id = %d; PRAGMA user_version = %d", STORE_APPLICATION_ID,
              STORE_FORMAT);
     database_script(database, marks);
-    database_script(database, tables);
+    database_script(database, format_2);
 }
 
 void schema_check(struct database *database)
 {
-    database_script(database, "SELECT 1 FROM state, history, space, vector, place, period, tag,"
+    database_script(database, "SELECT 1 FROM state, history, space, vector, place, period, tag, model,"
+                              " embedding INDEXED BY embedding_by_revision,"
                               " note INDEXED BY note_by_id, note AS by_revision INDEXED BY note_by_revision,"
                               " deletion INDEXED BY deletion_by_revision LIMIT 0");
 }
@@ -60,5 +82,6 @@ void schema_check(struct database *database)
 void schema_empty(struct database *database)
 {
     database_script(database, "DELETE FROM history; DELETE FROM note; DELETE FROM vector; DELETE FROM place;"
-                              "DELETE FROM period; DELETE FROM tag; DELETE FROM deletion; UPDATE space SET notes = 0");
+                              "DELETE FROM period; DELETE FROM tag; DELETE FROM deletion; DELETE FROM embedding;"
+                              "DELETE FROM model; UPDATE space SET notes = 0");
 }

@@ -5,10 +5,12 @@
 #include "server/store/database.h"
 
 #define STORE_APPLICATION_ID 0x4d656d4e /* "MemN" */
-#define STORE_FORMAT 1
+#define STORE_FORMAT 2
 
 /* Creates the tables in an empty database. */
 void schema_create(struct database *database);
+/* Turns format 1 into the present one, within the open transaction. */
+void schema_upgrade(struct database *database);
 /* Fails with SQLITE_ERROR if a table or an index is missing. */
 void schema_check(struct database *database);
 /* Deletes all notes, and all that is known about them, within the open transaction. */

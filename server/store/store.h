@@ -25,11 +25,16 @@ void store_close(struct store *store);
 #define EXPECT_PRESENT ((int64_t)-2)
 #define EXPECT_ABSENT ((int64_t)0)
 
+/* An embedding is the vector that the server's model has made of a note's text. It is a change of its own, with its own
+ * revision, and no part of the note: only searches see it. It goes when the note is replaced or deleted. Its `note` has
+ * space, id, revision, position, the model, and the vector unless the model has refused the text. It is passed over,
+ * and `existed` is false, unless the note has the `expected` revision, a text, and no vector of its own. */
 struct change {
     struct note note; /* of a deletion: space, id, revision and position only */
     bool is_deletion;
-    int64_t expected; /* the revision that the note must have before, or one of EXPECT_… */
-    bool existed;     /* a result: there was a note with this id before */
+    bool is_embedding; /* with `is_deletion`, which only a replica takes: the note stays, and loses its embedding */
+    int64_t expected;  /* the revision that the note must have before, or one of EXPECT_… */
+    bool existed;      /* a result: there was a note with this id before */
 };
 
 /* For a primary: one transaction, all or nothing, in which each id comes once. It gets the next revision. 412 if an
@@ -62,7 +67,7 @@ struct checkpoint {
 bool checkpoint_is_partial(const struct checkpoint *checkpoint);
 
 /* For a replica: takes changes with the revisions and positions that they have, and is at `reached` afterwards. */
-int store_apply(struct store *store, const struct change *changes, size_t count, const struct checkpoint *reached,
+int store_apply(struct store *store, struct change *changes, size_t count, const struct checkpoint *reached,
                 struct problem *problem);
 /* For a replica: forgets all notes, and its checkpoint. */
 int store_reset(struct store *store, struct problem *problem);
@@ -88,6 +93,10 @@ typedef int note_taker(const struct note *note, void *context, struct problem *p
  * draws no conclusion from it: it changes with each start of the primary, and from page to page. */
 int store_changes(struct store *store, const char *space, const struct checkpoint *after, size_t limit,
                   change_taker *take, void *context, struct checkpoint *reached, struct problem *problem);
+/* The same with the embeddings, each of which comes after its note. */
+int store_changes_and_embeddings(struct store *store, const char *space, const struct checkpoint *after, size_t limit,
+                                 change_taker *take, void *context, struct checkpoint *reached,
+                                 struct problem *problem);
 
 /* ---- Reading ---- */
 
@@ -129,6 +138,37 @@ struct store_figures {
 };
 
 struct store_figures store_figures(struct store *store);
+
+/* ---- The notes that lack an embedding of a model, among those with a text and without a vector of their own ---- */
+
+struct embedding_figures {
+    int64_t waiting; /* notes that lack one */
+    int64_t refused; /* notes whose embedding has no vector */
+};
+
+/* It reads no note. */
+int store_embedding_figures(struct store *store, const char *model, struct embedding_figures *figures,
+                            struct problem *problem);
+
+struct log_place {
+    int64_t revision;
+    uint32_t position;
+};
+
+/* Goes round the notes of all spaces, in the order of writing. */
+struct sweep {
+    struct log_place behind; /* it goes on after this; all zero at first */
+    struct note *notes;      /* room for `limit` */
+    size_t limit;
+    /* The results */
+    size_t count;
+    bool is_done; /* no note lacks one */
+};
+
+/* Gives the next notes that lack one, with their parts in the arena; they come again until they have it. A call looks
+ * at a few thousand notes at most, so it may give none before it is done. */
+int store_sweep(struct store *store, const char *model, struct sweep *sweep, struct arena *arena,
+                struct problem *problem);
 
 /* ---- Copying ---- */
 

@@ -17,7 +17,7 @@ struct job {
      * transaction fails. */
     int (*run)(struct transaction *transaction, const struct job *job);
     void *context;
-    const struct change *changes; /* NULL if the context has them; they add notes then */
+    struct change *changes; /* NULL if the context has them; they add notes then */
     size_t count;
     bool stands_alone; /* it has a transaction of its own */
     struct problem *problem;

@@ -30,6 +30,9 @@ check_PROGRAMS += %D%/store/test_files %D%/store/test_model %D%/store/test_power
 %C%_store_test_store_LDADD = $(server_libs) $(CHECK_LIBS)
 EXTRA_DIST += %D%/store/fixture.h tests/data/notes-format-1.sql
 
+check_PROGRAMS += %D%/store/test_embeddings
+%C%_store_test_embeddings_LDADD = $(server_libs) $(CHECK_LIBS)
+
 # server/search
 check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_words
 %C%_search_test_codes_LDADD = $(server_libs) $(CHECK_LIBS)

@@ -23,7 +23,7 @@ START_TEST(a_store_that_is_loading_refuses_reads)
     ck_assert_ptr_nonnull(mkdtemp(directory));
     snprintf(notes, sizeof notes, "%s/notes", directory);
     snprintf(no_socket, sizeof no_socket, "%s/primary", directory);
-    const struct change change = { .note = { .space = "s", .id = "a", .text = "x", .model = "", .revision = 1 } };
+    struct change change = { .note = { .space = "s", .id = "a", .text = "x", .model = "", .revision = 1 } };
     struct problem problem;
     struct store *store;
     struct log *log;

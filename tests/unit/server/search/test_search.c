@@ -1,6 +1,7 @@
 /* test_search.c - whole searches give what brute force gives, whatever was written before or is written meanwhile */
 #include <ftw.h>
 #include <pthread.h>
+#include <semaphore.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,6 +9,7 @@
 #include "common/cleanup.h"
 #include "server/search/search.h"
 #include "server/search/vectors.h"
+#include "server/store/private.h"
 #include "tests/unit/server/search/support.h"
 
 #define NOTES 400
@@ -25,6 +27,8 @@ struct record {
     struct tag tag;
     const char *model; /* NULL without a vector */
     float vector[DIMENSIONS];
+    bool has_own_vector;
+    int64_t revision;
 };
 
 struct answer {
@@ -115,6 +119,8 @@ static struct note invent_note(int id)
     record->hour = (int)random_below(&seed, 4);
     record->tag.value = random_below(&seed, 2) ? "a" : "b";
     record->model = models[random_below(&seed, ARRAY_COUNT(models))];
+    record->has_own_vector = record->model;
+    record->revision = revision + 1;
     record->length = 1 + (int)random_below(&seed, NOTE_WORDS_MAX);
     snprintf(record->id, sizeof record->id, "%d", id);
     snprintf(record->place, sizeof record->place, "{\"type\":\"Point\",\"coordinates\":[%d,0]}", record->longitude);
@@ -139,7 +145,27 @@ static struct note invent_note(int id)
     };
 }
 
-/* Writes, replaces and deletes a quarter of the notes, and writes one to another space. */
+/* Half of the notes without a vector of their own get an embedding, another one, or a refusal. */
+static void embed_some(void)
+{
+    static const char *const models[] = { "m", "m", "other", NULL };
+    struct change changes[NOTES];
+    size_t count = 0;
+    for (struct record *record = records; record < records + NOTES; record++) {
+        if (!record->written || record->has_own_vector || random_below(&seed, 2))
+            continue;
+        record->model = models[random_below(&seed, ARRAY_COUNT(models))];
+        invent_vector(record->vector);
+        changes[count++] =
+            (struct change){ { "s", record->id, .vector = record->model ? record->vector : NULL,
+                               .dimensions = record->model ? DIMENSIONS : 0, .model = record->model ?: "m" },
+                             .is_embedding = true,
+                             .expected = record->revision };
+    }
+    commit(changes, count);
+}
+
+/* Writes, replaces and deletes a quarter of the notes, writes one to another space, and embeds. */
 static void change_some(void)
 {
     struct change changes[NOTES + 1] = { { .note = invent_note(0) } };
@@ -157,6 +183,7 @@ static void change_some(void)
     changes[count] = changes[0];
     changes[count++].note.space = "elsewhere";
     commit(changes, count);
+    embed_some();
 }
 
 /* ---- Asking ---- */
@@ -371,6 +398,7 @@ START_TEST(a_copy_in_another_order_gives_the_same_answers)
         *change = (struct change){ .note = invent_note(i) };
         change->note.revision = revision = 1 + i / 10;
         change->note.position = (uint32_t)i % 10;
+        records[i].revision = revision;
     }
     ck_assert_int_eq(store_apply(store, changes, NOTES, &(struct checkpoint){ "test", revision }, &problem), 0);
     for (int round = 0; round < 4; round++) {
@@ -497,6 +525,66 @@ START_TEST(an_unknown_model_is_refused_unless_there_is_text)
 }
 END_TEST
 
+static sem_t build_has_begun, build_may_go_on;
+static atomic_bool holds_build;
+
+static int hold_build(unsigned event, void *context, void *statement, void *row)
+{
+    if (strstr(sqlite3_sql(statement), "ORDER BY +revision") && atomic_exchange(&holds_build, false)) {
+        sem_post(&build_has_begun);
+        sem_wait(&build_may_go_on);
+    }
+    return 0;
+}
+
+/* Returns when the index of the first space is being built, and has stopped at its first note. */
+static void reopen_and_hold_build(void)
+{
+    search_close(search);
+    struct reader *readers[READERS_MAX];
+    for (size_t i = 0; i < READERS_MAX; i++) {
+        ck_assert_int_eq(reader_borrow(store, &readers[i], &problem), 0);
+        sqlite3_trace_v2(readers[i]->database.sqlite, SQLITE_TRACE_ROW, hold_build, NULL);
+    }
+    for (size_t i = 0; i < READERS_MAX; i++)
+        reader_return(&readers[i]);
+    sem_init(&build_has_begun, 0, 0);
+    sem_init(&build_may_go_on, 0, 0);
+    holds_build = true;
+    ck_assert_int_eq(search_open(store, &search, &problem), 0);
+    sem_wait(&build_has_begun);
+}
+
+static void *search_once(void *unused)
+{
+    ask((struct query){ .text = "w1" });
+    return NULL;
+}
+
+/* With a backlog that is applied with the lock, one that is applied without it, and one that a reset makes void. */
+START_TEST(only_its_own_searches_wait_for_an_index_that_is_built)
+{
+    change_some();
+    reopen_and_hold_build();
+    pthread_t threads[READERS_MAX];
+    for (size_t i = 0; i < ARRAY_COUNT(threads); i++)
+        ck_assert_int_eq(pthread_create(&threads[i], NULL, search_once, NULL), 0);
+    for (int round = 0; round < (_i ? 6 : 1); round++)
+        change_some();
+    if (_i == 2) {
+        ck_assert_int_eq(store_reset(store, &problem), 0);
+        memset(records, 0, sizeof records);
+        change_some();
+    }
+    ck_assert_uint_eq(ask((struct query){ .filter.space = "elsewhere" }).count, 1);
+    sem_post(&build_may_go_on);
+    for (size_t i = 0; i < ARRAY_COUNT(threads); i++)
+        pthread_join(threads[i], NULL);
+    for (size_t i = 0; i < 3 * ARRAY_COUNT(checks); i++)
+        checks[i % ARRAY_COUNT(checks)]();
+}
+END_TEST
+
 #define REWRITTEN_NOTES 20
 #define REWRITES 150
 
@@ -561,6 +649,7 @@ int main(void)
     tcase_add_test(tests, a_neighbour_is_no_hit);
     tcase_add_test(tests, a_vector_that_stands_out_beats_weak_words);
     tcase_add_test(tests, an_unknown_model_is_refused_unless_there_is_text);
+    tcase_add_loop_test(tests, only_its_own_searches_wait_for_an_index_that_is_built, 0, 3);
     tcase_add_test(tests, a_search_sees_one_revision_while_others_write);
     return run_tests("search", tests);
 }

@@ -28,7 +28,7 @@ static const struct {
     size_t kept_bytes, spoiled_byte; /* without SQL */
     const char *part;
 } harms[] = {
-    { "PRAGMA user_version = 2", .part = "notes.db has format 2, and this server knows format 1" },
+    { "PRAGMA user_version = 3", .part = "notes.db has format 3, and this server knows format 2" },
     { "PRAGMA application_id = 7; PRAGMA journal_mode = DELETE", .part = "notes.db is not a store of notes" },
     { "DROP TABLE state", .part = "notes.db is damaged" },
     { "DROP TABLE tag", .part = "notes.db is damaged" },
@@ -167,12 +167,25 @@ static void expect_filters(struct store *store, int64_t count)
     expect_count(store, (struct filter){ .tags = &(struct tag){ "parcel", "17" }, .tag_count = 1 }, count);
 }
 
-START_TEST(a_store_of_format_1_opens_whole)
+static void create_format_1(void)
 {
     AUTO_BUFFER struct buffer dump = { 0 };
     read_file(format_1_path, &dump);
     mkdir("store", 0700);
     run_sql(dump.data);
+}
+
+START_TEST(a_replica_of_format_1_begins_again)
+{
+    create_format_1();
+    struct store *store = open_store("store", STORE_REPLICA);
+    ck_assert(!*store_checkpoint(store).history && !store_figures(store).notes);
+    store_close(store);
+}
+
+START_TEST(a_store_of_format_1_opens_whole)
+{
+    create_format_1();
     struct store *store = open_store("store", STORE_PRIMARY);
     expect_changes(
         store, &(struct checkpoint){ "", 0 },
@@ -185,6 +198,12 @@ START_TEST(a_store_of_format_1_opens_whole)
     expect_changes(store, &(struct checkpoint){ "1111111111111111", 2 }, "3.0 default/gone\n");
     ck_assert_int_eq(store_figures(store).notes, 3);
     expect_filters(store, 1);
+    store_close(store);
+
+    store = open_store("store", STORE_PRIMARY);
+    struct embedding_figures figures;
+    OK(store_embedding_figures(store, "small", &figures, &problem));
+    ck_assert_int_eq(figures.waiting, 1); /* of the others one has a vector, and one no text */
     OK(change_one(store, deleting("hail")));
     OK(change_one(store, deleting("ferry")));
     expect_filters(store, 0);
@@ -202,6 +221,7 @@ int main(void)
     tcase_add_test(tests, one_server_at_a_time_has_a_directory);
     tcase_add_test(tests, the_files_are_their_owners_alone);
     tcase_add_test(tests, what_is_deleted_or_replaced_leaves_the_files);
+    tcase_add_test(tests, a_replica_of_format_1_begins_again);
     tcase_add_test(tests, a_store_of_format_1_opens_whole);
     return run_case("files", tests);
 }
