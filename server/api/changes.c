@@ -19,6 +19,7 @@ struct poll {
     struct checkpoint after;
     size_t limit;
     int64_t wait_s;
+    bool with_embeddings;
 
     struct buffer *answer;
     size_t count;
@@ -40,6 +41,8 @@ static int read_poll(struct request *request, struct poll *poll)
     if (poll->wait_s > WAIT_MAX_S)
         poll->wait_s = WAIT_MAX_S;
     poll->space = request->right == RIGHT_REPLICATE && !request->is_space_parameter ? NULL : request->space;
+    const char *embeddings = request_header(request, WIRE_EMBEDDINGS_HEADER);
+    poll->with_embeddings = embeddings && !strcmp(embeddings, "true");
     poll->answer = &request->answer;
     return 0;
 }
@@ -66,8 +69,12 @@ static int collect(struct store *store, struct poll *poll, struct problem *probl
 {
     int64_t deadline_ms = monotonic_ms() + poll->wait_s * 1000;
     do {
-        if (store_changes(store, poll->space, &poll->after, poll->limit, add_change, poll, &poll->reached, problem))
+        if ((poll->with_embeddings ? store_changes_and_embeddings : store_changes)(
+                store, poll->space, &poll->after, poll->limit, add_change, poll, &poll->reached, problem))
             return problem->status;
+        /* A replica that takes no embeddings needs their revisions all the same: its clients may ask for them. */
+        if (!poll->space && poll->reached.revision > poll->after.revision)
+            return 0;
         poll->after = poll->reached;
     } while (!poll->count && await_step(store, poll->after.revision + 1, deadline_ms));
     return 0;

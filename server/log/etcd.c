@@ -47,7 +47,8 @@ static void close_etcd(struct log *log)
 int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes, struct log **log,
                   struct problem *problem)
 {
-    static const struct log_kind kind = { etcd_change, catch_up, follower_figures, follower_interrupt, close_etcd };
+    static const struct log_kind kind = { etcd_change, catch_up,       follower_figures, follower_interrupt,
+                                          close_etcd,  etcd_take_turn, etcd_end_turn };
     struct etcd *etcd = malloc(sizeof *etcd);
     if (!etcd)
         return problem_no_memory(problem);

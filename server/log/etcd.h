@@ -23,6 +23,9 @@
 #define ETCD_PREFIX_END "/memories-server/10" /* the first key behind those with the prefix */
 #define ETCD_HEAD ETCD_PREFIX "head"          /* sorts before the notes */
 #define ETCD_NOTES ETCD_PREFIX "notes/"
+#define ETCD_VECTORS \
+    ETCD_PREFIX "vectors/" /* the embeddings; they sort behind the notes, and so are loaded after them */
+#define ETCD_EMBEDDER ETCD_PREFIX "embedder" /* sorts before the head */
 
 #define ETCD_TIMEOUT_MS 5000
 #define ETCD_REPLY_BYTES_MAX ((size_t)64 << 20)
@@ -53,6 +56,7 @@ struct etcd {
     int64_t quota_bytes;
     _Atomic int64_t used_bytes, measured_ms;
     _Atomic int64_t written_revision;
+    _Atomic int64_t lease; /* with which it has last claimed the turn to embed; or 0 */
 };
 
 /* ---- etcd_gateway.c ---- */
@@ -83,5 +87,14 @@ void etcd_name_history(uint64_t cluster, char history[HISTORY_BYTES]);
 
 int etcd_follow(struct follower *follower, struct problem *problem);
 int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
+/* 507 if etcd has no room for more notes, or for more embeddings. */
+int etcd_check_quota(struct etcd *etcd, bool for_embeddings, struct problem *problem);
+/* Deletes the key of an embedding, unless it was written again since. A failure is not told. */
+void etcd_drop_embedding(struct etcd *etcd, const struct note *embedding);
+
+/* ---- etcd_turn.c ---- */
+
+int etcd_take_turn(struct log *log, bool *is_mine, struct problem *problem);
+void etcd_end_turn(struct log *log);
 
 #endif

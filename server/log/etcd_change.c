@@ -8,12 +8,17 @@
 #include "server/log/wire.h"
 
 /* etcd's default for --max-request-bytes, less what each operation needs beside its key and value. */
-#define TRANSACTION_BYTES_MAX (((size_t)1536 << 10) - (CHANGES_MAX + 1) * 64)
+#define TRANSACTION_BYTES_MAX (((size_t)1536 << 10) - (2 * CHANGES_MAX + 1) * 64)
 #define OPERATIONS_MAX 128 /* its default for --max-txn-ops */
-_Static_assert(CHANGES_MAX + 1 <= OPERATIONS_MAX, "a transaction has its changes and the head");
+/* A transaction within another may have as many operations as the outer one leaves. */
+#define NESTED_DELETIONS 20
+_Static_assert(1 + CHANGES_MAX + (CHANGES_MAX + NESTED_DELETIONS - 1) / NESTED_DELETIONS + NESTED_DELETIONS <=
+                   OPERATIONS_MAX,
+               "a transaction has the head, its changes, and the deletions of their embeddings");
 
 /* The rest is for the history of deletions, and for other keys. */
 #define QUOTA_PERCENT 80
+#define EMBEDDINGS_QUOTA_PERCENT 70 /* they must not take the last room of the notes */
 #define MEASURE_INTERVAL_MS 1000
 /* Beyond etcd's own limit, so that its reason arrives. */
 #define WRITE_TIMEOUT_MS 15000
@@ -35,14 +40,14 @@ static void transaction_clear(struct transaction *transaction)
 
 static bool has_condition(const struct change *change)
 {
-    return change->expected != EXPECT_ANYTHING || change->is_deletion;
+    return !change->is_embedding && (change->expected != EXPECT_ANYTHING || change->is_deletion);
 }
 
 /* Returns the length of the key. */
-static size_t add_key(struct buffer *buffer, const struct note *note)
+static size_t add_key(struct buffer *buffer, const char *prefix, const struct note *note)
 {
     AUTO_BUFFER struct buffer key = { 0 };
-    buffer_printf(&key, ETCD_NOTES "%s/%s", note->space, note->id);
+    buffer_printf(&key, "%s%s/%s", prefix, note->space, note->id);
     etcd_add_bytes(buffer, "key", key.data, key.length);
     buffer->failed |= key.failed;
     return key.length;
@@ -55,29 +60,83 @@ static void add_condition(struct transaction *transaction, const struct change *
     const char *result = is_exact ? "EQUAL" : change->expected == EXPECT_ABSENT ? "LESS" : "GREATER";
     buffer_printf(&transaction->conditions, ",{\"target\":\"MOD\",\"result\":\"%s\",\"mod_revision\":\"%" PRId64 "\",",
                   result, is_exact ? change->expected : 0);
-    transaction->bytes += add_key(&transaction->conditions, &change->note);
+    transaction->bytes += add_key(&transaction->conditions, ETCD_NOTES, &change->note);
     buffer_add(&transaction->conditions, "}");
 
     buffer_add(&transaction->questions, ",{\"request_range\":{\"keys_only\":true,");
-    transaction->bytes += add_key(&transaction->questions, &change->note);
+    transaction->bytes += add_key(&transaction->questions, ETCD_NOTES, &change->note);
     buffer_add(&transaction->questions, "}}");
+}
+
+static void add_value(struct transaction *transaction, const struct change *change)
+{
+    AUTO_BUFFER struct buffer value = { 0 };
+    wire_write_value(&value, change);
+    etcd_add_bytes(&transaction->operations, "value", value.data, value.length);
+    transaction->operations.failed |= value.failed;
+    transaction->bytes += value.length;
+    transaction->has_notes = true;
 }
 
 static void add_operation(struct transaction *transaction, const struct change *change)
 {
     struct buffer *operations = &transaction->operations;
     buffer_add(operations, change->is_deletion ? ",{\"request_delete_range\":{" : ",{\"request_put\":{");
-    transaction->bytes += add_key(operations, &change->note);
+    transaction->bytes += add_key(operations, ETCD_NOTES, &change->note);
     if (!change->is_deletion) {
-        AUTO_BUFFER struct buffer value = { 0 };
-        wire_write_value(&value, &change->note);
         buffer_add(operations, has_condition(change) ? "," : ",\"prev_kv\":true,");
-        etcd_add_bytes(operations, "value", value.data, value.length);
-        operations->failed |= value.failed;
-        transaction->bytes += value.length;
-        transaction->has_notes = true;
+        add_value(transaction, change);
     }
     buffer_add(operations, "}}");
+}
+
+/* Begins a transaction whose one operation, which follows, is made if the key has this revision. */
+static size_t add_if_unchanged(struct buffer *buffer, const char *prefix, const struct note *note, int64_t revision)
+{
+    buffer_printf(buffer, "{\"compare\":[{\"target\":\"MOD\",\"result\":\"EQUAL\",\"mod_revision\":\"%" PRId64 "\",",
+                  revision);
+    size_t bytes = add_key(buffer, prefix, note);
+    buffer_add(buffer, "}],\"success\":[");
+    return bytes;
+}
+
+/* Each has a condition of its own, so that a note that has changed does not fail the others. */
+static void add_embedding(struct transaction *transaction, const struct change *change)
+{
+    struct buffer *operations = &transaction->operations;
+    buffer_add(operations, ",{\"request_txn\":");
+    transaction->bytes += add_if_unchanged(operations, ETCD_NOTES, &change->note, change->expected);
+    buffer_add(operations, "{\"request_put\":{");
+    transaction->bytes += add_key(operations, ETCD_VECTORS, &change->note);
+    buffer_add(operations, ",");
+    add_value(transaction, change);
+    buffer_add(operations, "}}]}}");
+}
+
+static void add_deletions_of_embeddings(struct transaction *transaction, const struct change *changes, size_t count)
+{
+    struct buffer *operations = &transaction->operations;
+    for (size_t i = 0; i < count; i++) {
+        buffer_add(operations, i % NESTED_DELETIONS ? "," : ",{\"request_txn\":{\"success\":[");
+        buffer_add(operations, "{\"request_delete_range\":{");
+        transaction->bytes += add_key(operations, ETCD_VECTORS, &changes[i].note);
+        buffer_add(operations, (i + 1) % NESTED_DELETIONS && i + 1 < count ? "}}" : "}}]}}");
+    }
+}
+
+static void add_changes(struct transaction *transaction, struct change *changes, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        changes[i].note.position = (uint32_t)i;
+        if (has_condition(&changes[i]))
+            add_condition(transaction, &changes[i]);
+        if (changes[i].is_embedding)
+            add_embedding(transaction, &changes[i]);
+        else
+            add_operation(transaction, &changes[i]);
+    }
+    if (count && !changes->is_embedding)
+        add_deletions_of_embeddings(transaction, changes, count);
 }
 
 static void write_request(const struct transaction *transaction, struct buffer *body)
@@ -143,7 +202,7 @@ static int commit(struct etcd *etcd, const struct transaction *transaction, stru
 
 /* ---- When space runs out ---- */
 
-static int check_quota(struct etcd *etcd, struct problem *problem)
+int etcd_check_quota(struct etcd *etcd, bool for_embeddings, struct problem *problem)
 {
     int64_t now_ms = monotonic_ms(), measured_ms = etcd->measured_ms;
     if (now_ms - measured_ms >= MEASURE_INTERVAL_MS &&
@@ -158,24 +217,25 @@ static int check_quota(struct etcd *etcd, struct problem *problem)
         etcd->used_bytes = etcd_get_number(reply, "dbSizeInUse");
     }
     int64_t used_bytes = etcd->used_bytes;
-    if (used_bytes < etcd->quota_bytes / 100 * QUOTA_PERCENT)
+    int percent = for_embeddings ? EMBEDDINGS_QUOTA_PERCENT : QUOTA_PERCENT;
+    if (used_bytes < etcd->quota_bytes / 100 * percent)
         return 0;
     return problem_set(problem, 507, "no_space",
-                       "etcd uses %" PRId64 " of its %" PRId64 " MiB, and notes are written up to %d %%; delete notes "
+                       "etcd uses %" PRId64 " of its %" PRId64 " MiB, and %s are written up to %d %%; delete notes "
                        "or other keys and run `memories defragment`, or raise etcd's quota",
-                       used_bytes >> 20, etcd->quota_bytes >> 20, QUOTA_PERCENT);
+                       used_bytes >> 20, etcd->quota_bytes >> 20, for_embeddings ? "embeddings" : "notes", percent);
 }
 
-/* A request for one key: the note's, or else the head. */
-static int post_key(struct etcd *etcd, const char *path, const struct note *note, json_object **reply,
-                    struct problem *problem)
+/* A request for one key: the note's behind the prefix, or without a note that key itself. */
+static int post_key(struct etcd *etcd, const char *path, const char *prefix, const struct note *note,
+                    json_object **reply, struct problem *problem)
 {
     AUTO_BUFFER struct buffer body = { 0 };
     buffer_add(&body, "{");
     if (note)
-        add_key(&body, note);
+        add_key(&body, prefix, note);
     else
-        etcd_add_text(&body, "key", ETCD_HEAD);
+        etcd_add_text(&body, "key", prefix);
     buffer_add(&body, "}");
     return post(etcd, path, &body, reply, problem);
 }
@@ -184,10 +244,11 @@ static int post_key(struct etcd *etcd, const char *path, const struct note *note
  * between these steps. */
 static int delete_when_full(struct etcd *etcd, struct change *change, int64_t *revision, struct problem *problem)
 {
-    AUTO_JSON json_object *found = NULL, *head = NULL, *deleted = NULL;
-    if (post_key(etcd, "/v3/kv/range", &change->note, &found, problem) || check_range(change, found, problem) ||
-        post_key(etcd, "/v3/kv/deleterange", NULL, &head, problem) ||
-        post_key(etcd, "/v3/kv/deleterange", &change->note, &deleted, problem))
+    AUTO_JSON json_object *found = NULL, *head = NULL, *embedding = NULL, *deleted = NULL;
+    if (post_key(etcd, "/v3/kv/range", ETCD_NOTES, &change->note, &found, problem) ||
+        check_range(change, found, problem) || post_key(etcd, "/v3/kv/deleterange", ETCD_HEAD, NULL, &head, problem) ||
+        post_key(etcd, "/v3/kv/deleterange", ETCD_VECTORS, &change->note, &embedding, problem) ||
+        post_key(etcd, "/v3/kv/deleterange", ETCD_NOTES, &change->note, &deleted, problem))
         return problem->status;
     if (!etcd_get_number(deleted, "deleted"))
         return store_check_expectation(change, 0, problem);
@@ -197,6 +258,17 @@ static int delete_when_full(struct etcd *etcd, struct change *change, int64_t *r
 }
 
 /* ---- The whole ---- */
+
+void etcd_drop_embedding(struct etcd *etcd, const struct note *embedding)
+{
+    AUTO_BUFFER struct buffer body = { 0 };
+    add_if_unchanged(&body, ETCD_VECTORS, embedding, embedding->revision);
+    buffer_add(&body, "{\"request_delete_range\":{");
+    add_key(&body, ETCD_VECTORS, embedding);
+    buffer_add(&body, "}}]}");
+    AUTO_JSON json_object *reply = NULL;
+    post(etcd, "/v3/kv/txn", &body, &reply, &(struct problem){ 0 });
+}
 
 /* Nothing is written to a cluster before the follower has recognized it. Many notes at once also wait until the store
  * has this server's earlier ones: an import that ran ahead of it would keep all reads waiting. */
@@ -210,17 +282,12 @@ int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *
 {
     struct etcd *etcd = (struct etcd *)log;
     __attribute__((cleanup(transaction_clear))) struct transaction transaction = { 0 };
-    for (size_t i = 0; i < count; i++) {
-        changes[i].note.position = (uint32_t)i;
-        if (has_condition(&changes[i]))
-            add_condition(&transaction, &changes[i]);
-        add_operation(&transaction, &changes[i]);
-    }
+    add_changes(&transaction, changes, count);
     if (transaction.bytes > TRANSACTION_BYTES_MAX)
         return problem_set(problem, 413, "too_large",
                            "these %zu notes take %zu KiB in etcd, which writes %zu KiB at once; send fewer at a time",
                            count, transaction.bytes >> 10, TRANSACTION_BYTES_MAX >> 10);
-    if (await_follower(etcd, count, problem) || (transaction.has_notes && check_quota(etcd, problem)))
+    if (await_follower(etcd, count, problem) || (transaction.has_notes && etcd_check_quota(etcd, false, problem)))
         return problem->status;
     int status = commit(etcd, &transaction, changes, count, revision, problem);
     if (status == 507 && count == 1 && changes->is_deletion)

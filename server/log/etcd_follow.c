@@ -53,9 +53,9 @@ static void report_damage(const struct pair *pair, const char *why)
             quoted.failed ? "?" : quoted.data, pair->revision, why);
 }
 
-static bool split_key(const struct pair *pair, struct arena *arena, struct note *note)
+static bool split_key(const struct pair *pair, const char *prefix, struct arena *arena, struct note *note)
 {
-    const char *space = pair->key + strlen(ETCD_NOTES), *slash = strchr(space, '/');
+    const char *space = pair->key + strlen(prefix), *slash = strchr(space, '/');
     if (!slash || strlen(pair->key) != pair->key_bytes)
         return false;
     note->space = arena_copy(arena, space, (size_t)(slash - space));
@@ -66,12 +66,14 @@ static bool split_key(const struct pair *pair, struct arena *arena, struct note 
 /* A damaged value counts as a deletion, so that servers which have seen the one before agree with those which load. */
 static int add_pair(const struct pair *pair, bool is_deletion, struct batch *batch, struct problem *problem)
 {
-    if (!is_below(pair, ETCD_NOTES))
+    bool is_embedding = is_below(pair, ETCD_VECTORS);
+    if (!is_embedding && !is_below(pair, ETCD_NOTES))
         return 0;
-    struct change change = { .is_deletion = true, .note.revision = pair->revision };
-    if (!split_key(pair, &batch->arena, &change.note)) {
+    struct change change = { .is_deletion = true, .is_embedding = is_embedding, .note.revision = pair->revision };
+    if (!split_key(pair, is_embedding ? ETCD_VECTORS : ETCD_NOTES, &batch->arena, &change.note)) {
         if (!is_deletion)
-            report_damage(pair, "expected SPACE/ID behind " ETCD_NOTES);
+            report_damage(pair, is_embedding ? "expected SPACE/ID behind " ETCD_VECTORS
+                                             : "expected SPACE/ID behind " ETCD_NOTES);
         return 0;
     }
     if (!change.note.space)
@@ -83,7 +85,7 @@ static int add_pair(const struct pair *pair, bool is_deletion, struct batch *bat
         size_t bytes;
         const char *value = etcd_get_bytes(pair->json, "value", &scratch, &bytes);
         int status =
-            value ? wire_read_value(value, bytes, &batch->arena, &change.note, problem) : problem_no_memory(problem);
+            value ? wire_read_value(value, bytes, &batch->arena, &change, problem) : problem_no_memory(problem);
         if (status >= 500)
             return status;
         if (status)
@@ -104,6 +106,16 @@ struct load {
     bool has_more;
 };
 
+/* A server that knows no embeddings leaves their keys when it replaces or deletes a note. */
+static void drop_stale_embeddings(struct etcd *etcd, const struct batch *applied)
+{
+    for (size_t i = 0; i < applied->count; i++) {
+        const struct change *change = &applied->changes[i];
+        if (change->is_embedding && !change->is_deletion && !change->existed)
+            etcd_drop_embedding(etcd, &change->note);
+    }
+}
+
 static int take_page(struct etcd *etcd, json_object *reply, struct load *load, struct problem *problem)
 {
     AUTO_BATCH struct batch batch = { 0 };
@@ -123,7 +135,10 @@ static int take_page(struct etcd *etcd, json_object *reply, struct load *load, s
     load->has_more = json_count(pairs) && json_get_bool(reply, "more", false);
     if (load->from.failed)
         return problem_no_memory(problem);
-    return store_apply(etcd->follower.log.store, batch.changes, batch.count, &(struct checkpoint){ 0 }, problem);
+    if (store_apply(etcd->follower.log.store, batch.changes, batch.count, &(struct checkpoint){ 0 }, problem))
+        return problem->status;
+    drop_stale_embeddings(etcd, &batch);
+    return 0;
 }
 
 static int load_page(struct etcd *etcd, struct load *load, struct problem *problem)

@@ -13,6 +13,9 @@ struct log_kind {
     struct log_figures (*figures)(struct log *log);
     void (*interrupt)(struct log *log);
     void (*close)(struct log *log);
+    /* NULL where the turn never moves */
+    int (*take_turn)(struct log *log, bool *is_mine, struct problem *problem);
+    void (*end_turn)(struct log *log);
 };
 
 /* The first member of each kind's own struct. */

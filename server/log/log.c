@@ -28,6 +28,18 @@ int log_catch_up(struct log *log, int64_t revision, struct problem *problem)
     return log->kind->catch_up(log, revision, problem);
 }
 
+int log_take_turn(struct log *log, bool *is_mine, struct problem *problem)
+{
+    *is_mine = log->is_own;
+    return log->kind->take_turn ? log->kind->take_turn(log, is_mine, problem) : 0;
+}
+
+void log_end_turn(struct log *log)
+{
+    if (log->kind->end_turn)
+        log->kind->end_turn(log);
+}
+
 struct log_figures log_figures(struct log *log)
 {
     return log->kind->figures(log);
@@ -35,8 +47,10 @@ struct log_figures log_figures(struct log *log)
 
 void log_interrupt(struct log *log)
 {
-    if (log)
-        log->kind->interrupt(log);
+    if (!log)
+        return;
+    log_end_turn(log);
+    log->kind->interrupt(log);
 }
 
 void log_close(struct log *log)

@@ -25,7 +25,8 @@ int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes,
 void log_interrupt(struct log *log);
 void log_close(struct log *log);
 
-/* As store_change. 503 if the log can't be reached and nothing has changed, 504 if that is unknown. */
+/* As store_change. 503 if the log can't be reached and nothing has changed, 504 if that is unknown. Embeddings come
+ * in transactions of their own, and get no `existed`. */
 int log_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
 
 /* As log_change for each of them in turn, up to the first that fails. `done` tells how many were made. The lists are
@@ -36,6 +37,17 @@ int log_change_each(struct log *log, const struct change_list *lists, size_t cou
 /* Comes before each read: waits until the store is as new as this log promises, and has at least this revision. 503 if
  * it does not get there in time. */
 int log_catch_up(struct log *log, int64_t revision, struct problem *problem);
+
+/* ---- One server at a time makes the embeddings: a primary, or one of those on etcd ---- */
+
+#define TURN_S 30
+
+/* Whether it is this server's turn, for the next TURN_S at least. 507 if the log has no room for embeddings. */
+int log_take_turn(struct log *log, bool *is_mine, struct problem *problem);
+/* Lets another server have it at once. */
+void log_end_turn(struct log *log);
+
+/* ---- Figures ---- */
 
 struct log_figures {
     int64_t lag;      /* revisions that the store is known to be behind */

@@ -4,4 +4,5 @@ server_sources += %D%/kind.h %D%/log.c %D%/log.h %D%/own.c
 server_sources += %D%/batch.c %D%/batch.h %D%/follower.c %D%/follower.h %D%/wire.c %D%/wire.h
 
 server_sources += %D%/primary.c
-server_sources += %D%/etcd.c %D%/etcd.h %D%/etcd_change.c %D%/etcd_follow.c %D%/etcd_gateway.c %D%/etcd_present.c
+server_sources += %D%/etcd.c %D%/etcd.h %D%/etcd_change.c %D%/etcd_follow.c %D%/etcd_gateway.c %D%/etcd_present.c \
+	%D%/etcd_turn.c

@@ -33,7 +33,7 @@ static void close_own(struct log *log)
 
 int log_open_own(struct store *store, struct log **log, struct problem *problem)
 {
-    static const struct log_kind kind = { change, catch_up, figures, interrupt, close_own };
+    static const struct log_kind kind = { change, catch_up, figures, interrupt, .close = close_own };
     *log = malloc(sizeof **log);
     if (!*log)
         return problem_no_memory(problem);

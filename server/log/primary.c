@@ -189,11 +189,12 @@ static bool fits_header(const char *token)
 int log_open_primary(struct store *store, const char *address, const char *token, struct log **log,
                      struct problem *problem)
 {
-    static const struct log_kind kind = { change, catch_up, follower_figures, follower_interrupt, close_primary };
+    static const struct log_kind kind = { change, catch_up, follower_figures, follower_interrupt,
+                                          .close = close_primary };
     if (!token || !fits_header(token))
         return problem_invalid(problem, NULL, "the token for the primary must be printable ASCII without spaces");
     AUTO_BUFFER struct buffer headers = { 0 };
-    buffer_printf(&headers, "Authorization: Bearer %s\r\n", token);
+    buffer_printf(&headers, "Authorization: Bearer %s\r\n" WIRE_EMBEDDINGS_HEADER ": true\r\n", token);
     AUTO_FREE struct primary *primary = malloc(sizeof *primary);
     if (!primary || headers.failed)
         return problem_no_memory(problem);

@@ -9,6 +9,7 @@
 #include "common/utf8.h"
 #include "server/log/log.h"
 #include "server/notes/members.h"
+#include "server/notes/vector.h"
 
 bool wire_names_note(const struct note *note)
 {
@@ -34,21 +35,41 @@ static void write_memory(struct buffer *buffer, const struct note *note)
     buffer_add(buffer, "}");
 }
 
+static void write_embedding(struct buffer *buffer, const struct change *change)
+{
+    buffer_printf(buffer, "\"embedding\":{\"of\":%" PRId64 ",\"model\":", change->expected);
+    buffer_add_string(buffer, change->note.model);
+    if (change->note.vector) {
+        buffer_add(buffer, ",\"vector\":");
+        vector_write_base64(buffer, change->note.vector, change->note.dimensions);
+    }
+    buffer_add(buffer, "}");
+}
+
+static void write_content(struct buffer *buffer, const struct change *change)
+{
+    if (change->is_deletion)
+        buffer_add(buffer, "\"deleted\":true");
+    else if (change->is_embedding)
+        write_embedding(buffer, change);
+    else
+        write_memory(buffer, &change->note);
+}
+
 static void write_members(struct buffer *buffer, const struct change *change)
 {
     buffer_add(buffer, "\"space\":");
     buffer_add_string(buffer, change->note.space);
     buffer_add(buffer, ",\"id\":");
     buffer_add_string(buffer, change->note.id);
-    buffer_add(buffer, change->is_deletion ? ",\"deleted\":true" : ",");
-    if (!change->is_deletion)
-        write_memory(buffer, &change->note);
+    buffer_add(buffer, ",");
+    write_content(buffer, change);
 }
 
-void wire_write_value(struct buffer *buffer, const struct note *note)
+void wire_write_value(struct buffer *buffer, const struct change *change)
 {
-    buffer_printf(buffer, "{\"position\":%" PRIu32 ",", note->position);
-    write_memory(buffer, note);
+    buffer_printf(buffer, "{\"position\":%" PRIu32 ",", change->note.position);
+    write_content(buffer, change);
     buffer_add(buffer, "}");
 }
 
@@ -84,11 +105,36 @@ static int read_boolean(struct json_reader *reader, bool *value, struct problem 
     return json_reader_boolean(reader, value) ? 0 : member_mismatch(reader, "true or false", problem);
 }
 
+static int read_embedding_member(struct json_reader *reader, struct json_span name, struct arena *arena,
+                                 struct change *change, struct problem *problem)
+{
+    if (json_span_is(name, "of"))
+        return read_number(reader, 1, INT64_MAX, &change->expected, problem);
+    if (json_span_is(name, "model"))
+        return member_read_model(reader, arena, &change->note.model, problem);
+    if (json_span_is(name, "vector"))
+        return vector_read(reader, arena, &change->note.vector, &change->note.dimensions, problem);
+    json_reader_skip(reader, NULL);
+    return 0;
+}
+
+static int read_embedding(struct json_reader *reader, struct arena *arena, struct change *change,
+                          struct problem *problem)
+{
+    *change = (struct change){ .is_embedding = true };
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return member_mismatch(reader, "an object", problem);
+    for (struct json_span name; json_reader_member(reader, &name);)
+        if (read_embedding_member(reader, name, arena, change, problem))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    return change->expected && change->note.model ? 0 : problem_invalid(problem, NULL, "expected \"of\" and \"model\"");
+}
+
 /* The members of a change, in whichever of its forms. */
 struct record {
     const char *space, *id;
     int64_t revision, position;
-    struct change change;
+    struct change change, embedding;
 };
 
 static int read_record_member(struct json_reader *reader, struct json_span name, struct arena *arena,
@@ -108,6 +154,8 @@ static int read_record_member(struct json_reader *reader, struct json_span name,
         return read_boolean(reader, &record->change.is_deletion, problem);
     if (json_span_is(name, "memory"))
         return note_read(reader, arena, &record->change.note, problem);
+    if (json_span_is(name, "embedding"))
+        return read_embedding(reader, arena, &record->embedding, problem);
     json_reader_skip(reader, NULL);
     return 0;
 }
@@ -120,9 +168,9 @@ static int read_record(struct json_reader *reader, struct arena *arena, struct c
     for (struct json_span name; json_reader_member(reader, &name);)
         if (read_record_member(reader, name, arena, &record, problem))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
-    if (record.change.is_deletion == (record.change.note.text != NULL))
+    if (record.change.is_deletion + (record.change.note.text != NULL) + record.embedding.is_embedding != 1)
         return problem_invalid(problem, NULL, "expected either \"memory\" or \"deleted\": true");
-    *change = record.change;
+    *change = record.embedding.is_embedding ? record.embedding : record.change;
     change->note.space = record.space;
     change->note.id = record.id;
     change->note.revision = record.revision;
@@ -140,18 +188,19 @@ static int read_change(struct json_reader *reader, struct batch *batch, struct p
     return batch_add(batch, &change, problem);
 }
 
-int wire_read_value(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem)
+int wire_read_value(const char *json, size_t length, struct arena *arena, struct change *change,
+                    struct problem *problem)
 {
     struct json_reader reader = json_reader_of(json, length);
-    struct change change = { 0 };
-    if (json_reader_finish(&reader, read_record(&reader, arena, &change, problem), problem))
+    struct change value = { 0 };
+    if (json_reader_finish(&reader, read_record(&reader, arena, &value, problem), problem))
         return problem->status;
-    if (change.is_deletion)
-        return problem_invalid(problem, NULL, "expected \"memory\"");
-    change.note.space = note->space;
-    change.note.id = note->id;
-    change.note.revision = note->revision;
-    *note = change.note;
+    if (value.is_deletion || value.is_embedding != change->is_embedding)
+        return problem_invalid(problem, NULL, "expected \"%s\"", change->is_embedding ? "embedding" : "memory");
+    value.note.space = change->note.space;
+    value.note.id = change->note.id;
+    value.note.revision = change->note.revision;
+    *change = value;
     return 0;
 }
 
@@ -223,6 +272,8 @@ static int read_line(const char *line, size_t length, struct batch *batch, struc
     if (json_reader_finish(&reader, read_change(&reader, batch, problem), problem))
         return problem->status;
     const struct note *note = &batch->changes[batch->count - 1].note;
+    if (batch->changes[batch->count - 1].is_embedding)
+        return problem_invalid(problem, "embedding", "only the server makes these; give the memory a \"vector\"");
     for (size_t i = 0; i < batch->count - 1; i++)
         if (!strcmp(batch->changes[i].note.id, note->id) && !strcmp(batch->changes[i].note.space, note->space))
             return problem_invalid(problem, "id", "a transaction changes each note once");

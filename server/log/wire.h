@@ -14,9 +14,14 @@ bool wire_is_history(const char *name);
 
 /* What is read lies in the arena, or the batch. Each reader returns 400 for what it can't take. */
 
-/* A value in etcd. The note keeps its space, id and revision, which are those of the key. */
-void wire_write_value(struct buffer *buffer, const struct note *note);
-int wire_read_value(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem);
+/* A value in etcd. The key tells the space, the id, the revision and whether it is an embedding: the change keeps
+ * these. */
+void wire_write_value(struct buffer *buffer, const struct change *change);
+int wire_read_value(const char *json, size_t length, struct arena *arena, struct change *change,
+                    struct problem *problem);
+
+/* With this header GET /v1/changes gives the embeddings too. An earlier release would refuse a parameter. */
+#define WIRE_EMBEDDINGS_HEADER "Memories-Embeddings"
 
 /* The answer to GET /v1/changes. */
 struct page {
@@ -30,7 +35,7 @@ struct page {
 void wire_write_change(struct buffer *buffer, const struct change *change);
 int wire_read_page(const char *json, size_t length, struct page *page, struct problem *problem);
 
-/* The body of POST /v1/changes: 1 to CHANGES_MAX lines, each for another note. */
+/* The body of POST /v1/changes: 1 to CHANGES_MAX lines, each for another note, and none an embedding. */
 void wire_write_transaction(struct buffer *buffer, const struct change *changes, size_t count);
 int wire_read_transaction(const char *lines, size_t length, struct batch *batch, struct problem *problem);
 

@@ -52,9 +52,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     try_transaction(bytes, size);
     struct problem problem;
     struct page page = { 0 };
-    struct note note = { 0 };
+    struct change change = { .is_embedding = size % 2 };
     require(wire_read_page(bytes, size, &page, &problem) || wire_is_history(page.reached.history));
-    require(wire_read_value(bytes, size, &page.batch.arena, &note, &problem) || note.text);
+    require(wire_read_value(bytes, size, &page.batch.arena, &change, &problem) || change.note.model);
     batch_clear(&page.batch);
     return 0;
 }

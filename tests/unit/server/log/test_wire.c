@@ -29,7 +29,7 @@ START_TEST(a_value_gets_its_names_from_the_key)
     AUTO_BUFFER struct buffer written = { 0 };
     struct change change = { .note = { .space = "s", .id = "a", .revision = 9 } };
     struct problem problem;
-    ck_assert_int_eq(wire_read_value(value, strlen(value), &arena, &change.note, &problem), 0);
+    ck_assert_int_eq(wire_read_value(value, strlen(value), &arena, &change, &problem), 0);
     wire_write_change(&written, &change);
     ck_assert_str_eq(written.data, "{\"revision\":9,\"position\":3,\"space\":\"s\",\"id\":\"a\"," MEMORY "}");
 }
