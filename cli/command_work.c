@@ -160,8 +160,9 @@ int run_update(struct program *program)
     return work_finish(program, deployment, NULL, error);
 }
 
-/* Asks before nodes that were named are replaced with the only copy of data, and if that can't be found out. */
-static bool confirms_heal(struct program *program, const struct memories_heal_options *options)
+/* Asks before nodes that were named are replaced with the only copy of data, and if that can't be found out. A
+ * loss that was agreed to is allowed in *flags. */
+static bool confirms_heal(struct program *program, const struct memories_heal_options *options, uint32_t *flags)
 {
     if (!confirm_can_ask(program) || program_has(program, OPTION_ALLOW_DATA_LOSS) ||
         (!options->nodes && !options->force_new_cluster))
@@ -177,6 +178,8 @@ static bool confirms_heal(struct program *program, const struct memories_heal_op
                         json_object_array_length(losses) > 1 ? ", and more," : "", document_string(first, "reason"));
     else if (error && memories_error_code(error) != MEMORIES_NOT_FOUND)
         confirmed = confirm_ask("what would be lost is not known (%s); go on?", memories_error_message(error));
+    if (first && confirmed)
+        *flags |= MEMORIES_ALLOW_DATA_LOSS;
     json_object_put(plan);
     memories_free(text);
     memories_error_free(error);
@@ -193,11 +196,11 @@ int run_heal(struct program *program)
     struct memories_heal_options options = MEMORIES_HEAL_OPTIONS_INIT;
     options.nodes = settings->lost_nodes;
     options.force_new_cluster = settings->force_new_cluster;
-    if (!confirms_heal(program, &options))
+    uint32_t flags = work_flags(program);
+    if (!confirms_heal(program, &options, &flags))
         return report_problem(program, EXIT_FAILED, "`memories backup` saves the data first", "nothing was replaced");
     work_begin(program);
-    memories_deployment *deployment =
-        memories_heal(context, settings->arguments[0], &options, work_flags(program), &error);
+    memories_deployment *deployment = memories_heal(context, settings->arguments[0], &options, flags, &error);
     return work_finish(program, deployment, "Healed", error);
 }
 

@@ -284,6 +284,22 @@ static int check_change(struct redesign *redesign, bool is_allowed, memories_err
     return failed || is_allowed ? failed : update_check_refuse_losses(redesign->blueprint.check, error);
 }
 
+/* heal replaces nodes whatever they store, but for what the topology holds too dear for that. */
+static int require_consent(json_object *losses, memories_error **error)
+{
+    for (size_t i = 0; i < json_count(losses); i++) {
+        json_object *loss = json_object_array_get_idx(losses, i);
+        const char *rescue = json_get_string(loss, "rescue");
+        if (!rescue)
+            continue;
+        error_set(error, MEMORIES_CONFLICT, "%s would be replaced, and its data lost", json_get_string(loss, "node"));
+        error_cause(error, "%s", json_get_string(loss, "reason"));
+        error_hint(error, "%s; then add --allow-data-loss", rescue);
+        return MEMORIES_CONFLICT;
+    }
+    return 0;
+}
+
 /* Whether the nodes that leave can do so. */
 static int check_leaving(struct redesign *redesign, bool is_allowed, memories_error **error)
 {
@@ -293,8 +309,10 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
     redesign->losses = json_object_new_array();
     if (!redesign->losses)
         return error_no_memory(error);
-    return session_release_check(redesign->session, redesign->blueprint.spec, update->replaced,
-                                 update->force_new_cluster, !update->replaced && !is_allowed, redesign->losses, error);
+    bool keeps_data = !update->replaced && !is_allowed;
+    int failed = session_release_check(redesign->session, redesign->blueprint.spec, update->replaced,
+                                       update->force_new_cluster, keeps_data, redesign->losses, error);
+    return failed || is_allowed ? failed : require_consent(redesign->losses, error);
 }
 
 int redesign_record(struct session *session, const struct update *update, uint32_t flags, memories_error **error)

@@ -430,7 +430,7 @@ static inline struct memories_heal_options memories_heal_options_init(void)
 }
 
 /* Replaces nodes whose machines are lost or broken, switches on those that are off, and waits until the whole works.
- * options may be NULL. Since 1.1. */
+ * The node that has a swarm's notes is replaced only with MEMORIES_ALLOW_DATA_LOSS. options may be NULL. Since 1.1. */
 MEMORIES_API memories_deployment *memories_heal(memories_context *context, const char *id,
                                                 const struct memories_heal_options *options, uint32_t flags,
                                                 memories_error **error);

@@ -438,6 +438,27 @@ static int32_t lose_volume(struct release *release, const char *node, const char
     return MEMORIES_OK;
 }
 
+/* While their node is down, no task shows where the notes are, and nobody can count them. */
+static int32_t check_notes(struct release *release, bool *named)
+{
+    struct swarm *swarm = &release->swarm;
+    const struct swarm_node *node = server_is_planned(swarm->spec) ? swarm_find(swarm, SERVER_DATABASE_NODE) : NULL;
+    int64_t notes;
+    if (!node || !release->leaving[node - swarm->nodes])
+        return MEMORIES_OK;
+    int32_t code = notes_count(swarm, &notes);
+    if (code || !notes)
+        return code;
+    named[node - swarm->nodes] = true;
+    code = lose_volume(release, node->name, SERVER_DATABASE);
+    const char *rescue = notes > 0 ? "save the notes with memories backup, to restore them afterwards"
+                                   : "the tasks of " SERVER_API " have copies until then: export the notes from "
+                                     "them, to import them afterwards";
+    if (!code && json_set_string(json_at(release->losses, 0), "rescue", rescue))
+        return plugin_no_memory(swarm->call);
+    return code;
+}
+
 /* Docker starts a task elsewhere with an empty volume. One volume of each node is named. */
 static int32_t check_volumes(struct release *release)
 {
@@ -445,7 +466,7 @@ static int32_t check_volumes(struct release *release)
     AUTO_JSON json_object *positions = positions_by_id(swarm);
     bool *named = plugin_host->allocate(swarm->call, swarm->count);
     release->losses = json_object_new_array();
-    int32_t code = positions && named && release->losses ? MEMORIES_OK : plugin_no_memory(swarm->call);
+    int32_t code = positions && named && release->losses ? check_notes(release, named) : plugin_no_memory(swarm->call);
     for (size_t i = 0; !code && i < json_count(swarm->tasks_listed); i++) {
         json_object *task = json_at(swarm->tasks_listed, i);
         const char *volume = task_is_wanted(task) ? own_volume(task) : NULL;
@@ -455,10 +476,6 @@ static int32_t check_volumes(struct release *release)
         named[at] = true;
         code = lose_volume(release, swarm->nodes[at].name, volume);
     }
-    /* While its node is down, no task shows where the notes are. */
-    for (size_t at = 0; !code && server_is_planned(swarm->spec) && at < swarm->count; at++)
-        if (release->leaving[at] && !named[at] && !strcmp(swarm->nodes[at].name, SERVER_DATABASE_NODE))
-            code = lose_volume(release, SERVER_DATABASE_NODE, SERVER_DATABASE);
     return code;
 }
 

@@ -97,7 +97,10 @@ replicas_answer /v1/memories/first 200
 
 # A node that leaves knows no join token that works. The swarm's settings stay as they are.
 tokens=$(of_swarm 'set(d["JoinTokens"].values())') settings=$(of_swarm 'd["Spec"]')
-expect 0 memories heal "$id" --node worker-1
+expect 1 memories heal "$id" --node worker-1
+contains "$err" "save the notes with memories backup"
+replicas_answer /v1/memories/first 200
+expect 0 memories heal "$id" --node worker-1 --allow-data-loss
 notes_work healed
 equal "$(of_swarm "len($tokens | set(d['JoinTokens'].values()))")" 4
 equal "$(of_swarm 'd["Spec"]')" "$settings"

@@ -516,8 +516,10 @@ START_TEST(the_notes_are_named_while_their_node_is_down)
         fake_swarm_pass();
     }
     swarmed_set_request("{'leaving':['worker-1'],'check':true,'keep_data':false}");
-    ck_assert_str_eq(json_object_to_json_string(json_get(swarmed_call(swarmed->release), "data_loss")),
-                     "[ { \"node\": \"worker-1\", \"reason\": \"the volume memories-db is on this node only\" } ]");
+    json_object *loss = json_at(json_get(swarmed_call(swarmed->release), "data_loss"), 0);
+    ck_assert_str_eq(json_get_string(loss, "node"), "worker-1");
+    ck_assert_str_eq(json_get_string(loss, "reason"), "the volume memories-db is on this node only");
+    ck_assert_ptr_nonnull(strstr(json_get_string(loss, "rescue"), "export"));
 }
 END_TEST
 
