@@ -17,17 +17,21 @@
 
 /* ---- Which there are ---- */
 
-/* {id of a node: id of the container} of the tasks that run and are to go on. New reference. */
-static json_object *containers_by_node(const struct swarm *swarm, json_object *listed)
+static const char *container_of(json_object *task)
+{
+    return json_get_string(json_get_object(json_get_object(task, "Status"), "ContainerStatus"), "ContainerID");
+}
+
+/* {id of a node: task} of the tasks that run and are to go on. New reference. */
+static json_object *tasks_by_node(const struct swarm *swarm, json_object *listed)
 {
     AUTO_JSON json_object *by_node = json_object_new_object();
     for (size_t i = 0; listed && i < json_count(swarm->tasks_listed); i++) {
         json_object *task = json_at(swarm->tasks_listed, i);
-        json_object *id = json_get(json_get_object(json_get_object(task, "Status"), "ContainerStatus"), "ContainerID");
         const char *node_id = json_get_string(task, "NodeID");
         bool runs = task_is_wanted(task) && !strcmp(task_state(task), "running");
-        if (runs && id && node_id && json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")) &&
-            json_set(by_node, node_id, json_ref(id)))
+        if (runs && node_id && json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")) &&
+            json_set(by_node, node_id, json_ref(task)))
             return NULL;
     }
     return STEAL(by_node);
@@ -35,17 +39,17 @@ static json_object *containers_by_node(const struct swarm *swarm, json_object *l
 
 int32_t containers_find(struct swarm *swarm, const char *service, struct container **list, size_t *count)
 {
-    AUTO_JSON json_object *by_node = containers_by_node(swarm, service_listed(swarm, service));
+    json_object *listed = service_listed(swarm, service);
+    AUTO_JSON json_object *by_node = tasks_by_node(swarm, listed);
     *list = plugin_allocate(swarm->call, (swarm->count + 1) * sizeof **list);
     *count = 0;
     if (!by_node || !*list)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = &swarm->nodes[i];
-        const char *id =
-            node->info && node->listed ? json_get_string(by_node, node->node_id ? node->node_id : "") : NULL;
-        if (id)
-            (*list)[(*count)++] = (struct container){ node, id };
+        json_object *task = node->info && node->listed && node->node_id ? json_get(by_node, node->node_id) : NULL;
+        if (container_of(task))
+            (*list)[(*count)++] = (struct container){ node, container_of(task), task_is_former(listed, task) };
     }
     return MEMORIES_OK;
 }

@@ -7,9 +7,6 @@
 #include "plugins/topologies/swarmed/swarmed.h"
 
 #define RESTART_DELAY_NS 500000000
-/* Between a task that runs and the next one's turn. Without it Docker may have ended the next one already when it
- * learns that the first has failed. */
-#define UPDATE_DELAY_NS 500000000
 
 static int add_environment(struct swarm *swarm, json_object *container, json_object *service)
 {
@@ -147,7 +144,8 @@ static int add_update(struct swarm *swarm, json_object *spec, json_object *servi
     json_object *update = json_set_new_object(spec, "UpdateConfig");
     int failed = json_set_int(update, "Parallelism", 1);
     failed |= json_set_string(update, "FailureAction", "pause");
-    failed |= json_set_int(update, "Delay", UPDATE_DELAY_NS);
+    failed |=
+        json_set_int(update, "Delay", (int64_t)(api_is_paced(swarm, service) ? NOTES_MS : UPDATE_DELAY_MS) * 1000000);
     failed |= json_set_int(update, "Monitor", services_watch_ms(swarm) * 1000000);
     return failed | json_set_string(update, "Order", exclusive ? "stop-first" : "start-first");
 }

@@ -542,6 +542,8 @@ static int32_t set_services(struct swarm *swarm)
     int32_t code = server_secrets_settle(swarm);
     if (!code)
         code = services_apply(swarm);
+    if (!code && !swarm->waiting)
+        code = api_pace(swarm);
     if (code || swarm->waiting)
         return code;
     code = services_await(swarm);

@@ -45,12 +45,6 @@ static const char *log_level(const struct spec *spec)
     return !strcmp(level, "warning") ? "warn" : level;
 }
 
-static void add_words(struct spec *spec, json_object *list, const char *const *words, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        spec->failed |= json_add_string(list, words[i]);
-}
-
 /* dockerd's options go on its command line: they would clash with those in a file, and a file of the machine's own
  * (/etc/docker/daemon.json) must not speak here. */
 static void add_dockerd(struct spec *spec, json_object *command, const char *host)
@@ -61,7 +55,7 @@ static void add_dockerd(struct spec *spec, json_object *command, const char *hos
         host,          "--tlsverify",     "--tlscacert",      "%c/tls/ca.crt", "--tlscert",   "%c/tls/node.crt",
         "--tlskey",    "%c/tls/node.key", "--storage-driver", "overlay2",      "--log-level", log_level(spec),
     };
-    add_words(spec, command, words, ARRAY_COUNT(words));
+    spec_add_words(spec, command, words, ARRAY_COUNT(words));
 }
 
 static void add_command(struct spec *spec, json_object *service, const struct engine *engine, bool is_revised)
@@ -73,12 +67,12 @@ static void add_command(struct spec *spec, json_object *service, const struct en
             plugin_format(spec->call, "%s%s%s", engine->is_encrypted ? check_encryption : "",
                           is_revised ? choose_containerd : "", is_revised ? start_with_open_files : start_plainly);
         const char *const shell[] = { "sh", "-c", script };
-        add_words(spec, command, shell, ARRAY_COUNT(shell));
+        spec_add_words(spec, command, shell, ARRAY_COUNT(shell));
     }
     add_dockerd(spec, command,
                 plugin_format(spec->call, engine->is_manager ? "tcp://%%a:%d" : "tcp://0.0.0.0:%d", engine->port));
     if (is_revised)
-        add_words(spec, command, bounded_logs, ARRAY_COUNT(bounded_logs));
+        spec_add_words(spec, command, bounded_logs, ARRAY_COUNT(bounded_logs));
 }
 
 /* Where the node is not root it can't limit what its containers use, and dockerd must not try. Its launcher of rootless

@@ -54,8 +54,7 @@ static void add_file(struct files *files, json_object *asked, const char *key, c
     const char *content = json_get_string(asked, "content"), *mode = json_get_string(asked, "mode");
     if (content && !strncmp(content, "secret:", strlen("secret:")) && !strchr(content, '/'))
         key = "secrets";
-    json_object *list = json_get_array(files->service, key);
-    json_object *file = json_add_new_object(list ? list : json_set_new_array(files->service, key));
+    json_object *file = json_add_new_object(json_ensure_array(files->service, key));
     files->spec->failed |=
         json_set_string(file, "path", path) | json_set_string(file, "mode", mode ? mode : DEFAULT_MODE);
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)

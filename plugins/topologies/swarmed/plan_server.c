@@ -55,12 +55,7 @@ static int32_t check_neighbour(struct spec *spec, json_object *service, size_t i
 
 /* ---- The services ---- */
 
-static void add_words(struct spec *spec, json_object *service, const char *const *words)
-{
-    for (; *words; words++)
-        spec->failed |= json_add_string(json_get_array(service, "command"), *words);
-}
-#define ADD_WORDS(spec, service, ...) add_words(spec, service, (const char *const[]){ __VA_ARGS__, NULL })
+#define ADD_WORDS(spec, service, ...) SPEC_ADD_WORDS(spec, json_get_array(service, "command"), __VA_ARGS__)
 
 static json_object *add_service(struct spec *spec, const char *name, const char *role)
 {
@@ -109,8 +104,7 @@ static json_object *add_database(struct spec *spec)
 static void add_secret(struct spec *spec, json_object *service, const char *option, const char *path,
                        const char *content)
 {
-    json_object *secrets = json_get_array(service, "secrets");
-    json_object *file = json_add_new_object(secrets ? secrets : json_set_new_array(service, "secrets"));
+    json_object *file = json_add_new_object(json_ensure_array(service, "secrets"));
     spec->failed |= json_set_string(file, "path", path) | json_set_string(file, "mode", "0400");
     spec->failed |= json_set_string(file, "content", content);
     ADD_WORDS(spec, service, option, path);

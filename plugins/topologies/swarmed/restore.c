@@ -44,8 +44,7 @@ static json_object *copies_by_volume(const struct contents *contents)
     for (size_t i = 0; i < json_count(contents->copies); i++) {
         json_object *copy = json_at(contents->copies, i);
         const char *volume = json_get_string(copy, "volume");
-        json_object *list = json_get_array(by_volume, volume);
-        if (json_add(list ? list : json_set_new_array(by_volume, volume), json_ref(copy)))
+        if (json_add(json_ensure_array(by_volume, volume), json_ref(copy)))
             return NULL;
     }
     return STEAL(by_volume);

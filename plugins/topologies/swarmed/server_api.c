@@ -4,16 +4,16 @@
  * A task says so in a header of /healthz. A firewall may keep this machine from its port: then it is asked in its
  * container, which takes longer.
  */
+#include <stdlib.h>
 #include <string.h>
 
+#include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 #define PORT_TIMEOUT_MS 1000
 #define PROBE_TIMEOUT_MS 10000
-/* For how long a task without the notes is waited for. */
-#define NOTES_MS 120000
 
 /* ---- Asking ---- */
 
@@ -81,22 +81,26 @@ static void take_health(struct swarm *swarm, struct api_state *state, const stru
     }
 }
 
+static int32_t read_state(struct swarm *swarm, const struct container *tasks, size_t count, struct api_state *state)
+{
+    *state = (struct api_state){ .first = count ? tasks[0].node : NULL };
+    if (!count)
+        return MEMORIES_OK;
+    struct server_health *healths = plugin_allocate(swarm->call, count * sizeof *healths);
+    if (!healths)
+        return plugin_no_memory(swarm->call);
+    int32_t code = ask_tasks(swarm, tasks, count, healths);
+    for (size_t i = 0; !code && i < count; i++)
+        take_health(swarm, state, tasks[i].node, &healths[i]);
+    return code;
+}
+
 int32_t api_state_read(struct swarm *swarm, struct api_state *state)
 {
     struct container *tasks = NULL;
     size_t count = 0;
-    *state = (struct api_state){ 0 };
     int32_t code = server_is_planned(swarm->spec) ? containers_find(swarm, SERVER_API, &tasks, &count) : MEMORIES_OK;
-    if (code || !count)
-        return code;
-    struct server_health *healths = plugin_allocate(swarm->call, count * sizeof *healths);
-    if (!healths)
-        return plugin_no_memory(swarm->call);
-    code = ask_tasks(swarm, tasks, count, healths);
-    for (size_t i = 0; !code && i < count; i++)
-        take_health(swarm, state, tasks[i].node, &healths[i]);
-    state->first = tasks[0].node;
-    return code;
+    return code ? code : read_state(swarm, tasks, count, state);
 }
 
 /* ---- What follows from it ---- */
@@ -115,6 +119,12 @@ const char *api_state_warning(struct swarm *swarm, const struct api_state *state
                                            state->late->name, state->why_late, swarm->deployment));
 }
 
+static void wait_for_notes(struct swarm *swarm, const struct api_state *state)
+{
+    const char *what = plugin_format(swarm->call, "waiting for the notes at " SERVER_API " on %s", state->late->name);
+    swarm_wait_steadily(swarm, swarm_keep(swarm, what), state->why_late);
+}
+
 /* The work does not fail for it: the services run, and a task may only be copying very many notes. */
 int32_t api_await(struct swarm *swarm)
 {
@@ -123,9 +133,7 @@ int32_t api_await(struct swarm *swarm)
     if (code)
         return code;
     if (state.late) {
-        const char *what =
-            plugin_format(swarm->call, "waiting for the notes at " SERVER_API " on %s", state.late->name);
-        swarm_wait_steadily(swarm, swarm_keep(swarm, what), state.why_late);
+        wait_for_notes(swarm, &state);
         if (swarm_waits_for_ms(swarm) < NOTES_MS)
             return MEMORIES_OK;
         swarm->waiting = NULL;
@@ -134,4 +142,58 @@ int32_t api_await(struct swarm *swarm)
     if (warning)
         plugin_log(swarm->call, MEMORIES_LOG_WARNING, "%s", warning);
     return MEMORIES_OK;
+}
+
+/* ---- One task after the other ----
+ *
+ * Docker takes a task that runs for one that serves. A health check could tell it better, but would start a program in
+ * each container every few seconds for ever. So the service has a long delay between its tasks, which another
+ * definition cuts short: Docker then begins the update again, with the tasks that are left (Supervisor.Update in
+ * SwarmKit's manager/orchestrator/update). A label with their number makes it another one.
+ */
+
+bool api_is_paced(const struct swarm *swarm, json_object *service)
+{
+    return server_is_planned(swarm->spec) && !strcmp(json_get_string(service, "name"), SERVER_API) &&
+           json_get_int(service, "replicas", 1) > 1;
+}
+
+/* Docker would wait after the last task, too. */
+static int32_t let_go_on(struct swarm *swarm, json_object *listed, size_t former)
+{
+    AUTO_JSON json_object *spec = NULL;
+    const char *number = plugin_format(swarm->call, "%zu", former);
+    if (!number || json_object_deep_copy(service_listed_spec(listed), &spec, NULL) ||
+        json_set_string(json_get_object(spec, "Labels"), LABEL_FORMER, number) ||
+        (!former && json_set_int(json_get_object(spec, "UpdateConfig"), "Delay", UPDATE_DELAY_MS * 1000000)))
+        return plugin_no_memory(swarm->call);
+    int32_t code = service_update(swarm, listed, spec);
+    if (!swarm->waiting)
+        swarm_wait(swarm, "service " SERVER_API " is being updated: %zu former task%s", former, former == 1 ? "" : "s");
+    return code;
+}
+
+int32_t api_pace(struct swarm *swarm)
+{
+    json_object *listed = service_listed(swarm, SERVER_API), *spec = service_listed_spec(listed);
+    int64_t delay_ms = json_get_int(json_get_object(spec, "UpdateConfig"), "Delay", 0) / 1000000;
+    if (delay_ms != NOTES_MS || strcmp(service_update_state(listed), "updating") != 0)
+        return MEMORIES_OK;
+    struct container *tasks;
+    size_t count, fresh = 0;
+    int32_t code = containers_find(swarm, SERVER_API, &tasks, &count);
+    if (code || (int64_t)count != service_replicas(spec))
+        return code;
+    for (size_t i = 0; i < count; i++)
+        if (!tasks[i].is_former)
+            tasks[fresh++] = tasks[i];
+    size_t former = count - fresh;
+    const char *label = json_get_string(json_get_object(spec, "Labels"), LABEL_FORMER);
+    if (former >= (label ? strtoul(label, NULL, 10) : count))
+        return MEMORIES_OK;
+    struct api_state state = { 0 };
+    code = former ? read_state(swarm, tasks, fresh, &state) : MEMORIES_OK;
+    if (!code && state.late)
+        wait_for_notes(swarm, &state);
+    return code || state.late ? code : let_go_on(swarm, listed, former);
 }

@@ -222,11 +222,9 @@ static int warn_of_versions(struct swarm *swarm, json_object *document)
 static int add_server(struct swarm *swarm, json_object *document, const struct api_state *server)
 {
     const struct swarm_node *node = server->ready ? server->ready : server->first;
-    json_object *warnings = json_get_array(document, "warnings");
     if (!server_is_planned(swarm->spec))
         return 0;
-    if (server->missing && json_add_string(warnings ? warnings : json_set_new_array(document, "warnings"),
-                                           api_state_warning(swarm, server)))
+    if (server->missing && json_add_string(json_ensure_array(document, "warnings"), api_state_warning(swarm, server)))
         return MEMORIES_NO_MEMORY;
     const char *authority = node ? swarm_keep(swarm, http_authority(swarm->call, node->address, SERVER_PORT)) : NULL;
     return server_add_environment(swarm->call, swarm->spec, authority, document);

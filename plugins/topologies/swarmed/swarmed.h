@@ -53,6 +53,7 @@ enum {
 #define LABEL_DEPLOYMENT "memories.deployment"
 #define LABEL_DEFINITION "memories.definition"
 #define LABEL_FILES "memories.files"
+#define LABEL_FORMER "memories.former"
 #define LABEL_IMAGES "memories.images"
 #define LABEL_LEAVING "memories.leaving"
 #define LABEL_LOGIN "memories.login"
@@ -78,6 +79,12 @@ enum {
 #define SERVER_DATA "/data"
 #define SERVER_TOKENS_PATH SECRETS_DIRECTORY "tokens"
 #define SERVER_DIGESTS_PATH SECRETS_DIRECTORY "digests"
+
+/* For how long a task of memories-api without the notes is waited for. */
+#define NOTES_MS 120000
+/* Between a task that runs and the next one's turn. Without it Docker may have ended the next one already when it
+ * learns that the first has failed. */
+#define UPDATE_DELAY_MS 500
 
 /* The largest secret, and the largest config of Docker 20.10 (MaxSecretSize and MaxConfigSize in SwarmKit). */
 #define FILE_BYTES_MAX (500 * 1024 - 1)
@@ -354,6 +361,10 @@ json_object *service_of_spec(const struct swarm *swarm, const char *name);
 const char *task_state(json_object *task);
 /* Docker wants it to run, or to come to run. */
 bool task_is_wanted(json_object *task);
+/* An update or a restart of the listed service is to replace it. */
+bool task_is_former(json_object *listed, json_object *task);
+/* Of a listed service: "updating", "paused", …; "" if Docker tells none. */
+const char *service_update_state(json_object *listed);
 
 /* endings.c: adds "endings" to the entries of services_report that have "failed_ms". Non-zero if that fails. */
 int services_count_endings(struct swarm *swarm, json_object *services);
@@ -362,6 +373,7 @@ int services_count_endings(struct swarm *swarm, json_object *services);
 struct container {
     const struct swarm_node *node;
     const char *id;
+    bool is_former; /* as task_is_former */
 };
 int32_t containers_find(struct swarm *swarm, const char *service, struct container **list, size_t *count);
 /* What has become of a program: one of the two is NULL. */
@@ -387,6 +399,10 @@ struct api_state {
 int32_t api_state_read(struct swarm *swarm, struct api_state *state);
 /* What is wrong, and what to do about it; NULL: nothing. */
 const char *api_state_warning(struct swarm *swarm, const struct api_state *state);
+/* Whether Docker is to wait NOTES_MS between the tasks of this service of the spec, unless api_pace lets it go on. */
+bool api_is_paced(const struct swarm *swarm, json_object *service);
+/* A step of converge: while the tasks are being replaced, lets Docker go on when the new ones have the notes. */
+int32_t api_pace(struct swarm *swarm);
 /* A step of converge, when all services run: waits until each task has the notes, or warns. */
 int32_t api_await(struct swarm *swarm);
 

@@ -160,9 +160,9 @@ static int64_t count_steady(const struct tally *tally)
     return steady;
 }
 
-static bool is_former(const struct tally *tally, json_object *task)
+bool task_is_former(json_object *listed, json_object *task)
 {
-    json_object *made_by = json_get_object(task, "Spec"), *spec = service_listed_spec(tally->listed);
+    json_object *made_by = json_get_object(task, "Spec"), *spec = service_listed_spec(listed);
     return service_restarts(made_by) != service_restarts(json_get_object(spec, "TaskTemplate")) ||
            !json_object_equal(json_get(made_by, "ContainerSpec"), service_container(spec));
 }
@@ -180,11 +180,11 @@ static int count_task(struct swarm *swarm, struct tally *tally, json_object *tas
         tally->is_pending |= said && *said; /* "no suitable node (…)" */
         note_problem(tally, task, NULL);
     }
-    tally->has_completed |= !strcmp(state, "complete") && !is_former(tally, task);
+    tally->has_completed |= !strcmp(state, "complete") && !task_is_former(tally->listed, task);
     if (!task_is_wanted(task) || strcmp(state, "running"))
         return 0;
     tally->running++;
-    tally->is_former |= is_former(tally, task);
+    tally->is_former |= task_is_former(tally->listed, task);
     tally->is_fresh |= age_ms(swarm, task) < tally->steady_ms;
     int failed = age_ms(swarm, task) < RECOVERED_MS ? note_place(swarm, tally->young, task) : 0;
     return failed | add_addresses(swarm, tally, node) | add_container(tally, task, node);
@@ -242,7 +242,7 @@ static const char *name_of(const struct tally *tally)
                          : json_get_string(tally->service, "name");
 }
 
-static const char *update_state(json_object *listed)
+const char *service_update_state(json_object *listed)
 {
     const char *state = json_get_string(json_get_object(listed, "UpdateStatus"), "State");
     return state ? state : "";
@@ -269,7 +269,7 @@ int64_t services_watch_ms(const struct swarm *swarm)
  * changes while it has no tasks. */
 static bool needs_watching(struct swarm *swarm, const struct tally *tally)
 {
-    return !*update_state(tally->listed) && was_updated_now(swarm, tally);
+    return !*service_update_state(tally->listed) && was_updated_now(swarm, tally);
 }
 
 static int open_tally(struct swarm *swarm, struct tally *tally, json_object *listed, json_object *service)
@@ -353,7 +353,7 @@ static bool may_go_on(const struct swarm *swarm, const struct tally *tally)
  * before this converge may have passed since: the same spec again makes it go on. */
 static int32_t check_update(struct swarm *swarm, const struct tally *tally)
 {
-    const char *state = update_state(tally->listed), *name = json_get_string(tally->service, "name");
+    const char *state = service_update_state(tally->listed), *name = json_get_string(tally->service, "name");
     bool restarts = service_restart_at(swarm, name);
     /* Docker has not begun yet where no state is told. */
     if (!strcmp(state, "updating") || (tally->is_former && !*state && (restarts || was_updated_now(swarm, tally))))
@@ -430,8 +430,8 @@ static int64_t patience_ms(const struct swarm *swarm, const struct tally *tally)
 /* An update that starts a task before it stops the former one would wait for ever if no node can take the new one. */
 static int32_t check_room(struct swarm *swarm, const struct tally *tally)
 {
-    bool is_stuck = tally->is_pending && !strcmp(update_state(tally->listed), "updating") && tally->problem_ms &&
-                    plugin_host->now_ms(swarm->call) - tally->problem_ms > FAILING_MS;
+    bool is_stuck = tally->is_pending && !strcmp(service_update_state(tally->listed), "updating") &&
+                    tally->problem_ms && plugin_host->now_ms(swarm->call) - tally->problem_ms > FAILING_MS;
     if (!is_stuck || complete_for_ms(swarm) <= FAILING_MS || swarm_comes_back(swarm))
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_FAILED, name_of(tally),
@@ -490,7 +490,7 @@ int32_t service_await(struct swarm *swarm, const char *name)
 /* Why not all of its tasks run; NULL: nothing is known to hinder them. */
 static const char *problem_of(const struct tally *tally)
 {
-    bool is_paused = !strcmp(update_state(tally->listed), "paused");
+    bool is_paused = !strcmp(service_update_state(tally->listed), "paused");
     return !tally->problem && is_paused ? "its update has stopped at its first failure" : tally->problem;
 }
 

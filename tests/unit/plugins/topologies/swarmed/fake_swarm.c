@@ -498,15 +498,22 @@ static int64_t tasks_wanted(json_object *service)
     return eligible;
 }
 
+/* No test lets a delay of a second or more pass: then each definition replaces one task. */
+static bool has_long_delay(json_object *service)
+{
+    return json_get_int(json_get_object(spec_of(service), "UpdateConfig"), "Delay", 0) >= 1000000000;
+}
+
 /* As many tasks as are wanted; the newest go first. */
 static void count_out(json_object *service)
 {
     int64_t there = 0, wanted = tasks_wanted(service), outdated = 0;
+    int64_t most = !has_long_delay(service) ? INT64_MAX : !json_get(service, "UpdateStatus");
     for (size_t i = 0; i < json_count(fake_swarm.tasks); i++) {
         json_object *task = json_at(fake_swarm.tasks, i);
         if (!is_of(task, service) || !is_wanted(task))
             continue;
-        if (is_outdated(task, service) || ++there > wanted) {
+        if ((is_outdated(task, service) && outdated < most) || ++there > wanted) {
             outdated += is_outdated(task, service);
             set_task(task, "shutdown", json_get(task, "NodeID") ? task_state_of(task) : "shutdown", NULL);
         }
@@ -536,7 +543,7 @@ static void end_update(json_object *service)
     if (has_failed(service))
         ck_assert(!json_set_string(update, "State", "paused") &&
                   !json_set_string(update, "Message", "update paused due to failure or early termination of task"));
-    else if ((int64_t)fake_running(name) >= tasks_wanted(service))
+    else if ((int64_t)fake_running(name) >= tasks_wanted(service) && !has_long_delay(service))
         ck_assert(!json_set_string(update, "State", "completed"));
 }
 

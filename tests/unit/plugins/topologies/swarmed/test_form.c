@@ -612,8 +612,9 @@ START_TEST(an_archive_that_was_built_anew_is_another_image)
     swarmed_open_formed(1, 1, "");
     swarmed_archive("memories-server", 'c');
     swarmed_plan(1, 1, "");
-    swarmed_until_done(swarmed->converge, 10);
-    expect_log("load manager-1, load worker-1\nupdate memories-worker, update memories-db\nupdate memories-api\n");
+    swarmed_until_done(swarmed->converge, 20);
+    expect_log("load manager-1, load worker-1\nupdate memories-worker, update memories-db\nupdate memories-api\n"
+               "update memories-api\nupdate memories-api\n");
     ck_assert_uint_eq(fake_running("memories-api"), 2);
 }
 END_TEST

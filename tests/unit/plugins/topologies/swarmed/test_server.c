@@ -99,6 +99,25 @@ START_TEST(the_database_gets_a_new_certificate_first)
 }
 END_TEST
 
+START_TEST(the_next_replica_goes_when_the_one_before_has_the_notes)
+{
+    swarmed_open_formed(1, 2, "");
+    size_t tasks = json_count(fake_swarm.tasks);
+    swarmed_plan(1, 2, TOKENS("{'name':'ann'}"));
+    fake_server.state = "waiting: copying";
+    for (int i = 0; i < 10; i++) {
+        swarmed_waits(swarmed->converge);
+        fake_swarm_pass();
+    }
+    expect_in(swarmed_waits(swarmed->converge), "waiting for the notes at memories-api");
+    ck_assert_uint_eq(json_count(fake_swarm.tasks), tasks + 1);
+    fake_server.state = "ready";
+    converge();
+    ck_assert_uint_eq(json_count(fake_swarm.tasks), tasks + 3);
+    ck_assert_str_eq(converge(), "");
+}
+END_TEST
+
 static void expect_image(const char *node, char digit, bool is_there)
 {
     ck_assert_int_eq(json_get(fake_engine(node)->images, swarmed_image(digit)) != NULL, is_there);
@@ -223,6 +242,24 @@ START_TEST(the_database_of_an_earlier_release_has_no_notes)
 }
 END_TEST
 
+/* Whether heal asks for consent before it replaces worker-1. */
+static bool needs_consent(void)
+{
+    swarmed_set_request("{'leaving':['worker-1'],'check':true,'keep_data':false}");
+    return json_get(json_at(json_get(swarmed_call(swarmed->release), "data_loss"), 0), "rescue");
+}
+
+/* The first round is a deployment of an earlier release. */
+START_TEST(only_notes_make_heal_need_consent)
+{
+    swarmed_revision = _i ? 0 : REVISION_WITHOUT_NOTES;
+    open_with_notes("", 2);
+    ck_assert_int_eq(needs_consent(), _i);
+    fake_server.notes = 0;
+    ck_assert(!needs_consent());
+}
+END_TEST
+
 static void release_for_backup(void)
 {
     swarmed_set_request("{'release_data':true,'for_backup':true}");
@@ -291,6 +328,8 @@ int main(void)
     tcase_add_checked_fixture(tests, swarmed_set_up, swarmed_tear_down);
     tcase_set_timeout(tests, 60);
     tcase_add_test(tests, it_runs_beside_own_services_only_if_asked_for);
+    tcase_add_loop_test(tests, only_notes_make_heal_need_consent, 0, 2);
+    tcase_add_test(tests, the_next_replica_goes_when_the_one_before_has_the_notes);
     tcase_add_test(tests, keys_and_tokens_are_in_secrets_only);
     tcase_add_test(tests, a_key_that_this_machine_lacks_replaces_no_task);
     tcase_add_test(tests, another_token_leaves_the_database_alone);
