@@ -46,6 +46,11 @@ char *bundle_manifest_path(const char *state_dir, const char *digest)
     return text_format("%s/bundles/manifests/%s", state_dir, digest);
 }
 
+char *bundle_objects_directory(const char *state_dir)
+{
+    return text_format("%s/bundles/objects", state_dir);
+}
+
 char *bundle_object_path(const char *state_dir, const char *sha256)
 {
     return text_format("%s/bundles/objects/%s", state_dir, sha256);

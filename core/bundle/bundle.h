@@ -29,6 +29,7 @@ int bundle_collect(json_object *document, json_object *digests);
 /* New strings; NULL without memory. */
 char *bundle_directory(const char *state_dir);
 char *bundle_manifest_path(const char *state_dir, const char *digest);
+char *bundle_objects_directory(const char *state_dir);
 char *bundle_object_path(const char *state_dir, const char *sha256);
 
 /* Computes a digest, with EVP_DigestUpdate in between. They fail only without memory. */

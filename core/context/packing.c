@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "core/archive/backup_file.h"
 #include "core/archive/bundles.h"
@@ -267,16 +268,34 @@ char *packing_file(const memories_context *context, const char *digest)
     return bundle_object_path(context->state_dir, manifest.entries[0].sha256);
 }
 
+static int tell_directory(const memories_context *context, const char *digest, const char *reference,
+                          json_object *request)
+{
+    AUTO_FREE char *manifest = bundle_manifest_path(context->state_dir, digest);
+    AUTO_FREE char *objects = bundle_objects_directory(context->state_dir);
+    if (!manifest || !objects)
+        return MEMORIES_NO_MEMORY;
+    if (access(manifest, F_OK))
+        return 0;
+    json_object *told = json_set_new_object(json_ensure_object(request, "bundle_directories"), reference);
+    return json_set_string(told, "manifest", manifest) | json_set_string(told, "objects", objects);
+}
+
+static int tell_bundle(const memories_context *context, const char *digest, json_object *request)
+{
+    AUTO_FREE char *path = packing_file(context, digest);
+    AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", digest);
+    if (!reference)
+        return MEMORIES_NO_MEMORY;
+    return path ? json_set_string(json_ensure_object(request, "bundle_files"), reference, path)
+                : tell_directory(context, digest, reference, request);
+}
+
 int packing_tell_files(const memories_context *context, json_object *request)
 {
     AUTO_JSON json_object *digests = json_object_new_object();
     int failed = digests ? bundle_collect(request, digests) : MEMORIES_NO_MEMORY;
-    json_each_member(digests, digest, unused) {
-        AUTO_FREE char *path = failed ? NULL : packing_file(context, digest);
-        AUTO_FREE char *reference = path ? text_format(BUNDLE_PREFIX "%s", digest) : NULL;
-        if (path)
-            failed = reference ? json_set_string(json_ensure_object(request, "bundle_files"), reference, path)
-                               : MEMORIES_NO_MEMORY;
-    }
+    json_each_member(digests, digest, unused)
+        failed = failed ? failed : tell_bundle(context, digest, request);
     return failed;
 }

@@ -41,7 +41,8 @@ const struct manifest *packing_manifest(const memories_context *context, const c
 char *packing_file(const memories_context *context, const char *digest);
 
 /* Adds "bundle_files" to a request for a topology, if it refers to bundles of single files: {reference: the absolute
- * path at which the content can be read during this call}. 0 or MEMORIES_NO_MEMORY. */
+ * path at which the content can be read during this call}; and "bundle_directories" for the others that the state
+ * directory has. 0 or MEMORIES_NO_MEMORY. */
 int packing_tell_files(const memories_context *context, json_object *request);
 
 /* Removes the bundles that no configuration on record refers to, as the end of a call with PACK_TO_KEEP does. A failure

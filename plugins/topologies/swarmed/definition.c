@@ -99,6 +99,18 @@ static int add_placement(struct swarm *swarm, json_object *task, json_object *se
     return failed;
 }
 
+/* A service without "networks" is in that of the services. */
+static int add_networks(struct swarm *swarm, json_object *task, json_object *service)
+{
+    json_object *asked = json_get_array(service, "networks"), *list = json_set_new_array(task, "Networks");
+    int failed = 0;
+    if (!asked || json_has_string(asked, SERVICE_NETWORK))
+        failed |= json_set_string(json_add_new_object(list), "Target", services_network(swarm));
+    if (json_has_string(asked, MODEL_NETWORK))
+        failed |= json_set_string(json_add_new_object(list), "Target", MODEL_NETWORK);
+    return failed;
+}
+
 static int add_task(struct swarm *swarm, json_object *spec, json_object *service, const char *image)
 {
     json_object *task = json_set_new_object(spec, "TaskTemplate");
@@ -112,12 +124,13 @@ static int add_task(struct swarm *swarm, json_object *spec, json_object *service
         failed |= json_set_string(container, "Dir", json_get_string(service, "working_dir"));
     if (json_get(service, "user"))
         failed |= json_set_string(container, "User", json_get_string(service, "user"));
+    if (json_get(service, "hostname"))
+        failed |= json_set_string(container, "Hostname", json_get_string(service, "hostname"));
     failed |= add_environment(swarm, container, service);
     failed |= add_mounts(swarm, container, service);
     failed |= files_refer(swarm, service, container);
     failed |= add_health(container, service);
-    json_object *network = json_add_new_object(json_set_new_array(task, "Networks"));
-    failed |= json_set_string(network, "Target", services_network(swarm));
+    failed |= add_networks(swarm, task, service);
     json_object *restart = json_set_new_object(task, "RestartPolicy");
     failed |= json_set_string(restart, "Condition", "any") | json_set_int(restart, "Delay", RESTART_DELAY_NS);
     return failed | add_placement(swarm, task, service) | add_resources(task, service);

@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/images.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
@@ -32,7 +33,8 @@
 
 bool image_is_archive(json_object *service)
 {
-    return json_get(service, "image_archive") || !strcmp(json_get_string(service, "image"), BUILTIN_IMAGE);
+    return json_get(service, "image_archive") ||
+           (!image_is_built(service) && !strcmp(json_get_string(service, "image"), BUILTIN_IMAGE));
 }
 
 bool image_archive_is_kept(json_object *service)
@@ -57,9 +59,7 @@ static int32_t find_archive(struct memories_call *call, json_object *request, js
     *path = own_archive(request, service);
     if (*path || !image_is_archive(service))
         return MEMORIES_OK;
-    const char *directory = secure_getenv("MEMORIES_IMAGE_DIR");
-    *path =
-        plugin_format(call, "%s/" BUILTIN_IMAGE ".tar", directory && directory[0] == '/' ? directory : IMAGE_DIRECTORY);
+    *path = plugin_format(call, "%s/" BUILTIN_IMAGE ".tar", image_directory());
     return *path ? MEMORIES_OK : plugin_no_memory(call);
 }
 
@@ -206,51 +206,65 @@ static int32_t read_archive(struct swarm *swarm, json_object *service, const cha
 
 /* ---- engines ---- */
 
-/* The nodes that have no image of this id. */
-static int32_t find_lacking(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *id,
-                            const struct swarm_node **lacking, size_t *lacking_count)
+static bool may_run(json_object *service, const struct swarm_node *node)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_host->allocate(swarm->call, count * sizeof *responses);
-    const char *path = plugin_format(swarm->call, "/images/%s/json", id);
-    if (!requests || !responses || !path)
-        return plugin_no_memory(swarm->call);
+    const char *role = json_get_string(json_get_object(service, "placement"), "role");
+    return !image_is_built(service) || plugin_text_equals(role, node->role);
+}
+
+/* The nodes that need the service's image, and have none of this id or name. */
+static int32_t find_lacking(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count,
+                            json_object *service, const char *id, const struct swarm_node **lacking,
+                            size_t *lacking_count)
+{
+    const struct memories_http_response **responses;
+    size_t asked = 0;
     for (size_t i = 0; i < count; i++)
-        requests[i] = swarm_request(swarm, nodes[i], "GET", path, NULL);
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
-    for (size_t i = 0; !code && i < count; i++)
+        if (may_run(service, nodes[i]))
+            lacking[asked++] = nodes[i];
+    int32_t code =
+        swarm_ask_all(swarm, lacking, asked, "GET", plugin_format(swarm->call, "/images/%s/json", id), &responses);
+    for (size_t i = 0; !code && i < asked; i++)
         if (responses[i]->status != 200)
-            lacking[(*lacking_count)++] = nodes[i];
+            lacking[(*lacking_count)++] = lacking[i];
     return code;
 }
 
-/* A failure may come inside of an answer with status 200. */
-static bool was_loaded(const struct memories_http_response *response)
+struct memories_http_request image_load_request(struct swarm *swarm, const struct swarm_node *node)
 {
-    return response->status == 200 && response->body && !strstr(response->body, "\"error\"");
+    static const char *const headers[] = { "Content-Type: application/x-tar", NULL };
+    struct memories_http_request request = swarm_request(swarm, node, "POST", "/images/load?quiet=1", NULL);
+    request.headers = headers;
+    request.timeout_ms = LOAD_TIMEOUT_MS;
+    return request;
+}
+
+/* A failure may come inside of an answer with status 200. */
+int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
+                         const struct memories_http_response *response, const char *image)
+{
+    if (response->status == 200 && response->body && !strstr(response->body, "\"error\""))
+        return MEMORIES_OK;
+    return plugin_fail(swarm->call, response->status ? MEMORIES_FAILED : MEMORIES_TRANSIENT, node->name,
+                       "look for a full disk on that node", "%s can't load the image %s: %s", node->name, image,
+                       response->status == 200 ? response->body : http_problem(swarm->call, response));
 }
 
 static int32_t send_archive(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *bytes,
                             size_t byte_count, const char *image)
 {
-    static const char *const headers[] = { "Content-Type: application/x-tar", NULL };
     struct memories_http_request *requests = plugin_host->allocate(swarm->call, count * sizeof *requests);
     const struct memories_http_response **responses = plugin_host->allocate(swarm->call, count * sizeof *responses);
     if (!requests || !responses)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < count; i++) {
-        requests[i] = swarm_request(swarm, nodes[i], "POST", "/images/load?quiet=1", bytes);
+        requests[i] = image_load_request(swarm, nodes[i]);
+        requests[i].body = bytes;
         requests[i].body_bytes = (uint32_t)byte_count;
-        requests[i].headers = headers;
-        requests[i].timeout_ms = LOAD_TIMEOUT_MS;
     }
     int32_t code = http_send_all(swarm->call, requests, count, responses);
     for (size_t i = 0; !code && i < count; i++)
-        if (!was_loaded(responses[i]))
-            return plugin_fail(
-                swarm->call, responses[i]->status ? MEMORIES_FAILED : MEMORIES_TRANSIENT, nodes[i]->name,
-                "look for a full disk on that node", "%s can't load the image %s: %s", nodes[i]->name, image,
-                responses[i]->status == 200 ? responses[i]->body : http_problem(swarm->call, responses[i]));
+        code = image_judge_load(swarm, nodes[i], responses[i], image);
     return code;
 }
 
@@ -295,6 +309,8 @@ static int32_t choose_builtin(struct swarm *swarm, json_object *service, const c
 
 int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
 {
+    if (image_is_built(service))
+        return (*image = built_image_name(swarm, service)) ? MEMORIES_OK : plugin_no_memory(swarm->call);
     const char *path, *pinned = pinned_id(swarm->spec, service);
     int32_t code = find_archive(swarm->call, swarm->request, service, &path);
     if (!code && is_of_server(service)) {
@@ -342,7 +358,7 @@ static int32_t load_one(struct swarm *swarm, const struct swarm_node *const *nod
 {
     const char *path, *id;
     int32_t code = find_archive(swarm->call, swarm->request, service, &path);
-    if (code || !path)
+    if (code || (!path && !image_is_built(service)))
         return code;
     code = image_of(swarm, service, &id);
     if (code || json_get(seen, id))
@@ -351,9 +367,11 @@ static int32_t load_one(struct swarm *swarm, const struct swarm_node *const *nod
     size_t lacking_count = 0;
     if (!lacking || json_set_bool(seen, id, true))
         return plugin_no_memory(swarm->call);
-    code = find_lacking(swarm, nodes, count, id, lacking, &lacking_count);
+    code = find_lacking(swarm, nodes, count, service, id, lacking, &lacking_count);
     if (code || !lacking_count)
         return code;
+    if (!path)
+        return built_image_load(swarm, service, lacking, lacking_count);
     const char *why, *present = find_id(swarm->call, service, path, &why);
     if (!present || strcmp(present, id) != 0)
         return copy_image(swarm, lacking, lacking_count, service, id);

@@ -3,7 +3,7 @@
  *
  * An engine can't tell who has brought an image. So a label of the swarm has a ledger:
  *
- *     {"used": {image: whether it came as an archive}, "now": {service: image}, "before": {service: image}}
+ *     {"used": {image: whether memories brought it}, "now": {service: image}, "before": {service: image}}
  *
  * "used" are the images that the deployment's services have had, and that nodes may still have; "now" those with which
  * all services last worked. Nothing depends on a removal: what an engine refuses is tried again after the next change.
@@ -33,7 +33,8 @@ static int note_present(const struct swarm *swarm, json_object *ledger, json_obj
         json_object *service = service_is_ours(swarm, listed) ? service_of_spec(swarm, name) : NULL;
         if (service && image)
             failed = json_set_string(present, name, image) ||
-                     (!json_get(used, image) && json_set_bool(used, image, image_is_archive(service)));
+                     (!json_get(used, image) &&
+                      json_set_bool(used, image, image_is_archive(service) || image_is_built(service)));
     }
     return failed;
 }
@@ -82,13 +83,7 @@ struct round {
 
 static int32_t ask_all(struct swarm *swarm, struct round *round, const char *method, const char *path)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (round->count + 1) * sizeof *requests);
-    round->responses = plugin_host->allocate(swarm->call, (round->count + 1) * sizeof *round->responses);
-    if (!requests || !round->responses || !path)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < round->count; i++)
-        requests[i] = swarm_request(swarm, round->nodes[i], method, path, NULL);
-    return round->count ? http_send_all(swarm->call, requests, round->count, round->responses) : MEMORIES_OK;
+    return swarm_ask_all(swarm, round->nodes, round->count, method, path, &round->responses);
 }
 
 /* An image that somebody has loaded or built on a node has no digest of a registry, and could not be pulled again. */

@@ -54,9 +54,12 @@ int32_t swarm_pin(struct memories_call *call, json_object *request)
     if (code)
         return code;
     AUTO_JSON json_object *result = json_object_new_object();
+    const char *programs = NULL;
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(services); i++) {
         json_object *service = json_at(services, i);
+        if (image_has_programs(service) && (code = built_image_pin(call, request, service, &programs, result)))
+            return code;
         AUTO_JSON json_object *configuration = NULL;
         failed = image_pin_archive(call, request, service, result) ||
                  image_read_configuration(call, request, service, &configuration);

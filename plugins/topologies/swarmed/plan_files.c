@@ -93,3 +93,11 @@ int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_obj
     int32_t code = add_all(&files, asked, "files");
     return code ? code : add_all(&files, asked, "secrets");
 }
+
+json_object *plan_secret(struct spec *spec, json_object *service, const char *path, const char *content)
+{
+    json_object *file = json_add_new_object(json_ensure_array(service, "secrets"));
+    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, "mode", "0400");
+    spec->failed |= json_set_string(file, "content", content);
+    return file;
+}

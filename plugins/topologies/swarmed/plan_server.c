@@ -78,8 +78,8 @@ static json_object *add_api(struct spec *spec, int64_t replicas)
     return api;
 }
 
-/* One on each worker, so that new nodes get theirs. */
-static void add_worker(struct spec *spec)
+/* Without sources and models the service is there too, but has nothing to do. */
+static void add_idle_worker(struct spec *spec)
 {
     json_object *worker = add_service(spec, SERVER_WORKER, "worker");
     spec->failed |= json_set_string(worker, "mode", "global");
@@ -104,9 +104,7 @@ static json_object *add_database(struct spec *spec)
 static void add_secret(struct spec *spec, json_object *service, const char *option, const char *path,
                        const char *content)
 {
-    json_object *file = json_add_new_object(json_ensure_array(service, "secrets"));
-    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, "mode", "0400");
-    spec->failed |= json_set_string(file, "content", content);
+    plan_secret(spec, service, path, content);
     ADD_WORDS(spec, service, option, path);
 }
 
@@ -136,6 +134,14 @@ static void make_replica(const struct server_plan *plan, json_object *api)
     add_secret(spec, api, "--primary-token", SECRETS_DIRECTORY "replica-token", "secret:token/replica");
 }
 
+static void use_worker(struct spec *spec, json_object *service)
+{
+    ADD_WORDS(spec, service, "--worker", SERVER_WORKER ":" PORT);
+    add_secret(spec, service, "--worker-authority", SECRETS_DIRECTORY "worker-authority.crt",
+               "secret:gateway/authority");
+    add_secret(spec, service, "--worker-token", SECRETS_DIRECTORY "worker-token", WORKER_TOKEN);
+}
+
 /* ---- All of it ---- */
 
 static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
@@ -147,7 +153,8 @@ static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
                            "each node has room for one server: expected at most %d replicas, found %lld", nodes,
                            (long long)replicas);
     json_object *api = add_api(spec, replicas);
-    add_worker(spec);
+    if (!worker_is_wanted(spec))
+        add_idle_worker(spec);
     json_object *database = add_database(spec);
     if (!keeps_notes)
         return MEMORIES_OK;
@@ -157,7 +164,11 @@ static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
         return code;
     make_primary(spec, database);
     make_replica(&plan, api);
-    return MEMORIES_OK;
+    if (!worker_is_wanted(spec))
+        return MEMORIES_OK;
+    use_worker(spec, database);
+    use_worker(spec, api);
+    return plan_worker(spec);
 }
 
 int32_t plan_server(struct spec *spec, int nodes)

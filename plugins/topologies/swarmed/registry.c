@@ -56,7 +56,8 @@ int32_t registry_plan(struct spec *spec)
         const char *server = spec->failed ? NULL : server_of(spec->call, json_get_string(service, "image"));
         if (!server)
             return plugin_no_memory(spec->call);
-        json_object *login = image_is_archive(service) ? NULL : find_login(logins, server);
+        json_object *login =
+            image_is_archive(service) || image_has_programs(service) ? NULL : find_login(logins, server);
         if (login)
             spec->failed |= json_set(service, "registry", json_ref(login));
     }
@@ -93,13 +94,9 @@ static const char *fingerprint_of(json_object *definition)
     return json_get_string(json_get_object(definition, "Labels"), LABEL_LOGIN);
 }
 
-/* An update without the header keeps the former login, so an empty one takes its place. */
-void registry_add_header(struct swarm *swarm, json_object *listed, json_object *definition,
-                         struct memories_http_request *request)
+void registry_add_login(struct swarm *swarm, json_object *service, struct memories_http_request *request)
 {
-    if (!fingerprint_of(definition) && !fingerprint_of(service_listed_spec(listed)))
-        return;
-    const char *text = login_text(swarm, service_of_spec(swarm, json_get_string(definition, "Name")));
+    const char *text = login_text(swarm, service);
     char *encoded = text ? encode_base64(swarm->call, text, strlen(text)) : NULL;
     for (char *at = encoded; at && *at; at++) /* the alphabet for URLs, with padding */
         *at = *at == '+' ? '-' : *at == '/' ? '_' : *at;
@@ -113,6 +110,14 @@ void registry_add_header(struct swarm *swarm, json_object *listed, json_object *
     headers[1] = header;
     headers[2] = NULL;
     request->headers = headers;
+}
+
+/* An update without the header keeps the former login, so an empty one takes its place. */
+void registry_add_header(struct swarm *swarm, json_object *listed, json_object *definition,
+                         struct memories_http_request *request)
+{
+    if (fingerprint_of(definition) || fingerprint_of(service_listed_spec(listed)))
+        registry_add_login(swarm, service_of_spec(swarm, json_get_string(definition, "Name")), request);
 }
 
 /* Engines pass the refusal of a registry on with status 401, or with 500 and its words. */

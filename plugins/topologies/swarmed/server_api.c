@@ -1,5 +1,5 @@
 /*
- * server_api.c - whether the tasks of memories-api have the notes, for `converge` and `status`
+ * server_api.c - whether the tasks of memories-api have the notes and a worker, for `converge` and `status`
  *
  * A task says so in a header of /healthz. A firewall may keep this machine from its port: then it is asked in its
  * container, which takes longer.
@@ -71,6 +71,10 @@ static int32_t ask_tasks(struct swarm *swarm, const struct container *tasks, siz
 static void take_health(struct swarm *swarm, struct api_state *state, const struct swarm_node *node,
                         const struct server_health *health)
 {
+    if (health->worker && !state->alone) {
+        state->alone = node;
+        state->why_alone = swarm_keep(swarm, health->worker);
+    }
     if (health->state == SERVER_READY) {
         state->ready = state->ready ? state->ready : node;
     } else if (health->state == SERVER_MISSING) {
@@ -113,10 +117,15 @@ const char *api_state_warning(struct swarm *swarm, const struct api_state *state
                                         "the server keeps no notes, and answers only /healthz and /v1/info: %.*s; "
                                         "build its image where HAProxy is installed, and run: memories update %s",
                                         (int)strcspn(state->missing, ":"), state->missing, swarm->deployment));
-    if (!state->late)
+    if (state->late)
+        return swarm_keep(swarm, plugin_format(swarm->call, SERVER_API " on %s is not ready: %s; see: memories logs %s",
+                                               state->late->name, state->why_late, swarm->deployment));
+    if (!state->alone)
         return NULL;
-    return swarm_keep(swarm, plugin_format(swarm->call, SERVER_API " on %s is not ready: %s; see: memories logs %s",
-                                           state->late->name, state->why_late, swarm->deployment));
+    return swarm_keep(swarm, plugin_format(swarm->call,
+                                           SERVER_API " on %s has notes, but no sources and models: %s; see: memories "
+                                                      "logs %s --service " SERVER_WORKER,
+                                           state->alone->name, state->why_alone, swarm->deployment));
 }
 
 static void wait_for_notes(struct swarm *swarm, const struct api_state *state)
@@ -132,12 +141,13 @@ int32_t api_await(struct swarm *swarm)
     int32_t code = api_state_read(swarm, &state);
     if (code)
         return code;
-    if (state.late) {
+    if (state.late)
         wait_for_notes(swarm, &state);
-        if (swarm_waits_for_ms(swarm) < NOTES_MS)
-            return MEMORIES_OK;
-        swarm->waiting = NULL;
-    }
+    else if (state.alone)
+        swarm_wait_steadily(swarm, "waiting for the servers to reach " SERVER_WORKER, state.why_alone);
+    if (swarm->waiting && swarm_waits_for_ms(swarm) < NOTES_MS)
+        return MEMORIES_OK;
+    swarm->waiting = NULL;
     const char *warning = api_state_warning(swarm, &state);
     if (warning)
         plugin_log(swarm->call, MEMORIES_LOG_WARNING, "%s", warning);

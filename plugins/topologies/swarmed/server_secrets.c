@@ -69,13 +69,15 @@ static int narrow_digests(struct swarm *swarm, json_object *service)
 
 int32_t server_secrets_settle(struct swarm *swarm)
 {
-    static const char *const names[] = { SERVER_API, SERVER_DATABASE };
-    for (size_t i = 0; server_is_planned(swarm->spec) && i < ARRAY_COUNT(names); i++) {
-        json_object *service = service_of_spec(swarm, names[i]);
+    json_object *services = json_get_array(swarm->spec, "services");
+    for (size_t i = 0; server_is_planned(swarm->spec) && i < json_count(services); i++) {
+        json_object *service = json_at(services, i);
+        if (!server_has_service(json_get_string(service, "name")) && !image_is_built(service))
+            continue;
         int32_t code = require_values(swarm, service);
         if (code)
             return code;
-        if (narrow_digests(swarm, service))
+        if (find_secret(service, SERVER_DIGESTS_PATH) && narrow_digests(swarm, service))
             return plugin_no_memory(swarm->call);
     }
     return MEMORIES_OK;

@@ -145,21 +145,37 @@ static int add_network_options(struct swarm *swarm, json_object *body)
     return failed;
 }
 
-/* The services' network: made once, and never changed. */
-static int32_t ensure_network(struct swarm *swarm)
+static bool is_network_wanted(const struct swarm *swarm, const char *name)
 {
-    const char *path = is_encrypted(swarm) ? "/networks/" ENCRYPTED_NETWORK "?scope=swarm"
-                                           : "/networks/" SERVICE_NETWORK "?scope=swarm";
+    json_object *services = json_get_array(swarm->spec, "services");
+    for (size_t i = 0; !strcmp(name, MODEL_NETWORK) && i < json_count(services); i++)
+        if (json_has_string(json_get_array(json_at(services, i), "networks"), name))
+            return true;
+    return !strcmp(name, services_network(swarm));
+}
+
+static int describe_network(struct swarm *swarm, const char *name, json_object *body)
+{
+    if (!strcmp(name, MODEL_NETWORK))
+        return json_set_string(body, "Driver", "bridge") | json_set_string(body, "Scope", "swarm") |
+               json_set_bool(body, "Internal", true);
+    return json_set_string(body, "Driver", "overlay") | json_set_bool(body, "Attachable", true) |
+           add_network_options(swarm, body);
+}
+
+/* A network is made once, and never changed. */
+static int32_t ensure_network(struct swarm *swarm, const char *name)
+{
+    const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/networks/%s?scope=swarm", name));
     const struct memories_http_request look = swarm_request(swarm, swarm->manager, "GET", path, NULL);
     const struct memories_http_response *response;
     int32_t code = swarm_send(swarm, &look, &response);
     if (code || response->status == 200)
         return code;
     AUTO_JSON json_object *body = json_object_new_object();
-    int failed = json_set_string(body, "Name", services_network(swarm)) | json_set_string(body, "Driver", "overlay");
-    failed |= json_set_bool(body, "Attachable", true) | json_set_bool(body, "CheckDuplicate", true);
+    int failed = json_set_string(body, "Name", name) | json_set_bool(body, "CheckDuplicate", true);
     failed |= json_set_string(json_set_new_object(body, "Labels"), LABEL_DEPLOYMENT, swarm->deployment);
-    failed |= add_network_options(swarm, body);
+    failed |= describe_network(swarm, name, body);
     const struct memories_http_request make =
         swarm_post(swarm, swarm->manager, "/networks/create", failed ? NULL : body);
     code = swarm_send(swarm, &make, &response);
@@ -310,7 +326,9 @@ static int32_t make_changes(struct swarm *swarm, const struct change *changes, s
     if (!code && !swarm->waiting)
         code = provide(swarm, changes, count);
     if (!code && !swarm->waiting)
-        code = ensure_network(swarm);
+        code = ensure_network(swarm, services_network(swarm));
+    if (!code && !swarm->waiting && is_network_wanted(swarm, MODEL_NETWORK))
+        code = ensure_network(swarm, MODEL_NETWORK);
     if (!code && !swarm->waiting)
         code = make_way(swarm, changes, count);
     if (!code && !swarm->waiting)
@@ -359,11 +377,10 @@ int32_t services_apply(struct swarm *swarm)
 
 static const char *former_network(const struct swarm *swarm)
 {
-    const char *former = is_encrypted(swarm) ? SERVICE_NETWORK : ENCRYPTED_NETWORK;
     for (size_t i = 0; i < json_count(swarm->networks_listed); i++) {
         json_object *network = json_at(swarm->networks_listed, i);
         const char *name = json_get_string(network, "Name"), *owner = label_of(network, LABEL_DEPLOYMENT);
-        if (name && owner && !strcmp(name, former) && !strcmp(owner, swarm->deployment))
+        if (name && plugin_text_equals(owner, swarm->deployment) && !is_network_wanted(swarm, name))
             return json_get_string(network, "Id");
     }
     return NULL;

@@ -133,7 +133,7 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
         return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s: %s", healthy, node->name,
                                                                                node_problem(swarm, node))) };
     json_object *service = first_bad_service(services);
-    if (!service && server->late)
+    if (!service && (server->late || server->alone))
         return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s", healthy,
                                                                                api_state_warning(swarm, server))) };
     if (!service)

@@ -115,6 +115,18 @@ struct memories_http_request swarm_post(struct swarm *swarm, const struct swarm_
     return request;
 }
 
+int32_t swarm_ask_all(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *method,
+                      const char *path, const struct memories_http_response ***responses)
+{
+    struct memories_http_request *requests = plugin_allocate(swarm->call, (count + 1) * sizeof *requests);
+    *responses = plugin_allocate(swarm->call, (count + 1) * sizeof **responses);
+    if (!requests || !*responses || !path)
+        return plugin_no_memory(swarm->call);
+    for (size_t i = 0; i < count; i++)
+        requests[i] = swarm_request(swarm, nodes[i], method, path, NULL);
+    return count ? http_send_all(swarm->call, requests, count, *responses) : MEMORIES_OK;
+}
+
 struct memories_http_request swarm_leave(struct swarm *swarm, const struct swarm_node *node)
 {
     return swarm_request(swarm, node, "POST", "/swarm/leave?force=true", "{}");

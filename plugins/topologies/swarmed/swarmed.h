@@ -7,7 +7,8 @@
  * save the volumes of services and bring them back, with volumes.c, volume_access.c, volume_empty.c and contents.c.
  * files.c gives containers their files, and registry.c gives services their logins.
  * The Memories Server's services come from plan_server.c and server_secrets.c; server_api.c and server_notes.c ask
- * them, with containers.c.
+ * them, with containers.c. plan_worker.c adds its worker and its models, whose images built_image.c makes of layers.c
+ * and base_image.c, and sends as a tar_stream.h.
  * check.c judges an update before it begins, with volume_losses.c and placement.c.
  * docs/topologies/swarmed.md tells the whole.
  *
@@ -26,6 +27,8 @@
 #include "plugins/common/server.h"
 #include "plugins/common/spec.h"
 #include "plugins/common/tar.h"
+#include "plugins/common/worker.h"
+#include "plugins/topologies/swarmed/tar_stream.h"
 
 #define ENGINE_PORT 2376
 #define ENGINE_SOCKET "unix:///run/docker.sock"
@@ -48,13 +51,14 @@ enum {
 
 /* Docker gives this label to the containers of a service. */
 #define SERVICE_LABEL "com.docker.swarm.service.name"
-/* The labels that memories gives to the swarm, its services and its nodes. */
+/* The labels that memories gives to the swarm, its services, its nodes and its images. */
 #define LABEL_AUTHORITY "memories.authority"
 #define LABEL_DEPLOYMENT "memories.deployment"
 #define LABEL_DEFINITION "memories.definition"
 #define LABEL_FILES "memories.files"
 #define LABEL_FORMER "memories.former"
 #define LABEL_IMAGES "memories.images"
+#define LABEL_LAYERS "memories.layers"
 #define LABEL_LEAVING "memories.leaving"
 #define LABEL_LOGIN "memories.login"
 #define LABEL_RESTART "memories.restart"
@@ -62,6 +66,8 @@ enum {
 /* The network that the services reach each other in, and the one in its place that is encrypted between nodes. */
 #define SERVICE_NETWORK "memories"
 #define ENCRYPTED_NETWORK "memories-encrypted"
+/* Each node has a network of this name for itself, in which its worker reaches its models. */
+#define MODEL_NETWORK "memories-models"
 
 /* The image that comes with memories. */
 #define BUILTIN_IMAGE "memories-server"
@@ -71,7 +77,7 @@ enum {
 
 /* The services of the Memories Server. The database's volume has its name. */
 #define SERVER_API "memories-api"
-#define SERVER_WORKER "memories-worker"
+#define SERVER_WORKER WORKER_NAME
 #define SERVER_DATABASE "memories-db"
 #define SERVER_DATABASE_NODE "worker-1"
 /* In their containers. */
@@ -79,6 +85,10 @@ enum {
 #define SERVER_DATA "/data"
 #define SERVER_TOKENS_PATH SECRETS_DIRECTORY "tokens"
 #define SERVER_DIGESTS_PATH SECRETS_DIRECTORY "digests"
+/* In the containers of the worker and the models. */
+#define BUNDLES_DIRECTORY "/bundles"
+#define WORKER_CACHE "/cache"
+#define WORKER_USER_ID 65534
 
 /* For how long a task of memories-api without the notes is waited for. */
 #define NOTES_MS 120000
@@ -109,8 +119,13 @@ int32_t plan_server(struct spec *spec, int nodes);
 bool server_is_outdated(json_object *spec);
 bool server_has_service(const char *name);
 
+/* plan_worker.c: adds the services of the worker and the local models. */
+int32_t plan_worker(struct spec *spec);
+
 /* plan_files.c: gives a service of the spec the `files` and `secrets` of config.services[index], which is `asked`. */
 int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_object *service);
+/* Gives it one of Docker's secrets that only its owner can read, and returns that. */
+json_object *plan_secret(struct spec *spec, json_object *service, const char *path, const char *content);
 
 /* placement.c: whether Docker can do something with this text as a constraint. */
 bool placement_is_constraint(const char *text);
@@ -202,6 +217,10 @@ struct memories_http_request swarm_leave(struct swarm *swarm, const struct swarm
 int32_t swarm_send(struct swarm *swarm, const struct memories_http_request *request,
                    const struct memories_http_response **response);
 
+/* The same request without a body to each of the nodes, all at once. A path that is NULL counts as out of memory. */
+int32_t swarm_ask_all(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *method,
+                      const char *path, const struct memories_http_response ***responses);
+
 /* All nodes were off, and machines and engines start now. */
 bool swarm_comes_back(const struct swarm *swarm);
 
@@ -261,8 +280,8 @@ int32_t credentials_rotate_tokens(struct swarm *swarm, bool *rotated);
 /* A step of converge: replaces the swarm's own certificate authority when the deployment has got a new one. */
 int32_t credentials_rotate_authority(struct swarm *swarm);
 
-/* image.c: makes sure that every node in `nodes` has the images that come as archives. Archives are read at most once a
- * call. */
+/* image.c: makes sure that every node in `nodes` has the images that come as archives, and the built ones that it
+ * may run. Archives are read at most once a call. */
 int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count);
 /* Notes in result.pinned which image the service's archive has, unless the request has one that is to stay. An archive
  * that can't be read is left out. Non-zero: no memory. */
@@ -283,8 +302,41 @@ bool image_is_among(const char *image, json_object *tags);
  * that can't be read. Non-zero: no memory. */
 int image_read_configuration(struct memories_call *call, json_object *request, json_object *service,
                              json_object **configuration);
-/* The image of a service's tasks: its id if it comes as an archive, or the reference of the configuration. */
+/* The image of a service's tasks: its id if it comes as an archive, its name if it is built, or the reference of the
+ * configuration. */
 int32_t image_of(struct swarm *swarm, json_object *service, const char **image);
+/* The request that gives a node an archive, without its body; and whether it has worked. */
+struct memories_http_request image_load_request(struct swarm *swarm, const struct swarm_node *node);
+int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
+                         const struct memories_http_response *response, const char *image);
+
+/* built_image.c: whether memories builds the image of a service of the spec, and whether on the worker's programs. */
+bool image_is_built(json_object *service);
+bool image_has_programs(json_object *service);
+/* Notes the digest of these programs in result.pinned, unless the request has one that is to stay. *installed begins
+ * as NULL, and keeps the digest for the next service. */
+int32_t built_image_pin(struct memories_call *call, json_object *request, json_object *service, const char **installed,
+                        json_object *result);
+/* NULL: no memory. */
+const char *built_image_name(const struct swarm *swarm, json_object *service);
+int32_t built_image_load(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes,
+                         size_t count);
+
+/* layers.c: the installed worker with its libraries. */
+int32_t layer_of_programs(struct memories_call *call, struct tar_stream *layer);
+/* `layers` needs room for one for each of the references. */
+int32_t layers_of_bundles(struct swarm *swarm, json_object *bundles, struct tar_stream *layers, size_t *count);
+
+/* base_image.c: makes sure that the nodes have the image that a service names. */
+struct base_image {
+    const struct memories_http_response **answers; /* what each node tells of it */
+    const struct swarm_node **pullers;             /* those that did not have it before */
+    size_t puller_count;
+};
+int32_t base_image_pull(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes, size_t count,
+                        struct base_image *base);
+/* Takes its name away from these again. */
+int32_t base_image_drop(struct swarm *swarm, json_object *service, const struct base_image *base);
 
 /* old_images.c: a step of converge, when the services are as the spec has them. Notes their images; unless the slot
  * waits, it also removes those that are older than the version before. */
@@ -314,6 +366,8 @@ int32_t registry_try_login(struct swarm *swarm, json_object *listed, json_object
 /* Puts the login into the request that sends such a definition. */
 void registry_add_header(struct swarm *swarm, json_object *listed, json_object *definition,
                          struct memories_http_request *request);
+/* Puts the login of a service of the spec, or an empty one, into any request. */
+void registry_add_login(struct swarm *swarm, json_object *service, struct memories_http_request *request);
 
 /* definition.c: a service of the spec as Docker takes it. *made: to be put. */
 int32_t definition_make(struct swarm *swarm, json_object *service, json_object **made);
@@ -326,7 +380,7 @@ int32_t services_apply(struct swarm *swarm);
 const char *services_network(const struct swarm *swarm);
 /* The entry of this name in Docker's list; NULL: there is none. Borrowed. */
 json_object *service_listed(const struct swarm *swarm, const char *name);
-/* When all services have moved to another network: removes the one that they were in. */
+/* When all services have left a network: removes it. */
 int32_t services_leave_network(struct swarm *swarm);
 /* When the restart was asked for that is to be done now; NULL: the service goes on as it is. */
 const char *service_restart_at(const struct swarm *swarm, const char *name);
@@ -394,6 +448,8 @@ struct api_state {
     const struct swarm_node *ready; /* notes can be written and read there */
     const struct swarm_node *late;  /* not yet, or no longer */
     const char *why_late;
+    const struct swarm_node *alone; /* its worker does not answer */
+    const char *why_alone;
     const char *missing; /* why the image can keep no notes; NULL: it can */
 };
 int32_t api_state_read(struct swarm *swarm, struct api_state *state);
@@ -403,7 +459,7 @@ const char *api_state_warning(struct swarm *swarm, const struct api_state *state
 bool api_is_paced(const struct swarm *swarm, json_object *service);
 /* A step of converge: while the tasks are being replaced, lets Docker go on when the new ones have the notes. */
 int32_t api_pace(struct swarm *swarm);
-/* A step of converge, when all services run: waits until each task has the notes, or warns. */
+/* A step of converge, when all services run: waits until each task has the notes and a worker, or warns. */
 int32_t api_await(struct swarm *swarm);
 
 /* server_notes.c: these need the swarm's lists. Whether memories-db of such a server runs. */

@@ -2,6 +2,8 @@ swarmed_json = plugins/topologies/swarmed/swarmed.json
 noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la
 plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/backup.c \
+	plugins/topologies/swarmed/base_image.c \
+	plugins/topologies/swarmed/built_image.c \
 	plugins/topologies/swarmed/check.c \
 	plugins/topologies/swarmed/containers.c \
 	plugins/topologies/swarmed/contents.c \
@@ -12,6 +14,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/files.c \
 	plugins/topologies/swarmed/form.c \
 	plugins/topologies/swarmed/image.c \
+	plugins/topologies/swarmed/layers.c \
 	plugins/topologies/swarmed/logs.c \
 	plugins/topologies/swarmed/old_images.c \
 	plugins/topologies/swarmed/placement.c \
@@ -21,6 +24,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/pin.c \
 	plugins/topologies/swarmed/plan_server.c \
 	plugins/topologies/swarmed/plan_services.c \
+	plugins/topologies/swarmed/plan_worker.c \
 	plugins/topologies/swarmed/registry.c \
 	plugins/topologies/swarmed/release.c \
 	plugins/topologies/swarmed/restore.c \
@@ -32,6 +36,8 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/swarm.c \
 	plugins/topologies/swarmed/swarmed.c \
 	plugins/topologies/swarmed/swarmed.h \
+	plugins/topologies/swarmed/tar_stream.c \
+	plugins/topologies/swarmed/tar_stream.h \
 	plugins/topologies/swarmed/tasks.c \
 	plugins/topologies/swarmed/volume_access.c \
 	plugins/topologies/swarmed/volume_empty.c \

@@ -1,0 +1,95 @@
+/* base_image.c - the user's image below a model's file, which the nodes pull before memories builds on it */
+#include <string.h>
+
+#include "plugins/common/cleanup.h"
+#include "plugins/common/http.h"
+#include "plugins/common/json.h"
+#include "plugins/common/text.h"
+#include "plugins/topologies/swarmed/swarmed.h"
+
+#define PULL_TIMEOUT_MS 3600000
+
+/* For a URL. Without a tag or a digest an engine would pull all tags. NULL: no memory. */
+static const char *reference_of(struct swarm *swarm, json_object *service)
+{
+    const char *image = json_get_string(service, "image"), *slash = strrchr(image, '/');
+    struct plugin_text text = PLUGIN_TEXT(swarm->call);
+    plugin_text_append_encoded(&text, image, strlen(image), "/:@");
+    if (!strchr(slash ? slash : image, ':'))
+        plugin_text_append(&text, ":latest");
+    return plugin_text_take(&text);
+}
+
+static const char *path_of(struct swarm *swarm, json_object *service, const char *before, const char *after)
+{
+    const char *reference = reference_of(swarm, service);
+    return swarm_keep(swarm, reference ? plugin_format(swarm->call, "%s%s%s", before, reference, after) : NULL);
+}
+
+/* NULL if there is none. It may come as the last line of an answer with status 200. */
+static const char *failure_in(struct swarm *swarm, const struct memories_http_response *response)
+{
+    if (response->status != 200)
+        return swarm_keep(swarm, http_problem(swarm->call, response));
+    const char *line = strstr(response->body, "{\"errorDetail\"");
+    AUTO_JSON json_object *told = line ? json_tokener_parse(line) : NULL;
+    const char *message = json_get_string(json_get(told, "errorDetail"), "message");
+    return message ? swarm_keep(swarm, plugin_copy(swarm->call, message)) : NULL;
+}
+
+static int32_t refuse(struct swarm *swarm, json_object *service, const struct swarm_node *node, const char *why)
+{
+    return plugin_fail(swarm->call, MEMORIES_FAILED, json_get_string(service, "name"),
+                       "look at the model's image and at config.registries, or give it a program in its place",
+                       "%s can't pull %s: %s", node->name, json_get_string(service, "image"), why);
+}
+
+static int32_t pull(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes, size_t count)
+{
+    const char *path = path_of(swarm, service, "/images/create?fromImage=", "");
+    struct memories_http_request *requests = plugin_allocate(swarm->call, count * sizeof *requests);
+    const struct memories_http_response **responses = plugin_allocate(swarm->call, count * sizeof *responses);
+    if (!requests || !responses)
+        return plugin_no_memory(swarm->call);
+    for (size_t i = 0; i < count; i++) {
+        requests[i] = swarm_request(swarm, nodes[i], "POST", path, "");
+        requests[i].timeout_ms = PULL_TIMEOUT_MS;
+        registry_add_login(swarm, service, &requests[i]);
+    }
+    int32_t code = http_send_all(swarm->call, requests, count, responses);
+    for (size_t i = 0; !code && i < count; i++) {
+        const char *why = failure_in(swarm, responses[i]);
+        code = why ? refuse(swarm, service, nodes[i], why) : MEMORIES_OK;
+    }
+    return code;
+}
+
+int32_t base_image_pull(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes, size_t count,
+                        struct base_image *base)
+{
+    const char *path = path_of(swarm, service, "/images/", "/json");
+    *base = (struct base_image){ .pullers = plugin_allocate(swarm->call, count * sizeof *base->pullers) };
+    if (!base->pullers)
+        return plugin_no_memory(swarm->call);
+    int32_t code = swarm_ask_all(swarm, nodes, count, "GET", path, &base->answers);
+    for (size_t i = 0; !code && i < count; i++)
+        if (base->answers[i]->status != 200)
+            base->pullers[base->puller_count++] = nodes[i];
+    if (code || !base->puller_count)
+        return code;
+    code = pull(swarm, service, base->pullers, base->puller_count);
+    if (!code)
+        code = swarm_ask_all(swarm, nodes, count, "GET", path, &base->answers);
+    for (size_t i = 0; !code && i < count; i++)
+        if (base->answers[i]->status != 200)
+            code = refuse(swarm, service, nodes[i], failure_in(swarm, base->answers[i]));
+    return code;
+}
+
+/* Its layers stay as long as the built image does. An engine refuses if a container has it, which does no harm. */
+int32_t base_image_drop(struct swarm *swarm, json_object *service, const struct base_image *base)
+{
+    const struct memories_http_response **responses;
+    return swarm_ask_all(swarm, base->pullers, base->puller_count, "DELETE", path_of(swarm, service, "/images/", ""),
+                         &responses);
+}
