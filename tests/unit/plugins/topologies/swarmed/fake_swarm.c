@@ -6,10 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
+#include "plugins/common/tar.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_server.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_volumes.h"
 
@@ -694,6 +697,52 @@ static struct fake_response delete_node(struct fake_engine *engine, json_object 
     return accept_with(engine, NULL);
 }
 
+static json_object *member_of(int archive, const char *name)
+{
+    AUTO_FREE char *text = tar_read_member(archive, name);
+    ck_assert_msg(text, "the archive has no %s", name);
+    return json_tokener_parse(text);
+}
+
+/* The engine tells of it what its configuration has, and as "Sent" the files of layers that came with it. */
+static void load_built_image(struct fake_engine *engine, const struct memories_http_request *request)
+{
+    AUTO_FD int archive = memfd_create("archive", MFD_CLOEXEC);
+    char bytes[1000];
+    for (int64_t count; (count = request->next_body(request->user_data, bytes, sizeof bytes)) != 0;)
+        ck_assert(count > 0 && write(archive, bytes, (size_t)count) == count);
+    AUTO_JSON json_object *manifest = member_of(archive, "manifest.json");
+    json_object *entry = json_at(manifest, 0), *layers = json_get(entry, "Layers");
+    json_object *image = member_of(archive, json_get_string(entry, "Config"));
+    json_object *sent = json_set_new_array(image, "Sent");
+    for (size_t i = 0; i < json_count(layers); i++) {
+        AUTO_FREE char *layer = tar_read_member(archive, json_object_get_string(json_at(layers, i)));
+        ck_assert(!layer || !json_add(sent, json_ref(json_at(layers, i))));
+    }
+    ck_assert(!json_set(image, "Labels", json_ref(json_get(json_get(image, "config"), "Labels"))));
+    ck_assert(!json_set(engine->images, json_object_get_string(json_at(json_get(entry, "RepoTags"), 0)), image));
+}
+
+static struct fake_response list_images(struct fake_engine *engine)
+{
+    json_object *list = json_object_new_array();
+    json_object_object_foreach(engine->images, name, image) {
+        (void)name;
+        ck_assert(!json_get(image, "Labels") || !json_add(list, json_ref(image)));
+    }
+    return answer_json(engine, 200, list);
+}
+
+static struct fake_response pull_image(struct fake_engine *engine, const char *name)
+{
+    if (!fake_swarm.password)
+        return answer_json(engine, 200, json_tokener_parse("{\"errorDetail\":{\"message\":\"no route\"}}"));
+    ck_assert(!json_set(engine->images, name,
+                        json_tokener_parse("{\"Config\":{\"Entrypoint\":[\"/app\"],\"Healthcheck\":{}},"
+                                           "\"RootFS\":{\"Layers\":[\"sha256:pulled\"]}}")));
+    return accept_with(engine, NULL);
+}
+
 /* The digest behind "Config":" in an archive. */
 static void load_image(struct fake_engine *engine, const struct memories_http_request *request)
 {
@@ -926,11 +975,17 @@ static struct fake_response ask_engine(struct asked *asked)
         return accept_with(engine, NULL);
     }
     if (is_asked(asked, "POST", "/images/load")) {
-        load_image(engine, asked->request);
+        (asked->request->next_body ? load_built_image : load_image)(engine, asked->request);
         return accept_with(engine, NULL);
     }
     char id[80];
-    ck_assert_msg(sscanf(asked->path, "/images/%79[^/]", id) == 1, "%s %s", asked->request->method, asked->path);
+    if (is_asked(asked, "GET", "/images/json"))
+        return list_images(engine);
+    if (sscanf(asked->path, "/images/create?fromImage=%79s", id) == 1)
+        return pull_image(engine, id);
+    ck_assert_msg(sscanf(asked->path, "/images/%79s", id) == 1, "%s %s", asked->request->method, asked->path);
+    if (!strcmp(asked->request->method, "GET"))
+        *strrchr(id, '/') = '\0';
     json_object *image = json_get(engine->images, id);
     if (!image)
         return refuse(engine, 404, "No such image");

@@ -132,7 +132,7 @@ int fake_volumes_serve(struct fake_engine *engine, const struct memories_http_re
         engine->container = NULL;
         return was_there ? 204 : 404;
     }
-    bool creates_image = begins(path, "/images/create?");
+    bool creates_image = begins(path, "/images/create?fromSrc=");
     if (!creates_image && !(removes && begins(path, "/images/memories-volumes:1?")))
         return 0;
     bool had_image = engine->has_image;

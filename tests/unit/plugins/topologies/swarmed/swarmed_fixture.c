@@ -234,6 +234,8 @@ static json_object *with_values(void)
     const char *const values[][2] = {
         { "secret:tokens/digests", digests_of(json_get(json_get(spec, "memories_server"), "tokens")) },
         { "secret:token/replica", FAKE_TOKEN_PREFIX "replica" },
+        { "secret:token/memories-worker", FAKE_TOKEN_PREFIX "worker" },
+        { "secret:token/memories-model", FAKE_TOKEN_PREFIX "model" },
         { "secret:gateway/authority", "authority" },
         { "secret:gateway/pem", swarmed_certificate },
     };
