@@ -87,7 +87,7 @@ static int32_t check_map(const struct entry *entry)
 {
     int32_t code = require_one_of(entry, "path", "url", "name a file of yours by path, or one on a server by url");
     if (!code && json_get(entry->keys, "path"))
-        code = REFUSE_KEYS(entry, "a source with a url", "allow_addresses", "authority");
+        code = REFUSE_KEYS(entry, "a source with a url", "allow_addresses", "authority", "refresh_s");
     return code ? code
                 : REFUSE_KEYS(entry, "a source of the kind stac", "preset", "collection", "assets_from", "measures",
                               "mask", "scale", "offset", "nodata", "cloud_cover_max");
@@ -95,7 +95,7 @@ static int32_t check_map(const struct entry *entry)
 
 static int32_t check_catalogue(const struct entry *entry)
 {
-    int32_t code = REFUSE_KEYS(entry, "a source of the kind vector", "path", "layer", "crs");
+    int32_t code = REFUSE_KEYS(entry, "a source of the kind vector", "path", "layer", "crs", "refresh_s");
     if (!code)
         code = require_key(entry, "url", "give the address of the catalogue's STAC API");
     if (code || json_get(entry->keys, "preset"))

@@ -6,8 +6,10 @@
 #ifdef HAVE_GDAL
 
 #include "worker/gdal/dataset.h"
+#include "worker/vector/vector.h"
 
 static const struct source_kind *const kinds[] = {
+    &vector_kind,
     NULL,
 };
 

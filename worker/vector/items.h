@@ -1,0 +1,12 @@
+/* items.h - answers the routes for the features of a map */
+#ifndef WORKER_VECTOR_ITEMS_H
+#define WORKER_VECTOR_ITEMS_H
+
+#include "server/http/request.h"
+#include "worker/vector/map.h"
+
+/* The deadline is of the monotonic clock. */
+int items_answer_page(struct map *map, int64_t deadline_ms, struct request *request);
+int items_answer_one(struct map *map, int64_t deadline_ms, struct request *request, const char *id);
+
+#endif

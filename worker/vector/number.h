@@ -1,0 +1,13 @@
+/* number.h - numbers as the JSON of features has them */
+#ifndef WORKER_VECTOR_NUMBER_H
+#define WORKER_VECTOR_NUMBER_H
+
+#include "server/base/buffer.h"
+
+/* Adds a finite number with few digits that read back as the same one. */
+void number_add(struct buffer *buffer, double value);
+
+/* To 9 places, which is 0.1 mm in degrees. The results are those that number_add writes quickly. */
+double number_round(double value);
+
+#endif
