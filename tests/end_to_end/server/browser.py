@@ -13,7 +13,8 @@ import time
 import harness
 from harness import PATIENCE_S
 
-TAB, ENTER, ESCAPE, END, UP, DOWN = "\ue004", "\ue007", "\ue00c", "\ue010", "\ue013", "\ue015"
+TAB, ENTER, ESCAPE = "\ue004", "\ue007", "\ue00c"
+END, HOME, LEFT, UP, RIGHT, DOWN = "\ue010", "\ue011", "\ue012", "\ue013", "\ue014", "\ue015"
 LOOPBACK_NAME = "memories.test"
 FAR = "192.0.2.1"  # not loopback, but this machine in a network of the test's own
 

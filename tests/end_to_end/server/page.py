@@ -1,20 +1,13 @@
-"""The page at /ui, in Chromium. With SCREENSHOTS=DIRECTORY it leaves pictures there."""
-import json
+"""The page at /ui, in Chromium."""
 import os
 import unittest
 import urllib.parse
 
-from browser import DOWN, END, ENTER, ESCAPE, FAR, LOOPBACK_NAME, TAB, UP, Browser, wait_until
+from browser import DOWN, END, ENTER, ESCAPE, FAR, LOOPBACK_NAME, TAB, UP, wait_until
 from harness import TOKEN, Server
+from page_case import DESKTOP, HOSTILE, TELEPHONE, PageCase, point
 
 READER = "token-of-a-reader"
-DESKTOP, TELEPHONE = (1024, 680), (360, 700)
-
-
-def point(longitude, latitude):
-    return {"type": "Point", "coordinates": [longitude, latitude]}
-
-
 NOTES = [
     {"id": "hail", "text": "Hail at about four; a third of the maize is down. The insurer wants photos by Friday.",
      "place": point(15.1, 48.66), "time": "2026-05-03T14:00:00Z", "tags": {"parcel": "17", "crop": "maize"}},
@@ -37,91 +30,20 @@ PACIFIC = [
      "place": {"type": "LineString", "coordinates": [[178.4, -18.2], [-174, -18.6]]}},
     {"id": "namib", "text": "Fog on the coast, at the same latitude", "place": point(13, -20)},
 ]
-HOSTILE = """<img src=/injected onerror="document.title='injected'"><script>document.title='injected'</script>&amp;"""
 
 
-class Page(unittest.TestCase):
-    """Each test has a space of its own, and ends with a look at the console and at what the page has asked for."""
-
+class Page(PageCase):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(Server(tokens={READER: ("read", "reader")}))
-        cls.browser = cls.enterClassContext(Browser())
-        cls.browser.devtools("Emulation.setTimezoneOverride", timezoneId="Europe/Vienna")
-        cls.has_map = len(cls.server.ask("GET", "/ui/leaflet.js").body) > 1000
-
-    def setUp(self):
-        self.space = self._testMethodName.removeprefix("test_").split("_")[0]
-        self.origin, self.requests, self.expected_complaints = self.server.url, [], []
-        self.browser.open(f"{self.server.url}/ui/icon.svg")
-        self.browser.value("sessionStorage.clear()")
-        self.browser.emulate(*DESKTOP)
-        self.browser.take_requests()
-        self.browser.take_complaints()
-
-    def tearDown(self):
-        for complaint in self.browser.take_complaints():
-            self.assertTrue(any(part in complaint for part in self.expected_complaints), complaint)
-        for url in self.requested():
-            self.assertTrue(url.startswith((f"{self.origin}/", "data:image/svg")), url)  # the date fields' icon
-            self.assertNotIn(TOKEN, url)
-
-    def requested(self):
-        self.requests += self.browser.take_requests()
-        return [request["url"] for request in self.requests]
-
-    def tokens_sent(self):
-        self.requested()
-        return {request["headers"].get("Authorization") for request in self.requests} - {None}
-
-    def need_map(self):
-        if not self.has_map:
-            self.skipTest("the server was built without Leaflet")
-
-    def store(self, notes):
-        body = "".join(json.dumps(note) + "\n" for note in notes).encode()
-        answer = self.server.ask("POST", f"/v1/memories?space={self.space}", body,
-                                 headers={"Content-Type": "application/x-ndjson"})
-        self.assertEqual(answer.status, 200, answer)
+        cls.start_browser()
 
     def stored(self):
         return self.server.ask("GET", f"/v1/memories?space={self.space}").json["memories"]
 
-    def visit(self, notes=(), token=TOKEN):
-        if notes:
-            self.store(notes)
-        self.browser.open(f"{self.server.url}/ui#token={token}" + (f"&space={self.space}" if token == TOKEN else ""))
-        self.browser.wait_for("/note/.test($('#summary').textContent)")
-
-    def expect_text(self, selector, part):
-        self.browser.wait_for("$$(arguments[0]).some(element => element.checkVisibility() && "
-                              "element.textContent.includes(arguments[1]))", selector, part)
-
     def expect_notes(self, *ids, among=NOTES):
         texts = [next(note["text"] for note in among if note["id"] == wanted) for wanted in ids]
         wait_until(lambda: self.browser.texts("#results:not(.loading) .note-text") == texts, f"the notes {ids}")
-
-    def search(self, text):
-        self.browser.value("($('#query').value = '', $('#query').focus())")
-        self.browser.press(text + ENTER)
-
-    def tab_to(self, label):
-        """On the way everything has to have a name."""
-        for _ in range(60):
-            self.browser.press(TAB)
-            if self.browser.value("document.activeElement === document.body"):
-                continue
-            found = self.browser.focused_label()
-            self.assertTrue(found, self.browser.value("document.activeElement.outerHTML"))
-            if found.startswith(label):
-                return
-        self.fail(f"the Tab key does not reach {label}")
-
-    def picture(self, name):
-        if directory := os.environ.get("SCREENSHOTS"):
-            self.browser.wait_for("!$('.leaflet-container') || $('.leaflet-tile-loaded')")
-            with open(os.path.join(directory, f"{name}.png"), "wb") as file:
-                file.write(self.browser.screenshot())
 
     def test_token_is_taken_from_the_address_and_kept_for_the_tab(self):
         self.visit()
@@ -235,6 +157,7 @@ class Page(unittest.TestCase):
             self.browser.value("new Promise(done => requestAnimationFrame(done))")
             self.browser.click_at("#map")
             self.expect_text(".selected .id", note["id"])
+            self.assertFalse(self.browser.is_shown("#place, .map-hint, .look"))  # there are no sources
             self.browser.click_at("#map", -300, 200)
             self.browser.wait_for("!$('.selected') && !$('.leaflet-tooltip')")
             self.browser.click(".note-text")
@@ -378,48 +301,26 @@ class Page(unittest.TestCase):
         self.expect_text("#summary", "The 200 best matches")
 
     def test_telephone_needs_no_sideways_scrolling(self):
-        def check(name):
-            self.picture(name)
-            self.assertEqual(self.browser.value("[innerWidth, document.documentElement.scrollWidth]"), [360, 360], name)
-            self.assertEqual(self.browser.value("""$$('button, input, textarea, .note-text, .id').filter(element =>
-                !element.closest('#map') && element.getBoundingClientRect().right > 360).map(e => e.outerHTML)"""), [])
-
         self.browser.emulate(*TELEPHONE, telephone=True)
         self.browser.open(f"{self.server.url}/ui")
         self.browser.element("#token")
-        check("telephone-sign-in")
+        self.check_width("telephone-sign-in")
         self.visit([*NOTES, {"id": "w" * 256, "text": "w" * 400, "tags": {"w" * 60: "w" * 200}, "time": "2000-01-01"}])
-        check("telephone")
+        self.check_width("telephone")
         self.browser.click(".note:nth-child(5) .note-text")
         self.browser.click(".selected .chip")
         self.expect_text("#summary", "1 note")
-        check("telephone-long")
+        self.check_width("telephone-long")
         self.browser.click("#add")
-        check("telephone-editor")
+        self.check_width("telephone-editor")
 
     def test_dark_and_light_are_legible(self):
-        def luminance(color):
-            parts = [int(part) / 255 for part in color.partition("(")[2].rstrip(")").split(",")[:3]]
-            return sum(weight * (part / 12.92 if part <= 0.04045 else ((part + 0.055) / 1.055) ** 2.4)
-                       for weight, part in zip((0.2126, 0.7152, 0.0722), parts))
-
+        self.block()
         self.visit(NOTES)
         self.browser.click(".note:nth-child(4) .note-text")
         for scheme in ("dark", "light"):
             self.browser.emulate(*DESKTOP, scheme=scheme)
-            pairs = self.browser.value("""$$('body *').filter(element => element.checkVisibility() &&
-                [...element.childNodes].some(node => node instanceof Text && node.data.trim())).map(element => {
-                    let behind = element;
-                    while (getComputedStyle(behind).backgroundColor.startsWith('rgba'))
-                        behind = behind.parentElement;
-                    return [element.textContent, getComputedStyle(element).color,
-                            getComputedStyle(behind).backgroundColor];
-                })""")
-            self.assertGreater(len(pairs), 20)
-            for text, *colors in pairs:
-                darker, lighter = sorted(map(luminance, colors))
-                self.assertGreaterEqual((lighter + 0.05) / (darker + 0.05), 4.5, (scheme, text, colors))  # WCAG 1.4.3
-            self.assertEqual(luminance(pairs[0][2]) < 0.1, scheme == "dark")
+            self.check_contrast(scheme)
             if len(self.server.ask("GET", "/ui/outlines.json").body) > 1000:
                 self.browser.wait_for("""$$('.leaflet-tile').some(tile => {
                     const [red, , , opacity] = tile.getContext('2d').getImageData(9, 9, 1, 1).data;
@@ -429,9 +330,7 @@ class Page(unittest.TestCase):
         self.expected_complaints = ["willReadFrequently"]
 
     def test_page_works_without_leaflet(self):
-        self.expected_complaints = ["ERR_BLOCKED_BY_CLIENT"]
-        self.browser.devtools("Network.setBlockedURLs", urls=["*/leaflet.js"])
-        self.addCleanup(self.browser.devtools, "Network.setBlockedURLs", urls=[])
+        self.block("*/leaflet.js")
         self.visit(NOTES)
         self.browser.click("#add")
         self.browser.press("No map" + TAB + "1" + TAB + "2" + ENTER)

@@ -33,7 +33,7 @@ EXTRA_DIST += %D%/client_tools.py %D%/manual.py %D%/mcp.py %D%/mcp_sdk.py %D%/og
 # The page
 sanitized_tests += %D%/page_files.sh
 system_tests += %D%/page.sh
-EXTRA_DIST += %D%/browser.py %D%/page.py %D%/page_files.py
+EXTRA_DIST += %D%/browser.py %D%/page.py %D%/page_case.py %D%/page_files.py
 
 # In deployments
 sanitized_tests += %D%/cloud.sh %D%/consensus.sh %D%/standalone.sh
