@@ -25,12 +25,20 @@ EMBED_FILE(page_index_html, "server/page/ui/index.html");
 EMBED_FILE(page_icon_svg, "server/page/ui/icon.svg");
 EMBED_FILE(page_theme_css, "server/page/ui/theme.css");
 EMBED_FILE(page_notes_css, "server/page/ui/notes.css");
+EMBED_FILE(page_place_css, "server/page/ui/place.css");
 EMBED_FILE(page_api_js, "server/page/ui/api.js");
+EMBED_FILE(page_backdrop_js, "server/page/ui/backdrop.js");
 EMBED_FILE(page_basemap_js, "server/page/ui/basemap.js");
+EMBED_FILE(page_box_js, "server/page/ui/box.js");
+EMBED_FILE(page_dom_js, "server/page/ui/dom.js");
 EMBED_FILE(page_editor_js, "server/page/ui/editor.js");
 EMBED_FILE(page_list_js, "server/page/ui/list.js");
 EMBED_FILE(page_main_js, "server/page/ui/main.js");
 EMBED_FILE(page_map_js, "server/page/ui/map.js");
+EMBED_FILE(page_place_js, "server/page/ui/place.js");
+EMBED_FILE(page_plot_js, "server/page/ui/plot.js");
+EMBED_FILE(page_scene_js, "server/page/ui/scene.js");
+EMBED_FILE(page_series_js, "server/page/ui/series.js");
 EMBED_FILE(page_session_js, "server/page/ui/session.js");
 
 /* A comment stands in for what the build has not found, and the page does without it. */
@@ -54,12 +62,20 @@ static const struct file {
     { "icon.svg", "image/svg+xml", page_icon_svg, page_icon_svg_end },
     { "theme.css", CSS, page_theme_css, page_theme_css_end },
     { "notes.css", CSS, page_notes_css, page_notes_css_end },
+    { "place.css", CSS, page_place_css, page_place_css_end },
     { "api.js", SCRIPT, page_api_js, page_api_js_end },
+    { "backdrop.js", SCRIPT, page_backdrop_js, page_backdrop_js_end },
     { "basemap.js", SCRIPT, page_basemap_js, page_basemap_js_end },
+    { "box.js", SCRIPT, page_box_js, page_box_js_end },
+    { "dom.js", SCRIPT, page_dom_js, page_dom_js_end },
     { "editor.js", SCRIPT, page_editor_js, page_editor_js_end },
     { "list.js", SCRIPT, page_list_js, page_list_js_end },
     { "main.js", SCRIPT, page_main_js, page_main_js_end },
     { "map.js", SCRIPT, page_map_js, page_map_js_end },
+    { "place.js", SCRIPT, page_place_js, page_place_js_end },
+    { "plot.js", SCRIPT, page_plot_js, page_plot_js_end },
+    { "scene.js", SCRIPT, page_scene_js, page_scene_js_end },
+    { "series.js", SCRIPT, page_series_js, page_series_js_end },
     { "session.js", SCRIPT, page_session_js, page_session_js_end },
     { "leaflet.js", SCRIPT, page_leaflet_js, page_leaflet_js_end },
     { "leaflet.css", CSS, page_leaflet_css, page_leaflet_css_end },

@@ -17,30 +17,37 @@ export function useCredentials(token, space) {
     credentials = { token, space };
 }
 
+// Returns the response with its body: a picture as a Blob, and anything else as JSON or null.
 async function send(url, options) {
     try {
         const response = await fetch(url, options);
-        return [response, await response.text()];
+        const isPicture = response.headers.get("Content-Type") === "image/png";
+        return [response, isPicture ? await response.blob() : parse(await response.text())];
     } catch {
         throw new ApiError(0, "The server does not answer. Check the connection, and try again.");
     }
 }
 
+// A whole number that a double can't hold, such as a long id in a map, stays its digits where the browser tells them.
+function keepDigits(_, value, context) {
+    return Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source ?? value : value;
+}
+
 function parse(text) {
     try {
-        return JSON.parse(text);
+        return JSON.parse(text, /:-?\d{16}/.test(text) ? keepDigits : undefined);
     } catch {
         return null;
     }
 }
 
-// Returns the answer's JSON, or throws an ApiError with the server's message.
-export async function ask(method, path, { parameters = {}, body, headers = {} } = {}) {
+// Returns the answer's body, or throws an ApiError with the server's message. A signal replaces the time limit.
+export async function ask(method, path, { parameters = {}, body, headers = {}, signal } = {}) {
     const url = new URL(path, location.origin);
     for (const [name, value] of Object.entries({ ...parameters, space: credentials.space }))
         if (value)
             url.searchParams.set(name, value);
-    const [response, text] = await send(url, {
+    const [response, answer] = await send(url, {
         method,
         body: body && JSON.stringify(body),
         headers: {
@@ -50,9 +57,8 @@ export async function ask(method, path, { parameters = {}, body, headers = {} } 
         },
         cache: "no-store",
         credentials: "omit", // or the browser would ask for a password itself when the token is refused
-        signal: AbortSignal.timeout(PATIENCE_MS),
+        signal: signal ?? AbortSignal.timeout(PATIENCE_MS),
     });
-    const answer = parse(text);
     if (response.ok && answer)
         return answer;
     if (answer?.error?.code === "behind" && parameters.revision) {
@@ -60,7 +66,13 @@ export async function ask(method, path, { parameters = {}, body, headers = {} } 
         return ask(method, path, { parameters: { ...parameters, revision: 0 }, body, headers });
     }
     const message = answer?.error?.message ?? `the server answers with HTTP status ${response.status} and no reason`;
-    throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z]* )/, letter => letter.toUpperCase()));
+    throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z']* )/, letter => letter.toUpperCase()));
+}
+
+// What asks for the next page, if there is one.
+function afterOf({ links }) {
+    const next = links?.find(link => link.rel === "next");
+    return next && new URL(next.href).searchParams.get("after");
 }
 
 // ---- Notes ----
@@ -72,11 +84,11 @@ async function list(filter, after, before = []) {
     const tags = Object.fromEntries([...filter.tags].map(([name, value]) => [`tag.${name}`, value]));
     const parameters = { bbox: filter.bbox, datetime: filter.datetime, limit: LIMIT_MAX, after, revision: written };
     const answer = await ask("GET", `/v1/memories?${new URLSearchParams(tags)}`, { parameters });
-    const next = answer.links?.find(link => link.rel === "next");
+    const next = afterOf(answer);
     const known = new Set(before.map(note => note.id)); // among them those that were added here
     return {
         notes: [...before, ...answer.memories.filter(note => !known.has(note.id))],
-        more: next && (shown => list(filter, new URL(next.href).searchParams.get("after"), shown)),
+        more: next && (shown => list(filter, next, shown)),
     };
 }
 
@@ -107,4 +119,25 @@ export async function addNote(note) {
 export async function deleteNote(note) {
     const headers = { "If-Match": `"${note.revision}"` };
     written = (await ask("DELETE", `/v1/memories/${encodeURIComponent(note.id)}`, { headers })).revision;
+}
+
+// ---- Sources ----
+
+export async function listSources(signal) {
+    return (await ask("GET", "/v1/sources", { signal })).sources;
+}
+
+// Returns { features, after }; `after` is there if the box has more.
+export function findFeatures(source, bbox, limit, signal) {
+    return ask("GET", `/v1/sources/${source}/items`, { parameters: { bbox, limit }, signal });
+}
+
+// Returns { values, after }, the newest first.
+export async function findValues(source, parameters, signal) {
+    const answer = await ask("GET", `/v1/sources/${source}/value`, { parameters, signal });
+    return { values: answer.values, after: afterOf(answer) };
+}
+
+export async function loadPicture(source, parameters, signal) {
+    return createImageBitmap(await ask("GET", `/v1/sources/${source}/value?f=png`, { parameters, signal }));
 }

@@ -3,6 +3,7 @@
 // Positions are in Web Mercator, as parts of the world's width: from 0 to 1, to the east and to the south.
 
 const TILE_PX = 256;
+const LATITUDE_MAX = 85.0511287798; // where the projection's world is square
 const STEPS_PER_DEGREE = 100;
 const LABEL = { font: "11px Inter, system-ui, sans-serif", gapPx: 5, cellPx: 16, marginPx: 14 };
 const RIVERS_FROM_ZOOM = 4;
@@ -14,24 +15,26 @@ export function themeColor(name) {
 }
 
 function project(longitude, latitude) {
-    const { x, y } = L.CRS.EPSG3857.latLngToPoint(L.latLng(latitude, longitude), 0);
-    return L.point(x / TILE_PX, y / TILE_PX);
+    const radians = Math.max(-LATITUDE_MAX, Math.min(latitude, LATITUDE_MAX)) * Math.PI / 180;
+    return L.point(0.5 + longitude / 360, 0.5 - Math.atanh(Math.sin(radians)) / (2 * Math.PI));
 }
 
-function* decodeNumbers(text) {
+function decodeNumbers(text) {
+    const numbers = [];
     for (let i = 0, bits = 0, shift = 0; i < text.length; i++) {
         const chunk = text.charCodeAt(i) - 63;
         bits |= (chunk & 31) << shift;
         shift += 5;
         if (chunk < 32) {
-            yield bits & 1 ? ~(bits >> 1) : bits >> 1;
+            numbers.push(bits & 1 ? ~(bits >> 1) : bits >> 1);
             bits = shift = 0;
         }
     }
+    return numbers;
 }
 
 function decodeLine(text) {
-    const steps = [...decodeNumbers(text)], points = [];
+    const steps = decodeNumbers(text), points = [];
     for (let i = 0, latitude = 0, longitude = 0; i < steps.length; i += 2) {
         latitude += steps[i];
         longitude += steps[i + 1];

@@ -1,8 +1,7 @@
 // editor.js - the form for a new note
 
 import { addNote } from "./api.js";
-
-const $ = id => document.getElementById(id);
+import { $ } from "./dom.js";
 
 function readTags(text) {
     const tags = new Map();

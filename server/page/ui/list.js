@@ -2,9 +2,10 @@
 //
 // Thousands stay quick, since notes get their elements block by block, when these come into view.
 
+import { $ } from "./dom.js";
+
 const BLOCK = 40; // notes
 
-const $ = id => document.getElementById(id);
 const copyOf = id => $(id).content.firstElementChild.cloneNode(true);
 
 const instants = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
@@ -12,23 +13,32 @@ const days = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeZone:
 const SHAPES = { LineString: "Line", MultiLineString: "Lines", Polygon: "Area", MultiPolygon: "Areas",
                  MultiPoint: "Points", GeometryCollection: "Shapes" };
 
-function describeMoment(text) {
+export function describeMoment(text) {
     const date = new Date(text);
     if (isNaN(date))
         return text;
     return (text.length === "2026-05-03".length ? days : instants).format(date);
 }
 
-function describeTime(time) {
+export function describeTime(time) {
     const [begin, end] = time.split("/").map(part => (part === ".." ? "" : part && describeMoment(part)));
     if (end === undefined)
         return begin;
     return begin && end ? `${begin} – ${end}` : begin ? `Since ${begin}` : end ? `Until ${end}` : "Always";
 }
 
+// The first end that its time has, in milliseconds; or else -Infinity.
+export function momentOf({ time }) {
+    return Date.parse(time?.split("/").find(part => part && part !== "..")) || -Infinity;
+}
+
+export function describePosition([longitude, latitude], decimals) {
+    const degrees = (value, signs) => `${+Math.abs(value).toFixed(decimals)}° ${signs[+(value < 0)]}`;
+    return `${degrees(latitude, "NS")}, ${degrees(longitude, "EW")}`;
+}
+
 function describePlace({ type, coordinates }) {
-    const degrees = (value, signs) => `${+Math.abs(value).toFixed(3)}° ${signs[+(value < 0)]}`;
-    return type === "Point" ? `${degrees(coordinates[1], "NS")}, ${degrees(coordinates[0], "EW")}` : SHAPES[type];
+    return type === "Point" ? describePosition(coordinates, 3) : SHAPES[type];
 }
 
 export function makeChip(name, value) {
@@ -57,7 +67,7 @@ export class NoteList {
     #tabStop = null;
     #on;
 
-    // `on` has select(note), zoom(note), tag(name, value) and, for a token that may write, remove(note).
+    // `on` has select(note), look(note), zoom(note), tag(name, value) and, for a token that may write, remove(note).
     constructor(on) {
         this.#on = on;
         $("list").addEventListener("click", event => this.#click(event));
@@ -145,7 +155,9 @@ export class NoteList {
     #makeDetails(note) {
         const details = copyOf("note-details");
         details.querySelector(".id").textContent = note.id;
-        for (const [selector, action] of [[".zoom", note.place && this.#on.zoom], [".remove", this.#on.remove]]) {
+        const { look, zoom, remove } = this.#on;
+        const actions = { ".look": note.place && look, ".zoom": note.place && zoom, ".remove": remove };
+        for (const [selector, action] of Object.entries(actions)) {
             const button = details.querySelector(selector);
             button.hidden = !action;
             button.addEventListener("click", () => action(note));

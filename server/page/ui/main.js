@@ -1,12 +1,14 @@
 // main.js - the page of notes: asks for those that the form and the map's view describe, and keeps list and map in step
 
 import { deleteNote, findNotes } from "./api.js";
+import { Backdrop } from "./backdrop.js";
+import { middleOf } from "./box.js";
+import { $ } from "./dom.js";
 import { Editor } from "./editor.js";
-import { NoteList, makeChip } from "./list.js";
+import { NoteList, makeChip, momentOf } from "./list.js";
 import { NoteMap } from "./map.js";
+import { Place } from "./place.js";
 import { signIn } from "./session.js";
-
-const $ = id => document.getElementById(id);
 
 const MAP_REST_MS = 250; // how long the map has to rest before the notes in its view are loaded
 
@@ -16,7 +18,7 @@ let result = { notes: [] };
 let selected = null;
 let lastRequest = 0; // the answers to earlier ones are dropped
 let mapTimer;
-let list, map, editor, mayWrite; // set once, after signing in
+let list, map, editor, place, backdrop, mayWrite; // set once, after signing in
 
 // ---- What is asked for ----
 
@@ -112,8 +114,7 @@ function showFailure(error, keepsNotes) {
 
 // The server lists by id. If that is all there is, the order of time is of more use.
 function sortByTime(found) {
-    const begin = note => Date.parse(note.time?.split("/").find(part => part && part !== "..")) || -Infinity;
-    const notes = [...found.notes].sort((a, b) => begin(b) - begin(a) || b.revision - a.revision);
+    const notes = [...found.notes].sort((a, b) => momentOf(b) - momentOf(a) || b.revision - a.revision);
     return { notes, order: "latest first" };
 }
 
@@ -156,7 +157,11 @@ async function search() {
 function followMap() {
     const hasMoved = () => filter.bbox && String(filter.bbox) !== String(map.bbox);
     clearTimeout(mapTimer);
-    mapTimer = setTimeout(() => !editor.isOpen && hasMoved() && search(), MAP_REST_MS);
+    mapTimer = setTimeout(() => {
+        backdrop?.follow();
+        if (!editor.isOpen && hasMoved())
+            search();
+    }, MAP_REST_MS);
 }
 
 async function loadMore() {
@@ -209,6 +214,43 @@ function askToDelete(note) {
     $("confirm").showModal();
 }
 
+// ---- Sources ----
+
+// Returns whether there are sources to ask.
+function look(position, { note, reachM } = {}) {
+    if (!$("notes").classList.contains("with-sources"))
+        return false;
+    place.look({ position, note, reachM, datetime: filter.datetime });
+    map?.resize(position);
+    return true;
+}
+
+// A note of the plot is shown even if the filter leaves it out.
+function openNote(wanted) {
+    const note = result.notes.find(({ id }) => id === wanted.id) ?? wanted;
+    if (!result.notes.includes(note)) {
+        result.notes = [note, ...result.notes];
+        show("With a note of the plot");
+    }
+    select(note);
+    list.scrollTo(note);
+}
+
+// While the sources can't be listed, a click on the map tells why. Without notes to show, the map begins at a source.
+async function offerSources(firstSearch) {
+    const sources = await place.prepare();
+    $("notes").classList.toggle("with-sources", sources?.length !== 0);
+    if (!sources?.length || !map)
+        return;
+    $("map").ariaLabel += " Enter asks the sources about its middle.";
+    backdrop = new Backdrop(sources, map);
+    await firstSearch;
+    const box = sources.find(source => source.bbox)?.bbox;
+    if (box && lastRequest === 1 && !result.notes.some(note => note.place))
+        map.fitBox(box);
+    backdrop.follow();
+}
+
 // ---- The parts ----
 
 function makeList() {
@@ -217,6 +259,7 @@ function makeList() {
             select(note);
             map?.revealMark();
         },
+        look: note => look(middleOf(note.place), { note }) && place.focus(),
         zoom: note => map.fit(note),
         tag(name, value) {
             tags.set(name, value);
@@ -235,8 +278,28 @@ function makeMap() {
             select(note);
             if (note)
                 list.scrollTo(note);
+            look(note?.place.type === "Point" ? middleOf(note.place) : position, { note, reachM: map.clickReachM });
+        },
+        enter(position) {
+            if (editor.isOpen)
+                editor.setPlace(position);
+            else if (look(position, { reachM: map.clickReachM }))
+                place.focus();
         },
         move: followMap,
+    });
+}
+
+function makePlace() {
+    return new Place({
+        toggle(isOpen) {
+            $("notes").classList.toggle("looking", isOpen);
+            map?.resize();
+        },
+        outline: shapes => map?.outline(shapes),
+        overlay: (canvas, box) => map?.overlay(canvas, box),
+        zoom: () => map.fitOutline(),
+        open: openNote,
     });
 }
 
@@ -244,6 +307,7 @@ function makeEditor() {
     return new Editor({
         toggle(isOpen) {
             $("notes").classList.toggle("editing", isOpen);
+            place.close();
             select(null);
             followMap();
         },
@@ -294,7 +358,8 @@ $("notes").hidden = false;
 list = makeList();
 editor = makeEditor();
 map = window.L && makeMap();
+place = makePlace();
 listen();
 if (matchMedia("(pointer: fine)").matches) // a telephone's keyboard would cover the notes
     $("query").focus();
-search();
+offerSources(search());

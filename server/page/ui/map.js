@@ -1,15 +1,16 @@
-// map.js - the notes on a map
+// map.js - the notes on a map, and what the sources have at a place
 //
 // The world repeats to the east and west. Each shape is drawn once, in the copy of the world that is nearest to the
 // middle of the view, so what lies on both sides of 180° is seen side by side.
 
 import { loadBasemap, themeColor } from "./basemap.js";
-
-const $ = id => document.getElementById(id);
+import { polygonOf, widthOf, wrap } from "./box.js";
+import { $ } from "./dom.js";
 
 const ZOOM_MAX = 17;
 const FIT_ZOOM_MAX = 14;
 const LONE_POINT_ZOOM = 7;
+const CLICK_REACH_PX = 6;
 const SCALE_PX_MAX = 90;
 const DOT_BELOW_PX = 10;
 const CROWD = 300; // from so many shapes on, points are smaller
@@ -18,7 +19,6 @@ const LABEL_CHARACTERS_MAX = 200;
 const LABEL_MARGIN_PX = 8;
 
 const clamp = (value, least, most) => Math.max(least, Math.min(value, most));
-const wrap = longitude => longitude - 360 * Math.round(longitude / 360);
 const toLatLngs = (coordinates, shift) => (typeof coordinates[0] === "number"
     ? L.latLng(coordinates[1], coordinates[0] + shift) : coordinates.map(inner => toLatLngs(inner, shift)));
 
@@ -107,11 +107,11 @@ class Shape {
         if (this.layer && shift === this.#shift && isDot === this.isDot && look === this.#look)
             return;
         this.layer?.remove();
-        const { type, coordinates } = this.#part, { color, halo, radius, weight, fillOpacity } = look;
-        const options = { ...this.#options, color, weight, fillColor: color, fillOpacity };
+        const { type, coordinates } = this.#part, { color, halo, radius, weight, fillOpacity, dashArray } = look;
+        const options = { ...this.#options, color, weight, fillColor: color, fillOpacity, dashArray };
         this.layer = isDot
             ? L.circleMarker([center.lat, center.lng + shift],
-                             { ...options, color: halo, weight: radius / 4, fillOpacity: 1, radius })
+                             { ...options, color: halo, weight: radius / 4, fillOpacity: 1, radius, dashArray: null })
             : (type === "Polygon" ? L.polygon : L.polyline)(toLatLngs(coordinates, shift), options);
         if (options.onClick)
             this.layer.on("click", options.onClick);
@@ -134,6 +134,9 @@ function readLooks() {
         plain,
         crowded: { ...plain, radius: 3.5, weight: 1.5 },
         marked: { ...plain, color: themeColor("mark-selected"), radius: 8, weight: 3.5, fillOpacity: 0.35 },
+        backdrop: { ...plain, color: themeColor("edge"), radius: 2, weight: 1, fillOpacity: 0.1 },
+        feature: { ...plain, color: themeColor("text"), radius: 4, weight: 2, fillOpacity: 0 },
+        box: { ...plain, color: themeColor("text"), radius: 0, weight: 1, fillOpacity: 0, dashArray: "3 4" },
     };
 }
 
@@ -144,18 +147,21 @@ export class NoteMap {
     #shapes = new Map(); // of each note
     #marks = []; // over the selected note or the new one's place, with a renderer of their own: the rest is not redrawn
     #markOptions = { renderer: L.svg({ pane: "markerPane" }), interactive: false };
+    #sourceShapes = { backdrop: [], feature: [], box: [] }; // by their look
+    #backdropOptions = { renderer: L.canvas({ pane: "backdrop", padding: 0.3 }), interactive: false };
+    #overlay = null;
     #labelText = "";
     #label = L.tooltip({ direction: "top", offset: [0, -8], opacity: 1 });
     #on;
 
-    // `on` has click([longitude, latitude], note or null) and move().
+    // `on` has click([longitude, latitude], note or null), enter(the view's middle) and move().
     constructor(on) {
         const isAnimated = !matchMedia("(prefers-reduced-motion)").matches;
         this.#on = on;
         this.#map = L.map("map", {
             attributionControl: false, // Leaflet's controls are made of HTML strings, which the page's policy forbids
             zoomControl: false,
-            renderer: L.canvas({ tolerance: 6, padding: 0.3 }),
+            renderer: L.canvas({ tolerance: CLICK_REACH_PX, padding: 0.3 }),
             maxZoom: ZOOM_MAX,
             maxBounds: [[-89, -36000], [89, 36000]],
             maxBoundsViscosity: 1,
@@ -163,6 +169,13 @@ export class NoteMap {
             fadeAnimation: false,
             inertia: isAnimated,
         });
+        this.#map.createPane("backdrop").style.zIndex = 300; // between the tiles and the notes
+        this.#map.on("keypress", ({ originalEvent }) => {
+            const { lng, lat } = this.#map.getCenter();
+            if (originalEvent.key === "Enter")
+                on.enter([wrap(lng), lat]);
+        });
+        this.#map.on("keyup mousedown", ({ type }) => $("map").classList.toggle("steered", type === "keyup"));
         this.#map.on("moveend", () => this.#settle());
         this.#map.on("click", ({ latlng }) => on.click([wrap(latlng.lng), latlng.lat], null));
         this.#map.setView([25, 10], Math.max(0, Math.ceil(Math.log2(this.#map.getSize().x / 256) - 0.5)));
@@ -189,6 +202,19 @@ export class NoteMap {
                 isWhole ? 180 : wrap(view.getEast()), latitude(view.getNorth())].map(value => +value.toFixed(6));
     }
 
+    // How far a click may be from what it means.
+    get clickReachM() {
+        return CLICK_REACH_PX * this.#metersPerPx();
+    }
+
+    // After its panel has changed in size. What is shown stays where it is, but for this position, which stays in view.
+    resize(position) {
+        this.#map.invalidateSize({ pan: false });
+        if (position)
+            this.#map.panInside([position[1], this.#nearest(position[0])],
+                                { padding: this.#map.getSize().multiplyBy(0.3), animate: false });
+    }
+
     show(notes) {
         const before = this.#shapes;
         const make = note => shapesOf(note.place, {
@@ -208,8 +234,7 @@ export class NoteMap {
         const bounds = enclose(shapes.map(shape => shape.bounds));
         const isPoint = bounds.getNorthEast().equals(bounds.getSouthWest());
         const closer = note ? Math.min(this.#map.getZoom() + 3, FIT_ZOOM_MAX) : 0;
-        const maxZoom = isPoint ? Math.max(LONE_POINT_ZOOM, closer) : FIT_ZOOM_MAX;
-        this.#map.fitBounds(bounds, { maxZoom, padding: this.#map.getSize().multiplyBy(0.1), animate: false });
+        this.#fitBounds(bounds, isPoint ? Math.max(LONE_POINT_ZOOM, closer) : FIT_ZOOM_MAX);
     }
 
     // Marks a GeoJSON geometry, or nothing, and writes the text above it.
@@ -226,12 +251,71 @@ export class NoteMap {
             this.#map.panTo(this.#marks[0].shownBounds.getCenter(), { animate: false });
     }
 
+    // GeoJSON geometries, to lie faintly below the notes.
+    showBackdrop(geometries) {
+        this.#replace("backdrop", geometries, this.#backdropOptions);
+    }
+
+    // The position that is looked at, the geometries of the features there, and maybe a box; or nothing.
+    outline(place) {
+        const { position, geometries, box } = place ?? {}, point = { type: "Point", coordinates: position };
+        this.#replace("box", box ? [polygonOf(box)] : [], this.#markOptions);
+        this.#replace("feature", place ? [...geometries, point] : [], this.#markOptions);
+    }
+
+    // Shows the box of the outline, or else all of that.
+    fitOutline() {
+        const { box, feature } = this.#sourceShapes;
+        this.#fitBounds(enclose((box.length ? box : feature).map(shape => shape.bounds)), ZOOM_MAX);
+    }
+
+    fitBox(box) {
+        this.#fitBounds(this.#boundsOf(box), FIT_ZOOM_MAX);
+    }
+
+    // Lays a canvas, or nothing, over a box.
+    overlay(canvas, box) {
+        this.#overlay?.layer.remove();
+        const options = { pane: "backdrop", zIndex: 200 }; // above that pane's shapes
+        this.#overlay = canvas && { box, layer: L.svgOverlay(canvas, this.#boundsOf(box), options) };
+        this.#overlay?.layer.addTo(this.#map);
+    }
+
+    #fitBounds(bounds, maxZoom) {
+        this.#map.fitBounds(bounds, { maxZoom, padding: this.#map.getSize().multiplyBy(0.1), animate: false });
+    }
+
+    // The same meridian in the copy of the world that is in view.
+    #nearest(longitude) {
+        const middle = this.#map.getCenter().lng;
+        return middle + wrap(longitude - middle);
+    }
+
+    #boundsOf(box) {
+        const west = this.#nearest(box[0] + widthOf(box) / 2) - widthOf(box) / 2;
+        return L.latLngBounds([box[1], west], [box[3], west + widthOf(box)]);
+    }
+
+    #replace(look, geometries, options) {
+        erase(this.#sourceShapes[look]);
+        this.#sourceShapes[look] = geometries.flatMap(geometry => shapesOf(geometry, options));
+        this.#drawSources();
+    }
+
+    #drawSources() {
+        const { lng } = this.#map.getCenter();
+        for (const [look, shapes] of Object.entries(this.#sourceShapes))
+            shapes.forEach(shape => shape.draw(this.#map, lng, this.#looks[look]));
+        this.#overlay?.layer.setBounds(this.#boundsOf(this.#overlay.box));
+    }
+
     // Larger shapes lie below smaller ones, which could not be clicked otherwise.
     #draw() {
         const shapes = [...this.#shapes.values()].flat(), { lng } = this.#map.getCenter();
         shapes.forEach(shape => shape.draw(this.#map, lng, this.#looks[shapes.length < CROWD ? "plain" : "crowded"]));
         for (const { layer } of shapes.filter(shape => !shape.isDot).sort((a, b) => a.size - b.size))
             layer.bringToBack();
+        this.#drawSources();
         this.#drawMarks();
     }
 
@@ -254,9 +338,13 @@ export class NoteMap {
         element.style.setProperty("--nudge", `${clamp(inView - x, -most, most)}px`);
     }
 
-    #drawScale() {
+    #metersPerPx() {
         const middle = this.#map.getSize().y / 2, at = x => this.#map.containerPointToLatLng([x, middle]);
-        const metersPerPx = at(0).distanceTo(at(1)), most = metersPerPx * SCALE_PX_MAX;
+        return at(0).distanceTo(at(1));
+    }
+
+    #drawScale() {
+        const metersPerPx = this.#metersPerPx(), most = metersPerPx * SCALE_PX_MAX;
         const power = 10 ** Math.floor(Math.log10(most));
         const meters = power * [5, 2, 1].find(factor => factor * power <= most);
         $("scale").textContent = meters < 1000 ? `${meters} m` : `${(meters / 1000).toLocaleString()} km`;

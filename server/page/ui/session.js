@@ -1,9 +1,9 @@
 // session.js - signing in and out. The token lies in sessionStorage, which is one tab's and ends with it.
 
 import { ask, useCredentials } from "./api.js";
+import { $ } from "./dom.js";
 
 const KEY = "memories.credentials";
-const $ = id => document.getElementById(id);
 
 // A browser that is set to store nothing throws; the token then lasts until the page is left.
 function withStorage(action) {

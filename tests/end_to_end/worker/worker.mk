@@ -16,6 +16,8 @@ EXTRA_DIST += %D%/endpoint.py
 # Vectors for notes
 
 # The page
+system_tests += %D%/place.sh
+EXTRA_DIST += %D%/fields.py %D%/place.py
 
 # Deployments
 sanitized_tests += %D%/deployed.sh
