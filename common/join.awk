@@ -5,5 +5,6 @@
 in_docstring { in_docstring = !/"""$/; next }
 /^ *"""/ { in_docstring = !/""".*"""$/; next }
 { sub(/(^ *|  )#( .*)?$/, "") }
+in_import || /^from \..*\(/ { in_import = !/\)$/; next }
 /^$/ || /^from \./ || (/^(import|from) / && imported[$0]++) { next }
 { print }
