@@ -7,7 +7,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <time.h>
 
 #include "common/cleanup.h"
 
@@ -18,7 +17,6 @@
 #define COLLECTIONS_PATH "/ogc/collections"
 #define ITEMS_PATH "/items"
 #define SCHEMA_PATH "/schema"
-#define US_PER_S 1000000
 
 static const struct collection *const collections[] = { &memories_collection };
 
@@ -27,19 +25,8 @@ static const struct collection *const collections[] = { &memories_collection };
 /* RFC 3339; null for an open end, and for one that its offset has moved beyond the years of four digits. */
 static void add_instant(struct buffer *buffer, int64_t instant_us)
 {
-    int64_t fraction_us = (instant_us % US_PER_S + US_PER_S) % US_PER_S;
-    struct tm utc;
-    if (instant_us == INT64_MIN || instant_us == INT64_MAX ||
-        !gmtime_r(&(time_t){ (instant_us - fraction_us) / US_PER_S }, &utc) || utc.tm_year + 1900 < 0 ||
-        utc.tm_year + 1900 > 9999) {
-        buffer_add(buffer, "null");
-        return;
-    }
-    buffer_printf(buffer, "\"%04d-%02d-%02dT%02d:%02d:%02d", utc.tm_year + 1900, utc.tm_mon + 1, utc.tm_mday,
-                  utc.tm_hour, utc.tm_min, utc.tm_sec);
-    if (fraction_us)
-        buffer_printf(buffer, ".%06d", (int)fraction_us);
-    buffer_add(buffer, "Z\"");
+    char text[INSTANT_BYTES];
+    buffer_add_string(buffer, instant_write(instant_us, text) ? text : NULL);
 }
 
 /* Begins the member "links" with the one to this document, which is the request's URL. */

@@ -33,6 +33,11 @@ int box_parse(const char *text, struct box *box, struct problem *problem);
 /* An instant of RFC 3339, a day, or "begin/end" of these with ".." or nothing for an open end. */
 int period_parse(const char *text, struct period *period, struct problem *problem);
 
+#define INSTANT_BYTES sizeof "2026-05-03T14:00:00.000001Z"
+
+/* RFC 3339, in UTC. False for an open end, and beyond the years of four digits. */
+bool instant_write(int64_t instant_us, char text[INSTANT_BYTES]);
+
 /* Reads one JSON object with query, vector, model, bbox, datetime, tags and limit. The space stays NULL. */
 int query_parse(const char *json, size_t length, struct arena *arena, struct query *query, struct problem *problem);
 

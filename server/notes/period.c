@@ -1,5 +1,7 @@
-/* period.c - reads instants, days and periods (RFC 3339; OGC API Features, parameter datetime), see filter.h */
+/* period.c - instants, days and periods as text (RFC 3339; OGC API Features, parameter datetime), see filter.h */
+#include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #include "server/notes/filter.h"
 
@@ -142,4 +144,19 @@ int period_parse(const char *text, struct period *period, struct problem *proble
     if (!error && (*at || at - text > PERIOD_BYTES_MAX))
         error = malformed;
     return error ? problem_invalid(problem, NULL, "\"%.*s\" is not a time: %s", PERIOD_BYTES_MAX, text, error) : 0;
+}
+
+bool instant_write(int64_t instant_us, char text[INSTANT_BYTES])
+{
+    int64_t fraction_us = (instant_us % SECOND_US + SECOND_US) % SECOND_US;
+    struct tm utc;
+    if (instant_us == INT64_MIN || instant_us == INT64_MAX ||
+        !gmtime_r(&(time_t){ (instant_us - fraction_us) / SECOND_US }, &utc) || utc.tm_year + 1900 < 0 ||
+        utc.tm_year + 1900 > 9999)
+        return false;
+    int length = snprintf(text, INSTANT_BYTES, "%04d-%02d-%02dT%02d:%02d:%02dZ", utc.tm_year + 1900, utc.tm_mon + 1,
+                          utc.tm_mday, utc.tm_hour, utc.tm_min, utc.tm_sec);
+    if (fraction_us)
+        snprintf(text + length - 1, INSTANT_BYTES - (size_t)length + 1, ".%06dZ", (int)fraction_us);
+    return true;
 }
