@@ -16,6 +16,7 @@ server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/gateway.md docs/server/page.md \
 	docs/server/performance.md docs/server/replication.md docs/server/search.md docs/server/store.md
 dist_server_doc_DATA += docs/server/models.md
+dist_server_doc_DATA += docs/server/satellites.md
 dist_server_doc_DATA += docs/server/worker.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md

@@ -90,7 +90,7 @@ static int32_t check_map(const struct entry *entry)
         code = REFUSE_KEYS(entry, "a source with a url", "allow_addresses", "authority", "refresh_s");
     return code ? code
                 : REFUSE_KEYS(entry, "a source of the kind stac", "preset", "collection", "assets_from", "measures",
-                              "mask", "scale", "offset", "nodata", "cloud_cover_max");
+                              "mask", "scale", "offset", "nodata", "cloud_cover_max", "timeout_s");
 }
 
 static int32_t check_catalogue(const struct entry *entry)

@@ -6,10 +6,12 @@
 #ifdef HAVE_GDAL
 
 #include "worker/gdal/dataset.h"
+#include "worker/stac/stac.h"
 #include "worker/vector/vector.h"
 
 static const struct source_kind *const kinds[] = {
     &vector_kind,
+    &stac_kind,
     NULL,
 };
 

@@ -6,7 +6,8 @@ plain_tests += %D%/tree.sh
 # The guard, and rasters
 
 # Catalogues
-EXTRA_DIST += %D%/catalogue.py
+sanitized_tests += %D%/satellites.sh %D%/searching.sh
+EXTRA_DIST += %D%/catalogue.py %D%/satellites.py %D%/searching.py
 
 # Vector sources
 
