@@ -144,3 +144,20 @@ tests_fuzz_fuzz_server_tokens_CFLAGS = $(server_cflags)
 tests_fuzz_fuzz_server_tokens_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_server_tokens_LDADD = $(server_libs)
 endif
+
+# What the worker reads from a STAC API
+EXTRA_DIST += tests/fuzz/corpus-stac
+if HAVE_GDAL
+check_PROGRAMS += tests/fuzz/replay_stac
+tests_fuzz_replay_stac_SOURCES = tests/fuzz/fuzz_stac.c tests/fuzz/replay.c
+tests_fuzz_replay_stac_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-stac"'
+tests_fuzz_replay_stac_CFLAGS = $(worker_cflags)
+tests_fuzz_replay_stac_LDADD = $(worker_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_stac
+tests_fuzz_fuzz_stac_SOURCES = tests/fuzz/fuzz_stac.c
+tests_fuzz_fuzz_stac_CFLAGS = $(worker_cflags)
+tests_fuzz_fuzz_stac_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_stac_LDADD = $(worker_libs)
+endif
+endif

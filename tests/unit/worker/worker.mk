@@ -9,6 +9,16 @@ check_PROGRAMS += %D%/main/test_confinement %D%/settings/test_settings
 %C%_settings_test_settings_LDADD = $(worker_libs) $(CHECK_LIBS)
 
 # worker/stac
+if HAVE_GDAL
+check_PROGRAMS += %D%/stac/test_assets %D%/stac/test_cache %D%/stac/test_recipe
+%C%_stac_test_assets_SOURCES = %D%/stac/test_assets.c tests/unit/support/shared.c
+%C%_stac_test_assets_CFLAGS = $(worker_cflags)
+%C%_stac_test_assets_LDADD = $(worker_libs) $(CHECK_LIBS)
+%C%_stac_test_cache_CFLAGS = $(worker_cflags)
+%C%_stac_test_cache_LDADD = $(worker_libs) $(CHECK_LIBS)
+%C%_stac_test_recipe_CFLAGS = $(worker_cflags)
+%C%_stac_test_recipe_LDADD = $(worker_libs) $(CHECK_LIBS)
+endif
 
 # worker/vector
 
