@@ -21,7 +21,8 @@
 #define PAGE_ITEMS_MAX 100
 #define ITEMS_MAX 10000
 #define KEPT_BYTES_MAX ((size_t)16 << 20)
-#define STEPS_TO_BELIEVE 6 /* to an older item, with none to a newer one; chance does that once in 5,040 times */
+#define STEPS_TO_BELIEVE 6   /* to an older item, with none to a newer one; chance does that once in 5,040 times */
+#define ITEMS_TO_BELIEVE 100 /* with fewer steps: some catalogues give hundreds of tiles one time */
 #define OVERPASS_US (INT64_C(120) * 1000000)
 
 struct gathering {
@@ -182,7 +183,8 @@ static size_t end_of_limit(const struct findings *findings, const struct questio
 
 static bool is_believed_sorted(const struct gathering *gathering)
 {
-    return !gathering->newer_steps && gathering->older_steps >= STEPS_TO_BELIEVE;
+    size_t least_steps = gathering->item_count >= ITEMS_TO_BELIEVE ? 1 : STEPS_TO_BELIEVE;
+    return !gathering->newer_steps && gathering->older_steps >= least_steps;
 }
 
 /* Later pages may have more scenes of the last item's time, but no newer ones. */

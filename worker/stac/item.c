@@ -12,7 +12,8 @@
 #include "server/notes/geometry.h"
 
 #define FOOTPRINT_BYTES_MAX ((size_t)256 << 10) /* a longer one gives way to the box */
-#define COVERAGE_STEPS 4                        /* between the points that are tried along each side of a box */
+#define SCENE_HEIGHT_MAX_DEGREES 20
+#define COVERAGE_STEPS 4 /* between the points that are tried along each side of a box */
 
 enum { ID, COLLECTION, GEOMETRY, BBOX, PROPERTIES, ASSETS, LINKS, MEMBER_COUNT };
 static const char *const member_names[MEMBER_COUNT] = {
@@ -198,9 +199,18 @@ static bool boxes_meet(const struct box *one, const struct box *other)
     return false;
 }
 
+/* Such as a map of the world. The long edges of its footprint would be taken for short ones across 180°. */
+static bool is_vast(const struct item *scene)
+{
+    const struct box *box = &scene->box;
+    return scene->has_box && box->east - box->west > 180 && box->north - box->south > SCENE_HEIGHT_MAX_DEGREES;
+}
+
 bool item_meets(const struct item *scene, const struct box *box)
 {
-    return scene->footprint ? place_meets(scene->footprint, box) : !scene->has_box || boxes_meet(&scene->box, box);
+    if (scene->footprint && !is_vast(scene))
+        return place_meets(scene->footprint, box);
+    return !scene->has_box || boxes_meet(&scene->box, box);
 }
 
 double item_coverage(const struct item *scene, const struct box *box)

@@ -114,17 +114,23 @@ static int answer_picture(struct request *request, const struct order *order, st
     return 0;
 }
 
-/* A problem that is not one scene's own: of the question, of the worker, or of every scene that there is. */
-static const struct sample *find_common_failure(const struct sample *samples, size_t count, bool is_whole_series)
+static bool is_of_configuration(const struct problem *problem)
+{
+    return !strcmp(problem->code, "out_of_reach") || !strcmp(problem->code, "unsupported_asset");
+}
+
+/* A problem that is not one scene's own: it is the question's or the worker's, or no scene is likely to be without. */
+static const struct sample *find_common_failure(const struct sample *samples, size_t count, bool has_more)
 {
     size_t failed_count = 0;
     for (size_t i = 0; i < count; i++) {
-        int status = samples[i].problem.status;
-        if (status == 400 || status == 503)
+        const struct problem *problem = &samples[i].problem;
+        if (problem->status == 400 || problem->status == 503)
             return &samples[i];
-        failed_count += status != 0;
+        failed_count += problem->status && (!has_more || is_of_configuration(problem));
     }
-    return is_whole_series && count && failed_count == count ? samples : NULL;
+    bool is_first_page = count && samples->question->after.time_us == INT64_MAX;
+    return is_first_page && failed_count == count ? samples : NULL;
 }
 
 static int answer_series(struct request *request, const struct stac_source *source, const struct order *order,
@@ -137,8 +143,7 @@ static int answer_series(struct request *request, const struct stac_source *sour
         const struct item *last = samples[done_count].overpass - 1;
         next = (struct bookmark){ last->time_us, last->id };
     }
-    bool is_whole_series = !has_more && order->question.after.time_us == INT64_MAX;
-    const struct sample *failure = find_common_failure(samples, done_count, is_whole_series);
+    const struct sample *failure = find_common_failure(samples, done_count, has_more);
     if (failure)
         return fail_with(request, failure);
 

@@ -153,6 +153,7 @@ class Values(Case):
             del item["assets"]["red-jp2"]
             item["assets"]["red"].update(change)
             self.refusal(502, code, words, datetime=day)
+        self.refusal(502, "out_of_reach", "assets_from", datetime="2004-01-01/2004-01-03", limit=1)
         self.assertFalse([seen for seen in catalogue.seen if "elsewhere" in seen[1]])
         self.refusal(502, "missing_asset", "ultraviolet", source="own", measure="absent", item=REAL_ID)
 
@@ -180,6 +181,7 @@ class Series(Case):
         self.assertEqual([value["evidence"]["item"] for value in values], [item["id"] for item in items])
         self.assertEqual([i for i, value in enumerate(values) if value["mean"] is None], [1, 6])
         self.assertIn("404", values[1]["error"]["message"])
+        self.assertIn("error", self.value("sentinel-2", SMALL_BOX, datetime="2005-01-01/2005-01-06", limit=1))
 
     def test_one_value_for_each_overpass(self):
         add_scene("2006-01-02", "other-satellite", platform="sentinel-2b")

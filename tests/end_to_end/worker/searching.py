@@ -117,6 +117,18 @@ class Searching(unittest.TestCase):
         self.serve(paged([item(day) for day in range(9, 1, -1)] + [item(1, name) for name in "abc"] + [item(0)], 10))
         self.assertEqual(self.ids(limit=9), names(*range(9, 1, -1)) + ["c", "b", "a", "day-0"])
 
+    def test_many_tiles_of_one_time(self):
+        self.serve(paged([item(day, f"{day}-{tile:02}") for day in (3, 2, 1) for tile in range(60)], 100))
+        self.assertEqual((self.ask(limit=1)["features"][0]["id"], len(self.seen)), ("3-59", 1))
+
+    def test_footprints_with_long_edges(self):
+        def rectangle(name, east, north):
+            ring = [[-east, -north], [east, -north], [east, north], [-east, north], [-east, -north]]
+            return {**item(0, name), "bbox": ring[0] + ring[2], "geometry": {"type": "Polygon", "coordinates": [ring]}}
+
+        self.serve(paged([rectangle("world", 179.9, 80), rectangle("across-180", 179.5, 0.5)], 9))
+        self.assertEqual((self.ids(bbox="10,0"), self.ids(bbox="179.95,0")), (["world"], ["across-180"]))
+
     def test_next_by_post(self):
         link = {"href": "search", "method": "POST"}
         self.serve_in_turn((200, page([item(3)], {**link, "merge": True, "body": {"token": "a", "limit": 1}})),
