@@ -6,9 +6,12 @@
 #include "common/cleanup.h"
 #include "worker/fetch/url.h"
 #include "worker/gdal/dataset.h"
-#include "worker/raster/turns.h"
+#include "worker/raster/slots.h"
 
 #define LARGE_PIXELS (300 * 300)
+#define LARGE_READINGS_MAX 4 /* at once, so that many clients can't use up the worker's memory */
+
+static struct slots large_readings = SLOTS_INITIALIZER(LARGE_READINGS_MAX);
 
 /* The room for the work on one file after the other. */
 struct work {
@@ -44,8 +47,8 @@ void scene_close(struct scene *scene)
         free(scene->values[i]);
     if (scene->wgs84)
         OSRRelease(scene->wgs84);
-    if (scene->has_turn)
-        turn_give_back();
+    if (scene->has_slot)
+        slots_give_back(&large_readings);
 }
 
 static int open_file(struct scene *scene, const char *url, struct scene_file **opened, struct problem *problem)
@@ -211,9 +214,9 @@ static int read_files(struct scene *scene, struct work *work, struct problem *pr
 
 int scene_read(struct scene *scene, const struct cut *cut, struct problem *problem)
 {
-    if (cut->count > LARGE_PIXELS && turn_take(scene->reading->deadline_ms, problem))
+    if (cut->count > LARGE_PIXELS && slots_take(&large_readings, scene->reading->deadline_ms, problem))
         return problem->status;
-    scene->has_turn = cut->count > LARGE_PIXELS;
+    scene->has_slot = cut->count > LARGE_PIXELS;
     AUTO_FREE struct pixel *pixels = reallocarray(NULL, cut->count, sizeof *pixels);
     AUTO_FREE double *flags = reallocarray(NULL, cut->count, sizeof *flags);
     AUTO_FREE bool *is_clear = malloc(cut->count);

@@ -23,7 +23,7 @@ struct scene {
     /* After scene_read, for each pixel of the cut. NaN: it is not wanted, not clear or has no data. */
     double *values[BANDS_MAX];
     bool has_bytes; /* the bands have 8 bits */
-    bool has_turn;
+    bool has_slot;
 };
 
 /* One that has failed has to be closed too. */

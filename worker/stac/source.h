@@ -2,10 +2,10 @@
 #ifndef WORKER_STAC_SOURCE_H
 #define WORKER_STAC_SOURCE_H
 
+#include "worker/raster/slots.h"
 #include "worker/settings/source_kind.h"
 #include "worker/stac/catalogue.h"
 #include "worker/stac/recipe.h"
-#include "worker/stac/slots.h"
 
 struct stac_source {
     const struct source_settings *settings;

@@ -8,8 +8,11 @@ check_PROGRAMS += %D%/main/test_confinement %D%/settings/test_settings
 %C%_settings_test_settings_CFLAGS = $(worker_cflags)
 %C%_settings_test_settings_LDADD = $(worker_libs) $(CHECK_LIBS)
 
-# worker/stac
+# worker/stac, and the slots that it shares with worker/raster
 if HAVE_GDAL
+check_PROGRAMS += %D%/raster/test_slots
+%C%_raster_test_slots_CFLAGS = $(worker_cflags)
+%C%_raster_test_slots_LDADD = $(worker_libs) $(CHECK_LIBS)
 check_PROGRAMS += %D%/stac/test_assets %D%/stac/test_cache %D%/stac/test_recipe
 %C%_stac_test_assets_SOURCES = %D%/stac/test_assets.c tests/unit/support/shared.c
 %C%_stac_test_assets_CFLAGS = $(worker_cflags)

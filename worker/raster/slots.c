@@ -1,5 +1,5 @@
 /* slots.c - a semaphore with a queue, see slots.h */
-#include "worker/stac/slots.h"
+#include "worker/raster/slots.h"
 
 #include <stdbool.h>
 

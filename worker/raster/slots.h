@@ -1,6 +1,6 @@
 /* slots.h - bounds how many threads do a costly thing at once. The others wait, and get their turns in order. */
-#ifndef WORKER_STAC_SLOTS_H
-#define WORKER_STAC_SLOTS_H
+#ifndef WORKER_RASTER_SLOTS_H
+#define WORKER_RASTER_SLOTS_H
 
 #include <pthread.h>
 #include <stdint.h>
