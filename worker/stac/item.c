@@ -34,7 +34,7 @@ enum {
     OLD_BASELINE,
     PRODUCT,
     OLD_PRODUCT,
-    STAC_VERSION,
+    PROCESSOR_VERSION,
     FLAG,
     OLD_FLAG,
     SENTINEL_PROCESSED,
@@ -58,7 +58,7 @@ static const char *const property_names[PROPERTY_COUNT] = {
     [OLD_BASELINE] = "sentinel:processing_baseline",
     [PRODUCT] = "s2:product_uri",
     [OLD_PRODUCT] = "sentinel:product_id",
-    [STAC_VERSION] = "processing:version",
+    [PROCESSOR_VERSION] = "processing:version",
     [FLAG] = "earthsearch:boa_offset_applied",
     [OLD_FLAG] = "sentinel:boa_offset_applied",
     [SENTINEL_PROCESSED] = "s2:generation_time",
@@ -138,7 +138,7 @@ static double read_baseline(const struct json_span *properties, const char *id)
     for (size_t i = 0; i < ARRAY_COUNT(candidates); i++)
         if (!isnan(candidates[i]))
             return candidates[i];
-    return baseline_in_text(span_word(properties[STAC_VERSION]).text);
+    return baseline_in_text(span_word(properties[PROCESSOR_VERSION]).text);
 }
 
 static void read_processing(const struct json_span *properties, struct item *scene)
