@@ -161,3 +161,18 @@ tests_fuzz_fuzz_stac_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_stac_LDADD = $(worker_libs)
 endif
 endif
+
+# The URLs and addresses that the worker may fetch from
+EXTRA_DIST += tests/fuzz/corpus-reach
+check_PROGRAMS += tests/fuzz/replay_reach
+tests_fuzz_replay_reach_SOURCES = tests/fuzz/fuzz_reach.c tests/fuzz/replay.c
+tests_fuzz_replay_reach_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-reach"'
+tests_fuzz_replay_reach_CFLAGS = $(worker_cflags)
+tests_fuzz_replay_reach_LDADD = $(worker_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_reach
+tests_fuzz_fuzz_reach_SOURCES = tests/fuzz/fuzz_reach.c
+tests_fuzz_fuzz_reach_CFLAGS = $(worker_cflags)
+tests_fuzz_fuzz_reach_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_reach_LDADD = $(worker_libs)
+endif

@@ -4,6 +4,16 @@ sanitized_tests += %D%/program.sh %D%/relay.sh
 plain_tests += %D%/tree.sh
 
 # The guard, and rasters
+sanitized_tests += %D%/guard.sh %D%/rasters.sh
+EXTRA_DIST += %D%/driven.py %D%/guard.py %D%/rasters.py
+if HAVE_GDAL
+EXTRA_PROGRAMS += %D%/driver
+check_DATA += %D%/driver$(EXEEXT)
+CLEANFILES += %D%/driver$(EXEEXT)
+%C%_driver_SOURCES = %D%/driver.c
+%C%_driver_CFLAGS = $(worker_cflags)
+%C%_driver_LDADD = $(worker_libs)
+endif
 
 # Catalogues
 sanitized_tests += %D%/satellites.sh %D%/searching.sh

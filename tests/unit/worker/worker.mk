@@ -1,4 +1,7 @@
 # worker/fetch, worker/gdal, worker/raster
+check_PROGRAMS += %D%/fetch/test_reach
+%C%_fetch_test_reach_CFLAGS = $(worker_cflags)
+%C%_fetch_test_reach_LDADD = $(worker_libs) $(CHECK_LIBS)
 
 # worker/main, worker/settings
 check_PROGRAMS += %D%/main/test_confinement %D%/settings/test_settings
