@@ -108,6 +108,12 @@ static int refuse_box(const struct geotiff *geotiff, struct problem *problem)
                        url_shown(geotiff->file.url).text);
 }
 
+static bool is_in_block(const struct blocks *blocks, struct pixel corner, struct pixel pixel)
+{
+    return (unsigned)pixel.column - (unsigned)corner.column < (unsigned)blocks->width &&
+           (unsigned)pixel.row - (unsigned)corner.row < (unsigned)blocks->height;
+}
+
 static int group_pixels(const struct geotiff *geotiff, struct blocks *blocks, const struct pixel *pixels, size_t count,
                         struct problem *problem)
 {
@@ -119,11 +125,16 @@ static int group_pixels(const struct geotiff *geotiff, struct blocks *blocks, co
         return problem_no_memory(problem);
     for (size_t block = 0; block < blocks->count; block++)
         blocks->first_pixels[block] = NONE;
-    for (size_t i = count; i--;) {
+    struct pixel corner = { -blocks->width, 0 };
+    for (size_t i = count, block = 0; i--;) {
         if (pixels[i].column < 0)
             continue;
-        size_t block = (size_t)(pixels[i].row / blocks->height - blocks->first.row) * blocks->across +
-                       (size_t)(pixels[i].column / blocks->width - blocks->first.column);
+        if (!is_in_block(blocks, corner, pixels[i])) { /* most lie in the one before, which saves the divisions */
+            struct pixel place = { pixels[i].column / blocks->width, pixels[i].row / blocks->height };
+            corner = (struct pixel){ place.column * blocks->width, place.row * blocks->height };
+            block = (size_t)(place.row - blocks->first.row) * blocks->across +
+                    (size_t)(place.column - blocks->first.column);
+        }
         blocks->needed_count += blocks->first_pixels[block] == NONE;
         blocks->next_pixels[i] = blocks->first_pixels[block];
         blocks->first_pixels[block] = (uint32_t)i;

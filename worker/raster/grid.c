@@ -193,7 +193,33 @@ static void locate_squares(const struct conversion *conversion, struct window pa
     }
 }
 
+static bool is_upright(const struct grid *grid)
+{
+    return !grid->to_map[2] && !grid->to_map[4];
+}
+
+/* Between upright grids of one system, a column depends only on the column, and a row on the row. */
+static void locate_upright(const struct conversion *conversion, struct window window, struct pixel *pixels)
+{
+    for (int column = 0; column < window.width; column++) {
+        double x = window.column + column + 0.5, y = 0;
+        conversion_apply(conversion, 1, &x, &y);
+        pixels[column].column = pixel_at(conversion->to, x, 0).column;
+    }
+    for (int row = window.height; row--;) { /* the first row, which holds the columns, comes last */
+        double x = 0, y = window.row + row + 0.5;
+        conversion_apply(conversion, 1, &x, &y);
+        int to_row = pixel_at(conversion->to, 0, y).row;
+        struct pixel *line = pixels + (size_t)row * (size_t)window.width;
+        for (int column = 0; column < window.width; column++)
+            line[column] = (struct pixel){ to_row < 0 ? -1 : pixels[column].column, to_row };
+    }
+}
+
 void conversion_locate(const struct conversion *conversion, struct window window, struct pixel *pixels)
 {
-    locate_squares(conversion, window, SIDE_MAX, pixels, (size_t)window.width);
+    if (!conversion->transformation && is_upright(conversion->from) && is_upright(conversion->to))
+        locate_upright(conversion, window, pixels);
+    else
+        locate_squares(conversion, window, SIDE_MAX, pixels, (size_t)window.width);
 }
