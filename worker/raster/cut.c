@@ -46,23 +46,31 @@ static int open_conversion(struct conversion *conversion, const struct grid *fro
     return dataset_explain(NULL, "the reference system of a file of the scene can't be converted", problem);
 }
 
-/* Converts a lattice over the extent, and replaces that by the one around the results. Returns how many there are. */
-static int convert_extent(const struct conversion *conversion, struct extent *extent)
+/* What becomes of a lattice over an extent. */
+struct image {
+    struct extent extent;
+    int count;     /* of the points that have a place */
+    bool has_seam; /* neighbours lie far apart, since a map of the world ends between them */
+};
+
+static struct image convert_extent(const struct conversion *conversion, struct extent extent)
 {
-    double x[LATTICE_POINTS], y[LATTICE_POINTS];
+    double x[LATTICE_POINTS], y[LATTICE_POINTS], longest_step = 0;
     for (int i = 0; i < LATTICE_POINTS; i++) {
-        x[i] = extent->left + (extent->right - extent->left) * (i % (STEPS + 1)) / STEPS;
-        y[i] = extent->top + (extent->bottom - extent->top) * (i / (STEPS + 1)) / STEPS;
+        x[i] = extent.left + (extent.right - extent.left) * (i % (STEPS + 1)) / STEPS;
+        y[i] = extent.top + (extent.bottom - extent.top) * (i / (STEPS + 1)) / STEPS;
     }
     conversion_apply(conversion, LATTICE_POINTS, x, y);
-    *extent = (struct extent){ INFINITY, INFINITY, -INFINITY, -INFINITY };
+    struct extent around = { INFINITY, INFINITY, -INFINITY, -INFINITY };
     int count = 0;
     for (int i = 0; i < LATTICE_POINTS; i++) {
-        *extent = (struct extent){ fmin(extent->left, x[i]), fmin(extent->top, y[i]), fmax(extent->right, x[i]),
-                                   fmax(extent->bottom, y[i]) };
+        around = (struct extent){ fmin(around.left, x[i]), fmin(around.top, y[i]), fmax(around.right, x[i]),
+                                  fmax(around.bottom, y[i]) };
         count += !isnan(x[i]);
+        if (i % (STEPS + 1))
+            longest_step = fmax(longest_step, fabs(x[i] - x[i - 1]));
     }
-    return count;
+    return (struct image){ around, count, longest_step > 1 && longest_step > (around.right - around.left) / 2 };
 }
 
 /* Degrees around the grid, with room to spare. `to_degrees` is changed so that its longitudes don't jump within it. */
@@ -71,10 +79,16 @@ static struct extent degrees_around(struct conversion *to_degrees)
     const struct grid *grid = to_degrees->from;
     double middle = grid->width / 2.0, y = grid->height / 2.0;
     conversion_apply(to_degrees, 1, &middle, &y);
-    to_degrees->middle = middle = isnan(middle) ? 0 : middle;
-    struct extent all = { middle - 180, -90, middle + 180, 90 }, extent = { 0, 0, grid->width, grid->height };
-    if (convert_extent(to_degrees, &extent) < LATTICE_POINTS)
+    if (isnan(middle))
+        middle = 0;
+    else if (!OSRIsGeographic(grid->system))
+        middle = round(middle); /* so that a map of the world ends where `all` does */
+    to_degrees->middle = middle;
+    struct extent all = { middle - 180, -90, middle + 180, 90 };
+    struct image image = convert_extent(to_degrees, (struct extent){ 0, 0, grid->width, grid->height });
+    if (image.count < LATTICE_POINTS)
         return all;
+    struct extent extent = image.extent;
     double across = (extent.right - extent.left) * 2 / STEPS, down = (extent.bottom - extent.top) * 2 / STEPS;
     bool is_wide = extent.right - extent.left > 180; /* or around a pole */
     return (struct extent){ is_wide ? all.left : extent.left - across, extent.top - down,
@@ -89,16 +103,23 @@ static void span(double low, double high, int length, int *first, int *count)
     *count = (int)fmin(fmax(ceil(high + margin), 0), length) - *first;
 }
 
-static struct window window_of(const struct conversion *from_degrees, struct extent extent)
+static struct window window_of(const struct conversion *from_degrees, struct extent degrees, bool takes_whole_rows)
 {
     const struct grid *grid = from_degrees->to;
-    int count = convert_extent(from_degrees, &extent);
-    struct window window = { 0, 0, count ? grid->width : 0, count ? grid->height : 0 };
-    if (count == LATTICE_POINTS) {
-        span(extent.left, extent.right, grid->width, &window.column, &window.width);
-        span(extent.top, extent.bottom, grid->height, &window.row, &window.height);
-    }
+    struct image image = convert_extent(from_degrees, degrees);
+    struct window window = { 0, 0, grid->width, image.count ? grid->height : 0 };
+    if (image.count < LATTICE_POINTS)
+        return window;
+    span(image.extent.top, image.extent.bottom, grid->height, &window.row, &window.height);
+    if (!image.has_seam && !takes_whole_rows)
+        span(image.extent.left, image.extent.right, grid->width, &window.column, &window.width);
     return window;
+}
+
+/* A regional grid may go on beyond the end of its map of the world, where no longitude is converted to. */
+static bool reaches_beyond_its_map(struct extent near, const struct conversion *from_degrees)
+{
+    return near.right - near.left < 360 && convert_extent(from_degrees, near).has_seam;
 }
 
 static void add_part(struct cut *cut, struct window part)
@@ -121,12 +142,13 @@ static void find_parts(struct cut *cut, const struct box *box, struct extent nea
                        const struct conversion *from_degrees)
 {
     double west = longitude_near(box->west, (near.left + near.right) / 2, 360);
+    bool takes_whole_rows = reaches_beyond_its_map(near, from_degrees);
     for (int turns = -1; turns <= 1; turns++) {
         double left = west + 360 * turns;
         struct extent shared = { MAX(left, near.left), MAX(box->south, near.top),
                                  MIN(left + box_width_degrees(box), near.right), MIN(box->north, near.bottom) };
         if (shared.left <= shared.right && shared.top <= shared.bottom)
-            add_part(cut, window_of(from_degrees, shared));
+            add_part(cut, window_of(from_degrees, shared, takes_whole_rows));
     }
 }
 

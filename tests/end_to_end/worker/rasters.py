@@ -160,6 +160,7 @@ class Values(Case):
                 (4326, (10, 0.001, 0, 50, 0, -0.001)),
                 (4326, (10, 0.001, 0, 50, 0, 0.001)),  # south up
                 (4326, (175, 0.1, 0, -10, 0, -0.1)),  # beyond 180°
+                (3857, (19990000, 1000, 0, 0, 0, -1000)),  # beyond the end of its map
                 (4269, (-100, 0.01, 0, 40, 0, -0.01))):
             bands = [self.raster(noise(), code, to_map) for _ in range(2)]
             box = bands[0].box
@@ -172,6 +173,11 @@ class Values(Case):
                              (3413, (-2010000, 40000, 0, 1900000, 0, -40000)),
                              (3857, (-20037508.34, 400750.1668, 0, 20000000, 0, -400000))):
             self.assert_right([self.raster(noise(), code, to_map)], boxes)
+
+    def test_maps_of_the_world_that_are_off_their_middle(self):
+        for west, side in ((-17367530, 115783.5), (-5e6, 74500)):
+            band = self.raster(noise(20, 300), 6933, (west, side, 0, 7e6, 0, -300000))
+            self.assert_right([band], [(99.6, 9.1, -50.8, 60.6), (20.2, 9.1, -120.3, 60.6)])
 
     def test_a_small_box_on_both_ends_of_a_large_grid(self):
         band = self.raster(numpy.ones((200, 7200), "uint8"), 4326, (-180, 0.05, 0, 5, 0, -0.05))
