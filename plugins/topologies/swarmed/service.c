@@ -132,17 +132,13 @@ int32_t service_update(struct swarm *swarm, json_object *listed, json_object *sp
 }
 
 /* Docker assumes the MTU of Ethernet, unless it is told another one. It subtracts what VXLAN and ESP take itself. */
-static int add_network_options(struct swarm *swarm, json_object *body)
+static int add_mtu(struct swarm *swarm, json_object *body)
 {
     int64_t mtu = json_get_int(swarm->request, "mtu", ETHERNET_MTU);
-    if (mtu >= ETHERNET_MTU && !is_encrypted(swarm))
+    if (mtu >= ETHERNET_MTU)
         return 0;
-    json_object *options = json_set_new_object(body, "Options");
-    int failed = is_encrypted(swarm) ? json_set_string(options, "encrypted", "") : 0;
-    if (mtu < ETHERNET_MTU)
-        failed |= json_set_string(options, "com.docker.network.driver.mtu",
-                                  swarm_keep(swarm, plugin_format(swarm->call, "%lld", (long long)mtu)));
-    return failed;
+    return json_set_string(json_ensure_object(body, "Options"), "com.docker.network.driver.mtu",
+                           swarm_keep(swarm, plugin_format(swarm->call, "%lld", (long long)mtu)));
 }
 
 static bool is_network_wanted(const struct swarm *swarm, const char *name)
@@ -154,13 +150,15 @@ static bool is_network_wanted(const struct swarm *swarm, const char *name)
     return !strcmp(name, services_network(swarm));
 }
 
-static int describe_network(struct swarm *swarm, const char *name, json_object *body)
+/* The models' network is not "Internal": Docker 20.10 would make it the worker's way out even so. */
+static int describe_network(const char *name, json_object *body)
 {
     if (!strcmp(name, MODEL_NETWORK))
-        return json_set_string(body, "Driver", "bridge") | json_set_string(body, "Scope", "swarm") |
-               json_set_bool(body, "Internal", true);
-    return json_set_string(body, "Driver", "overlay") | json_set_bool(body, "Attachable", true) |
-           add_network_options(swarm, body);
+        return json_set_string(body, "Driver", "bridge") | json_set_string(body, "Scope", "swarm");
+    int failed = json_set_string(body, "Driver", "overlay") | json_set_bool(body, "Attachable", true);
+    if (!strcmp(name, ENCRYPTED_NETWORK))
+        failed |= json_set_string(json_ensure_object(body, "Options"), "encrypted", "");
+    return failed;
 }
 
 /* A network is made once, and never changed. */
@@ -175,7 +173,7 @@ static int32_t ensure_network(struct swarm *swarm, const char *name)
     AUTO_JSON json_object *body = json_object_new_object();
     int failed = json_set_string(body, "Name", name) | json_set_bool(body, "CheckDuplicate", true);
     failed |= json_set_string(json_set_new_object(body, "Labels"), LABEL_DEPLOYMENT, swarm->deployment);
-    failed |= describe_network(swarm, name, body);
+    failed |= describe_network(name, body) | add_mtu(swarm, body);
     const struct memories_http_request make =
         swarm_post(swarm, swarm->manager, "/networks/create", failed ? NULL : body);
     code = swarm_send(swarm, &make, &response);
