@@ -11,7 +11,7 @@
 . "$(dirname "$0")/scripts/common.sh"
 # docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
 test_packages='check g++ python3 curl docker.io etcd-client iptables uidmap clang abigail-tools doxygen openssl xz-utils systemd-container
-    chromium chromium-driver chromium-headless-shell golang-go python3-yaml wrk postgresql redis-server gdal-bin python3-owslib
+    chromium chromium-driver chromium-headless-shell golang-go jq python3-yaml wrk postgresql redis-server gdal-bin python3-owslib
     python3-gdal python3-numpy'
 lint_packages='clang-format shellcheck flake8 mypy'
 

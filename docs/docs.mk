@@ -18,6 +18,7 @@ dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/g
 dist_server_doc_DATA += docs/server/models.md
 dist_server_doc_DATA += docs/server/satellites.md
 dist_server_doc_DATA += docs/server/worker.md
+dist_server_doc_DATA += docs/server/use-case.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
 providers_docdir = $(docdir)/providers

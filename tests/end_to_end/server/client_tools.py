@@ -1,7 +1,9 @@
 """What the tests with other people's clients share: a server behind its gateway with TLS, and running a client."""
 import json
 import os
+import re
 import subprocess
+import sys
 import tempfile
 
 import harness
@@ -38,6 +40,24 @@ def run(*command, variables=None, **options):
                             timeout=5 * harness.PATIENCE_S, **options)
     assert result.returncode == 0, f"{command} exited with {result.returncode}\n{result.stdout}\n{result.stderr}"
     return result
+
+
+def read_document(name):
+    with open(os.path.join(HERE, "../../../docs", name), encoding="utf-8") as file:
+        return file.read()
+
+
+def check_examples(case, document, directory, variables=None):
+    """Runs a document's examples in their order. Each has to print what stands below it, where … is any text."""
+    examples = re.findall(r"^```(sh|python)\n(.*?)^```\n```text\n(.*?)\n```$", document, re.M | re.S)
+    case.assertTrue(examples)
+    case.assertEqual([language for language, _, _ in examples], re.findall(r"^```(sh|python)$", document, re.M))
+    functions = "".join(re.findall(r"^\w+\(\) {.*}\n", document, re.M))
+    for language, code, output in examples:
+        command = ("sh", "-euc", functions + code) if language == "sh" else (sys.executable, "-c", code)
+        result = run(*command, variables=variables, cwd=directory)
+        case.assertEqual(result.stderr, "", code)
+        case.assertRegex(result.stdout, r"(?s)\A" + ".*".join(map(re.escape, output.split("…"))) + r"\n?\Z")
 
 
 def run_node(script, variables):

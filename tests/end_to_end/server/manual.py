@@ -1,18 +1,14 @@
-"""The examples of docs/server.md, in their order, print what stands below each; there, … stands for any text."""
+"""The examples of docs/server.md, in their order, print what stands below each."""
 import json
-import os
 import re
 import string
-import sys
 import tempfile
 import unittest
 import urllib.parse
 
-from client_tools import HERE, Gateway, run
+from client_tools import Gateway, check_examples, read_document
 
-with open(os.path.join(HERE, "../../../docs/server.md"), encoding="utf-8") as file:
-    MANUAL = file.read()
-EXAMPLES = re.findall(r"^```(sh|python)\n(.*?)^```\n```text\n(.*?)\n```$", MANUAL, re.M | re.S)
+MANUAL = read_document("server.md")
 
 
 class Manual(unittest.TestCase):
@@ -20,15 +16,7 @@ class Manual(unittest.TestCase):
         self.server = self.enterContext(Gateway())
 
     def test_examples(self):
-        self.assertEqual(len(EXAMPLES), len(re.findall(r"^```(sh|python)$", MANUAL, re.M)))
-        self.assertEqual({language for language, _, _ in EXAMPLES}, {"sh", "python"})
-        functions = "".join(re.findall(r"^\w+\(\) {.*}\n", MANUAL, re.M))
-        directory = self.enterContext(tempfile.TemporaryDirectory())
-        for language, code, output in EXAMPLES:
-            command = ("sh", "-euc", functions + code) if language == "sh" else (sys.executable, "-c", code)
-            result = run(*command, variables=self.server.variables(), cwd=directory)
-            self.assertEqual(result.stderr, "", code)
-            self.assertRegex(result.stdout, r"(?s)\A" + ".*".join(map(re.escape, output.split("…"))) + r"\n?\Z")
+        check_examples(self, MANUAL, self.enterContext(tempfile.TemporaryDirectory()), self.server.variables())
 
     def test_an_agents_settings_lead_to_the_tools_of_the_table(self):
         text = re.search(r"^```json\n(.*?)^```", MANUAL, re.M | re.S).group(1)

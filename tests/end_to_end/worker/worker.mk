@@ -28,7 +28,8 @@ EXTRA_DIST += %D%/endpoint.py
 
 # The page
 system_tests += %D%/place.sh
-EXTRA_DIST += %D%/fields.py %D%/place.py
+plain_tests += %D%/use_case.sh
+EXTRA_DIST += %D%/fields.py %D%/place.py %D%/use_case.py
 
 # Deployments
 sanitized_tests += %D%/deployed.sh
