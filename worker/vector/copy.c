@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -46,6 +45,8 @@ struct copying {
     struct buffer piece, shape;
     size_t stray_count; /* features with a position that is not on Earth */
     size_t first_stray;
+    size_t shapeless_count;
+    struct problem complaint; /* GDAL drops a geometry that it can't read, and goes on */
 };
 
 static const struct box no_box = { INFINITY, INFINITY, -INFINITY, -INFINITY };
@@ -124,6 +125,7 @@ static int add_feature(struct copying *copying, OGRFeatureH feature, struct prob
         copying->first_stray = copy->count;
     if (shape->failed)
         return problem_no_memory(problem);
+    copying->shapeless_count += !shape->length;
     struct box box = box_around(shape->data);
     widen(&copying->contents->box, &box);
     copy->entries[copy->count++] =
@@ -147,6 +149,8 @@ static int add_features(struct copying *copying, struct problem *problem)
             return problem->status;
         if (!feature)
             return write_piece(copying, problem);
+        if (CPLGetLastErrorType() >= CE_Failure && !copying->complaint.status)
+            dataset_explain(NULL, "the file has geometries that can't be read", &copying->complaint);
         if (add_feature(copying, feature, problem))
             return problem->status;
     }
@@ -155,6 +159,8 @@ static int add_features(struct copying *copying, struct problem *problem)
 
 static int check_strays(const struct copying *copying, struct problem *problem)
 {
+    if (copying->complaint.status && copying->shapeless_count * FEATURES_PER_STRAY_MIN > copying->copy->count)
+        return FAIL(problem, "%s", copying->complaint.message);
     if (copying->stray_count * FEATURES_PER_STRAY_MIN <= copying->copy->count)
         return 0;
     return FAIL(problem,

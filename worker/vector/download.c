@@ -17,7 +17,8 @@
 #include "server/base/failure.h"
 #include "worker/fetch/fetch.h"
 
-#define DOWNLOAD_BYTES_MAX ((size_t)256 << 20)
+#define DOWNLOAD_MIB_MAX 256
+#define DOWNLOAD_BYTES_MAX ((int64_t)DOWNLOAD_MIB_MAX << 20)
 #define DOWNLOAD_TIMEOUT_MS (10 * 60 * 1000)
 #define DOWNLOAD_SILENCE_MS 30000
 #define RETRY_MIN_S 1 /* it doubles with each failure */
@@ -63,6 +64,9 @@ static int fetch_file(const struct download *download, struct problem *problem)
         return problem_set(
             problem, 502, "source_failed", "the server of its file answers with status %d; %s", fetch.status,
             fetch.status / 100 == 3 ? "redirects are not followed, so give the final address as `url`" : "check `url`");
+    if (fetch.total_bytes > DOWNLOAD_BYTES_MAX)
+        return problem_set(problem, 502, "reply_too_large",
+                           "its file has more than %d MiB; download it, and give it as `path`", DOWNLOAD_MIB_MAX);
     AUTO_FD int fd = open(download->new_path.data, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0)
         return cannot_write(download, problem);

@@ -19,10 +19,10 @@
 #define ZONE_STEP_MINUTES 15
 
 static const char *const type_names[] = {
-    [FIELD_STRING] = "string", [FIELD_INTEGER] = "integer",     [FIELD_DOUBLE] = "number",
-    [FIELD_FLOAT] = "number",  [FIELD_BOOLEAN] = "boolean",     [FIELD_DATE] = "date",
-    [FIELD_TIME] = "time",     [FIELD_DATE_TIME] = "date-time", [FIELD_BINARY] = "binary",
-    [FIELD_ARRAY] = "array",   [FIELD_JSON] = "json",
+    [FIELD_STRING] = "string", [FIELD_INTEGER] = "integer", [FIELD_INTEGER64] = "integer64",
+    [FIELD_DOUBLE] = "number", [FIELD_FLOAT] = "number",    [FIELD_BOOLEAN] = "boolean",
+    [FIELD_DATE] = "date",     [FIELD_TIME] = "time",       [FIELD_DATE_TIME] = "date-time",
+    [FIELD_BINARY] = "binary", [FIELD_ARRAY] = "array",     [FIELD_JSON] = "json",
 };
 
 /* ---- Fields ---- */
@@ -32,8 +32,9 @@ static enum field_type type_of(OGRFieldDefnH definition)
     OGRFieldSubType subtype = OGR_Fld_GetSubType(definition);
     switch (OGR_Fld_GetType(definition)) {
     case OFTInteger:
-    case OFTInteger64:
         return subtype == OFSTBoolean ? FIELD_BOOLEAN : FIELD_INTEGER;
+    case OFTInteger64:
+        return FIELD_INTEGER64;
     case OFTReal:
         return subtype == OFSTFloat32 ? FIELD_FLOAT : FIELD_DOUBLE;
     case OFTDate:
@@ -208,6 +209,7 @@ static void add_value(struct buffer *buffer, enum field_type type, OGRFeatureH f
         add_text(buffer, OGR_F_GetFieldAsString(feature, index));
         break;
     case FIELD_INTEGER:
+    case FIELD_INTEGER64:
     case FIELD_BOOLEAN:
         add_integer(buffer, type == FIELD_BOOLEAN, OGR_F_GetFieldAsInteger64(feature, index));
         break;
@@ -266,7 +268,7 @@ static bool parse_scalar(enum field_type type, const char *text, struct buffer *
     double real;
     if (type == FIELD_BOOLEAN && json_reader_boolean(&reader, &truth))
         add_integer(line, true, truth);
-    else if (type == FIELD_INTEGER && json_reader_integer(&reader, &integer))
+    else if ((type == FIELD_INTEGER || type == FIELD_INTEGER64) && json_reader_integer(&reader, &integer))
         add_integer(line, false, integer);
     else if ((type == FIELD_DOUBLE || type == FIELD_FLOAT) && json_reader_double(&reader, &real) && isfinite(real))
         add_real(line, type, real);
@@ -282,6 +284,7 @@ int field_parse_value(const struct field *field, const char *text, struct buffer
         return problem_invalid(problem, NULL, "this field holds arrays; filter by one that holds single values");
     case FIELD_BOOLEAN:
     case FIELD_INTEGER:
+    case FIELD_INTEGER64:
     case FIELD_DOUBLE:
     case FIELD_FLOAT:
         if (!parse_scalar(field->type, text, line))

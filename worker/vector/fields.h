@@ -15,6 +15,7 @@
 enum field_type {
     FIELD_STRING,
     FIELD_INTEGER,
+    FIELD_INTEGER64,
     FIELD_DOUBLE,
     FIELD_FLOAT,
     FIELD_BOOLEAN,
