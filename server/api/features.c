@@ -8,8 +8,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-
 #define CONFORMANCE "http://www.opengis.net/spec/ogcapi-features-1/1.0/conf/"
 #define JSON_MEDIA_TYPE "application/json"
 #define GEOJSON_MEDIA_TYPE "application/geo+json"
@@ -17,8 +15,6 @@
 #define COLLECTIONS_PATH "/ogc/collections"
 #define ITEMS_PATH "/items"
 #define SCHEMA_PATH "/schema"
-
-static const struct collection *const collections[] = { &memories_collection };
 
 /* ---- Parts of answers ---- */
 
@@ -78,7 +74,7 @@ static int add_collection(struct request *request, const struct collection *coll
 {
     struct buffer *answer = &request->answer;
     struct summary extent;
-    int status = collection->find_extent(request, &extent);
+    int status = collection->find_extent(request, collection, &extent);
     if (status)
         return status;
     buffer_printf(answer, "{\"id\":\"%s\",\"itemType\":\"feature\",\"title\":", collection->id);
@@ -133,13 +129,20 @@ static int answer_conformance(struct request *request)
     return check_parameters(request);
 }
 
+/* The notes are listed also while the worker is away. */
 static int answer_collections(struct request *request)
 {
-    int status = check_parameters(request);
+    const struct collection *sources = NULL;
+    size_t count;
+    if (check_parameters(request))
+        return request->problem.status;
+    if (sources_collections(request, &sources, &count))
+        request->problem = (struct problem){ 0 };
     buffer_add(&request->answer, "{\"collections\":[");
-    for (size_t i = 0; !status && i < ARRAY_COUNT(collections); i++) {
-        buffer_add(&request->answer, i ? "," : "");
-        status = add_collection(request, collections[i]);
+    int status = add_collection(request, &memories_collection);
+    for (size_t i = 0; !status && i < count; i++) {
+        buffer_add(&request->answer, ",");
+        status = add_collection(request, &sources[i]);
     }
     buffer_add(&request->answer, "],");
     begin_links(request);
@@ -153,7 +156,7 @@ static int answer_schema(struct request *request, const struct collection *colle
     request->content_type = SCHEMA_MEDIA_TYPE;
     buffer_add(&request->answer, "{\"$schema\":\"http://json-schema.org/draft-07/schema#\",\"type\":\"object\","
                                  "\"properties\":{\"properties\":{\"type\":\"object\",\"properties\":{");
-    int status = collection->add_fields(request);
+    int status = collection->add_fields(request, collection);
     buffer_add(&request->answer, "}}}}\n");
     return status;
 }
@@ -164,7 +167,7 @@ static int answer_items(struct request *request, const struct collection *collec
     struct feature_page page = { .matched = -1 };
     request->content_type = GEOJSON_MEDIA_TYPE;
     buffer_add(answer, "{\"type\":\"FeatureCollection\",\"features\":[");
-    if (check_format(request) || collection->add_page(request, &page))
+    if (check_format(request) || collection->add_page(request, collection, &page))
         return request->problem.status;
     buffer_printf(answer, "],\"numberReturned\":%zu,", page.returned);
     if (page.matched >= 0)
@@ -183,7 +186,7 @@ static int answer_item(struct request *request, const struct collection *collect
 {
     request->content_type = GEOJSON_MEDIA_TYPE;
     buffer_add(&request->answer, "{");
-    int status = collection->add_feature(request, id);
+    int status = collection->add_feature(request, collection, id);
     buffer_add(&request->answer, ",");
     begin_links(request);
     add_link(request, "collection", JSON_MEDIA_TYPE, collection, "");
@@ -191,21 +194,33 @@ static int answer_item(struct request *request, const struct collection *collect
     return status;
 }
 
-static const struct collection *find_collection(const char *id, size_t length)
+static bool has_id(const struct collection *collection, const char *id, size_t length)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(collections); i++)
-        if (strlen(collections[i]->id) == length && !memcmp(collections[i]->id, id, length))
-            return collections[i];
+    return strlen(collection->id) == length && !memcmp(collection->id, id, length);
+}
+
+/* NULL with the request's problem. */
+static const struct collection *find_collection(struct request *request, const char *id, size_t length)
+{
+    const struct collection *sources;
+    size_t count;
+    if (has_id(&memories_collection, id, length))
+        return &memories_collection;
+    if (sources_collections(request, &sources, &count))
+        return NULL;
+    for (size_t i = 0; i < count; i++)
+        if (has_id(&sources[i], id, length))
+            return &sources[i];
+    problem_set(&request->problem, 404, "not_found", "there is no such collection; " COLLECTIONS_PATH " lists them");
     return NULL;
 }
 
 static int answer_below_collections(struct request *request)
 {
-    const char *path = strchrnul(request->argument, '/');
-    const struct collection *collection = find_collection(request->argument, (size_t)(path - request->argument));
+    const char *name = request->argument, *path = strchrnul(name, '/');
+    const struct collection *collection = find_collection(request, name, (size_t)(path - name));
     if (!collection)
-        return problem_set(&request->problem, 404, "not_found",
-                           "there is no such collection; " COLLECTIONS_PATH " lists them");
+        return request->problem.status;
     /* Links escape the slashes in the argument, which is right only for a feature's id. */
     request->argument = strncmp(path, ITEMS_PATH "/", strlen(ITEMS_PATH "/")) ? NULL : path + strlen(ITEMS_PATH "/");
     if (!strcmp(path, ITEMS_PATH))

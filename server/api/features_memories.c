@@ -33,7 +33,7 @@ static int open_table(struct request *request, struct table *table)
                            &table->tag_name_count, &request->problem);
 }
 
-static int find_extent(struct request *request, struct summary *extent)
+static int find_extent(struct request *request, const struct collection *collection, struct summary *extent)
 {
     const struct api *api = request->context;
     if (api_catch_up(request))
@@ -41,11 +41,11 @@ static int find_extent(struct request *request, struct summary *extent)
     return store_summarize(api->store, &(struct filter){ .space = request->space }, true, extent, &request->problem);
 }
 
-static int add_fields(struct request *request)
+static int add_fields(struct request *request, const struct collection *collection)
 {
     struct table table;
     struct summary extent;
-    if (open_table(request, &table) || find_extent(request, &extent))
+    if (open_table(request, &table) || find_extent(request, collection, &extent))
         return request->problem.status;
     feature_write_flat_schema(&request->answer, table.tag_names, table.tag_name_count, !extent.has_spans);
     return 0;
@@ -84,7 +84,7 @@ static int count_matches(struct table *table, const struct listing *listing, str
     return status;
 }
 
-static int add_page(struct request *request, struct feature_page *page)
+static int add_page(struct request *request, const struct collection *collection, struct feature_page *page)
 {
     static const char *const others[] = { "limit", "after", "f", NULL };
     struct listing listing = { .after = request_parameter(request, "after") };
@@ -100,7 +100,7 @@ static int add_page(struct request *request, struct feature_page *page)
     return count_matches(&table, &listing, page);
 }
 
-static int add_feature(struct request *request, const char *id)
+static int add_feature(struct request *request, const struct collection *collection, const char *id)
 {
     struct table table;
     int status = open_table(request, &table);

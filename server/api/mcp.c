@@ -173,19 +173,26 @@ static void ping(struct call *call)
     end_result(call);
 }
 
+static bool exists(const struct call *call, const struct tool *tool)
+{
+    const struct api *api = call->request->context;
+    return tool->name && (api->relay || !tool->needs_worker);
+}
+
 static void list_tools(struct call *call)
 {
     struct buffer *answer = begin_result(call);
     buffer_add(answer, call->era == MODERN ? CACHING ",\"tools\":[" : "\"tools\":[");
     size_t count = 0;
     for (const struct tool *tool = tools; tool->name; tool++)
-        if (call->request->right >= tool->right)
+        if (exists(call, tool) && call->request->right >= tool->right)
             buffer_printf(answer, "%s%s", count++ ? "," : "", tool->description);
     buffer_add(answer, "]");
     end_result(call);
 }
 
-static int run_tool(const struct tool *tool, struct request *request, struct json_span arguments, struct buffer *result)
+static int run_tool(const struct tool *tool, struct request *request, struct json_span arguments, struct buffer *result,
+                    struct buffer *png)
 {
     if (request->right < tool->right)
         return problem_set(&request->problem, 403, "insufficient_right",
@@ -197,8 +204,21 @@ static int run_tool(const struct tool *tool, struct request *request, struct jso
                            rate);
     if (tool->right == RIGHT_WRITE)
         request_add_header(request, WROTE_HEADER, "1");
-    int status = tool->call(request, arguments, result);
+    int status = tool->call(request, arguments, result, png);
     return !status && result->failed ? problem_no_memory(&request->problem) : status;
+}
+
+static void add_picture(struct buffer *answer, const struct buffer *png)
+{
+    size_t digit_count = BASE64_ENCODE_RAW_LENGTH(png->length);
+    AUTO_FREE char *digits = malloc(digit_count);
+    answer->failed |= !digits || png->failed;
+    if (!digits)
+        return;
+    base64_encode_raw(digits, png->length, (const uint8_t *)png->data);
+    buffer_add(answer, ",{\"type\":\"image\",\"mimeType\":\"image/png\",\"data\":\"");
+    buffer_add_bytes(answer, digits, digit_count);
+    buffer_add(answer, "\"}");
 }
 
 /* A tool's failure is a result, not an error of the protocol: only so does the model see it. */
@@ -206,7 +226,8 @@ static void answer_with_tool(struct call *call, const struct tool *tool, struct 
 {
     const struct problem *problem = &call->request->problem;
     AUTO_BUFFER struct buffer text = { 0 };
-    bool has_failed = run_tool(tool, call->request, arguments, &text);
+    AUTO_BUFFER struct buffer png = { 0 };
+    bool has_failed = run_tool(tool, call->request, arguments, &text, &png);
     if (has_failed) {
         buffer_clear(&text);
         buffer_printf(&text, "%s%s%s", problem->where, *problem->where ? ": " : "", problem->message);
@@ -215,7 +236,10 @@ static void answer_with_tool(struct call *call, const struct tool *tool, struct 
     answer->failed |= text.failed;
     buffer_add(answer, "\"content\":[{\"type\":\"text\",\"text\":");
     buffer_add_string(answer, text.data);
-    buffer_add(answer, has_failed ? "}],\"isError\":true" : "}],\"isError\":false,\"structuredContent\":");
+    buffer_add(answer, "}");
+    if (png.length)
+        add_picture(answer, &png);
+    buffer_add(answer, has_failed ? "],\"isError\":true" : "],\"isError\":false,\"structuredContent\":");
     if (!has_failed)
         buffer_add_bytes(answer, text.data, text.length);
     end_result(call);
@@ -231,7 +255,7 @@ static void call_tool(struct call *call)
     if (!arguments.length || kind_of(arguments) == JSON_KIND_NULL)
         arguments = (struct json_span){ "{}", strlen("{}") };
 
-    if (!tool->name)
+    if (!exists(call, tool))
         refuse(call, 200, INVALID_PARAMS, "there is no tool \"%.60s\"; tools/list names them", name ? name : "");
     else if (kind_of(arguments) != JSON_KIND_OBJECT)
         refuse(call, 200, INVALID_PARAMS, "the arguments must be an object, not %s",

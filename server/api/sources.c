@@ -1,8 +1,5 @@
 /* sources.c - /v1/sources: maps and satellite data, which the worker has */
-#include "server/api/api.h"
-
-/* Longer than the worker allows itself, so that the client learns its reason. */
-#define SOURCE_PATIENCE_MS 45000
+#include "server/api/worker_sources.h"
 
 static int pass_on(struct request *request)
 {

@@ -1,8 +1,9 @@
-/* tools.c - remember, recall and forget, see tools.h */
+/* tools.c - the table of tools, and those for notes: remember, recall and forget, see tools.h */
 #include "server/api/tools.h"
 
 #include <inttypes.h>
 
+#include "server/api/look.h"
 #include "server/base/embedded.h"
 #include "server/notes/members.h"
 
@@ -11,6 +12,7 @@
 EMBED_FILE(remember_description, "server/api/tools/remember.json");
 EMBED_FILE(recall_description, "server/api/tools/recall.json");
 EMBED_FILE(forget_description, "server/api/tools/forget.json");
+EMBED_FILE(look_description, "server/api/tools/look.json");
 
 const char tool_instructions[] =
     "A lasting memory of short notes, each with an optional place, time and tags. Recall before you answer about the "
@@ -32,7 +34,7 @@ static int commit(struct request *request, struct change *change, const char *ex
     return 0;
 }
 
-static int remember(struct request *request, struct json_span arguments, struct buffer *result)
+static int remember(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
     struct change change = { .expected = EXPECT_ANYTHING };
     if (note_parse(arguments.bytes, arguments.length, &request->arena, &change.note, &request->problem) ||
@@ -50,7 +52,7 @@ static int add_hit(const struct hit *hit, void *context, struct problem *problem
     return hits->failed ? problem_no_memory(problem) : 0;
 }
 
-static int recall(struct request *request, struct json_span arguments, struct buffer *result)
+static int recall(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
     const struct api *api = request->context;
     struct query query;
@@ -81,7 +83,7 @@ static int read_only_id(struct json_span arguments, struct arena *arena, const c
     return *id ? 0 : problem_invalid(problem, "id", "the id of a memory is required; recall finds it");
 }
 
-static int forget(struct request *request, struct json_span arguments, struct buffer *result)
+static int forget(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
     struct change change = { .is_deletion = true, .expected = EXPECT_ANYTHING };
     int status = read_only_id(arguments, &request->arena, &change.note.id, &request->problem);
@@ -95,8 +97,9 @@ static int forget(struct request *request, struct json_span arguments, struct bu
 }
 
 const struct tool tools[] = {
-    { "remember", RIGHT_WRITE, remember_description, remember },
-    { "recall", RIGHT_READ, recall_description, recall },
-    { "forget", RIGHT_WRITE, forget_description, forget },
+    { "remember", RIGHT_WRITE, remember_description, remember, .needs_worker = false },
+    { "recall", RIGHT_READ, recall_description, recall, .needs_worker = false },
+    { "forget", RIGHT_WRITE, forget_description, forget, .needs_worker = false },
+    { "look", RIGHT_READ, look_description, look_call, .needs_worker = true },
     { 0 },
 };

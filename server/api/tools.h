@@ -9,8 +9,9 @@ struct tool {
     enum right right;
     const char *description; /* a Tool of the protocol, as JSON: tools/NAME.json */
     /* `arguments` is a JSON object. Adds the object that the description's outputSchema promises to `result`, or
-     * returns the status of the request's problem, which the model gets to read. */
-    int (*call)(struct request *request, struct json_span arguments, struct buffer *result);
+     * returns the status of the request's problem, which the model gets to read. It may add a picture to `png`. */
+    int (*call)(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png);
+    bool needs_worker; /* a server without one does not have it */
 };
 
 /* It ends with a tool whose name is NULL. */

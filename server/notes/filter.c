@@ -54,7 +54,7 @@ int box_parse(const char *text, struct box *box, struct problem *problem)
     return not_a_box(problem);
 }
 
-static int read_box(struct json_reader *reader, struct arena *arena, struct box *box, struct problem *problem)
+int box_read(struct json_reader *reader, struct arena *arena, struct box *box, struct problem *problem)
 {
     if (json_reader_peek(reader) == JSON_KIND_STRING) {
         const char *text;
@@ -101,7 +101,7 @@ static int read_condition(size_t member, struct json_reader *reader, struct aren
     if (member == BBOX) {
         struct box *box = arena_take(arena, 1, sizeof *box);
         filter->box = box;
-        return box ? read_box(reader, arena, box, problem) : problem_no_memory(problem);
+        return box ? box_read(reader, arena, box, problem) : problem_no_memory(problem);
     }
     if (member == DATETIME) {
         struct period *period = arena_take(arena, 1, sizeof *period);

@@ -1,0 +1,125 @@
+/* look.c - the tool `look`: chooses the sources, and asks them side by side, see look.h */
+#include "server/api/look.h"
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <string.h>
+
+#include "server/api/look_finding.h"
+#include "server/base/clock.h"
+#include "server/base/json_members.h"
+
+#define RESULT_BYTES ((size_t)48 << 10) /* of features and values: all of it goes into a model's context */
+#define HELPER_THREADS_MAX 3
+
+struct survey {
+    struct look look;
+    struct finding *findings;
+    size_t count;
+    atomic_size_t next; /* that no thread has taken */
+};
+
+static void clear_survey(struct survey *survey)
+{
+    for (size_t i = 0; i < survey->count; i++)
+        finding_clear(&survey->findings[i]);
+}
+
+static void add_measure_names(struct buffer *text, const struct worker_source *source, struct arena *arena)
+{
+    struct json_reader reader = json_member_reader(&(struct json_member){ .value = source->measures });
+    const char *separator = " (measures: ";
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
+        return;
+    for (struct json_span entry; json_reader_item(&reader) && json_reader_skip(&reader, &entry); separator = ", ") {
+        struct json_member members[] = { { .name = "name" }, { 0 } };
+        json_members_take(entry, members, NULL, &(struct problem){ 0 });
+        const char *name = json_member_text(&members[0], arena);
+        buffer_printf(text, "%s%s", separator, name ? name : "");
+    }
+    buffer_add(text, *separator == ',' ? ")" : "");
+}
+
+static int refuse_choice(struct request *request, const struct worker_source *sources, size_t count)
+{
+    AUTO_BUFFER struct buffer names = { 0 };
+    if (!count)
+        return problem_set(&request->problem, 404, "not_found", "this server has no maps and no satellite data");
+    for (size_t i = 0; i < count; i++) {
+        buffer_printf(&names, "%s%s", i ? ", " : "", sources[i].name);
+        add_measure_names(&names, &sources[i], &request->arena);
+    }
+    if (names.failed)
+        return problem_no_memory(&request->problem);
+    return problem_set(&request->problem, 404, "not_found", "there is no such source or measure; the sources are %s",
+                       names.data);
+}
+
+static int choose_sources(struct request *request, struct survey *survey)
+{
+    const char *wanted = survey->look.arguments.source;
+    struct worker_source *sources;
+    size_t count;
+    if (worker_sources_list(request, &sources, &count))
+        return request->problem.status;
+    if (!(survey->findings = arena_take(&request->arena, count + 1, sizeof *survey->findings)))
+        return problem_no_memory(&request->problem);
+    for (size_t i = 0; i < count; i++) {
+        struct finding *finding = &survey->findings[survey->count];
+        if (wanted && strcmp(wanted, sources[i].name))
+            continue;
+        if (finding_init(finding, &survey->look, &sources[i]))
+            survey->count++;
+        else
+            finding_clear(finding);
+    }
+    return survey->count ? 0 : refuse_choice(request, sources, count);
+}
+
+static void *gather(void *context)
+{
+    struct survey *survey = context;
+    for (size_t i; (i = survey->next++) < survey->count;)
+        finding_gather(&survey->findings[i], &survey->look);
+    return NULL;
+}
+
+/* What no further thread can be had for, this one does. */
+static void gather_all(struct survey *survey)
+{
+    pthread_t threads[HELPER_THREADS_MAX];
+    size_t started = 0;
+    while (started < HELPER_THREADS_MAX && started + 1 < survey->count &&
+           !pthread_create(&threads[started], NULL, gather, survey))
+        started++;
+    gather(survey);
+    while (started)
+        pthread_join(threads[--started], NULL);
+}
+
+int look_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
+{
+    __attribute__((cleanup(clear_survey))) struct survey survey = {
+        .look = { .request = request, .deadline_ms = monotonic_ms() + SOURCE_PATIENCE_MS },
+    };
+    struct look *look = &survey.look;
+    if (look_arguments_parse(arguments, &request->arena, &look->arguments, &request->problem) ||
+        choose_sources(request, &survey))
+        return request->problem.status;
+    look->share_bytes = RESULT_BYTES / survey.count;
+    gather_all(&survey);
+
+    const struct box *box = &look->arguments.box;
+    buffer_printf(result, "{\"bbox\":[%.15g,%.15g,%.15g,%.15g],\"sources\":[", box->west, box->south, box->east,
+                  box->north);
+    for (size_t i = 0; i < survey.count; i++) {
+        struct finding *finding = &survey.findings[i];
+        bool has_only_picture = look->arguments.measure && !finding->measure;
+        if (!png->length && (look->arguments.wants_picture || has_only_picture))
+            finding_draw(finding, look, png);
+        buffer_add(result, i ? "," : "");
+        finding_write(result, finding);
+    }
+    buffer_add(result, "]}");
+    return 0;
+}

@@ -1,0 +1,135 @@
+/* look_arguments.c - the arguments of the tool `look`, see look_arguments.h */
+#include "server/api/look_arguments.h"
+
+#include <math.h>
+
+#include "server/notes/geometry.h"
+#include "server/notes/members.h"
+
+/* As in tools/look.json */
+#define LOOK_LIMIT_DEFAULT 10
+#define LOOK_LIMIT_MAX 50
+#define RADIUS_MAX_M 100000
+#define METRES_PER_DEGREE 111195.0
+
+enum { POINT, BBOX, RADIUS, DATETIME, SOURCE, MEASURE, PICTURE, LIMIT, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "point",  "bbox",    "radius_m", "datetime",
+                                                        "source", "measure", "picture",  "limit" };
+
+struct reading {
+    struct json_reader reader;
+    struct arena *arena;
+    struct look_arguments *arguments;
+    int place_count;
+    double radius_m;
+};
+
+struct box look_widen(struct box box, double by_m)
+{
+    double by_degrees = by_m / METRES_PER_DEGREE;
+    double sideways = by_degrees / cos((box.south + box.north) / 2 * M_PI / 180);
+    double width = box.east - box.west + (box.west > box.east ? 360 : 0);
+    bool is_around = width + 2 * sideways >= 360;
+    return (struct box){
+        .west = is_around ? -180 : remainder(box.west - sideways, 360),
+        .south = fmax(box.south - by_degrees, -90),
+        .east = is_around ? 180 : remainder(box.east + sideways, 360),
+        .north = fmin(box.north + by_degrees, 90),
+    };
+}
+
+static int read_point(struct json_reader *reader, struct box *box, struct problem *problem)
+{
+    double x, y;
+    if (!json_reader_enter(reader, JSON_KIND_ARRAY) || !json_reader_item(reader) || !json_reader_double(reader, &x) ||
+        !json_reader_item(reader) || !json_reader_double(reader, &y) || json_reader_item(reader) ||
+        !geometry_fit_degrees(&x, 180) || !geometry_fit_degrees(&y, 90))
+        return problem_invalid(problem, NULL, "a point is [longitude, latitude] in degrees, such as [15.1, 48.66]");
+    *box = (struct box){ x, y, x, y };
+    return 0;
+}
+
+/* An empty text is how models leave an argument out. */
+static int read_text(struct reading *reading, const char **text, struct problem *problem)
+{
+    if (member_read_text(&reading->reader, reading->arena, text, problem))
+        return problem->status;
+    if (!**text)
+        *text = NULL;
+    return 0;
+}
+
+static int read_datetime(struct reading *reading, const char **text, struct problem *problem)
+{
+    if (read_text(reading, text, problem))
+        return problem->status;
+    return *text ? period_parse(*text, &(struct period){ 0 }, problem) : 0;
+}
+
+static int read_limit(struct json_reader *reader, int *limit, struct problem *problem)
+{
+    double value;
+    if (!json_reader_double(reader, &value) || value < 1 || value != floor(value))
+        return problem_invalid(problem, NULL, "a whole number from 1 to %d is expected", LOOK_LIMIT_MAX);
+    *limit = (int)fmin(value, LOOK_LIMIT_MAX);
+    return 0;
+}
+
+static int read_radius(struct json_reader *reader, double *radius_m, struct problem *problem)
+{
+    if (!json_reader_double(reader, radius_m) || *radius_m < 0 || *radius_m > RADIUS_MAX_M)
+        return problem_invalid(problem, NULL, "metres from 0 to %d are expected; for more, give a bbox", RADIUS_MAX_M);
+    return 0;
+}
+
+static int read_member(struct reading *reading, size_t member, struct problem *problem)
+{
+    struct json_reader *reader = &reading->reader;
+    struct look_arguments *arguments = reading->arguments;
+    if (member == MEMBER_COUNT)
+        return problem_invalid(problem, NULL,
+                               "look has no such argument; it has point, bbox, radius_m, datetime, source, measure, "
+                               "picture and limit");
+    if (json_reader_null(reader))
+        return 0;
+    reading->place_count += member == POINT || member == BBOX;
+    switch (member) {
+    case POINT:
+        return read_point(reader, &arguments->box, problem);
+    case BBOX:
+        return box_read(reader, reading->arena, &arguments->box, problem);
+    case RADIUS:
+        return read_radius(reader, &reading->radius_m, problem);
+    case DATETIME:
+        return read_datetime(reading, &arguments->datetime, problem);
+    case SOURCE:
+        return read_text(reading, &arguments->source, problem);
+    case MEASURE:
+        return read_text(reading, &arguments->measure, problem);
+    case PICTURE:
+        return json_reader_boolean(reader, &arguments->wants_picture) ? 0
+                                                                      : member_mismatch(reader, "a boolean", problem);
+    default:
+        return read_limit(reader, &arguments->limit, problem);
+    }
+}
+
+int look_arguments_parse(struct json_span object, struct arena *arena, struct look_arguments *arguments,
+                         struct problem *problem)
+{
+    struct reading reading = { json_reader_of(object.bytes, object.length), arena, .arguments = arguments };
+    uint32_t seen = 0;
+    size_t member;
+    *arguments = (struct look_arguments){ .limit = LOOK_LIMIT_DEFAULT };
+    json_reader_enter(&reading.reader, JSON_KIND_OBJECT);
+    for (struct json_span name; json_reader_member(&reading.reader, &name);)
+        if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) ||
+            read_member(&reading, member, problem))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    if (reading.place_count != 1)
+        return problem_invalid(problem, NULL,
+                               "give either a point, [longitude, latitude], or a bbox, [west, south, east, north]");
+    if (reading.radius_m > 0)
+        arguments->box = look_widen(arguments->box, reading.radius_m);
+    return 0;
+}

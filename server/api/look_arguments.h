@@ -1,0 +1,22 @@
+/* look_arguments.h - the arguments of the tool `look`, as tools/look.json describes them */
+#ifndef SERVER_API_LOOK_ARGUMENTS_H
+#define SERVER_API_LOOK_ARGUMENTS_H
+
+#include "server/notes/filter.h"
+
+/* Texts that are not given are NULL. */
+struct look_arguments {
+    struct box box;
+    const char *datetime, *source, *measure;
+    bool wants_picture;
+    int limit;
+};
+
+/* The texts lie in the arena. */
+int look_arguments_parse(struct json_span object, struct arena *arena, struct look_arguments *arguments,
+                         struct problem *problem);
+
+/* The box that reaches so far beyond this one on each side. */
+struct box look_widen(struct box box, double by_m);
+
+#endif

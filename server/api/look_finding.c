@@ -1,0 +1,262 @@
+/* look_finding.c - what one source says to the tool `look`, see look_finding.h */
+#include "server/api/look_finding.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/utf8.h"
+#include "server/base/clock.h"
+#include "server/base/json_members.h"
+
+#define PROPERTY_BYTES_MAX 400
+#define PICTURE_MARGIN_M 500 /* around a place that is smaller than that */
+#define PICTURE_SIZE "256"
+#define PARAMETERS_MAX 8
+#define BOX_BYTES 128
+
+/* ---- Questions ---- */
+
+struct query_parameters {
+    struct parameter items[PARAMETERS_MAX];
+    size_t count;
+    char box[BOX_BYTES], limit[16];
+};
+
+static void put(struct query_parameters *parameters, const char *name, const char *value)
+{
+    if (value)
+        parameters->items[parameters->count++] = (struct parameter){ name, value };
+}
+
+static void put_box(struct query_parameters *parameters, struct box box)
+{
+    snprintf(parameters->box, sizeof parameters->box, "%.15g,%.15g,%.15g,%.15g", box.west, box.south, box.east,
+             box.north);
+    put(parameters, "bbox", parameters->box);
+}
+
+static int ask(struct finding *finding, const struct look *look, const char *route,
+               const struct query_parameters *parameters, struct buffer *answer)
+{
+    const struct source_question question = {
+        .source = finding->source->name,
+        .route = route,
+        .parameters = parameters->items,
+        .parameter_count = parameters->count,
+        .timeout_ms = look->deadline_ms - monotonic_ms(),
+    };
+    if (question.timeout_ms <= 0)
+        return problem_set(&finding->problem, 504, "timeout", "no time was left for it; ask for this source alone");
+    return worker_sources_ask(look->request, &question, answer, &finding->problem);
+}
+
+/* ---- Features ---- */
+
+/* A long value becomes a string with its beginning. */
+static void add_value(struct finding *finding, struct json_span value)
+{
+    if (value.length <= PROPERTY_BYTES_MAX) {
+        buffer_add_bytes(&finding->members, value.bytes, value.length);
+        return;
+    }
+    AUTO_ARENA struct arena arena = { 0 };
+    AUTO_BUFFER struct buffer cut = { 0 };
+    const char *text = json_member_text(&(struct json_member){ .value = value }, &arena);
+    if (text)
+        value = (struct json_span){ text, strlen(text) };
+    bool is_cut = value.length > PROPERTY_BYTES_MAX;
+    buffer_add_bytes(&cut, value.bytes, is_cut ? utf8_uncut_bytes(value.bytes, PROPERTY_BYTES_MAX) : value.length);
+    buffer_add(&cut, is_cut ? "…" : "");
+    finding->members.failed |= cut.failed;
+    buffer_add_string(&finding->members, cut.data);
+}
+
+/* Its id, and as many of the properties that have a value as fit. */
+static int add_feature(struct finding *finding, const struct look *look, struct json_span feature)
+{
+    enum { ID, PROPERTIES };
+    struct json_member members[] = { [ID] = { .name = "id" }, [PROPERTIES] = { .name = "properties" }, { 0 } };
+    struct buffer *text = &finding->members;
+    if (json_members_take(feature, members, NULL, &finding->problem))
+        return worker_sources_misread(&finding->problem);
+    buffer_add(text, "{");
+    json_members_add(text, &members[ID]);
+    buffer_add(text, "\"properties\":{");
+    struct json_reader reader = json_member_reader(&members[PROPERTIES]);
+    struct json_span name, value;
+    bool is_object = json_reader_enter(&reader, JSON_KIND_OBJECT), is_cut = false;
+    while (is_object && json_reader_member(&reader, &name)) {
+        if (json_reader_null(&reader) || !json_reader_skip(&reader, &value))
+            continue;
+        if ((is_cut = text->length + name.length > look->share_bytes))
+            break;
+        buffer_printf(text, "\"%.*s\":", (int)name.length, name.bytes);
+        add_value(finding, value);
+        buffer_add(text, ",");
+    }
+    json_members_end(text);
+    buffer_add(text, is_cut ? ",\"incomplete\":true}" : "}");
+    return 0;
+}
+
+/* ---- Values ---- */
+
+static void note_if_clearer(struct finding *finding, struct json_span value, double *best)
+{
+    enum { VALID, EVIDENCE };
+    struct json_member members[] = { [VALID] = { .name = "valid" }, [EVIDENCE] = { .name = "evidence" }, { 0 } };
+    struct json_member evidence[] = { { .name = "item" }, { 0 } };
+    struct problem unused;
+    if (json_members_take(value, members, NULL, &unused) ||
+        json_members_take(members[EVIDENCE].value, evidence, NULL, &unused))
+        return;
+    struct json_reader reader = json_member_reader(&members[VALID]);
+    double valid;
+    if (json_reader_double(&reader, &valid) && valid > *best) {
+        *best = valid;
+        finding->clearest_item = json_member_text(&evidence[0], &finding->arena);
+    }
+}
+
+/* ---- Both ---- */
+
+static bool has_next_link(const struct json_member *links)
+{
+    struct json_reader reader = json_member_reader(links);
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
+        return false;
+    for (struct json_span link; json_reader_item(&reader) && json_reader_skip(&reader, &link);) {
+        struct json_member members[] = { { .name = "rel" }, { 0 } };
+        if (!json_members_take(link, members, NULL, &(struct problem){ 0 }) && json_member_is(&members[0], "next"))
+            return true;
+    }
+    return false;
+}
+
+static int add_list(struct finding *finding, const struct look *look, const struct buffer *answer)
+{
+    enum { LIST, LINKS };
+    bool is_vector = finding->source->is_vector;
+    struct json_member members[] = {
+        [LIST] = { .name = is_vector ? "features" : "values" }, [LINKS] = { .name = "links" }, { 0 }
+    };
+    if (json_members_take((struct json_span){ answer->data, answer->length }, members, NULL, &finding->problem))
+        return worker_sources_misread(&finding->problem);
+    struct json_reader reader = json_member_reader(&members[LIST]);
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
+        return worker_sources_misread(&finding->problem);
+
+    struct buffer *text = &finding->members;
+    struct json_span item;
+    bool is_cut = false;
+    double best = -1;
+    buffer_printf(text, ",\"%s\":[", members[LIST].name);
+    for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &item); i++) {
+        if ((is_cut = text->length + (is_vector ? 0 : item.length) > look->share_bytes))
+            break;
+        buffer_add(text, i ? "," : "");
+        if (!is_vector) {
+            buffer_add_bytes(text, item.bytes, item.length);
+            note_if_clearer(finding, item, &best);
+        } else if (add_feature(finding, look, item)) {
+            return finding->problem.status;
+        }
+    }
+    buffer_printf(text, "],\"more\":%s", is_cut || has_next_link(&members[LINKS]) ? "true" : "false");
+    return 0;
+}
+
+void finding_gather(struct finding *finding, const struct look *look)
+{
+    bool is_vector = finding->source->is_vector;
+    if (!is_vector && !finding->measure && finding->picture_measure)
+        return;
+    struct query_parameters parameters = { 0 };
+    put_box(&parameters, look->arguments.box);
+    snprintf(parameters.limit, sizeof parameters.limit, "%d", look->arguments.limit);
+    put(&parameters, "limit", parameters.limit);
+    put(&parameters, "datetime", look->arguments.datetime);
+    put(&parameters, "measure", finding->measure);
+    put(&parameters, "skipGeometry", is_vector ? "true" : NULL);
+    AUTO_BUFFER struct buffer answer = { 0 };
+    if (ask(finding, look, is_vector ? "items" : "value", &parameters, &answer) || add_list(finding, look, &answer))
+        buffer_clear(&finding->members);
+}
+
+static struct box box_of_picture(struct box box)
+{
+    struct box least = look_widen((struct box){ box.west, box.south, box.west, box.south }, PICTURE_MARGIN_M);
+    bool is_small = box.west <= box.east && box.east < least.east && box.north < least.north;
+    return is_small || box.west == box.east || box.south == box.north ? look_widen(box, PICTURE_MARGIN_M) : box;
+}
+
+void finding_draw(struct finding *finding, const struct look *look, struct buffer *png)
+{
+    if (!finding->picture_measure || finding->problem.status || (finding->measure && !finding->clearest_item))
+        return;
+    struct query_parameters parameters = { 0 };
+    put_box(&parameters, box_of_picture(look->arguments.box));
+    put(&parameters, "f", "png");
+    put(&parameters, "size", PICTURE_SIZE);
+    put(&parameters, "measure", finding->picture_measure);
+    put(&parameters, "item", finding->clearest_item);
+    put(&parameters, "datetime", finding->clearest_item ? NULL : look->arguments.datetime);
+    if (ask(finding, look, "value", &parameters, png))
+        return;
+    buffer_printf(&finding->members, ",\"picture\":{\"bbox\":[%s],\"measure\":", parameters.box);
+    buffer_add_string(&finding->members, finding->picture_measure);
+    if (finding->clearest_item) {
+        buffer_add(&finding->members, ",\"item\":");
+        buffer_add_string(&finding->members, finding->clearest_item);
+    }
+    buffer_add(&finding->members, "}");
+}
+
+static void add_text(struct buffer *result, const char *name, const char *text)
+{
+    if (!text)
+        return;
+    buffer_printf(result, ",\"%s\":", name);
+    buffer_add_string(result, text);
+}
+
+void finding_write(struct buffer *result, const struct finding *finding)
+{
+    buffer_add(result, "{\"source\":");
+    buffer_add_string(result, finding->source->name);
+    add_text(result, "title", finding->source->title);
+    add_text(result, "description", finding->source->description);
+    add_text(result, "measure", finding->measure);
+    result->failed |= finding->members.failed;
+    buffer_add_bytes(result, finding->members.data, finding->members.length);
+    add_text(result, "error", finding->problem.status ? finding->problem.message : NULL);
+    buffer_add(result, "}");
+}
+
+/* Without a wish, the series is of the first measure that has one, and so is the picture: all its bands are there. */
+bool finding_init(struct finding *finding, const struct look *look, const struct worker_source *source)
+{
+    enum { NAME, FORMULA };
+    const char *wanted = look->arguments.measure;
+    struct json_reader reader = json_member_reader(&(struct json_member){ .value = source->measures });
+    *finding = (struct finding){ .source = source };
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
+        return !wanted;
+    for (struct json_span entry; !finding->measure && json_reader_item(&reader) && json_reader_skip(&reader, &entry);) {
+        struct json_member members[] = { [NAME] = { .name = "name" }, [FORMULA] = { .name = "formula" }, { 0 } };
+        if (json_members_take(entry, members, NULL, &(struct problem){ 0 }))
+            continue;
+        const char *name = json_member_text(&members[NAME], &finding->arena);
+        if (!name || (wanted && strcmp(name, wanted)))
+            continue;
+        finding->picture_measure = name;
+        finding->measure = json_member_is(&members[FORMULA], "color") ? NULL : name;
+    }
+    return finding->picture_measure || !wanted;
+}
+
+void finding_clear(struct finding *finding)
+{
+    buffer_clear(&finding->members);
+    arena_clear(&finding->arena);
+}

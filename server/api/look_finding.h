@@ -1,0 +1,39 @@
+/* look_finding.h - what one source says to the tool `look`, cut to a size that fits a model's context */
+#ifndef SERVER_API_LOOK_FINDING_H
+#define SERVER_API_LOOK_FINDING_H
+
+#include "server/api/look_arguments.h"
+#include "server/api/worker_sources.h"
+
+/* What the findings of one call share. None changes it, so each may have a thread. */
+struct look {
+    const struct request *request;
+    struct look_arguments arguments;
+    int64_t deadline_ms; /* of the monotonic clock */
+    size_t share_bytes;  /* for the features or values of one source */
+};
+
+struct finding {
+    const struct worker_source *source;
+    const char *measure;         /* of the series; NULL if there is none */
+    const char *picture_measure; /* NULL for a vector source */
+
+    struct buffer members; /* each after a comma */
+    struct problem problem;
+    const char *clearest_item; /* of the series; or NULL */
+    struct arena arena;
+};
+
+/* False if the source does not have the measure that is asked for. In either case it has to be cleared. */
+bool finding_init(struct finding *finding, const struct look *look, const struct worker_source *source);
+void finding_clear(struct finding *finding);
+
+/* Asks the source. A failure stays in the finding. */
+void finding_gather(struct finding *finding, const struct look *look);
+/* Adds the picture to `png`, if the source has a scene there. A failure stays in the finding. */
+void finding_draw(struct finding *finding, const struct look *look, struct buffer *png);
+
+/* Adds it as a JSON object. */
+void finding_write(struct buffer *result, const struct finding *finding);
+
+#endif
