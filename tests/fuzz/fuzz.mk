@@ -130,6 +130,21 @@ tests_fuzz_fuzz_words_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_words_LDADD = $(server_libs)
 endif
 
+# The arguments of the tool look
+EXTRA_DIST += tests/fuzz/corpus-look
+check_PROGRAMS += tests/fuzz/replay_look
+tests_fuzz_replay_look_SOURCES = tests/fuzz/fuzz_look.c tests/fuzz/replay.c
+tests_fuzz_replay_look_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-look"'
+tests_fuzz_replay_look_CFLAGS = $(server_cflags)
+tests_fuzz_replay_look_LDADD = $(server_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_look
+tests_fuzz_fuzz_look_SOURCES = tests/fuzz/fuzz_look.c
+tests_fuzz_fuzz_look_CFLAGS = $(server_cflags)
+tests_fuzz_fuzz_look_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_look_LDADD = $(server_libs)
+endif
+
 # The server's tokens and addresses
 EXTRA_DIST += tests/fuzz/corpus-server_tokens
 check_PROGRAMS += tests/fuzz/replay_server_tokens

@@ -78,10 +78,11 @@ class GDAL(unittest.TestCase):
 class OWSLib(unittest.TestCase):
     def test_all_and_a_box(self):
         variables = {**server.variables("reader"), "REQUESTS_CA_BUNDLE": server.certificate}
-        found = json.loads(run("/usr/bin/python3", os.path.join(HERE, "clients/owslib_reader.py"), *map(str, BOX),
-                               variables=variables).stdout)
+        found = json.loads(run("/usr/bin/python3", os.path.join(HERE, "clients/owslib_reader.py"), "memories",
+                               "note-0007", *map(str, BOX), variables=variables).stdout)
+        self.assertEqual(found.pop("one")["text"], NOTES[7]["text"])
         self.assertEqual(found, {"collections": ["memories"], "openapi": "3.0.3", "classes": 3, "matched": COUNT,
-                                 "all": ALL, "in_box": IN_BOX, "one": NOTES[7]["text"]})
+                                 "all": ALL, "in_box": IN_BOX})
 
 
 if __name__ == "__main__":

@@ -20,6 +20,9 @@ sanitized_tests += %D%/satellites.sh %D%/searching.sh
 EXTRA_DIST += %D%/catalogue.py %D%/satellites.py %D%/searching.py
 
 # Vector sources
+EXTRA_DIST += %D%/collections_of_maps.py %D%/look.py %D%/map_files.py %D%/vector.py
+EXTRA_DIST += tests/end_to_end/server/clients/mcp_look.mjs
+sanitized_tests += %D%/collections_of_maps.sh %D%/look.sh %D%/vector.sh
 
 # Models
 EXTRA_DIST += %D%/endpoint.py

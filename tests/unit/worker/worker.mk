@@ -27,5 +27,10 @@ check_PROGRAMS += %D%/stac/test_assets %D%/stac/test_cache %D%/stac/test_recipe
 endif
 
 # worker/vector
+if HAVE_GDAL
+check_PROGRAMS += %D%/vector/test_values
+%C%_vector_test_values_CFLAGS = $(worker_cflags)
+%C%_vector_test_values_LDADD = $(worker_libs) $(CHECK_LIBS)
+endif
 
 # worker/models

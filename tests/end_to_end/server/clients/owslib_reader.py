@@ -1,4 +1,4 @@
-"""owslib_reader.py WEST SOUTH EAST NORTH - prints as JSON what OWSLib finds at the server."""
+"""owslib_reader.py COLLECTION ID WEST SOUTH EAST NORTH - prints as JSON what OWSLib finds at the server."""
 import json
 import os
 import sys
@@ -6,6 +6,7 @@ import urllib.parse
 
 from owslib.ogcapi.features import Features
 
+collection, one_id, *box = sys.argv[1:]
 service = Features(os.environ["MEMORIES_SERVER_URL"] + "/ogc",
                    headers={"Authorization": "Bearer " + os.environ["MEMORIES_SERVER_TOKEN"]})
 
@@ -13,7 +14,7 @@ service = Features(os.environ["MEMORIES_SERVER_URL"] + "/ogc",
 def ids(**query):
     """OWSLib leaves the pages to its caller."""
     while True:
-        page = service.collection_items("memories", **query)
+        page = service.collection_items(collection, **query)
         yield from (feature["id"] for feature in page["features"])
         following = [link["href"] for link in page["links"] if link["rel"] == "next"]
         if not following:
@@ -25,8 +26,8 @@ print(json.dumps({
     "collections": service.feature_collections(),
     "openapi": service.api()["openapi"],
     "classes": len(service.conformance()["conformsTo"]),
-    "matched": service.collection_items("memories")["numberMatched"],
+    "matched": service.collection_items(collection)["numberMatched"],
     "all": list(ids(limit=1000)),
-    "in_box": list(ids(limit=500, bbox=sys.argv[1:])),
-    "one": service.collection_item("memories", "note-0007")["properties"]["text"],
+    "in_box": list(ids(limit=500, bbox=box)),
+    "one": service.collection_item(collection, one_id)["properties"],
 }))
