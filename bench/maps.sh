@@ -1,0 +1,7 @@
+#!/bin/sh
+# maps.sh - what the worker needs for vector sources of many features
+#
+#     cd build && ../bench/maps.sh [COUNT…]
+srcdir=${srcdir:-$(dirname "$0")/..}
+. "$srcdir/tests/env.sh"
+python3 -B "$srcdir/bench/maps.py" "$MEMORIES_WORKER_PROGRAM" "$@"
