@@ -1,8 +1,9 @@
 #!/bin/sh
 # install-clients.sh DIRECTORY - puts other people's clients of memories-server there, for the tests; run-tests.sh calls it
 #
-# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, and promtool. What can't be installed is no
-# failure: the tests that need it are skipped. They look in $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build.
+# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool and llama-server. What can't be
+# installed is no failure: the tests that need it are skipped. They look in $MEMORIES_CLIENTS_DIR, or else in clients/
+# beside their build.
 set -eu
 [ $# -eq 1 ] || { echo "usage: $0 DIRECTORY" >&2; exit 2; }
 pinned=$(cd "$(dirname "$0")/../tests/end_to_end/server/clients" && pwd)
@@ -26,6 +27,16 @@ install_promtool() {
         mv download/usr/bin/promtool .
 }
 
+# Debian has none. It takes 1 GB with its libraries, so it is installed only for the model that its tests need.
+install_llama_server() {
+    [ -x llama/bin/llama-server ] || [ -n "${MEMORIES_LLAMA_SERVER:-}" ] || command -v llama-server && return
+    [ -d "${MEMORIES_SHARED_DIR:-/nonexistent}/specs/server/model" ] && command -v micromamba || return 0
+    timeout 600 micromamba create --yes --quiet --prefix "$PWD/llama" --override-channels --channel conda-forge \
+        'llama.cpp=9222=cpu_*' || { rm -rf llama && false; }
+}
+
+{ install_llama_server >llama.log 2>&1 || echo "llama-server is not installed. See $PWD/llama.log"; } &
 install_npm_packages >npm.log 2>&1 ||
-    echo "The MCP SDKs and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
+    echo "The MCP SDKs, OpenAI's client and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
 install_promtool >promtool.log 2>&1 || echo "promtool is not installed; apt-get update may help. See $PWD/promtool.log"
+wait

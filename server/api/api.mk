@@ -31,6 +31,7 @@ server_sources += %D%/look_arguments.h
 server_sources += %D%/look_finding.c
 server_sources += %D%/look_finding.h
 server_sources += %D%/mcp.c
+server_sources += %D%/models.c
 server_sources += %D%/openapi.c
 server_sources += %D%/tools.c
 server_sources += %D%/tools.h

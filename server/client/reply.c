@@ -29,7 +29,7 @@ static const char *take_status(struct reply *reply, const char *line)
         return "it has no status";
     reply->status = (int)strtol(code, NULL, 10);
     reply->is_last = is_old;
-    reply->is_chunked = reply->has_length = reply->is_unsent = reply->is_challenge = false;
+    reply->is_chunked = reply->has_length = reply->is_unsent = reply->is_challenge = reply->is_lasting = false;
     *reply->content_type = *reply->retry_after = '\0';
     reply->part = REPLY_HEADERS;
     return NULL;
@@ -63,6 +63,8 @@ static const char *take_header(struct reply *reply, const char *line)
         snprintf(reply->content_type, sizeof reply->content_type, "%s", value);
     } else if ((value = value_of(line, "Retry-After"))) {
         snprintf(reply->retry_after, sizeof reply->retry_after, "%s", value);
+    } else if ((value = value_of(line, "X-Should-Retry"))) {
+        reply->is_lasting = !strcmp(value, "false");
     } else if (value_of(line, "WWW-Authenticate")) {
         reply->is_challenge = true;
     }

@@ -3,6 +3,7 @@
  *
  *     port ──> "sorter" ──> tls.sock ───> "requests" ──> "service"
  *                       └─> plain.sock ─┘        ├─> "anonymous": the same service, for requests without a token
+ *                                              ├─> "abortable": the same, for those that end with their client
  *                                              ├─> "refuser"
  *                                              └─> "head_refuser"
  *     tunnel-N.sock ──> "tunnel-N" ──> an upstream, by TLS
@@ -246,6 +247,9 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
     } else {
         write_own_service(text, "service", settings->requests_max);
         write_own_service(text, "anonymous", settings->requests_max / 4);
+        /* Elsewhere a client may close its sending side and still get its answer. */
+        write_own_service(text, "abortable", settings->requests_max / 4);
+        buffer_add(text, "    option abortonclose\n");
     }
     for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++)
         if (settings->tunnels[i].authority)

@@ -26,6 +26,7 @@ struct gateway_rule {
     const char *path;   /* see gateway_is_path; it may end in "*", as a route's; NULL: any */
     enum right right;
     int64_t body_bytes_max;
+    bool is_abortable; /* as a route's; only for this process's own service */
 };
 
 /* Paths of PEM files. */

@@ -124,8 +124,8 @@ void policy_write_tokens(struct buffer *text, const struct tokens *tokens)
 
 static void write_rule(struct buffer *text, const struct gateway_rule *rule)
 {
-    buffer_printf(text, "    http-request set-var(txn.rule) str(%d:%" PRId64 ") if !ruled", rule->right,
-                  rule->body_bytes_max);
+    buffer_printf(text, "    http-request set-var(txn.rule) str(%d:%" PRId64 ":%d) if !ruled", rule->right,
+                  rule->body_bytes_max, rule->is_abortable);
     if (rule->method)
         buffer_printf(text, " { method %s }", strcmp(rule->method, "GET") ? rule->method : "GET HEAD");
     int fixed = rule->path ? (int)strcspn(rule->path, "*") : 0;
@@ -301,7 +301,8 @@ static void write_backends(struct buffer *text, const struct gateway_settings *s
     if (!settings->server_count)
         buffer_printf(text,
                       "    use_backend anonymous unless guarded || ruled !uploads { req.body_size eq 0 } "
-                      "{ var(txn.path) -m str %s }\n",
+                      "{ var(txn.path) -m str %s }\n"
+                      "    use_backend abortable if { var(txn.rule),field(3,:) -m str 1 }\n",
                       settings->health_path);
 }
 

@@ -10,4 +10,8 @@
 /* In the answer to /healthz: "ready", or "waiting: WHY". */
 #define WORKER_HEALTH_HEADER "Memories-Worker"
 
+/* With "false", it keeps OpenAI's clients from repeating a request that has failed with 5xx. The server passes it on.
+ */
+#define SHOULD_RETRY_HEADER "X-Should-Retry"
+
 #endif

@@ -15,10 +15,10 @@ static int plan_other_service(const struct options *options, struct arena *arena
                               struct problem *problem)
 {
     const struct gateway_rule rules[] = {
-        { "GET", options->health_path, RIGHT_NONE, OPEN_BODY_BYTES_MAX },
-        { "GET", NULL, RIGHT_READ, BULK_BYTES_MAX },
-        { "OPTIONS", NULL, RIGHT_READ, BULK_BYTES_MAX },
-        { NULL, NULL, RIGHT_WRITE, BULK_BYTES_MAX },
+        { "GET", options->health_path, RIGHT_NONE, OPEN_BODY_BYTES_MAX, false },
+        { "GET", NULL, RIGHT_READ, BULK_BYTES_MAX, false },
+        { "OPTIONS", NULL, RIGHT_READ, BULK_BYTES_MAX, false },
+        { NULL, NULL, RIGHT_WRITE, BULK_BYTES_MAX, false },
     };
     struct gateway_rule *copy = arena_take(arena, 1, sizeof rules);
     struct endpoint *servers = arena_take(arena, options->gateway_for.count, sizeof *servers);

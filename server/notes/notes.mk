@@ -15,3 +15,5 @@ server_sources += %D%/place.c
 server_sources += %D%/place.h
 server_sources += %D%/vector.c
 server_sources += %D%/vector.h
+server_sources += %D%/prompt.c
+server_sources += %D%/prompt.h

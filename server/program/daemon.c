@@ -73,10 +73,11 @@ static int plan_own_service(const struct route *const *tables, struct arena *are
         for (const struct route *route = *table; route->path; route++) {
             int64_t bytes_max = route->is_bulk ? BULK_BYTES_MAX : (int64_t)BODY_BYTES_MAX;
             *rule++ = (struct gateway_rule){ route->method, route->path, route->right,
-                                             route->right == RIGHT_NONE ? OPEN_BODY_BYTES_MAX : bytes_max };
+                                             route->right == RIGHT_NONE ? OPEN_BODY_BYTES_MAX : bytes_max,
+                                             route->is_abortable };
         }
     }
-    *rule = (struct gateway_rule){ "GET", NULL, RIGHT_NONE, OPEN_BODY_BYTES_MAX };
+    *rule = (struct gateway_rule){ "GET", NULL, RIGHT_NONE, OPEN_BODY_BYTES_MAX, false };
     return 0;
 }
 

@@ -217,6 +217,8 @@ int relay_pass(struct relay *relay, const struct errand *errand, struct request 
         return problem_no_memory(problem);
     if (*reply->retry_after)
         request_add_header(request, "Retry-After", "%s", reply->retry_after);
+    if (reply->is_lasting)
+        request_add_header(request, SHOULD_RETRY_HEADER, "false");
     take_body(trip, &request->answer);
     if (is_small)
         end_trip(trip);

@@ -31,8 +31,8 @@ struct errand {
 /* Adds the worker's whole answer to the buffer. A status other than 200 becomes the problem, in the worker's words. */
 int relay_ask(struct relay *relay, const struct errand *errand, struct buffer *answer, struct problem *problem);
 
-/* Makes the worker's answer that of the request: its status, type, Retry-After and body, each piece as it comes. The
- * worker's links begin with the request's base URL. */
+/* Makes the worker's answer that of the request: its status, type, advice on retrying and body, each piece as it
+ * comes. The worker's links begin with the request's base URL. */
 int relay_pass(struct relay *relay, const struct errand *errand, struct request *request);
 
 /* Adds the request's path and query for an errand, without `space`. */

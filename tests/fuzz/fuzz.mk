@@ -191,3 +191,18 @@ tests_fuzz_fuzz_reach_CFLAGS = $(worker_cflags)
 tests_fuzz_fuzz_reach_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_reach_LDADD = $(worker_libs)
 endif
+
+# What the endpoints of models reply, and the messages of a chat
+EXTRA_DIST += tests/fuzz/corpus-models
+check_PROGRAMS += tests/fuzz/replay_models
+tests_fuzz_replay_models_SOURCES = tests/fuzz/fuzz_models.c tests/fuzz/replay.c
+tests_fuzz_replay_models_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-models"'
+tests_fuzz_replay_models_CFLAGS = $(worker_cflags)
+tests_fuzz_replay_models_LDADD = $(worker_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_models
+tests_fuzz_fuzz_models_SOURCES = tests/fuzz/fuzz_models.c
+tests_fuzz_fuzz_models_CFLAGS = $(worker_cflags)
+tests_fuzz_fuzz_models_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_models_LDADD = $(worker_libs)
+endif

@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,11 +75,19 @@ static bool has_news(const struct transfer *transfer, bool had_head, size_t had_
     return transfer->has_ended || (had_head ? transfer->body_bytes > had_bytes : transfer->has_head);
 }
 
-static void give_up(struct transfer *transfer)
+static bool is_abandoned(const struct fetch *fetch)
 {
+    return fetch->watched_fd && poll(&(struct pollfd){ .fd = *fetch->watched_fd, .events = POLLRDHUP }, 1, 0) > 0;
+}
+
+static void give_up(struct fetch *fetch)
+{
+    struct transfer *transfer = fetch->transfer;
     transfer->has_ended = true;
     if (is_interrupted)
         problem_set(&transfer->problem, 503, "stopping", "the worker is stopping; try again in a moment");
+    else if (is_abandoned(fetch))
+        problem_set(&transfer->problem, 400, "client_gone", "the client has closed its connection");
     else
         problem_set(&transfer->problem, 504, "timeout", "%s %s in time; try again later", transfer->shown.text,
                     transfer->has_head ? "has not finished its reply" : "has not answered");
@@ -90,18 +99,23 @@ static void await_news(struct fetch *fetch)
     struct transfer *transfer = fetch->transfer;
     bool had_head = transfer->has_head;
     size_t had_bytes = transfer->body_bytes;
+    /* libcurl can wait for a socket's end only as for its bytes, so a socket that has bytes is watched no longer. */
+    struct curl_waitfd waits[] = {
+        { .fd = interrupt_fd, .events = CURL_WAIT_POLLIN },
+        { .fd = fetch->watched_fd ? *fetch->watched_fd : -1, .events = CURL_WAIT_POLLIN },
+    };
     while (!transfer->has_ended && !is_interrupted && monotonic_ms() < fetch->deadline_ms) {
         transfer_step(fetch);
         if (has_news(transfer, had_head, had_bytes))
             return;
         int64_t left_ms = time_left_ms(fetch);
-        if (left_ms <= 0)
+        if (left_ms <= 0 || is_abandoned(fetch))
             break;
-        struct curl_waitfd interrupt = { .fd = interrupt_fd, .events = CURL_WAIT_POLLIN };
-        curl_multi_poll(transfer->multi, &interrupt, 1, left_ms < POLL_MS_MAX ? (int)left_ms : POLL_MS_MAX, NULL);
+        unsigned count = fetch->watched_fd && !waits[1].revents ? 2 : 1;
+        curl_multi_poll(transfer->multi, waits, count, left_ms < POLL_MS_MAX ? (int)left_ms : POLL_MS_MAX, NULL);
     }
     if (!transfer->has_ended)
-        give_up(transfer);
+        give_up(fetch);
 }
 
 /* Reads a number and the byte `behind` it. */

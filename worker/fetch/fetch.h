@@ -29,6 +29,7 @@ struct fetch {
     int64_t deadline_ms;       /* of the monotonic clock */
     int64_t silence_ms;        /* without a byte, after which it fails; 0: only the deadline counts */
     size_t bytes_max;          /* of the reply's body, unpacked */
+    const int *watched_fd;     /* a socket: the request ends when its peer has gone; or NULL */
 
     /* The results */
     int status;

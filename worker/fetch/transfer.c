@@ -66,7 +66,7 @@ static size_t take_body(char *bytes, size_t one, size_t count, void *data)
     struct transfer *transfer = data;
     struct fetch *fetch = transfer->fetch;
     transfer->heard_ms = monotonic_ms();
-    if (count > fetch->bytes_max - transfer->body_bytes)
+    if (transfer->body_bytes + count > fetch->bytes_max)
         return refuse_size(transfer, "reply", fetch->bytes_max);
     transfer->body_bytes += count;
     buffer_add_bytes(&fetch->reply, bytes, count);

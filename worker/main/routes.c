@@ -5,6 +5,7 @@
 
 #include "server/base/clock.h"
 #include "server/http/relayed.h"
+#include "worker/models/models.h"
 
 #ifdef HAVE_GDAL
 #define HAS_GDAL "true"
@@ -54,4 +55,4 @@ static const struct route own_routes[] = {
     { 0 },
 };
 
-const struct route *const worker_tables[] = { own_routes, NULL };
+const struct route *const worker_tables[] = { own_routes, model_routes, NULL };

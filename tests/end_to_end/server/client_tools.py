@@ -14,8 +14,8 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 class Gateway(harness.Server):
     """The server as a deployment runs it. `ask` uses plain HTTP, which the gateway allows on loopback."""
 
-    def __init__(self, tokens=None):
-        super().__init__("--gateway", tokens=tokens)
+    def __init__(self, *options, tokens=None):
+        super().__init__("--gateway", *options, tokens=tokens)
         self.certificate, key = (os.path.join(self.directory.name, name) for name in ("certificate.pem", "key.pem"))
         run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
             "-subj", "/CN=memories-server", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key,

@@ -28,7 +28,7 @@ sanitized_tests += %D%/mcp.sh %D%/ogc.sh %D%/openapi.sh
 plain_tests += %D%/manual.sh %D%/mcp_sdk.sh %D%/ogc_clients.sh %D%/promtool.sh
 EXTRA_DIST += %D%/client_tools.py %D%/manual.py %D%/mcp.py %D%/mcp_sdk.py %D%/ogc.py %D%/ogc_clients.py %D%/openapi.py \
 	%D%/promtool.py %D%/clients/find.sh %D%/clients/mcp_sdk.mjs %D%/clients/owslib_reader.py %D%/clients/package.json \
-	%D%/clients/package-lock.json %D%/clients/validate.mjs
+	%D%/clients/package-lock.json %D%/clients/openai.mjs %D%/clients/validate.mjs
 
 # The page
 sanitized_tests += %D%/page_files.sh

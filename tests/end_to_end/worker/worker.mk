@@ -25,7 +25,9 @@ EXTRA_DIST += tests/end_to_end/server/clients/mcp_look.mjs
 sanitized_tests += %D%/collections_of_maps.sh %D%/look.sh %D%/vector.sh
 
 # Models
-EXTRA_DIST += %D%/endpoint.py
+sanitized_tests += %D%/models.sh
+plain_tests += %D%/llama.sh %D%/openai.sh
+EXTRA_DIST += %D%/endpoint.py %D%/llama.py %D%/models.py %D%/openai.py
 
 # Vectors for notes
 

@@ -34,3 +34,6 @@ check_PROGRAMS += %D%/vector/test_values
 endif
 
 # worker/models
+check_PROGRAMS += %D%/models/test_translation
+%C%_models_test_translation_CFLAGS = $(worker_cflags)
+%C%_models_test_translation_LDADD = $(worker_libs) $(CHECK_LIBS)

@@ -19,6 +19,16 @@ need_promtool() {
     command -v promtool >/dev/null || skip "promtool is not installed: $how_to_install"
 }
 
+# find_llama_server - sets MEMORIES_LLAMA_SERVER, unless it is set; fails if there is none
+find_llama_server() {
+    MEMORIES_LLAMA_SERVER=$(PATH=$PATH:$MEMORIES_CLIENTS_DIR/llama/bin command -v "${MEMORIES_LLAMA_SERVER:-llama-server}") &&
+        export MEMORIES_LLAMA_SERVER
+}
+
+need_llama_server() {
+    find_llama_server || skip "llama-server is not installed: set MEMORIES_LLAMA_SERVER, or with micromamba $how_to_install"
+}
+
 # find_mcp_schemas - sets MCP_SCHEMAS_DIR; fails if they are not here
 find_mcp_schemas() {
     for directory in "${MEMORIES_SHARED_DIR:-}" "$srcdir/../shared" "$srcdir/../../shared" "$srcdir/../../../shared"; do

@@ -1,0 +1,11 @@
+/* call.h - sends a request to a model's endpoint, and answers the client with what comes back */
+#ifndef WORKER_MODELS_CALL_H
+#define WORKER_MODELS_CALL_H
+
+#include "server/http/request.h"
+#include "worker/models/translation.h"
+
+/* It takes the body. The connection to the endpoint is closed when the client leaves. */
+int call_model(struct request *request, const struct translation *translation, struct buffer *body, bool is_stream);
+
+#endif

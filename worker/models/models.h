@@ -1,0 +1,10 @@
+/* models.h - passes OpenAI's API on to the endpoints of the configured models (docs/server/models.md) */
+#ifndef WORKER_MODELS_MODELS_H
+#define WORKER_MODELS_MODELS_H
+
+#include "server/http/request.h"
+
+/* Their context is a struct settings, or begins with one. The last one's path is NULL. */
+extern const struct route model_routes[];
+
+#endif
