@@ -47,7 +47,7 @@ static void write_global(struct buffer *text, const struct circumstances *circum
 
 /* Only a connection that could not be made is tried again: nothing has been sent then. An hour is for routes at work
  * and for streams that are silent. */
-static void write_defaults(struct buffer *text)
+static void write_defaults(struct buffer *text, bool aborts_on_close)
 {
     buffer_add(text, "\ndefaults\n"
                      "    mode http\n"
@@ -58,6 +58,8 @@ static void write_defaults(struct buffer *text)
                      "    timeout client 1h\n"
                      "    timeout server 1h\n"
                      "    timeout client-fin 2s\n");
+    if (aborts_on_close)
+        buffer_add(text, "    option abortonclose\n");
     for (size_t i = 0; policy_error_status(i); i++)
         buffer_printf(text, "    errorfile %d " ERROR_FILE "\n", policy_error_status(i), policy_error_status(i));
 }
@@ -238,18 +240,21 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
 {
     write_global(text, circumstances);
     write_resolver(text, settings, circumstances);
-    write_defaults(text);
+    write_defaults(text, false);
     write_sorter(text, settings, clients_max(circumstances));
+    /* A frontend gets abortonclose only from defaults, and without it HAProxy 2.6 does not notice that a client has
+     * closed (haproxy/haproxy#2344). Only this one backend acts on it. */
+    write_defaults(text, !settings->server_count);
     write_requests(text, settings);
+    if (!settings->server_count)
+        write_own_service(text, "abortable", settings->requests_max / 4);
+    write_defaults(text, false);
     write_refuser(text);
     if (settings->server_count) {
         write_other_service(text, settings, circumstances);
     } else {
         write_own_service(text, "service", settings->requests_max);
         write_own_service(text, "anonymous", settings->requests_max / 4);
-        /* Elsewhere a client may close its sending side and still get its answer. */
-        write_own_service(text, "abortable", settings->requests_max / 4);
-        buffer_add(text, "    option abortonclose\n");
     }
     for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++)
         if (settings->tunnels[i].authority)

@@ -1,12 +1,15 @@
 """OpenAI's own client uses the models through the gateway, with TLS."""
 import json
+import socket
+import ssl
 import tempfile
 import unittest
 
 from endpoint import Endpoint, embedding
 from stage import Worker
 
-from client_tools import Gateway, run_node  # stage.py has put it on the path
+import harness  # stage.py has put these on the path
+from client_tools import Gateway, run_node
 
 
 class Client(unittest.TestCase):
@@ -44,6 +47,22 @@ class Client(unittest.TestCase):
             "token": ["AuthenticationError", 401], "model": ["NotFoundError", 404], "input": ["BadRequestError", 400],
             "key": ["InternalServerError", 502]})
         self.assertEqual(len(self.locked.seen), 1)
+
+    def test_the_gateway_passes_on_each_chunk_and_that_a_client_has_left(self):
+        tls, endpoint = ssl.create_default_context(cafile=self.server.certificate), self.locked
+        self.addCleanup(setattr, endpoint, "seen", endpoint.seen)
+        endpoint.key, endpoint.seen = self.endpoint.key, []
+        for count, (endpoint.hanging, endpoint.paced) in enumerate([(True, False), (False, True)], 1):
+            body = json.dumps({"model": "locked", "messages": [{"content": "first second"}], "stream": endpoint.paced})
+            with tls.wrap_socket(socket.create_connection(("127.0.0.1", self.server.port), harness.PATIENCE_S),
+                                 server_hostname="127.0.0.1") as client, client.makefile("rb") as lines:
+                client.sendall(f"POST /v1/chat/completions HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: {len(body)}"
+                               f"\r\nAuthorization: Bearer {harness.TOKEN}\r\n\r\n{body}".encode())
+                harness.wait_until(lambda: endpoint.waiting, "the request")
+                if endpoint.paced:
+                    endpoint.release()
+                    self.assertTrue(any(b"first" in line for line in lines))
+            harness.wait_until(lambda: endpoint.left == count and not endpoint.waiting, "its end")
 
 
 if __name__ == "__main__":
