@@ -15,6 +15,7 @@ dist_doc_DATA += docs/backup.md docs/bundles.md docs/compose.md docs/node.md doc
 server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/gateway.md docs/server/maps.md docs/server/page.md \
 	docs/server/performance.md docs/server/replication.md docs/server/search.md docs/server/store.md
+dist_server_doc_DATA += docs/server/embedding.md
 dist_server_doc_DATA += docs/server/models.md
 dist_server_doc_DATA += docs/server/satellites.md
 dist_server_doc_DATA += docs/server/worker.md

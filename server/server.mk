@@ -3,6 +3,7 @@ server_sources =
 include server/api/api.mk
 include server/base/base.mk
 include server/client/client.mk
+include server/embedding/embedding.mk
 include server/gateway/gateway.mk
 include server/http/http.mk
 include server/log/log.mk

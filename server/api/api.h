@@ -2,6 +2,7 @@
 #ifndef SERVER_API_API_H
 #define SERVER_API_API_H
 
+#include "server/embedding/embedder.h"
 #include "server/http/parameters.h"
 #include "server/log/log.h"
 #include "server/relay/relay.h"
@@ -18,7 +19,8 @@ struct api {
     struct store *store;
     struct search *search;
     struct log *log;
-    struct relay *relay; /* NULL without a worker */
+    struct relay *relay;       /* NULL without a worker */
+    struct embedder *embedder; /* the same */
 };
 
 /* Each table ends with a route whose path is NULL. */
@@ -35,5 +37,17 @@ extern const struct route page_routes[];     /* server/page/page.c: /ui */
 
 /* revision.c: comes before each read. It is log_catch_up with the parameter `revision`. */
 int api_catch_up(struct request *request);
+
+/* ---- searching.c ---- */
+
+struct searched {
+    int64_t revision;
+    const char *warning; /* why the search went without the embedding model; or NULL */
+};
+
+/* Catches up, and searches the request's space. A query with a text and no vector gets that of the model. */
+int api_search(struct request *request, struct query query, hit_taker *take, void *context, struct searched *searched);
+/* Adds the member "warnings", with a comma before it, if there is one. */
+void api_add_warnings(struct buffer *answer, const struct searched *searched);
 
 #endif

@@ -6,6 +6,7 @@ server_sources += %D%/export.c
 server_sources += %D%/import.c
 server_sources += %D%/memories.c
 server_sources += %D%/revision.c
+server_sources += %D%/searching.c
 
 # The log
 server_sources += %D%/changes.c

@@ -220,7 +220,7 @@ static int read_transaction(struct json_reader *reader, struct request *request,
     if (!json_reader_enter(reader, JSON_KIND_OBJECT))
         return not_a_transaction(&request->problem);
     for (struct json_span name; json_reader_member(reader, &name);) {
-        if (json_span_is(name, "revision") || json_span_is(name, "links"))
+        if (json_span_is(name, "revision") || json_span_is(name, "links") || json_span_is(name, "warnings"))
             json_reader_skip(reader, NULL);
         else if (!json_span_is(name, "memories") || transaction->count)
             return not_a_transaction(&request->problem);
@@ -291,20 +291,18 @@ static int add_hit(const struct hit *hit, void *context, struct problem *problem
 
 static int search_notes(struct request *request)
 {
-    const struct api *api = request->context;
     struct page page = { .answer = &request->answer };
     struct query query;
-    int64_t revision;
+    struct searched searched;
     int status;
+    buffer_add(page.answer, "{\"memories\":[");
     if ((status = api_check_parameters(request, only_revision)) ||
         (status = query_parse(request->body, request->body_bytes, &request->arena, &query, &request->problem)) ||
-        (status = api_catch_up(request)))
+        (status = api_search(request, query, add_hit, &page, &searched)))
         return status;
-    query.filter.space = request->space;
-    buffer_add(page.answer, "{\"memories\":[");
-    if ((status = search_run(api->search, &query, add_hit, &page, &revision, &request->problem)))
-        return status;
-    buffer_printf(page.answer, "],\"revision\":%" PRId64 "}", revision);
+    buffer_printf(page.answer, "],\"revision\":%" PRId64, searched.revision);
+    api_add_warnings(page.answer, &searched);
+    buffer_add(page.answer, "}");
     return 0;
 }
 

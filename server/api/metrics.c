@@ -85,6 +85,16 @@ static void add_worker(struct buffer *text, struct relay *relay)
     buffer_printf(text, FAILURES "{reason=\"error\"} %" PRIu64 "\n", worker.failed);
 }
 
+static void add_embeddings(struct buffer *text, struct embedder *embedder)
+{
+    struct embedding_figures figures;
+    if (!embedder_figures(embedder, &figures))
+        return;
+    add_gauge(text, "memories_embeddings_waiting", "Notes that wait for a vector of the embedding model.",
+              figures.waiting);
+    add_gauge(text, "memories_embeddings_refused", "Notes whose text that model has refused.", figures.refused);
+}
+
 static int answer_metrics(struct request *request)
 {
     const struct api *api = request->context;
@@ -108,6 +118,7 @@ static int answer_metrics(struct request *request)
               (monotonic_ms() - api->started_ms) / 1000);
     if (api->relay)
         add_worker(text, api->relay);
+    add_embeddings(text, api->embedder);
     add_requests(text, rows, count);
     return 0;
 }

@@ -80,22 +80,22 @@ static int add_hit(const struct hit *hit, void *context, struct problem *problem
 static int add_messages_with_notes(struct request *request, const struct json_member *messages,
                                    const struct json_member *memories, struct buffer *body)
 {
-    const struct api *api = request->context;
     AUTO_PROMPT struct prompt prompt = { 0 };
     struct query query;
+    struct searched searched;
     int status;
     if (read_search(request, memories, &query))
         return problem_within(&request->problem, "memories");
     if (prompt_read(&prompt, messages->value, &request->problem))
         return problem_within(&request->problem, "messages");
-    query.filter.space = request->space;
     if (!query.text)
         query.text = prompt.question.data;
     if (query.text && !*query.text)
         query.text = NULL;
-    if ((status = api_catch_up(request)) ||
-        (status = search_run(api->search, &query, add_hit, &prompt, &(int64_t){ 0 }, &request->problem)))
+    if ((status = api_search(request, query, add_hit, &prompt, &searched)))
         return status;
+    if (searched.warning)
+        request_add_header(request, "Memories-Search", "words-alone");
 
     const char *ids = prompt.ids.length ? prompt.ids.data : "";
     request_add_header(request, "Memories-Used", "[%s]", ids);

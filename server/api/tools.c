@@ -54,21 +54,21 @@ static int add_hit(const struct hit *hit, void *context, struct problem *problem
 
 static int recall(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
-    const struct api *api = request->context;
     struct query query;
-    if (query_parse(arguments.bytes, arguments.length, &request->arena, &query, &request->problem) ||
-        api_catch_up(request))
+    if (query_parse(arguments.bytes, arguments.length, &request->arena, &query, &request->problem))
         return request->problem.status;
-    query.filter.space = request->space;
     if (query.limit > RECALL_LIMIT_MAX)
         query.limit = RECALL_LIMIT_MAX;
     if (query.text && !*query.text) /* as models leave an argument out */
         query.text = NULL;
     AUTO_BUFFER struct buffer hits = { 0 };
-    int status = search_run(api->search, &query, add_hit, &hits, &(int64_t){ 0 }, &request->problem);
+    struct searched searched;
+    int status = api_search(request, query, add_hit, &hits, &searched);
     if (status)
         return status;
-    buffer_printf(result, "{\"memories\":[%s]}", hits.length ? hits.data : "");
+    buffer_printf(result, "{\"memories\":[%s]", hits.length ? hits.data : "");
+    api_add_warnings(result, &searched);
+    buffer_add(result, "}");
     return 0;
 }
 

@@ -47,6 +47,7 @@ static const char *tunnel_path(const struct server *server, enum tunnel tunnel, 
 static int open_relay(struct server *server, struct problem *problem)
 {
     const struct options *options = server->options;
+    struct api *api = &server->api;
     AUTO_FREE char *token = NULL;
     char tunnel[TUNNEL_PATH_BYTES];
     if (!options->worker)
@@ -54,7 +55,9 @@ static int open_relay(struct server *server, struct problem *problem)
     if (text_file_read_token("--worker-token", options->worker_token, &token, problem))
         return problem->status;
     const char *address = options->worker_authority ? tunnel_path(server, TUNNEL_WORKER, tunnel) : options->worker;
-    return relay_open(address, token, &server->api.relay, problem);
+    if (relay_open(address, token, &api->relay, problem))
+        return problem->status;
+    return embedder_open(api->store, api->log, api->relay, &api->embedder, problem);
 }
 
 static int open_log(struct server *server, struct problem *problem)
@@ -164,9 +167,11 @@ static void announce(const struct server *server)
 static void stop(struct server *server)
 {
     struct api *api = &server->api;
+    embedder_interrupt(api->embedder);
     log_interrupt(api->log);
     relay_interrupt(api->relay);
     daemon_stop(&server->daemon);
+    embedder_close(api->embedder);
     relay_close(api->relay);
     log_close(api->log);
     if (api->search)

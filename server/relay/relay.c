@@ -23,7 +23,8 @@ struct relay {
 
 /* One call of the worker. */
 struct trip {
-    struct relay *relay; /* NULL unless it has a place */
+    struct relay *relay;
+    bool has_place;
     struct call call;
     int64_t timeout_ms;
     int client_fd;
@@ -90,7 +91,7 @@ static int take_place(struct relay *relay, struct trip *trip, struct problem *pr
     relay->calls++;
     for (unsigned waiting = relay->waiting; waiting < RELAY_CALLS_MAX;) {
         if (atomic_compare_exchange_weak(&relay->waiting, &waiting, waiting + 1)) {
-            trip->relay = relay;
+            trip->has_place = true;
             return 0;
         }
     }
@@ -105,15 +106,15 @@ static void end_trip(void *context)
 {
     struct trip *trip = context;
     call_clear(&trip->call);
-    if (trip->relay)
+    if (trip->has_place)
         trip->relay->waiting--;
-    trip->relay = NULL;
+    trip->has_place = false;
 }
 
 /* After a failure of the HTTP client. */
 static int unanswered(struct trip *trip, struct problem *problem)
 {
-    if (!trip->call.is_abandoned)
+    if (trip->has_place && !trip->call.is_abandoned)
         trip->relay->unanswered++;
     if (trip->call.is_too_large)
         return problem_set(problem, 502, "too_large", "the worker's answer has more than %zu MiB: ask for less",
@@ -141,7 +142,8 @@ static int begin_trip(struct relay *relay, const struct errand *errand, const ch
         buffer_printf(&headers, "Accept: %s\r\n", accepted);
     if (headers.failed || !errand->path)
         return problem_no_memory(problem);
-    if (take_place(relay, trip, problem))
+    trip->relay = relay;
+    if (!errand->is_background && take_place(relay, trip, problem))
         return problem->status;
     trip->timeout_ms = errand->timeout_ms;
     trip->client_fd = errand->request ? request_socket(errand->request) : -1;
@@ -156,7 +158,7 @@ static int begin_trip(struct relay *relay, const struct errand *errand, const ch
     };
     if (client_begin_stream(relay->client, &trip->call, problem))
         return unanswered(trip, problem);
-    if (trip->call.reply.status >= 500 || trip->call.reply.is_challenge)
+    if (trip->has_place && (trip->call.reply.status >= 500 || trip->call.reply.is_challenge))
         relay->failed++;
     return refusal_of_token(&trip->call.reply, problem);
 }
@@ -176,6 +178,8 @@ int relay_ask(struct relay *relay, const struct errand *errand, struct buffer *a
         return problem->status;
     if (client_read_rest(relay->client, &trip.call, problem))
         return unanswered(&trip, problem);
+    if (errand->retry_after_s)
+        *errand->retry_after_s = strtoll(trip.call.reply.retry_after, NULL, 10);
     if (trip.call.reply.status != 200)
         return refusal_read(&trip.call.reply, problem);
     take_body(&trip, answer);

@@ -26,6 +26,8 @@ struct errand {
     const struct buffer *body;     /* JSON; NULL for GET */
     int64_t timeout_ms;            /* for the whole answer; in relay_pass for its head, and for each further piece */
     const struct request *request; /* for relay_ask: it ends when this one's client goes away; or NULL */
+    int64_t *retry_after_s;        /* for relay_ask: gets the seconds of a refusal's Retry-After, or 0; or NULL */
+    bool is_background;            /* no request waits for it: it needs no place, and is not among the figures */
 };
 
 /* Adds the worker's whole answer to the buffer. A status other than 200 becomes the problem, in the worker's words. */

@@ -1,8 +1,9 @@
-/* fuzz_server_log.c - any bytes as an HTTP reply, and as changes in each of their forms */
+/* fuzz_server_log.c - any bytes as an HTTP reply, as changes in each of their forms, and as a model's vectors */
 #include <stdlib.h>
 #include <string.h>
 
 #include "server/client/reply.h"
+#include "server/embedding/model.h"
 #include "server/log/wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -45,11 +46,22 @@ static void try_transaction(const char *bytes, size_t count)
     require(are_equal(&once, &twice));
 }
 
+static void try_model(const char *bytes, size_t count)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    struct problem problem;
+    struct model model;
+    struct note notes[2];
+    require(model_read_list(bytes, count, &model, &problem) || !*model.name == !*model.mark);
+    require(model_read_vectors(bytes, count, notes, 2, &arena, &problem) || (notes[0].vector && notes[1].vector));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const char *bytes = (const char *)data;
     try_reply(bytes, size);
     try_transaction(bytes, size);
+    try_model(bytes, size);
     struct problem problem;
     struct page page = { 0 };
     struct change change = { .is_embedding = size % 2 };

@@ -26,12 +26,18 @@ static const struct model_settings *find_model(struct request *request, const ch
 
 /* ---- The list ---- */
 
+/* The name under which the model's vectors are stored. */
+static void write_mark(struct buffer *mark, const struct model_settings *model)
+{
+    buffer_printf(mark, "%s%s", model->digest ? "file:" : "", model->digest ? model->digest : model->upstream);
+    if (model->dimensions)
+        buffer_printf(mark, "@%" PRId64, model->dimensions);
+}
+
 static void add_vectors_mark(struct buffer *answer, const struct model_settings *model)
 {
     AUTO_BUFFER struct buffer mark = { 0 };
-    buffer_printf(&mark, "%s%s", model->digest ? "file:" : "", model->digest ? model->digest : model->upstream);
-    if (model->dimensions)
-        buffer_printf(&mark, "@%" PRId64, model->dimensions);
+    write_mark(&mark, model);
     answer->failed |= mark.failed;
     buffer_add(answer, ",\"vectors\":");
     buffer_add_string(answer, mark.data);
@@ -133,20 +139,39 @@ static int post_chat(struct request *request)
     return call_model(request, &translation, &body, is_stream);
 }
 
+/* Who stores the vectors can make sure that the model has not been exchanged meanwhile. */
+static int check_mark(struct request *request, const struct json_member *member, const struct model_settings *model)
+{
+    if (!member->value.length)
+        return 0;
+    AUTO_BUFFER struct buffer mark = { 0 };
+    write_mark(&mark, model);
+    if (mark.failed)
+        return problem_no_memory(&request->problem);
+    const char *expected = json_member_text(member, &request->arena);
+    if (expected && !strcmp(expected, mark.data))
+        return 0;
+    problem_set(&request->problem, 409, "model_changed",
+                "the model \"%s\" now makes the vectors \"%s\"; read /v1/models again", model->name, mark.data);
+    return problem_within(&request->problem, "vectors");
+}
+
 static int post_embeddings(struct request *request)
 {
-    enum { MODEL, FORMAT, DIMENSIONS };
+    enum { MODEL, FORMAT, DIMENSIONS, VECTORS };
     struct json_member members[] = {
         [MODEL] = { .name = "model" },
         [FORMAT] = { .name = "encoding_format" },
         [DIMENSIONS] = { .name = "dimensions" },
+        [VECTORS] = { .name = "vectors" },
         { 0 },
     };
     struct json_span texts = { request->body, request->body_bytes };
     AUTO_BUFFER struct buffer body = { 0 };
     struct translation translation = { 0 };
     if (json_members_take(texts, members, &body, &request->problem) ||
-        choose_model(request, &members[MODEL], MODEL_EMBEDDINGS, &translation.model))
+        choose_model(request, &members[MODEL], MODEL_EMBEDDINGS, &translation.model) ||
+        check_mark(request, &members[VECTORS], translation.model))
         return request->problem.status;
     translation.wants_base64 = json_member_is(&members[FORMAT], "base64");
     if (!translation.wants_base64 && members[FORMAT].value.length && !json_member_is(&members[FORMAT], "float"))

@@ -30,6 +30,8 @@ plain_tests += %D%/llama.sh %D%/openai.sh
 EXTRA_DIST += %D%/endpoint.py %D%/llama.py %D%/models.py %D%/openai.py
 
 # Vectors for notes
+EXTRA_DIST += %D%/embedding.py
+sanitized_tests += %D%/embedding.sh
 
 # The page
 system_tests += %D%/place.sh

@@ -33,6 +33,10 @@ EXTRA_DIST += %D%/store/fixture.h tests/data/notes-format-1.sql
 check_PROGRAMS += %D%/store/test_embeddings
 %C%_store_test_embeddings_LDADD = $(server_libs) $(CHECK_LIBS)
 
+# server/embedding
+check_PROGRAMS += %D%/embedding/test_model
+%C%_embedding_test_model_LDADD = $(server_libs) $(CHECK_LIBS)
+
 # server/search
 check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_words
 %C%_search_test_codes_LDADD = $(server_libs) $(CHECK_LIBS)

@@ -1,0 +1,30 @@
+/* searching.c - a search, as all routes make it: in the request's space, and with the model's help; see api.h */
+#include <string.h>
+
+#include "server/api/api.h"
+
+int api_search(struct request *request, struct query query, hit_taker *take, void *context, struct searched *searched)
+{
+    const struct api *api = request->context;
+    struct problem failure;
+    *searched = (struct searched){ 0 };
+    if (api_catch_up(request))
+        return request->problem.status;
+    query.filter.space = request->space;
+    if (embedder_complete_query(api->embedder, &query, &request->arena, &failure)) {
+        problem_set(&failure, failure.status, failure.code,
+                    "this search went by words alone, since the embedding model gave no vector: %s", failure.message);
+        if (!(searched->warning = arena_copy(&request->arena, failure.message, strlen(failure.message))))
+            return problem_no_memory(&request->problem);
+    }
+    return search_run(api->search, &query, take, context, &searched->revision, &request->problem);
+}
+
+void api_add_warnings(struct buffer *answer, const struct searched *searched)
+{
+    if (!searched->warning)
+        return;
+    buffer_add(answer, ",\"warnings\":[");
+    buffer_add_string(answer, searched->warning);
+    buffer_add(answer, "]");
+}
