@@ -32,6 +32,6 @@ static int answer_source(struct request *request)
 
 const struct route sources_routes[] = {
     { .method = "GET", .path = "/v1/sources", .right = RIGHT_READ, .answer = answer_list },
-    { .method = "GET", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source },
+    { .method = "GET", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source, .is_abortable = true },
     { 0 },
 };

@@ -173,7 +173,7 @@ static bool take_kept(struct client *client, struct call *call)
 static void keep(struct client *client, struct call *call)
 {
     pthread_mutex_lock(&client->mutex);
-    if (!call->reply.is_last && client->kept_count < KEPT_MAX) {
+    if (!call->is_alone && !call->reply.is_last && client->kept_count < KEPT_MAX) {
         client->kept[client->kept_count].fd = call->fd;
         client->kept[client->kept_count++].since_ms = monotonic_ms();
         call->is_connected = false;
@@ -294,7 +294,7 @@ static int exchange(struct client *client, struct call *call, bool is_stream, st
 
 static int begin(struct client *client, struct call *call, bool is_stream, struct problem *problem)
 {
-    if (take_kept(client, call)) {
+    if (!call->is_alone && take_kept(client, call)) {
         int status = exchange(client, call, is_stream, problem);
         bool may_repeat = call->is_repeatable || status == 503;
         if (!status || call->reply.status || !may_repeat || call->is_abandoned || monotonic_ms() >= call->deadline_ms)

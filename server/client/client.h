@@ -31,6 +31,7 @@ struct call {
     int64_t deadline_ms;       /* of the monotonic clock */
     size_t reply_bytes_max;    /* of the body, or of one line of a stream */
     bool is_repeatable;        /* it changes nothing, so it is sent again if a kept connection turns out to be closed */
+    bool is_alone;             /* it takes no kept connection, and its own is not kept */
 
     /* The results */
     struct reply reply;

@@ -29,7 +29,8 @@ static const char *take_status(struct reply *reply, const char *line)
         return "it has no status";
     reply->status = (int)strtol(code, NULL, 10);
     reply->is_last = is_old;
-    reply->is_chunked = reply->has_length = reply->is_unsent = reply->is_challenge = reply->is_lasting = false;
+    reply->is_chunked = reply->has_length = reply->is_unsent = reply->is_unanswered = reply->is_challenge =
+        reply->is_lasting = false;
     *reply->content_type = *reply->retry_after = '\0';
     reply->part = REPLY_HEADERS;
     return NULL;
@@ -59,6 +60,8 @@ static const char *take_header(struct reply *reply, const char *line)
         reply->is_last |= strcasestr(value, "close") != NULL;
     } else if ((value = value_of(line, "Memories-Unsent"))) {
         reply->is_unsent = !strcmp(value, "1");
+    } else if ((value = value_of(line, "Memories-Unanswered"))) {
+        reply->is_unanswered = !strcmp(value, "1");
     } else if ((value = value_of(line, "Content-Type"))) {
         snprintf(reply->content_type, sizeof reply->content_type, "%s", value);
     } else if ((value = value_of(line, "Retry-After"))) {

@@ -25,10 +25,11 @@ enum reply_part {
 struct reply {
     enum reply_part part;
     int status;
-    bool is_unsent;    /* the gateway's tunnel says that it has passed nothing on */
-    bool is_last;      /* the connection can't be used again */
-    bool is_challenge; /* it asks for a token */
-    bool is_lasting;   /* it says that asking again does not help */
+    bool is_unsent;     /* the gateway's tunnel says that it has passed nothing on */
+    bool is_unanswered; /* a gateway says that it has got no reply itself */
+    bool is_last;       /* the connection can't be used again */
+    bool is_challenge;  /* it asks for a token */
+    bool is_lasting;    /* it says that asking again does not help */
     char content_type[REPLY_LINE_BYTES], retry_after[REPLY_LINE_BYTES]; /* empty if it has none */
     struct buffer body; /* the caller clears it, and may take bytes out of it at any time */
 

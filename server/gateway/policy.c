@@ -47,6 +47,8 @@ static void write_answer(struct buffer *text, struct refusal refusal)
         buffer_printf(text, "%s: %s\r\n", refusal.header, refusal.value);
     if (refusal.status == 503) /* HAProxy gives it only for a request that it has not sent to any server. */
         buffer_add(text, "Memories-Unsent: 1\r\n");
+    if (refusal.status == 502 || refusal.status == 504)
+        buffer_add(text, "Memories-Unanswered: 1\r\n");
     buffer_add(text, "Connection: close\r\n\r\n");
     buffer_add_bytes(text, body.data, body.length);
     text->failed |= body.failed;

@@ -17,6 +17,7 @@
 struct relay {
     struct client *client;
     struct lookout *lookout;
+    bool has_tunnel;
     atomic_uint waiting;
     _Atomic uint64_t calls, busy, unanswered, failed;
 };
@@ -42,6 +43,7 @@ int relay_open(const char *address, const char *token, struct relay **opened, st
         relay_close(relay);
         return problem->status;
     }
+    relay->has_tunnel = strchr(address, '/');
     *opened = relay;
     return 0;
 }
@@ -155,9 +157,15 @@ static int begin_trip(struct relay *relay, const struct errand *errand, const ch
         .deadline_ms = monotonic_ms() + errand->timeout_ms,
         .reply_bytes_max = RELAY_ANSWER_BYTES_MAX,
         .is_repeatable = !errand->body,
+        /* HAProxy 2.6.12 and 2.8.0 notice a client that has gone only during its connection's first request. */
+        .is_alone = relay->has_tunnel && errand->request && errand->body,
     };
     if (client_begin_stream(relay->client, &trip->call, problem))
         return unanswered(trip, problem);
+    if (trip->call.reply.is_unanswered) {
+        problem_set(problem, 503, "worker_away", "got no reply from the worker: the gateway has lost its connection");
+        return unanswered(trip, problem);
+    }
     if (trip->has_place && (trip->call.reply.status >= 500 || trip->call.reply.is_challenge))
         relay->failed++;
     return refusal_of_token(&trip->call.reply, problem);

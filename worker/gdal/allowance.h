@@ -11,7 +11,8 @@
 /* It has to last as long as the files do. */
 struct allowance {
     const struct reach *reach;
-    int64_t deadline_ms; /* of the monotonic clock */
+    int64_t deadline_ms;   /* of the monotonic clock */
+    const int *watched_fd; /* as in a fetch */
     int64_t left_bytes;
     struct problem problem; /* of the first read that has failed; GDAL passes no reason on. All later ones fail too. */
 };

@@ -93,6 +93,7 @@ static int add_piece(struct remote_file *file, size_t index, struct byte_range r
         .offset = range.offset,
         .count = range.count,
         .deadline_ms = allowance->deadline_ms,
+        .watched_fd = allowance->watched_fd,
         .bytes_max = (size_t)range.count,
     };
     if (fetch_range(file, &fetch, problem))

@@ -51,7 +51,7 @@ const struct route probe_routes[] = {
 static const struct route own_routes[] = {
     { .method = "GET", .path = WORKER_READY_PATH, .right = RIGHT_READ, .answer = answer_health },
     { .method = "GET", .path = "/v1/sources", .right = RIGHT_READ, .answer = answer_sources },
-    { .method = "GET", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source },
+    { .method = "GET", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source, .is_abortable = true },
     { 0 },
 };
 

@@ -40,6 +40,7 @@ struct reading {
     struct box box;
     const struct reach *reach;
     int64_t deadline_ms;
+    const int *watched_fd; /* as in a fetch */
 };
 
 /* In the grid of the first band. */

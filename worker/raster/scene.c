@@ -26,7 +26,10 @@ int scene_open(struct scene *scene, const struct reading *reading, bool is_pictu
     *scene = (struct scene){
         .reading = reading,
         .is_picture = is_picture,
-        .allowance = { .reach = reading->reach, .deadline_ms = reading->deadline_ms, .left_bytes = SOURCE_BYTES_MAX },
+        .allowance = { .reach = reading->reach,
+                       .deadline_ms = reading->deadline_ms,
+                       .watched_fd = reading->watched_fd,
+                       .left_bytes = SOURCE_BYTES_MAX },
         .wgs84 = OSRNewSpatialReference(SRS_WKT_WGS84_LAT_LONG),
     };
     if (!scene->wgs84)

@@ -49,6 +49,7 @@ static int send_request(struct paging *paging, int *http_status, struct problem 
             .url = paging->url.data,
             .body = paging->body.length ? &paging->body : NULL,
             .deadline_ms = paging->deadline_ms,
+            .watched_fd = paging->watched_fd,
             .bytes_max = PAGE_BYTES_MAX,
         };
         int status = fetch_all(&fetch, problem);

@@ -22,10 +22,11 @@ struct catalogue {
     atomic_bool has_collection;
 };
 
-/* At first all zero, but for the catalogue and the deadline. */
+/* At first all zero, but for the first three. */
 struct paging {
     struct catalogue *catalogue;
     int64_t deadline_ms;
+    const int *watched_fd; /* as in a fetch */
 
     struct item_page page; /* lasts until the next call */
     struct buffer url;     /* of the page */

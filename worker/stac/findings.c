@@ -249,7 +249,8 @@ static int read_pages(struct gathering *gathering, struct problem *problem)
     const struct question *question = gathering->question;
     struct item_query query = query_for(question, &gathering->source->recipe);
     AUTO_PAGING struct paging paging = { .catalogue = &gathering->source->catalogue,
-                                         .deadline_ms = question->deadline_ms };
+                                         .deadline_ms = question->deadline_ms,
+                                         .watched_fd = &question->client_fd };
     int status = paging_begin(&paging, &query, problem);
     while (!status && !(status = take_page(gathering, &paging, problem))) {
         if (paging.is_last && !gathering->is_full) {

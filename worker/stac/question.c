@@ -45,6 +45,7 @@ int question_read(struct request *request, const char *const *known, int64_t tim
         .period = { INT64_MIN, INT64_MAX },
         .id = request_parameter(request, "item"),
         .after = { INT64_MAX, NULL },
+        .client_fd = request_socket(request),
         .deadline_ms = now_ms + timeout_ms,
         .late_ms = now_ms + timeout_ms / 2,
     };

@@ -19,6 +19,7 @@ struct question {
     struct bookmark after;
     size_t limit;
     bool counts_overpasses; /* the limit is of these, and not of scenes */
+    int client_fd;          /* the work ends when its peer has gone */
     int64_t deadline_ms;
     int64_t late_ms; /* from then on, nothing is begun that a next page can do as well */
 };

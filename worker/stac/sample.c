@@ -51,6 +51,7 @@ void sample_prepare(struct sample *sample)
         .box = sample->question->box,
         .reach = &sample->source->settings->reach,
         .deadline_ms = sample->question->deadline_ms,
+        .watched_fd = &sample->question->client_fd,
     };
     for (size_t i = 0; i < measure->band_count; i++)
         reading->bands[i] = calibrate(recipe, sample->scene, measure->bands[i], &sample->offset_from[i]);

@@ -22,9 +22,12 @@ worker_tests() {
     fi
     file=$srcdir/tests/end_to_end/worker/${1##*/}
     shift
-    code=0
-    TMPDIR=$test_dir with_loopback_only python3 -B "$file" -v "$@" >"$test_dir/worker-tests" 2>&1 || code=$?
-    cat "$test_dir/worker-tests"
+    {
+        code=0
+        TMPDIR=$test_dir with_loopback_only python3 -B "$file" -v "$@" 2>&1 || code=$?
+        echo $code >"$test_dir/worker-code"
+    } | tee "$test_dir/worker-tests"
+    code=$(cat "$test_dir/worker-code")
     # Python 3.12 ends with 5 if no case has run.
     if [ $code = 0 ] || [ $code = 5 ]; then
         reason=$(sed -n 's/.*skipped ["'\'']\(.*\)["'\'']$/\1/p' "$test_dir/worker-tests" | head -n 1)

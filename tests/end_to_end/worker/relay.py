@@ -16,6 +16,7 @@ from stage import WORKER_TOKEN, Site, Worker
 from harness import PATIENCE_S, TOKEN, Answer, Server, program, wait_until
 
 PLACES = 48
+HAS_GDAL = os.environ.get("MEMORIES_HAVE_GDAL") != "no"
 CHAT = {"messages": [{"role": "user", "content": "one two three"}]}
 
 
@@ -111,6 +112,9 @@ class WithWorker:
     def start(cls, worker_options=(), server_options=()):
         cls.endpoint = cls.enterClassContext(Endpoint(key=None))
         settings = {"models": [{"name": "large", "url": cls.endpoint.base_url}]}
+        cls.catalogue = cls.enterClassContext(Site())
+        if HAS_GDAL:
+            settings["sources"] = [{"name": "s", "kind": "stac", "preset": "sentinel-2", "url": cls.catalogue.url}]
         cls.worker = cls.enterClassContext(Worker(settings, *worker_options))
         cls.server = cls.enterClassContext(Server(*cls.worker.server_options, *server_options))
 
@@ -146,7 +150,7 @@ class WithWorker:
         self.assertEqual(figure(self.server, "up"), 0)
         self.check_notes()
         self.worker.start(self.worker.port)
-        self.assertEqual(self.server.ask("GET", "/v1/sources").json, {"sources": []})
+        self.assertEqual(self.server.ask("GET", "/v1/models").json["data"][0]["id"], "large")
 
 
 class Plain(WithWorker, Case):
@@ -157,10 +161,19 @@ class Plain(WithWorker, Case):
     @contextlib.contextmanager
     def hanging(self):
         self.worker.process.send_signal(signal.SIGSTOP)
+        os.waitpid(self.worker.process.pid, os.WUNTRACED)
         try:
             yield
         finally:
             self.worker.process.send_signal(signal.SIGCONT)
+
+    @unittest.skipUnless(HAS_GDAL, "the worker is built without GDAL")
+    def test_a_search_for_scenes_ends_with_its_client(self):
+        self.catalogue.routes["/search"] = lambda exchange: self.endpoint.wait(exchange, lambda: False)
+        connection = self.begin("/v1/sources/s/value?bbox=15,48,15,48")
+        wait_until(lambda: self.endpoint.waiting, "the request to reach the catalogue")
+        connection.close()
+        wait_until(lambda: self.endpoint.left, "the catalogue to see its client leave")
 
     def test_a_flood_for_a_worker_that_hangs_leaves_room_for_notes(self):
         with self.hanging():
