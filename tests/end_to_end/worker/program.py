@@ -78,5 +78,16 @@ class Running(unittest.TestCase):
         self.assertTrue(256 << 20 < room <= 512 << 20, room)
 
 
+@unittest.skipUnless(os.environ.get("MEMORIES_HAVE_GDAL") == "no", "the worker is built with GDAL")
+class WithoutGdal(unittest.TestCase):
+    def test_sources_say_what_to_do(self):
+        with Worker({"sources": [{"name": "parcels", "kind": "vector", "path": "x"}], "models": [MODEL]}) as worker:
+            self.assertEqual(worker.ask("GET", "/v1/models").status, 200)
+            self.assertEqual(worker.ask("GET", "/v1/sources").json["sources"][0]["status"], "failing")
+            answer = worker.ask("GET", "/v1/sources/parcels/items")
+            self.assertEqual(answer.status, 501)
+            self.assertIn(b"libgdal-dev", answer.body)
+
+
 if __name__ == "__main__":
     unittest.main()
