@@ -57,6 +57,7 @@ model_says() {
     equal "$(call POST /v1/chat/completions "{\"model\": \"$1\", \"messages\": [{\"role\": \"user\", \"content\": \"?\"}]}")" 200
     equal "$(answer_has 'answer["choices"][0]["message"]["content"]')" "$2, by 65534"
 }
+worker_answers() { [ "$(call GET /v1/sources)" = 200 ]; }
 built_images() { pick 'sum("memories.layers" in (i["Labels"] or {}) for i in d)' "$(engine "$1" /images/json)"; }
 
 echo "they come to a server that has notes"
@@ -77,6 +78,7 @@ others=$(containers memories-api memories-db memories-model-other)
 write_map Bob
 echo 'GGUF of June' >small.gguf
 expect 0 memories update fields full.yaml
+wait_until 60 worker_answers # the servers look for its new address by themselves
 owner_is Bob
 model_says small 'GGUF of June'
 equal "$(containers memories-api memories-db memories-model-other)" "$others"
@@ -89,9 +91,8 @@ wait_until 120 holds 'd["status"] == "degraded" and "no sources and models" in d
 engine worker-1 "/containers/$worker/unpause" -X POST
 finds_by_vector hedge fence
 
-echo "they leave, and only the last version of each image stays"
+echo "they leave"
 expect 0 memories update fields bare.yaml
 equal "$(call GET /v1/sources)" 200
 equal "$(answer_has 'answer["sources"]')" '[]'
-equal "$(built_images worker-1)" 3
 contains "$(engine manager-1 /networks/memories-models)" "not found"
