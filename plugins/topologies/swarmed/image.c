@@ -386,7 +386,7 @@ int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, 
 {
     json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *seen = json_object_new_object();
-    int32_t code = MEMORIES_OK;
+    int32_t code = count ? old_images_note_built(swarm) : MEMORIES_OK;
     for (size_t i = 0; !code && count && i < json_count(services); i++)
         code = load_one(swarm, nodes, count, json_at(services, i), seen);
     return code;

@@ -13,6 +13,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
+#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 static const char *image_in(json_object *definition)
@@ -151,26 +152,59 @@ static int32_t remove_unneeded(struct swarm *swarm, json_object *ledger)
     return MEMORIES_OK;
 }
 
-/* ---- The step ---- */
+/* ---- The steps ---- */
+
+static json_object *cluster_of(const struct swarm *swarm)
+{
+    return json_get_object(json_get_object(swarm->manager->info, "Swarm"), "Cluster");
+}
+
+static json_object *labels_of(const struct swarm *swarm)
+{
+    return json_get_object(json_get_object(cluster_of(swarm), "Spec"), "Labels");
+}
+
+/* New reference. */
+static json_object *read_ledger(const struct swarm *swarm)
+{
+    const char *recorded = json_get_string(labels_of(swarm), LABEL_IMAGES);
+    json_object *ledger = recorded && *recorded == '{' ? json_tokener_parse(recorded) : NULL;
+    return ledger ? ledger : json_object_new_object();
+}
+
+static int32_t write_ledger(struct swarm *swarm, json_object *ledger)
+{
+    const char *text = json_object_to_json_string_ext(ledger, JSON_C_TO_STRING_PLAIN), *problem;
+    if (plugin_text_equals(text, json_get_string(labels_of(swarm), LABEL_IMAGES)))
+        return MEMORIES_OK;
+    if (!text || json_set_string(labels_of(swarm), LABEL_IMAGES, text))
+        return plugin_no_memory(swarm->call);
+    return swarm_update_cluster(swarm, cluster_of(swarm), "", &problem);
+}
+
+int32_t old_images_note_built(struct swarm *swarm)
+{
+    json_object *services = json_get_array(swarm->spec, "services");
+    AUTO_JSON json_object *ledger = NULL;
+    for (size_t i = 0; labels_of(swarm) && i < json_count(services); i++) {
+        if (!image_is_built(json_at(services, i)))
+            continue;
+        const char *name = built_image_name(swarm, json_at(services, i));
+        ledger = ledger ? ledger : read_ledger(swarm);
+        if (!name || json_set_bool(json_ensure_object(ledger, "used"), name, true))
+            return plugin_no_memory(swarm->call);
+    }
+    return ledger ? write_ledger(swarm, ledger) : MEMORIES_OK;
+}
 
 int32_t old_images_tidy(struct swarm *swarm)
 {
-    json_object *cluster = json_get_object(json_get_object(swarm->manager->info, "Swarm"), "Cluster");
-    json_object *labels = json_get_object(json_get_object(cluster, "Spec"), "Labels");
-    if (!labels)
+    if (!labels_of(swarm))
         return MEMORIES_OK;
-    const char *recorded = json_get_string(labels, LABEL_IMAGES), *problem;
-    AUTO_JSON json_object *ledger = json_tokener_parse(recorded && *recorded == '{' ? recorded : "{}");
+    AUTO_JSON json_object *ledger = read_ledger(swarm);
     AUTO_JSON json_object *present = json_object_new_object();
-    if (!ledger)
-        ledger = json_object_new_object();
     if (note_present(swarm, ledger, present) || (!swarm->waiting && advance(ledger, present)))
         return plugin_no_memory(swarm->call);
     int32_t code = swarm->waiting ? MEMORIES_OK : remove_unneeded(swarm, ledger);
-    const char *text = json_object_to_json_string_ext(ledger, JSON_C_TO_STRING_PLAIN);
-    if (code || (text && recorded && !strcmp(text, recorded)))
-        return code;
-    if (!text || json_set_string(labels, LABEL_IMAGES, text))
-        return plugin_no_memory(swarm->call);
-    return swarm_update_cluster(swarm, cluster, "", &problem);
+    return code ? code : write_ledger(swarm, ledger);
 }

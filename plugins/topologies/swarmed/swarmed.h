@@ -341,6 +341,8 @@ int32_t base_image_drop(struct swarm *swarm, json_object *service, const struct 
 /* old_images.c: a step of converge, when the services are as the spec has them. Notes their images; unless the slot
  * waits, it also removes those that are older than the version before. */
 int32_t old_images_tidy(struct swarm *swarm);
+/* Notes the images that are about to be built, so that they go too if the change fails before a service has them. */
+int32_t old_images_note_built(struct swarm *swarm);
 
 /* encode.c: 32 digits that stand for the text in this deployment. NULL for NULL, and without memory. */
 const char *encode_fingerprint(const struct swarm *swarm, const char *text);

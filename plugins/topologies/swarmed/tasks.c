@@ -331,7 +331,7 @@ static const char *advice(struct swarm *swarm, const struct tally *tally, const 
 {
     static const char stuck[] = "network sandbox join failed";
     if (!tally->at || strncmp(tally->problem, stuck, strlen(stuck)) != 0)
-        return otherwise;
+        return image_is_built(tally->service) ? "look at config.server.sources and config.server.models" : otherwise;
     return plugin_format(swarm->call, "Docker's network on %s is stuck; replace the node: memories heal %s --node %s",
                          tally->at, swarm->deployment, tally->at);
 }

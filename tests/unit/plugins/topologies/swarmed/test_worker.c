@@ -114,6 +114,21 @@ START_TEST(a_lost_bundle_changes_no_service)
 }
 END_TEST
 
+START_TEST(images_of_a_change_that_has_failed_go)
+{
+    swarmed_open_formed(1, 1, "");
+    json_object *images = fake_engine("worker-1")->images;
+    swarmed_plan(1, 1,
+                 "'server':{'models':[{'name':'a','file':'bundle:one','program':'bundle:llama'},"
+                 "{'name':'b','file':'bundle:one','image':'none'}]}");
+    swarmed_fails(swarmed->converge, MEMORIES_FAILED);
+    ck_assert_int_eq(json_object_object_length(images), 2);
+    swarmed_plan(1, 1, "");
+    converge();
+    ck_assert_int_eq(json_object_object_length(images), 1);
+}
+END_TEST
+
 START_TEST(sources_need_a_worker_with_gdal)
 {
     swarmed_open(1, 1, SOURCES(MAP("a", "one")));
@@ -164,6 +179,7 @@ int main(void)
     tcase_add_test(tests, only_the_image_before_stays);
     tcase_add_test(tests, another_release_replaces_tasks_by_an_update_only);
     tcase_add_test(tests, a_lost_bundle_changes_no_service);
+    tcase_add_test(tests, images_of_a_change_that_has_failed_go);
     tcase_add_test(tests, sources_need_a_worker_with_gdal);
     tcase_add_test(tests, a_model_is_only_in_its_nodes_network);
     tcase_add_test(tests, a_models_file_lies_on_the_image_that_is_pulled);
