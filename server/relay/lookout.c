@@ -13,6 +13,7 @@
 
 #define PAUSE_MS 1000
 #define PATIENCE_MS 3000
+#define GLANCE_MS 200
 #define ANSWER_BYTES_MAX 4096
 
 struct lookout {
@@ -22,11 +23,11 @@ struct lookout {
     struct problem latest; /* its status is 0 while the worker answers */
 };
 
-static int ask(struct client *client, struct problem *problem)
+static int ask(struct client *client, int64_t patience_ms, struct problem *problem)
 {
     AUTO_CALL struct call call = {
         .path = WORKER_READY_PATH,
-        .deadline_ms = monotonic_ms() + PATIENCE_MS,
+        .deadline_ms = monotonic_ms() + patience_ms,
         .reply_bytes_max = ANSWER_BYTES_MAX,
         .is_repeatable = true,
     };
@@ -42,7 +43,7 @@ static void *watch(void *context)
     bool was_away = false;
     do {
         struct problem problem;
-        problem.status = ask(lookout->client, &problem);
+        problem.status = ask(lookout->client, PATIENCE_MS, &problem);
         if (!client_pause(lookout->client, 0))
             break;
         if (problem.status && !was_away)
@@ -87,5 +88,11 @@ int lookout_report(struct lookout *lookout, struct problem *problem)
     pthread_mutex_lock(&lookout->mutex);
     *problem = lookout->latest;
     pthread_mutex_unlock(&lookout->mutex);
+    /* An update that has just ended the worker must not take it for ready. One that is only slow is the thread's to
+     * judge. */
+    struct problem now;
+    int64_t until_ms = monotonic_ms() + GLANCE_MS;
+    if (!problem->status && ask(lookout->client, GLANCE_MS, &now) && monotonic_ms() < until_ms)
+        *problem = now;
     return problem->status;
 }
