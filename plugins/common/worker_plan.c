@@ -200,6 +200,17 @@ static json_object *add_entry(struct spec *spec, const struct worker_places *pla
     return NULL;
 }
 
+/* What decides the vectors of a local model: its file, and a pooling that the user has chosen. */
+static const char *digest_of(struct spec *spec, json_object *model)
+{
+    json_object *arguments = json_get_array(model, "arguments");
+    const char *digest = json_get_string(model, "file") + strlen(BUNDLE_PREFIX), *pooling = NULL;
+    for (size_t i = 1; i < json_count(arguments); i++)
+        if (!strcmp(json_object_get_string(json_at(arguments, i - 1)), "--pooling"))
+            pooling = json_object_get_string(json_at(arguments, i));
+    return pooling ? kept(spec, plugin_format(spec->call, "%s-%s", digest, pooling)) : digest;
+}
+
 static void place_model(struct spec *spec, const struct worker_places *places, json_object *model, size_t index)
 {
     static const char *const own_keys[] = { "key", "file", "sha256", "program", "package", "image", "arguments" };
@@ -208,7 +219,7 @@ static void place_model(struct spec *spec, const struct worker_places *places, j
         spec->failed |= json_set_string(model, "key_file", key_path);
     if (file)
         spec->failed |= json_set_string(model, "url", places->model_urls[index]) |
-                        json_set_string(model, "digest", file + strlen(BUNDLE_PREFIX));
+                        json_set_string(model, "digest", digest_of(spec, model));
     if (file && places->model_addresses)
         SPEC_ADD_WORDS(spec, json_set_new_array(model, "allow_addresses"), places->model_addresses);
     for (size_t i = 0; i < ARRAY_COUNT(own_keys); i++)

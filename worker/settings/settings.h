@@ -28,7 +28,7 @@ struct model_settings {
     const char *url;      /* without a slash at its end: "https://api.example.com/v1" */
     const char *key;      /* the content of key_file */
     const char *upstream; /* the endpoint's name for it; never NULL */
-    const char *digest;   /* of the file that llama-server runs, in hex; NULL for other endpoints */
+    const char *digest;   /* of the file that llama-server runs, and its pooling; NULL for other endpoints */
     int64_t dimensions;   /* to ask for; 0: the model's own */
     struct reach reach;
 };
