@@ -3,6 +3,7 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/server.sh"
+. "$srcdir/tests/end_to_end/lib/sources.sh"
 
 [ "$(id -u)" -eq 0 ] || skip "not root"
 command -v systemd-nspawn >/dev/null || skip "systemd-nspawn is not installed (apt-get install systemd-container)"
@@ -10,6 +11,7 @@ can_isolate || skip "nodes can't have namespaces here: $why_not"
 machine_root
 
 cd "$test_dir" || exit 1
+write_map Ann
 # life NAME CONFIGURATION
 life() {
     echo "$2" >"$1.yaml"
@@ -26,12 +28,16 @@ life() {
     recalls maize hail
 
     expect 0 memories update "$1" --set 'server.gateway.tokens=[{name: agent}]'
+    expect 0 memories update "$1" --set 'server.sources=[{name: parcels, kind: vector, path: parcels.geojson}]'
     expect 0 memories stop "$1"
     expect 0 memories start "$1"
     case $err in *warning*) fail "$err" ;; esac
     connect "$1"
     token=$MEMORIES_SERVER_TOKEN_AGENT recalls maize hail
     token=
+    owner_is Ann
+    [ "$(memories exec "$1" --node node1 -- sh -c 'ps -o uid= -p $(pgrep -f "[w]orker/settings.json")')" -ne 0 ] ||
+        fail "the worker runs as root"
     expect 0 memories delete "$1"
 }
 

@@ -4,15 +4,16 @@
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/sources.sh"
+. "$srcdir/tests/end_to_end/server/clients/find.sh"
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
 
 cloud_alone
 cd "$test_dir" || exit 1
 write_map Ann
-llama=${MEMORIES_LLAMA_SERVER:-$(command -v llama-server)} file=${MEMORIES_SHARED_DIR:-}/specs/server/model/static-64.gguf
-if [ -x "$llama" ] && [ -f "$file" ]; then
+file=$(shared_directory server)/specs/server/model/static-64.gguf
+if find_llama_server && [ -f "$file" ]; then
     mkdir -p llama/bin
-    printf '#!/bin/sh\nexec "%s" "$@"\n' "$llama" >llama/bin/llama-server
+    printf '#!/bin/sh\nexec "%s" "$@"\n' "$MEMORIES_LLAMA_SERVER" >llama/bin/llama-server
     chmod +x llama/bin/llama-server
     model="file: '$file', program: llama, arguments: [--threads, '1']" secret=
 else
@@ -41,7 +42,7 @@ all_answer() {
 }
 
 echo "they come to a running cluster in turns"
-expect 0 memories deploy --topology consensus --provider local --name three --set isolation=process --set 'server={}'
+expect 0 memories deploy three.yaml --name three --set 'server={}'
 connect three
 remember cows 'The cows are in the meadow'
 remember bank 'Paid the invoice'

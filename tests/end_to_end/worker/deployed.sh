@@ -37,8 +37,9 @@ refuses '{models: [{name: a, url: "https://me:key@a.example"}]}' "without a user
 refuses '{models: [{name: a, file: parcels.geojson}]}' "not in the format GGUF"
 refuses "{models: [{name: a, file: small.gguf, sha256: '$(printf '%064d' 0)'}]}" "has the SHA-256 $(sha256sum <small.gguf | cut -c 1-64)"
 refuses '{models: [{name: a, file: small.gguf, program: llama}]}' "with llama-server or bin/llama-server, found neither"
-command -v llama-server >/dev/null || refuses '{models: [{name: a, file: small.gguf}]}' "put llama-server into the PATH" 4
-expect 3 memories validate bare.yaml --provider aws --set 'server.models=[{name: a, file: small.gguf}]'
+command -v llama-server >/dev/null || refuses '{models: [{name: a, file: small.gguf}]}' "put llama-server into the PATH" 1
+echo '{topology: standalone, provider: aws, config: {server: {models: [{name: a, file: small.gguf}]}}}' >cloud.yaml
+expect 3 memories validate cloud.yaml
 contains "$err" "nothing says where the nodes get it"
 equal "$(memories list --json)" '[]'
 

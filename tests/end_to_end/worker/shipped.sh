@@ -4,7 +4,8 @@
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/sources.sh"
-[ -d "${MEMORIES_SHARED_DIR:-}/specs/server/raster" ] || skip "MEMORIES_SHARED_DIR has no specs/server/raster"
+MEMORIES_SHARED_DIR=$(shared_directory server) || skip "MEMORIES_SHARED_DIR has no specs/server"
+export MEMORIES_SHARED_DIR
 
 aws_machines
 refuse_logins # these machines have no sshd

@@ -31,6 +31,19 @@ static json_object *parse_yaml(const char *text, const char *name)
     return document;
 }
 
+/* A topology gets references to bundles in their place. */
+static void replace_paths(json_object *document, json_object *config)
+{
+    struct schema *schema = schema_compile(document, "the schema of this configuration", NULL);
+    AUTO_JSON json_object *places = schema_bundles(schema, config, "config");
+    for (size_t i = 0; i < json_count(places); i++) {
+        AUTO_FREE char *reference = NULL;
+        ck_assert_int_gt(asprintf(&reference, "bundle:%064zu", i), 0);
+        ck_assert(json_object_set_string(json_get(json_object_array_get_idx(places, i), "value"), reference));
+    }
+    schema_free(schema);
+}
+
 /* The configuration is one that the core would let through. */
 static void check_against_schema(const struct memories_topology_ops *ops, json_object *config)
 {
@@ -46,6 +59,7 @@ static void check_against_schema(const struct memories_topology_ops *ops, json_o
     int code = config_check(&checked, schema, &error);
     ck_assert_msg(code == 0, "%s: %s", error ? memories_error_where(error) : "",
                   error ? memories_error_message(error) : "");
+    replace_paths(schema, config);
     fake_call_free(call);
 }
 
