@@ -268,7 +268,7 @@ void worker_add_model_arguments(struct spec *spec, const struct worker_places *p
                    "--offline", "--no-webui", "--no-slots", "--cache-ram", "0");
     if (use && !strcmp(use, "embeddings"))
         SPEC_ADD_WORDS(spec, command, "--embeddings", "--ctx-size", TEXT_TOKENS, "--batch-size", TEXT_TOKENS,
-                       "--ubatch-size", TEXT_TOKENS);
+                       "--ubatch-size", TEXT_TOKENS, "--parallel", "1");
     else
         SPEC_ADD_WORDS(spec, command, "--ctx-size", CHAT_TOKENS);
     if (json_get(json_get_object(spec->request, "without_pooling"), json_get_string(model, "file")))

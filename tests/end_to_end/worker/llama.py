@@ -78,6 +78,9 @@ class Llama(unittest.TestCase):
         self.assertEqual(informed["memories"], ["hail-17"])
         self.assertGreater(informed["usage"]["prompt_tokens"], plain["usage"]["prompt_tokens"])
 
+    def test_long_texts_of_one_request_do_not_compete_for_the_context(self):
+        self.assertEqual(self.embed([f"{number} " + "a " * 1100 for number in range(8)]).status, 200)
+
     def test_a_text_that_is_too_long_is_the_error_of_the_client(self):
         self.assertEqual(self.embed("a " * 600).status, 200)
         for answer in self.embed("a " * 3000), self.chat(messages=[{"role": "user", "content": "a " * 9000}]):
