@@ -25,6 +25,16 @@ static const char *read_word(const struct json_member *member, const char *key, 
     return text ? text : "";
 }
 
+/* Gemini puts its error into an array. */
+static struct json_span unwrap(struct json_span reply)
+{
+    struct json_reader reader = json_reader_of(reply.bytes, reply.length);
+    struct json_span first;
+    bool is_wrapped =
+        json_reader_enter(&reader, JSON_KIND_ARRAY) && json_reader_item(&reader) && json_reader_skip(&reader, &first);
+    return is_wrapped ? first : reply;
+}
+
 /* OpenAI has these members below "error". Others have them at the top, or only a string as "error" or "detail". */
 static struct words read_words(struct json_span reply, const char *key, struct arena *arena)
 {
@@ -56,10 +66,13 @@ bool refusal_is_in(struct json_span reply)
     return !json_members_take(reply, error, NULL, &(struct problem){ 0 }) && error->value.length;
 }
 
-/* As llama-server says it, for a chat and for embeddings. The latter has the status 500. */
+/* Only some have a code for it, and the status may be 500. */
 static bool is_too_long(const struct words *words)
 {
-    return !strcmp(words->type, "exceed_context_size_error") || strstr(words->message, "too large to process");
+    return !strcmp(words->type, "exceed_context_size_error") ||  /* llama-server */
+           strstr(words->message, "too large to process") ||     /* the same, of its batch */
+           strstr(words->message, "maximum context length") ||   /* OpenAI's embeddings, vLLM */
+           strstr(words->message, "exceeds the context length"); /* Ollama */
 }
 
 /* What the client can mend, or wait for, keeps its status and code. */
@@ -76,13 +89,15 @@ int refusal_explain(const struct model_settings *model, int status, struct json_
                     struct problem *problem)
 {
     const char *name = model->name;
-    struct words words = read_words(reply, model->key, arena);
+    struct words words = read_words(unwrap(reply), model->key, arena);
     /* With 401, endpoints show parts of the key. */
     if (!*words.message || status == 401)
         words.message = status == 401 ? "unauthorized" : "it gives no reason";
-    if (is_too_long(&words))
-        return problem_set(problem, 400, "context_length_exceeded",
-                           "the input is too long for the model \"%s\" (" WORDS "); shorten it", name, words.message);
+    if (is_too_long(&words)) {
+        problem_set(problem, 400, "context_length_exceeded",
+                    "the input is too long for the model \"%s\" (" WORDS "); shorten it", name, words.message);
+        return problem_within(problem, "%s", words.parameter);
+    }
     if (status == 400 || status == 413 || status == 422 || status == 429)
         return pass_on(name, status, &words, problem);
     if (status >= 401 && status <= 403)

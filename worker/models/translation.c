@@ -77,16 +77,20 @@ static int add_vector(struct buffer *object, const struct json_member *embedding
 static int add_embeddings(struct buffer *object, const struct json_member *data, bool wants_base64,
                           struct problem *problem)
 {
+    enum { INDEX, EMBEDDING };
     struct json_reader reader = json_member_reader(data);
     struct json_span item;
     json_reader_enter(&reader, JSON_KIND_ARRAY);
     buffer_add(object, "\"data\":[");
     for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &item); i++) {
-        struct json_member embedding[] = { { .name = "embedding" }, { 0 } };
+        struct json_member members[] = { [INDEX] = { .name = "index" }, [EMBEDDING] = { .name = "embedding" }, { 0 } };
         buffer_add(object, i ? "," : "");
-        if (json_members_take(item, embedding, object, problem))
+        if (json_members_take(item, members, object, problem))
             return problem_within(problem, "data[%zu]", i);
-        if (add_vector(object, embedding, wants_base64, problem))
+        json_members_add(object, &members[INDEX]);
+        if (!members[INDEX].value.length) /* Gemini leaves out 0, and clients need it */
+            buffer_printf(object, "\"index\":%zu,", i);
+        if (add_vector(object, &members[EMBEDDING], wants_base64, problem))
             return problem_within(problem, "data[%zu].embedding", i);
         json_members_end(object);
     }

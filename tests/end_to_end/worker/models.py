@@ -133,6 +133,12 @@ class Requests(Case):
                 self.assertEqual([(item["index"], read(item["embedding"])) for item in data["data"]],
                                  list(enumerate(map(packed, vectors))))
 
+    def test_each_vector_has_an_index(self):
+        endpoint.failure = 200, {"data": [{"embedding": [1]}, {"index": 2, "embedding": [3]},
+                                          {"index": 1, "embedding": [2]}]}
+        data = server.ask("POST", EMBEDDINGS, {"input": ["a", "b", "c"]}).json["data"]
+        self.assertEqual([(item["index"], item["embedding"]) for item in data], [(0, [1]), (2, [3]), (1, [2])])
+
     def test_the_dimensions_of_a_request_go_before_those_of_the_configuration(self):
         for members, count in ({}, 8), ({"dimensions": 5}, 5):
             answer = server.ask("POST", EMBEDDINGS, {"model": "short", "input": "a", **members})
@@ -182,6 +188,10 @@ class Errors(Case):
             ((400, {"message": "At the top"}), 400, "model_refused", "At the top", False),
             ((400, error("4 > 2", 400, "exceed_context_size_error")), 400, "context_length_exceeded", "4 > 2", False),
             ((500, llama_too_long), 400, "context_length_exceeded", "600 tokens", False),
+            ((400, error("This model's maximum context length is 512 tokens", 400, "BadRequestError")),
+             400, "context_length_exceeded", "512 tokens", False),
+            ((500, error("the input length exceeds the context length")), 400, "context_length_exceeded", "", False),
+            ((400, [error("Unknown name", 400)]), 400, "model_refused", "Unknown name", False),
             ((403, error("Country not supported")), 502, "model_key_refused", "Country", True),
             ((404, {"error": "model not found"}), 502, "model_misconfigured", "model not found", True),
             ((307, b"", {"Location": "/v1/other"}), 502, "redirected", "/v1/other", True),

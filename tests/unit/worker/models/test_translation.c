@@ -23,10 +23,11 @@ static const struct {
     { { .model = &keyless }, "{'choices':['anything']}", "{'choices':['anything']}" },
     { { .model = &embeddings, .wants_base64 = true },
       "{'data':[{'embedding':[0.5, 1],'index':0},{'embedding':[0]},{'embedding':'AAAAPw=='}]}",
-      "{'data':[{'index':0,'embedding':'AAAAPwAAgD8='},{'embedding':'AAAAAA=='},{'embedding':'AAAAPw=='}]}" },
+      "{'data':[{'index':0,'embedding':'AAAAPwAAgD8='},"
+      "{'index':1,'embedding':'AAAAAA=='},{'index':2,'embedding':'AAAAPw=='}]}" },
     { { .model = &embeddings },
       "{'data':[{'embedding':'AAAAPwAAwD8='},{'embedding':[0.50]}]}",
-      "{'data':[{'embedding':[0.5,1.5]},{'embedding':[0.50]}]}" },
+      "{'data':[{'index':0,'embedding':[0.5,1.5]},{'index':1,'embedding':[0.50]}]}" },
 };
 #define WHOLE_COUNT ((int)(sizeof wholes / sizeof wholes[0]))
 
