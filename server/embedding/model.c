@@ -108,10 +108,11 @@ int model_find(struct relay *relay, struct model *model, struct problem *problem
     return model_read_list(answer.data, answer.length, model, problem);
 }
 
+/* It names no `encoding_format`, since some endpoints refuse "base64". */
 static void write_request(struct buffer *body, const struct model *model, const struct embedding_call *call)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    buffer_add(body, "{\"encoding_format\":\"base64\",\"vectors\":");
+    buffer_add(body, "{\"vectors\":");
     buffer_add_string(body, model->mark);
     buffer_add(body, ",\"input\":[");
     for (size_t i = 0; i < call->count; i++) {

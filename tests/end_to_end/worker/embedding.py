@@ -143,6 +143,18 @@ class OwnStore(WithModel):
         await_vectors(server)
         self.assertEqual((self.sent(), gauge(server, "embeddings_refused")), (["later"], 1))
 
+    def test_an_endpoint_that_refuses_base64(self):
+        def answer(exchange):
+            if b"base64" in exchange.body:
+                return exchange.reply(400, error("only float is supported"))
+            self.endpoint.embed(exchange, json.loads(exchange.body))
+
+        self.endpoint.failure = answer
+        server = self.server()
+        self.write(server, ["maize"])
+        await_vectors(server)
+        self.assertEqual(by_vector(server), ["maize"])
+
     def test_notes_wait_for_a_model_that_is_down(self):
         times = []
 
