@@ -4,11 +4,12 @@
  * A status does not tell whether the model or a text is at fault: some endpoints answer a long text with 500, and a
  * text may even crash them. So after each failure the model gets a word that any model takes. As long as that fails,
  * the model is down. Otherwise the batch is halved, until one note is left; its text is shortened, and at last given
- * up.
+ * up. Only a model that calls a text too long is taken at its word.
  */
 #include "server/embedding/filler.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "common/cleanup.h"
 #include "server/base/clock.h"
@@ -133,10 +134,13 @@ static int64_t embed(struct filler *filler, const struct sweep *sweep, struct ar
         *problem = failure;
         return fail(filler, call.retry_after_s);
     }
-    filler->doubts_model = true;
+    bool is_too_long = !strcmp(failure.code, "context_length_exceeded");
+    filler->doubts_model = !is_too_long;
     if (call.count > 1)
         return call.retry_after_s * 1000;
     filler->suspect = (struct log_place){ call.notes->revision, call.notes->position };
+    if (is_too_long && !strikes) /* the same text would fail again */
+        strikes++;
     filler->strikes = (strikes + 1) % ARRAY_COUNT(text_bytes_max);
     if (filler->strikes)
         return call.retry_after_s * 1000;

@@ -143,6 +143,13 @@ class OwnStore(WithModel):
         await_vectors(server)
         self.assertEqual((self.sent(), gauge(server, "embeddings_refused")), (["later"], 1))
 
+    def test_a_text_that_is_too_long_is_shortened_at_once(self):
+        self.endpoint.longest = 1500
+        server = self.server()
+        self.put(server, "long", "maize " * 500)
+        await_vectors(server)
+        self.assertEqual([len(request["input"][0]) for request in self.endpoint.requests], [2000, 1000])
+
     def test_an_endpoint_that_refuses_base64(self):
         def answer(exchange):
             if b"base64" in exchange.body:
