@@ -27,6 +27,8 @@ if command -v etcd >/dev/null; then
         expect 0 memories --quiet deploy "$file" --provider local --set isolation=process --name "$name"
         comes_back "$name"
         expect 0 memories --quiet delete "$name"
+        # The copy of a file has gone with the deployment.
+        sed -i "s,path: \"*bundle:.*,path: $srcdir/examples/fields/parcels.geojson," "$test_dir/$name.yaml"
         expect 0 memories --quiet deploy "$test_dir/$name.yaml"
         comes_back "$name"
         expect 0 memories --quiet delete "$name"
