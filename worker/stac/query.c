@@ -3,6 +3,7 @@
 
 #include <math.h>
 
+#include "common/cleanup.h"
 #include "worker/stac/links.h"
 #include "worker/stac/numbers.h"
 
@@ -20,13 +21,54 @@ static bool is_point(const struct box *box)
 }
 
 /* Not every catalogue takes a box without an area. */
-static void add_box(struct buffer *buffer, const struct box *box)
+static struct box with_area(const struct box *box)
 {
     double x = box->west == box->east ? MARGIN_DEGREES : 0, y = box->south == box->north ? MARGIN_DEGREES : 0;
-    numbers_add(buffer,
-                (double[]){ fmax(box->west - x, -180), fmax(box->south - y, -90), fmin(box->east + x, 180),
-                            fmin(box->north + y, 90) },
-                4);
+    return (struct box){ fmax(box->west - x, -180), fmax(box->south - y, -90), fmin(box->east + x, 180),
+                         fmin(box->north + y, 90) };
+}
+
+static void add_box(struct buffer *buffer, const struct box *box)
+{
+    struct box area = with_area(box);
+    numbers_add(buffer, (double[]){ area.west, area.south, area.east, area.north }, 4);
+}
+
+/* Counterclockwise, by which OpenSearch tells the inside. */
+static void add_polygon(struct buffer *buffer, const struct box *box)
+{
+    struct box area = with_area(box);
+    const double ring[][2] = {
+        { area.west, area.south }, { area.east, area.south }, { area.east, area.north },
+        { area.west, area.north }, { area.west, area.south },
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(ring); i++) {
+        buffer_add(buffer, i ? "],[" : "[[[");
+        numbers_add(buffer, ring[i], 2);
+    }
+    buffer_add(buffer, "]]]");
+}
+
+/* A box across 180° is cut there: given as `bbox`, pgSTAC takes it for the rest of its latitudes. */
+static void add_place(struct buffer *body, const struct box *box)
+{
+    if (is_point(box)) {
+        buffer_add(body, ",\"intersects\":{\"type\":\"Point\",\"coordinates\":[");
+        numbers_add(body, (double[]){ box->west, box->south }, 2);
+        buffer_add(body, "]}");
+    } else if (box->west > box->east) {
+        struct box parts[2];
+        box_split(box, parts);
+        buffer_add(body, ",\"intersects\":{\"type\":\"MultiPolygon\",\"coordinates\":[");
+        add_polygon(body, &parts[0]);
+        buffer_add(body, ",");
+        add_polygon(body, &parts[1]);
+        buffer_add(body, "]}");
+    } else {
+        buffer_add(body, ",\"bbox\":[");
+        add_box(body, box);
+        buffer_add(body, "]");
+    }
 }
 
 /* In whole seconds, since catalogues keep times with different precision. Stays empty if both ends are open. */
@@ -58,15 +100,8 @@ static void write_body(const struct item_query *query, const char *period, bool 
         buffer_add_string(body, query->id);
         buffer_add(body, "]");
     }
-    if (query->box && is_point(query->box)) {
-        buffer_add(body, ",\"intersects\":{\"type\":\"Point\",\"coordinates\":[");
-        numbers_add(body, (double[]){ query->box->west, query->box->south }, 2);
-        buffer_add(body, "]}");
-    } else if (query->box) {
-        buffer_add(body, ",\"bbox\":[");
-        add_box(body, query->box);
-        buffer_add(body, "]");
-    }
+    if (query->box)
+        add_place(body, query->box);
     if (period)
         buffer_printf(body, ",\"datetime\":\"%s\"", period);
     if (with_extensions)

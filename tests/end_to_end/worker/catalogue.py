@@ -51,12 +51,20 @@ def boxes_meet(one, other):
         a[0] <= b[1] and b[0] <= a[1] for a in spans(one) for b in spans(other))
 
 
+def boxes_of(query):
+    shape = query.get("intersects")
+    if not shape:
+        return [query.get("bbox", [-180, -90, 180, 90])]
+    if shape["type"] == "Point":
+        return [shape["coordinates"] * 2]
+    return [min(ring) + max(ring) for ring, in shape["coordinates"]]
+
+
 def matches(item, query):
     """Places are compared by their envelopes. Filters and queries have no effect."""
-    box = query["intersects"]["coordinates"] * 2 if "intersects" in query else query.get("bbox")
     return (item["collection"] in query.get("collections", [item["collection"]])
             and item["id"] in query.get("ids", [item["id"]])
-            and (not box or boxes_meet(box, item["bbox"]))
+            and any(boxes_meet(box, item["bbox"]) for box in boxes_of(query))
             and is_in_period(item, query.get("datetime", "../..")))
 
 

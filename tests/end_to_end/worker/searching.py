@@ -87,14 +87,24 @@ class Searching(unittest.TestCase):
 
     def test_request(self):
         self.serve(paged([item(0)], 9))
-        self.ask(bbox="179,-1,-179.5,1", datetime="2020-01-01/2020-01-31")
+        self.ask(bbox="178,-1,179.5,1", datetime="2020-01-01/2020-01-31")
         self.ask(bbox="0.1,0.2", datetime="2020-01-01T10:00:00.5+01:00/..")
         box, point = (json.loads(seen[3]) for seen in self.seen)
         self.assertEqual((box["collections"], box["bbox"], box["datetime"], box["query"], box["sortby"][0]), (
-            ["c"], [179, -1, -179.5, 1], "2020-01-01T00:00:00Z/2020-02-01T00:00:00Z", {"eo:cloud_cover": {"lte": 50}},
+            ["c"], [178, -1, 179.5, 1], "2020-01-01T00:00:00Z/2020-02-01T00:00:00Z", {"eo:cloud_cover": {"lte": 50}},
             {"field": "properties.datetime", "direction": "desc"}))
         self.assertEqual((point["intersects"], point["datetime"]),
                          ({"type": "Point", "coordinates": [0.1, 0.2]}, "2020-01-01T09:00:00Z/.."))
+
+    def test_a_box_across_180_is_cut_there(self):
+        self.serve(paged([item(0)], 9))
+        for west, sent in ((179, 179), (180, 179.999999)):
+            self.ask(bbox=f"{west},-1,-179.5,1")
+            query = json.loads(self.seen[-1][3])
+            self.assertNotIn("bbox", query)
+            self.assertEqual(query["intersects"], {"type": "MultiPolygon", "coordinates": [
+                [[[sent, -1], [180, -1], [180, 1], [sent, 1], [sent, -1]]],
+                [[[-180, -1], [-179.5, -1], [-179.5, 1], [-180, 1], [-180, -1]]]]})
 
     def test_filters_and_order_are_ignored(self):
         lasting = item(0, "lasting", datetime=None, start_datetime="2019-01-01T00:00:00Z", end_datetime="2021-01-01")
