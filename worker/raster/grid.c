@@ -8,7 +8,10 @@
 #include "worker/raster/grid.h"
 
 #include <math.h>
+#include <string.h>
 #include <sys/param.h>
+
+#include "common/cleanup.h"
 
 #define EDGE_DEGREES 1e-12 /* around a box, for what rounding moves off its edges */
 #define BIAS_PIXELS 1e-9
@@ -60,13 +63,52 @@ double longitude_near(double longitude, double middle, double full_turn)
     return longitude - full_turn * round((longitude - middle) / full_turn);
 }
 
+/* Its eastings are in proportion to the longitudes, so that its map repeats beyond its ends. */
+static bool is_cylindrical(OGRSpatialReferenceH system)
+{
+    static const char *const projections[] = {
+        SRS_PT_MERCATOR_1SP,    SRS_PT_MERCATOR_2SP,       SRS_PT_CYLINDRICAL_EQUAL_AREA,
+        SRS_PT_EQUIRECTANGULAR, SRS_PT_MILLER_CYLINDRICAL,
+    };
+    const char *projection = OSRGetAttrValue(system, "PROJECTION", 0);
+    for (size_t i = 0; projection && i < ARRAY_COUNT(projections); i++)
+        if (!strcmp(projection, projections[i]))
+            return true;
+    return false;
+}
+
+/* From one longitude to the next in a cylindrical system; or 0. The map ends within at most one of two such steps. */
+static double easting_step(OGRSpatialReferenceH system)
+{
+    OGRSpatialReferenceH angles = OSRCloneGeogCS(system);
+    if (!angles)
+        return 0;
+    OSRSetAxisMappingStrategy(angles, OAMS_TRADITIONAL_GIS_ORDER);
+    OGRCoordinateTransformationH projection = OCTNewCoordinateTransformation(angles, system);
+    OSRRelease(angles);
+    if (!projection)
+        return 0;
+    double x[] = { 0, 1, 2 }, y[] = { 0, 0, 0 };
+    OCTTransformEx(projection, ARRAY_COUNT(x), x, y, NULL, NULL);
+    OCTDestroyCoordinateTransformation(projection);
+    double step = fmin(fabs(x[1] - x[0]), fabs(x[2] - x[1]));
+    return isfinite(step) ? step : 0;
+}
+
+static double full_turn_of(OGRSpatialReferenceH system)
+{
+    double step = OSRIsGeographic(system) ? 1 : is_cylindrical(system) ? easting_step(system) : 0;
+    return step ? step * round(2 * M_PI / OSRGetAngularUnits(system, NULL)) : 0;
+}
+
 bool conversion_open(struct conversion *conversion, const struct grid *from, const struct grid *to)
 {
-    *conversion = (struct conversion){ .from = from, .to = to };
-    if (OSRIsGeographic(to->system)) {
-        conversion->full_turn = round(2 * M_PI / OSRGetAngularUnits(to->system, NULL));
-        conversion->middle = to->to_map[0] + (to->to_map[1] * to->width + to->to_map[2] * to->height) / 2;
-    }
+    *conversion = (struct conversion){
+        .from = from,
+        .to = to,
+        .full_turn = full_turn_of(to->system),
+        .middle = to->to_map[0] + (to->to_map[1] * to->width + to->to_map[2] * to->height) / 2,
+    };
     if (from->system == to->system || OSRIsSame(from->system, to->system))
         return true;
     conversion->transformation = OCTNewCoordinateTransformation(from->system, to->system);

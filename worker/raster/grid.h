@@ -27,7 +27,7 @@ double longitude_near(double longitude, double middle, double full_turn);
 struct conversion {
     const struct grid *from, *to;
     OGRCoordinateTransformationH transformation; /* NULL: they have the same reference system */
-    double full_turn, middle;                    /* of the longitudes of `to`; 0 if it is projected */
+    double full_turn, middle;                    /* of the longitudes or eastings of `to`; 0 if they don't repeat */
 };
 
 /* False if PROJ knows no way. */

@@ -2,9 +2,12 @@
 #ifndef WORKER_RASTER_SCENE_H
 #define WORKER_RASTER_SCENE_H
 
+#include <math.h>
+
 #include "worker/raster/cut.h"
 
 #define BANDS_MAX 3
+#define ROUNDING_SHARE 1e-6 /* of an offset; some have passed through a float */
 
 struct scene_file {
     struct geotiff geotiff;
@@ -43,8 +46,13 @@ static inline size_t scene_band_count(enum formula formula)
 /* The formula at a pixel; not finite if that is not clear. */
 static inline double scene_result(const struct scene *scene, size_t i)
 {
-    double a = scene->values[0][i];
-    return scene->reading->formula == FORMULA_BAND ? a : (a - scene->values[1][i]) / (a + scene->values[1][i]);
+    if (scene->reading->formula == FORMULA_BAND)
+        return scene->values[0][i];
+    const struct band *bands = scene->reading->bands;
+    double a = scene->values[0][i], b = scene->values[1][i];
+    /* Where the offsets cancel the numbers, rounding leaves a sum like 1e-17 in place of 0. */
+    bool is_sum_zero = fabs(a + b) <= ROUNDING_SHARE * (fabs(bands[0].offset) + fabs(bands[1].offset));
+    return is_sum_zero ? NAN : (a - b) / (a + b);
 }
 
 #endif

@@ -116,6 +116,13 @@ static bool has_negative_offset(const struct sample *sample)
     return false;
 }
 
+static bool is_out_of_range(const struct sample *sample)
+{
+    const struct statistics *statistics = &sample->statistics;
+    return sample->measure->formula == FORMULA_NORMALIZED_DIFFERENCE && statistics->clear &&
+           (statistics->minimum < -1 || statistics->maximum > 1);
+}
+
 static void add_warnings(struct buffer *answer, const struct sample *sample)
 {
     const struct statistics *statistics = &sample->statistics;
@@ -133,6 +140,9 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
              isnan(sample->source->recipe.offset))
         buffer_add(&list, ",\"the offset was applied since earthsearch:boa_offset_applied is false, but that flag is "
                           "wrong for some scenes: compare the value with its neighbours\"");
+    if (is_out_of_range(sample))
+        buffer_add(&list, ",\"some pixels lie outside of -1 to 1, since a band is negative there; they can distort the "
+                          "mean: see minimum and maximum\"");
     answer->failed |= list.failed;
     if (list.length)
         buffer_printf(answer, ",\"warnings\":[%s]", list.data + 1);

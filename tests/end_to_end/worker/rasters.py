@@ -232,6 +232,14 @@ class Values(Case):
         found = self.measure([a, b], scale=0.5, offset=-5, nodata=7)  # the third pixel's sum is 0
         self.assertEqual([found[name] for name in ("pixels", "clear", "negative", "maximum")], [4, 2, 1, 1 / 3])
 
+    def test_sums_that_are_zero_but_for_rounding(self):
+        """Dark water in Sentinel-2, and one pixel of a field."""
+        a, b = (self.raster(numpy.array([[*numbers, last]], "uint16"))
+                for numbers, last in ((range(900, 1101), 4000), (range(1100, 899, -1), 2000)))
+        for scale in (0.0001, float(numpy.float32(0.0001))):
+            found = self.measure([a, b], scale=scale, offset=-0.1)
+            self.assertEqual((found["clear"], round(found["mean"], 6)), (1, 0.5))
+
     def test_points_and_boxes_outside(self):
         band = self.raster(noise())
         for box in (band.box(12.9, 34.1, 12.9, 34.1), band.box(12.6, 34.1, 13.2, 34.4)):
@@ -289,6 +297,15 @@ class Pictures(Case):
         for channel in range(3):
             expected = numpy.interp(results[clear], list(STOPS), [bytes.fromhex(x)[channel] for x in STOPS.values()])
             numpy.testing.assert_allclose(picture[..., channel][clear], expected, atol=0.51)
+
+    def test_a_grid_beyond_the_end_of_its_map(self):
+        for code, left in ((3857, 19990000), (3857, -20090000), (3395, 19990000), (6933, 17320000), (3832, 19990000)):
+            with self.subTest(code=code, left=left):
+                band = self.raster(numpy.indices((90, 100), "uint8")[1], code, (left, 1000, 0, 0, 0, -1000))
+                grey = self.draw([band], band.box(0, 0, 100, 90), 100)[5, :, 0]
+                numpy.testing.assert_allclose(grey, numpy.linspace(0, 255, 100), atol=0.51)
+                for column in (2, 97):
+                    self.assertEqual(self.measure([band], band.box(*[column + 0.3, 5.3] * 2))["mean"], column)
 
     def test_an_overview_shows_the_same_place(self):
         rows, columns = numpy.indices((512, 512))

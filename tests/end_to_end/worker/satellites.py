@@ -131,6 +131,12 @@ class Values(Case):
         add_scene("2002-01-01")["assets"]["red"]["raster:bands"][0]["offset"] = -0.9
         self.assertRegex(self.value("sentinel-2", SMALL_BOX, datetime="2002-01-01")["warnings"][0], "100%.*offset: 0")
 
+    def test_differences_beyond_one(self):
+        add_scene("2002-01-02")["assets"]["red"]["raster:bands"][0]["offset"] = -0.6
+        value = self.value("sentinel-2", SMALL_BOX, datetime="2002-01-02")
+        self.assertGreater(value["maximum"], 1)
+        self.assertIn("outside of -1 to 1", value["warnings"][-1])
+
     def test_addresses_of_files(self):
         item = add_scene("2003-01-01")
         red, nir, scl = (item["assets"][band] for band in ("red", "nir", "scl"))
