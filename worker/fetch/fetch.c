@@ -10,6 +10,7 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "server/base/clock.h"
@@ -18,6 +19,9 @@
 #include "worker/fetch/transfer.h"
 
 #define POLL_MS_MAX 60000
+#define ATTEMPTS_MAX 4
+#define FIRST_PAUSE_MS 100 /* it doubles */
+#define PAUSE_MAX_MS 5000
 
 static atomic_bool is_interrupted;
 static int interrupt_fd = -1; /* readable from then on */
@@ -176,7 +180,7 @@ static int report(struct fetch *fetch, struct problem *problem)
     return transfer->problem.status;
 }
 
-int fetch_begin(struct fetch *fetch, struct problem *problem)
+static int try_once(struct fetch *fetch, struct problem *problem)
 {
     fetch_clear(fetch);
     fetch->status = 0;
@@ -196,6 +200,29 @@ int fetch_begin(struct fetch *fetch, struct problem *problem)
         return problem->status;
     /* A failure within the body is for fetch_continue to tell, however early it came. */
     return transfer->problem.status ? 0 : report(fetch, problem);
+}
+
+/* How long to wait before the next attempt; -1 if there is no use in one. */
+static int64_t pause_ms(struct fetch *fetch, int attempt)
+{
+    bool may_pass = fetch->status == 429 || (fetch->status >= 500 && fetch->status != 501);
+    if (!fetch->is_repeatable || !may_pass || attempt + 1 == ATTEMPTS_MAX)
+        return -1;
+    const char *asked = fetch_header(fetch, "Retry-After");
+    double wait_ms = MAX(FIRST_PAUSE_MS << attempt, asked ? strtod(asked, NULL) * 1000 : 0);
+    return wait_ms <= PAUSE_MAX_MS && monotonic_ms() + (int64_t)wait_ms < fetch->deadline_ms ? (int64_t)wait_ms : -1;
+}
+
+int fetch_begin(struct fetch *fetch, struct problem *problem)
+{
+    for (int attempt = 0;; attempt++) {
+        if (try_once(fetch, problem))
+            return problem->status;
+        int64_t wait_ms = pause_ms(fetch, attempt);
+        if (wait_ms < 0)
+            return 0;
+        poll(&(struct pollfd){ .fd = interrupt_fd, .events = POLLIN }, 1, (int)wait_ms);
+    }
 }
 
 int fetch_continue(struct fetch *fetch, struct problem *problem)

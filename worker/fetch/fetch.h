@@ -30,6 +30,7 @@ struct fetch {
     int64_t silence_ms;        /* without a byte, after which it fails; 0: only the deadline counts */
     size_t bytes_max;          /* of the reply's body, unpacked */
     const int *watched_fd;     /* a socket: the request ends when its peer has gone; or NULL */
+    bool is_repeatable;        /* after 429 or 5xx it is sent again, up to three times */
 
     /* The results */
     int status;

@@ -95,6 +95,7 @@ static int add_piece(struct remote_file *file, size_t index, struct byte_range r
         .deadline_ms = allowance->deadline_ms,
         .watched_fd = allowance->watched_fd,
         .bytes_max = (size_t)range.count,
+        .is_repeatable = true, /* S3 asks for that after its occasional 500 and 503 */
     };
     if (fetch_range(file, &fetch, problem))
         return problem->status;

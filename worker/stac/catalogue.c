@@ -2,8 +2,6 @@
 #include "worker/stac/catalogue.h"
 
 #include <math.h>
-#include <poll.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/fnv.h"
@@ -15,9 +13,6 @@
 #define PAGE_LIFE_MS 30000
 #define FORM_LIFE_MS 600000 /* then the better forms are tried again */
 #define EMPTY_PAGES_MAX 5   /* in a row, each with a link onwards */
-#define ATTEMPTS_MAX 4
-#define FIRST_PAUSE_MS 100 /* it doubles */
-#define PAUSE_MAX_MS 5000
 
 void paging_clear(struct paging *paging)
 {
@@ -29,41 +24,25 @@ void paging_clear(struct paging *paging)
 
 /* ---- One request ---- */
 
-/* How long to wait before the next attempt; -1 if there is no use in one. */
-static int64_t pause_ms(struct fetch *fetch, int attempt)
-{
-    if (attempt + 1 == ATTEMPTS_MAX || !(fetch->status == 429 || (fetch->status >= 500 && fetch->status != 501)))
-        return -1;
-    const char *asked = fetch_header(fetch, "Retry-After");
-    double wait_ms = fmax(FIRST_PAUSE_MS << attempt, asked ? strtod(asked, NULL) * 1000 : 0);
-    return wait_ms <= PAUSE_MAX_MS && monotonic_ms() + (int64_t)wait_ms < fetch->deadline_ms ? (int64_t)wait_ms : -1;
-}
-
 /* Sends the paging's request. *http_status is that of the reply, or 0 if there is none. */
 static int send_request(struct paging *paging, int *http_status, struct problem *problem)
 {
+    AUTO_FETCH struct fetch fetch = {
+        .reach = paging->catalogue->reach,
+        .url = paging->url.data,
+        .body = paging->body.length ? &paging->body : NULL,
+        .deadline_ms = paging->deadline_ms,
+        .watched_fd = paging->watched_fd,
+        .bytes_max = PAGE_BYTES_MAX,
+        .is_repeatable = true,
+    };
     *http_status = 0;
-    for (int attempt = 0;; attempt++) {
-        AUTO_FETCH struct fetch fetch = {
-            .reach = paging->catalogue->reach,
-            .url = paging->url.data,
-            .body = paging->body.length ? &paging->body : NULL,
-            .deadline_ms = paging->deadline_ms,
-            .watched_fd = paging->watched_fd,
-            .bytes_max = PAGE_BYTES_MAX,
-        };
-        int status = fetch_all(&fetch, problem);
-        if (status)
-            return status;
-        int64_t wait_ms = pause_ms(&fetch, attempt);
-        if (wait_ms < 0) {
-            *http_status = fetch.status;
-            paging->reply = fetch.reply;
-            fetch.reply = (struct buffer){ 0 };
-            return 0;
-        }
-        poll(NULL, 0, (int)wait_ms);
-    }
+    if (fetch_all(&fetch, problem))
+        return problem->status;
+    *http_status = fetch.status;
+    paging->reply = fetch.reply;
+    fetch.reply = (struct buffer){ 0 };
+    return 0;
 }
 
 static int explain_refusal(const struct paging *paging, int http_status, struct problem *problem)

@@ -400,6 +400,13 @@ class BadFiles(Case):
         for content in (self.content + b"more", b"less"):
             self.assert_fails(self.measure([replaced(content)]), "502 source_changed")
 
+    def test_a_failure_that_passes(self):
+        def route(exchange):
+            if len(self.site.seen) == 2:
+                return exchange.reply(503, b"<Error><Code>SlowDown</Code></Error>", "application/xml")
+            exchange.reply_file(self.band.path)
+        self.assertEqual(self.measure([self.serve(route)]), self.measure([self.band]))
+
     def test_servers_that_fail(self):
         self.assert_fails(self.measure([self.serve(lambda exchange: exchange.reply(200, self.content))]), "no_ranges")
         self.assert_fails(self.measure([self.band], timeout_ms=0), "504 timeout")
