@@ -176,6 +176,24 @@ static int note_plain_texts(struct blueprint *blueprint, json_object *texts)
     return 0;
 }
 
+/* A secret that is not given becomes a random password, which is of no use as the key of somebody else's model. */
+static int warn_of_random_keys(const memories_config *config, struct blueprint *blueprint)
+{
+    json_object *models = json_get_array(json_get(config->config, "server"), "models");
+    for (size_t i = 0; i < json_count(models); i++) {
+        const char *key = json_get_string(json_object_array_get_idx(models, i), "key");
+        const char *name = key ? secret_name(key) : NULL;
+        if (!name || json_get(blueprint->secrets, name) || json_get(config->secrets, name))
+            continue;
+        AUTO_FREE char *where = text_format("config.server.models[%zu].key", i);
+        AUTO_FREE char *text = text_format("the secret %s is not given, so the model gets a random key; give it with --secret %s=FILE", name, name);
+        if (!where || !text || add_note(blueprint->notes, where, text) ||
+            json_set_bool(json_object_array_get_idx(blueprint->notes, json_count(blueprint->notes) - 1), "warning", true))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
 static int settle_secrets(json_object *document, const memories_config *config, struct blueprint *blueprint,
                           memories_error **error)
 {
@@ -186,6 +204,8 @@ static int settle_secrets(json_object *document, const memories_config *config, 
     schema_free(schema);
     if (!texts || note_plain_texts(blueprint, texts))
         return schema ? error_no_memory(error) : MEMORIES_INTERNAL;
+    if (warn_of_random_keys(config, blueprint))
+        return error_no_memory(error);
     json_object *settled = secret_values_settle(texts, config->secrets, blueprint->secrets, error);
     json_object_put(blueprint->secrets);
     blueprint->secrets = settled;

@@ -54,6 +54,15 @@ int box_parse(const char *text, struct box *box, struct problem *problem)
     return not_a_box(problem);
 }
 
+int box_or_point_parse(const char *text, struct box *box, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer twice = { 0 };
+    const char *comma = strchr(text, ',');
+    if (comma && !strchr(comma + 1, ','))
+        buffer_printf(&twice, "%s,%s", text, text);
+    return twice.failed ? problem_no_memory(problem) : box_parse(twice.data ? twice.data : text, box, problem);
+}
+
 int box_read(struct json_reader *reader, struct arena *arena, struct box *box, struct problem *problem)
 {
     if (json_reader_peek(reader) == JSON_KIND_STRING) {

@@ -31,6 +31,8 @@ struct query {
 int box_parse(const char *text, struct box *box, struct problem *problem);
 /* The next value: such a text, or an array of the numbers. */
 int box_read(struct json_reader *reader, struct arena *arena, struct box *box, struct problem *problem);
+/* Also takes "longitude,latitude". */
+int box_or_point_parse(const char *text, struct box *box, struct problem *problem);
 
 /* An instant of RFC 3339, a day, or "begin/end" of these with ".." or nothing for an open end. */
 int period_parse(const char *text, struct period *period, struct problem *problem);

@@ -121,6 +121,10 @@ static int unanswered(struct trip *trip, struct problem *problem)
     if (trip->call.is_too_large)
         return problem_set(problem, 502, "too_large", "the worker's answer has more than %zu MiB: ask for less",
                            RELAY_ANSWER_BYTES_MAX >> 20);
+    if (monotonic_ms() >= trip->call.deadline_ms)
+        return problem_set(problem, 503, "worker_away",
+                           "no answer has come in time: the worker, or the model or source that it asks, is slow. "
+                           "Notes are not affected; try again");
     return problem_set(problem, 503, "worker_away",
                        "%s. Notes are not affected; try again, and if it lasts, read the log of memories-worker",
                        problem->message);

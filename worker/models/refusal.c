@@ -103,7 +103,7 @@ int refusal_explain(const struct model_settings *model, int status, struct json_
     if (status >= 401 && status <= 403)
         return problem_set(problem, 502, "model_key_refused",
                            "the endpoint of the model \"%s\" refuses the server (%d: " WORDS
-                           "); check its `key` in server.models",
+                           "); check its `key` in server.models, and give that again with memories update --secret",
                            name, status, words.message);
     if (status == 503 && strstr(words.message, "Loading model"))
         return problem_set(problem, 503, "model_loading", "the model \"%s\" is loading; try again in a moment", name);

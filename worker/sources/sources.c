@@ -22,6 +22,16 @@ struct sources {
     struct source items[];
 };
 
+/* The path of a file that was shipped tells a reader nothing, and the source's name does. */
+static int blame(const struct sources *sources, size_t index, struct problem *problem)
+{
+    struct problem cause = *problem;
+    problem_set(problem, cause.status, cause.code, "the source %s: %s", sources->items[index].settings->name,
+                cause.message);
+    memcpy(problem->where, cause.where, sizeof problem->where);
+    return problem_within(problem, "sources[%zu]", index);
+}
+
 static int open_all(struct sources *sources, const struct settings *settings, struct problem *problem)
 {
     if (!settings->source_count)
@@ -35,7 +45,7 @@ static int open_all(struct sources *sources, const struct settings *settings, st
         source->settings = &settings->sources[sources->count];
         if (kinds_find(source->settings->kind, &source->kind, problem) ||
             source->kind->open(source->settings, &sources->surroundings, &source->state, problem))
-            return problem_within(problem, "sources[%zu]", sources->count);
+            return blame(sources, sources->count, problem);
     }
     return 0;
 }
@@ -72,7 +82,7 @@ int sources_check_files(struct sources *sources, struct problem *problem)
         const struct source *source = &sources->items[i];
         AUTO_BUFFER struct buffer unused = { 0 };
         if (!source->settings->url && source->kind->describe(source->state, &unused, problem))
-            return problem_within(problem, "sources[%zu]", i);
+            return blame(sources, i, problem);
     }
     return 0;
 }

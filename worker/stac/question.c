@@ -8,16 +8,9 @@
 #include "server/http/parameters.h"
 #include "worker/stac/item.h"
 
-/* Also takes "longitude,latitude". */
 static int read_box(const char *text, struct box *box, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer twice = { 0 };
-    const char *comma = strchr(text, ',');
-    if (comma && !strchr(comma + 1, ','))
-        buffer_printf(&twice, "%s,%s", text, text);
-    if (twice.failed)
-        return problem_no_memory(problem);
-    return box_parse(twice.data ? twice.data : text, box, problem) ? problem_within(problem, "bbox") : 0;
+    return box_or_point_parse(text, box, problem) ? problem_within(problem, "bbox") : 0;
 }
 
 /* It is written "TIME,ID" or "TIME". */

@@ -77,7 +77,7 @@ static int read_own(struct page *page, const struct parameter *parameter, struct
     if (!strcmp(name, "bbox")) {
         struct box *box = arena_take(&page->request->arena, 1, sizeof *box);
         walk->box = box;
-        return box ? box_parse(value, box, problem) : problem_no_memory(problem);
+        return box ? box_or_point_parse(value, box, problem) : problem_no_memory(problem);
     }
     if (!strcmp(name, "datetime")) /* features without a time match each period (OGC 17-069r4, requirement 26) */
         return period_parse(value, &(struct period){ 0 }, problem);

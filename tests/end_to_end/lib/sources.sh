@@ -29,7 +29,7 @@ write_map() { sed "s/North farm/$1/" "$srcdir/examples/fields/parcels.geojson" >
 answer_has() { python3 -c "import json, sys; answer = json.load(sys.stdin); print($1)" <"$test_dir/answer"; }
 
 owner_is() {
-    equal "$(call GET '/v1/sources/parcels/items?bbox=15.1,48.66,15.1,48.66')" 200
+    equal "$(call GET '/v1/sources/parcels/items?bbox=15.1,48.66')" 200
     equal "$(answer_has '*(each["properties"]["owner"] for each in answer["features"])')" "$1"
 }
 

@@ -49,7 +49,10 @@ connect one
 remember hail 'Hail on the maize'
 remember well 'The well is dry'
 pid_of memories-worker && fail "a worker that nobody has asked for"
+expect 0 memories update one full.yaml
+contains "$err" "the secret key is not given, so the model gets a random key"
 expect 0 memories update one full.yaml --secret key=key --trace-plugin standalone --trace-file trace
+case $err in *'random key'*) fail "$err" ;; esac
 owner_is Ann
 equal "$(call GET /v1/sources)" 200
 equal "$(answer_has 'answer["sources"][0]["title"]')" '100 %d "ours"'
@@ -74,7 +77,7 @@ equal "$(pid_of memories-server)" "$server"
 echo "a map that can't be read is rolled back"
 echo 'not a map' >parcels.geojson
 expect 1 memories update one full.yaml
-contains "$err" parcels
+contains "$err" "the source parcels: "
 owner_is Bob
 
 echo "notes go on while the worker hangs"
