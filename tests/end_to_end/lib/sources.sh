@@ -6,7 +6,7 @@
 #     owner_is OWNER             of the parcel at one point
 #     finds_by_vector QUERY ID   waits until a search finds this note first, and not by its words
 
-[ -e "$MEMORIES_IMAGE_DIR/memories-worker/has-gdal" ] || skip "memories was built without GDAL (apt-get install libgdal-dev)"
+[ "${MEMORIES_HAVE_GDAL:-yes}" = yes ] || skip "memories was built without GDAL (apt-get install libgdal-dev)"
 
 # serve_outside PROGRAM ARGUMENT... - until the test ends; $served is the address that it prints
 serve_outside() {
