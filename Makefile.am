@@ -39,7 +39,7 @@ include examples/examples.mk
 bench_scripts =
 include bench/bench.mk
 
-pkginclude_HEADERS = include/memories/logs.h include/memories/memories.h include/memories/plugin.h
+pkginclude_HEADERS = include/memories/care.h include/memories/logs.h include/memories/memories.h include/memories/plugin.h
 nodist_pkginclude_HEADERS = include/memories/version.h
 
 # Libtool's .la files have no use in an installed tree; a plugin's would even be dangerous (docs/plugins.md).

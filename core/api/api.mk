@@ -3,6 +3,7 @@ core_sources += \
 	core/api/autoscale.c \
 	core/api/backup.c \
 	core/api/backup_open.c \
+	core/api/care.c \
 	core/api/decorate.c \
 	core/api/defragment.c \
 	core/api/deploy.c \

@@ -49,6 +49,7 @@ static int require_power(struct session *session, const struct change *change, m
 
 static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
 {
+    session->reason = change->reason;
     int failed = require_power(session, change, error);
     if (!failed)
         failed = session_lock(session, error);

@@ -100,6 +100,7 @@ memories_context *memories_context_new(const struct memories_context_options *op
     memories_context *context = calloc(1, sizeof *context);
     if (context) {
         context->process = getpid();
+        context->keeper_fd = -1;
         pthread_mutex_init(&context->event_lock, NULL);
         context->state_dir = absolute_path(state_dir);
         context->plugin_path = known.plugin_path ? strdup(known.plugin_path) : NULL;
@@ -114,6 +115,11 @@ memories_context *memories_context_new(const struct memories_context_options *op
         return NULL;
     }
     return context;
+}
+
+const char *memories_context_state_dir(const memories_context *context)
+{
+    return context ? context->state_dir : NULL;
 }
 
 void memories_context_set_timeout(memories_context *context, uint32_t seconds)
@@ -145,6 +151,8 @@ void memories_context_free(memories_context *context)
         store_close(context->store);
         pthread_mutex_destroy(&context->event_lock);
     }
+    cleanup_fd(&context->keeper_fd);
+    json_object_put(context->purpose.remark);
     free(context->state_dir);
     free(context->plugin_path);
     json_object_put(context->isolated);

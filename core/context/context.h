@@ -32,6 +32,8 @@ struct memories_context {
     /* How long to wait while another process works on the deployment, see memories_context_set_busy_timeout; 0: not at
      * all. */
     int64_t busy_patience_ms;
+    struct lease_purpose purpose; /* see memories_context_set_purpose */
+    int keeper_fd;                /* the lock of memories_care_begin; or -1 */
     bool reveals;                 /* see memories_context_set_reveal */
     int64_t operation_timeout_ms; /* replaces the time limits that providers give for their types; 0: it does not */
     int64_t consistent_after_ms;  /* replaces consistent_after_s of providers' descriptions; 0: it does not */

@@ -1,6 +1,7 @@
 core_sources += \
 	core/context/context.c core/context/context.h \
 	core/context/context_check.c \
+	core/context/keeper.c core/context/keeper.h \
 	core/context/model_files.c core/context/model_files.h \
 	core/context/packing.c core/context/packing.h \
 	core/context/plugins.c \

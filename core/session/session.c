@@ -18,7 +18,9 @@
 
 #define LEASE_MS 15000
 #define BUSY_LOOK_MS 100 /* the pause between two looks whether another process still works on the deployment */
-#define SEEN_MS 10000    /* how long the records count as up to date, if nothing is done */
+/* How long a call waits at least for work that a program does of its own accord. */
+#define GIVE_WAY_MS (10 * 60 * 1000)
+#define SEEN_MS 10000 /* how long the records count as up to date, if nothing is done */
 
 /* ---- What plugins and engine report ---- */
 
@@ -272,16 +274,36 @@ static int keep_lease(struct session *session, memories_error **error)
     return session->keeper ? 0 : MEMORIES_NO_MEMORY;
 }
 
+/* Work with a purpose gives way to work without one (memories_context_set_purpose). Returns whether the holder of
+ * the lease does. */
+static bool claim_way(struct session *session, json_object *holder, bool is_first)
+{
+    if (session->context->purpose.remark || !json_get(holder, "reason"))
+        return false;
+    bool interrupts = session->reason == FOR_STOP || session->reason == FOR_DELETE;
+    if (is_first)
+        session_printf(session, MEMORIES_EVENT_WARNING, "wait", "%s the %s, which is %s",
+                       interrupts ? "interrupting" : "waiting for", json_get_string(holder, "program"),
+                       json_get_string(holder, "reason"));
+    if (interrupts) /* each time: a request ends with the lease, and the program may have taken another one */
+        store_lease_interrupt(session->store, session->id, NULL);
+    return true;
+}
+
 static int take_lease(struct session *session, memories_error **error)
 {
-    int64_t until_ms = clock_monotonic_ms() + session->context->busy_patience_ms;
-    if (session->timeout_ms && session->began_ms + session->timeout_ms < until_ms)
-        until_ms = session->began_ms + session->timeout_ms;
-    for (;;) {
+    struct lease_purpose *purpose = &session->context->purpose;
+    int64_t began_ms = clock_monotonic_ms();
+    for (bool has_claimed = false;;) {
         AUTO_ERROR memories_error *problem = NULL;
-        int failed = store_lease_take(session->store, session->id, LEASE_MS, &session->lease, &problem);
-        int64_t left_ms = until_ms - clock_monotonic_ms();
-        if (failed != MEMORIES_BUSY || left_ms <= 0)
+        int failed = store_lease_take_for(session->store, session->id, purpose, LEASE_MS, &session->lease, &problem);
+        int64_t patience_ms = purpose->revision ? 0 : session->context->busy_patience_ms;
+        if (claim_way(session, error_holder_of(problem), !has_claimed)) {
+            has_claimed = true;
+            patience_ms = patience_ms > GIVE_WAY_MS ? patience_ms : GIVE_WAY_MS;
+        }
+        int64_t left_ms = began_ms + patience_ms - clock_monotonic_ms();
+        if (failed != MEMORIES_BUSY || left_ms <= 0 || session_is_out_of_time(session))
             return failed ? error_move(error, STEAL(problem)) : 0;
         if (atomic_load(&session->context->cancel))
             return error_set(error, MEMORIES_CANCELLED, "stopped on request, before anything was done to %s",
@@ -328,6 +350,8 @@ int session_lock(struct session *session, memories_error **error)
         failed = keep_lease(session, error);
     if (failed)
         return failed;
+    if (session->context->purpose.remark)
+        session_audit(session, "remark", json_ref(session->context->purpose.remark));
     json_object *record = store_deployment_find(session->store, session->id, error);
     if (!record)
         return MEMORIES_NOT_FOUND;

@@ -134,7 +134,7 @@ int store_deployment_adopt(struct store *store, json_object *record, json_object
 static char *select_sql(bool brief, const char *rest)
 {
     struct text sql = TEXT_INIT;
-    text_append(&sql, "SELECT lease_owner, lease_expires_ms, lease_since_ms");
+    text_append(&sql, "SELECT lease_owner, lease_expires_ms, lease_since_ms, lease_fence");
     for (size_t i = 0; i < ARRAY_COUNT(columns); i++)
         if (columns[i].brief || !brief)
             text_printf(&sql, columns[i].content == SEALED ? ", unseal(sealed_%s)" : ", %s", columns[i].name);
@@ -145,9 +145,10 @@ static char *select_sql(bool brief, const char *rest)
 static json_object *row(sqlite3_stmt *statement, bool brief)
 {
     AUTO_JSON json_object *record = json_object_new_object();
-    int at = 3;
+    int at = 4;
     bool leased = lease_is_alive(column_text(statement, 0), sqlite3_column_int64(statement, 1));
     if (json_set_bool(record, "leased", leased) ||
+        json_set_int(record, "revision", lease_revision(sqlite3_column_int64(statement, 3))) ||
         (leased &&
          json_set(record, "holder", lease_holder(column_text(statement, 0), sqlite3_column_int64(statement, 2)))))
         return NULL;

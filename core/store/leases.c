@@ -55,7 +55,7 @@ static void process_space(char *boot, size_t boot_size, char *space, size_t spac
     space[length > 0 ? length : 0] = '\0';
 }
 
-static char *describe_owner(void)
+static char *describe_owner(json_object *remark)
 {
     char boot[64], space[64], host[256] = "";
     process_space(boot, sizeof boot, space, sizeof space);
@@ -64,7 +64,8 @@ static char *describe_owner(void)
     AUTO_JSON json_object *owner = json_object_new_object();
     if (json_set_string(owner, "host", host) || json_set_string(owner, "user", user ? user : "?") ||
         json_set_int(owner, "pid", getpid()) || json_set_int(owner, "start", start_time(getpid())) ||
-        json_set_string(owner, "boot", boot) || json_set_string(owner, "space", space))
+        json_set_string(owner, "boot", boot) || json_set_string(owner, "space", space) ||
+        (remark && json_set(owner, "purpose", json_ref(remark))))
         return NULL;
     return json_text(owner);
 }
@@ -99,6 +100,10 @@ json_object *lease_holder(const char *owner, int64_t since_ms)
         json_set_string(holder, "user", user ? user : "?") || json_set_string(holder, "host", host ? host : "?") ||
         json_set_string(holder, "since", since))
         return NULL;
+    json_object *purpose = json_get_object(parsed, "purpose");
+    if (purpose && (json_set_string(holder, "program", json_get_string(purpose, "program")) ||
+                    json_set_string(holder, "reason", json_get_string(purpose, "text"))))
+        return NULL;
     return STEAL(holder);
 }
 
@@ -117,6 +122,8 @@ static int busy(const char *deployment, const char *owner, int64_t since_ms, mem
     error_set(error, MEMORIES_BUSY, "%s is being worked on by process %lld of %s on %s since %s", deployment,
               (long long)json_get_int(holder, "pid", 0), json_get_string(holder, "user"),
               json_get_string(holder, "host"), json_get_string(holder, "since"));
+    if (json_get(holder, "reason"))
+        error_cause(error, "%s: %s", json_get_string(holder, "program"), json_get_string(holder, "reason"));
     error_hint(error, "wait until it is done, or %s; what it began can be resumed",
                is_this_process(owner) ? "stop this program's other context with memories_interrupt" : "end that process");
     error_holder(error, holder);
@@ -170,27 +177,39 @@ static int write_lease(struct store *store, const char *deployment, const char *
     return statement_run(store, statement, "take the lease", error);
 }
 
+static int check_revision(const struct lease *lease, int64_t revision, memories_error **error)
+{
+    if (!revision || revision == lease_revision(lease->fence))
+        return 0;
+    error_set(error, MEMORIES_BUSY, "another process has worked on %s since this work was decided on",
+              lease->deployment);
+    error_hint(error, "read its record again, and decide by that");
+    return MEMORIES_BUSY;
+}
+
 /* record: of a new deployment, which is added in the same transaction; NULL: it exists. */
-static int take(struct store *store, json_object *record, struct lease *lease, const char *owner, int64_t ttl_ms,
-                memories_error **error)
+static int take(struct store *store, json_object *record, struct lease *lease, int64_t revision, const char *owner,
+                int64_t ttl_ms, memories_error **error)
 {
     int failed = record ? deployment_insert(store, record, error) : 0;
     if (!failed)
         failed = check_free(store, lease->deployment, &lease->fence, error);
+    if (!failed)
+        failed = check_revision(lease, revision, error);
     lease->fence++;
     return failed ? failed : write_lease(store, lease->deployment, owner, ttl_ms, lease->fence, error);
 }
 
-static int take_lease(struct store *store, const char *deployment, json_object *record, int64_t ttl_ms,
-                      struct lease **lease, memories_error **error)
+static int take_lease(struct store *store, const char *deployment, json_object *record,
+                      const struct lease_purpose *purpose, int64_t ttl_ms, struct lease **lease, memories_error **error)
 {
-    AUTO_FREE char *owner = describe_owner();
+    AUTO_FREE char *owner = describe_owner(purpose->remark);
     struct lease *taken = calloc(1, sizeof *taken);
     if (taken)
         taken->deployment = strdup(deployment);
     int failed = owner && taken && taken->deployment ? database_begin(store, error) : error_no_memory(error);
     if (!failed)
-        failed = database_end(store, take(store, record, taken, owner, ttl_ms, error), error);
+        failed = database_end(store, take(store, record, taken, purpose->revision, owner, ttl_ms, error), error);
     if (!failed)
         *lease = taken;
     else if (taken)
@@ -201,13 +220,22 @@ static int take_lease(struct store *store, const char *deployment, json_object *
 int store_lease_take(struct store *store, const char *deployment, int64_t ttl_ms, struct lease **lease,
                      memories_error **error)
 {
-    return take_lease(store, deployment, NULL, ttl_ms, lease, error);
+    return take_lease(store, deployment, NULL, &(struct lease_purpose){ 0 }, ttl_ms, lease, error);
+}
+
+int store_lease_take_for(struct store *store, const char *deployment, struct lease_purpose *purpose, int64_t ttl_ms,
+                         struct lease **lease, memories_error **error)
+{
+    int failed = take_lease(store, deployment, NULL, purpose, ttl_ms, lease, error);
+    if (!failed && purpose->revision)
+        purpose->revision = lease_revision((*lease)->fence);
+    return failed;
 }
 
 int store_deployment_begin(struct store *store, json_object *record, int64_t ttl_ms, struct lease **lease,
                            memories_error **error)
 {
-    return take_lease(store, json_get_string(record, "id"), record, ttl_ms, lease, error);
+    return take_lease(store, json_get_string(record, "id"), record, &(struct lease_purpose){ 0 }, ttl_ms, lease, error);
 }
 
 int lease_check(struct store *store, const char *deployment, int64_t fence, memories_error **error)

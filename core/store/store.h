@@ -32,8 +32,8 @@ void store_close(struct store *store);
  *  "scaled": {"up_ms", "down_ms"}: when nodes were last added, and last removed,
  *  "secrets": {name: value}: the secrets to which the configuration refers as `secret:NAME`,
  *  "recovered": what is known of a deployment that was found without a record (core/api/recover.c), or null};
- * what is read has "leased" besides: whether a living process works on it, and if so "holder": {"pid", "user", "host",
- * "since"} */
+ * what is read has "revision" besides, which grows with each lease, and "leased": whether a living process works on it,
+ * and if so "holder": {"pid", "user", "host", "since"}, with "program" and "reason" if the work has a purpose */
 
 /* Adds the record. MEMORIES_CONFLICT if the id or the name is in use. */
 int store_deployment_insert(struct store *store, json_object *record, memories_error **error);
@@ -88,6 +88,14 @@ struct lease {
  * otherwise when its time has ended. MEMORIES_BUSY names the owner, and since when it has the lease. */
 int store_lease_take(struct store *store, const char *deployment, int64_t ttl_ms, struct lease **lease,
                      memories_error **error);
+/* Work that a program does of its own accord (memories_context_set_purpose). All zero: there is no such purpose. */
+struct lease_purpose {
+    json_object *remark; /* {"program", "text"} */
+    int64_t revision;    /* that the record must have; 0: any */
+};
+/* store_lease_take for such work. The revision is moved on, so that the same purpose serves for the next lease. */
+int store_lease_take_for(struct store *store, const char *deployment, struct lease_purpose *purpose, int64_t ttl_ms,
+                         struct lease **lease, memories_error **error);
 int store_lease_renew(struct store *store, const struct lease *lease, int64_t ttl_ms, memories_error **error);
 /* store_lease_interrupt asks the owner, if there is one, to stop its work. The other function tells the owner whether
  * it was asked. */

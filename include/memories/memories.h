@@ -31,7 +31,7 @@
  * other thread is inside this library.
  *
  * Several contexts and processes may work with the same state directory: each deployment is worked on by one at a time,
- * and the others get MEMORIES_BUSY, or wait (memories_context_set_busy_timeout).
+ * and the others get MEMORIES_BUSY, or wait (memories_context_set_busy_timeout, memories_context_set_purpose).
  *
  * "Since 1.2" is the interface's version, MEMORIES_ABI_MAJOR and MEMORIES_ABI_MINOR of memories/plugin.h, not that of
  * the package. What doesn't name one is there since 1.0.
@@ -923,6 +923,7 @@ MEMORIES_API int memories_fault_plugin(memories_context *context, const char *fa
 }
 #endif
 
+#include <memories/care.h> /* for programs that look after deployments */
 #include <memories/logs.h> /* the logs of a deployment */
 
 #endif

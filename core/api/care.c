@@ -1,0 +1,99 @@
+/* care.c - the calls for programs that look after deployments: records, wishes, purposes and remarks */
+#include "core/record/care.h"
+
+#include <string.h>
+
+#include "core/api/outcome.h"
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/context/context.h"
+#include "core/record/record.h"
+
+static json_object *entry_of(json_object *record)
+{
+    static const char *const copied[] = { "goal", "revision", NULL };
+    AUTO_JSON json_object *entry =
+        outcome_summary(record, record_is_interrupted(record) ? "interrupted" : json_get_string(record, "status"));
+    return !entry || json_take_members(entry, record, copied) ? NULL : STEAL(entry);
+}
+
+char *memories_records(memories_context *context, memories_error **error)
+{
+    context_begin(context);
+    struct store *store = context_store(context, error);
+    AUTO_JSON json_object *records = store ? store_deployment_list(store, true, error) : NULL;
+    if (!records)
+        return NULL;
+    AUTO_JSON json_object *entries = json_object_new_array();
+    for (size_t i = 0; i < json_count(records); i++) {
+        json_object *entry = entry_of(json_object_array_get_idx(records, i));
+        if (!entry || json_add(entries, entry))
+            return error_null(error);
+    }
+    return entries ? json_result(entries, error) : error_null(error);
+}
+
+char *memories_care(memories_context *context, const char *id, memories_error **error)
+{
+    context_begin(context);
+    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    const struct plugin *provider =
+        record ? context_provider(context, json_get_string(record, "provider"), json_get(record, "config"), error)
+               : NULL;
+    if (!provider)
+        return NULL;
+    AUTO_JSON json_object *care = care_of(record, provider->description);
+    return care ? json_result(care, error) : error_null(error);
+}
+
+static int check_text(const char *text, const char *name, size_t bytes_max, memories_error **error)
+{
+    if (argument_given(text, name, error))
+        return MEMORIES_INVALID;
+    if (*text && strnlen(text, bytes_max + 1) <= bytes_max)
+        return 0;
+    return error_set(error, MEMORIES_INVALID, "%s has to have 1 to %zu bytes", name, bytes_max);
+}
+
+/* The detail of a remark. name: of the argument `text`. New reference. */
+static json_object *remark_new(const char *program, const char *text, const char *name, memories_error **error)
+{
+    if (check_text(program, "program", MEMORIES_PROGRAM_BYTES_MAX, error) ||
+        check_text(text, name, MEMORIES_REMARK_BYTES_MAX, error))
+        return NULL;
+    AUTO_JSON json_object *remark = json_object_new_object();
+    if (json_set_string(remark, "program", program) || json_set_string(remark, "text", text))
+        return error_null(error);
+    return STEAL(remark);
+}
+
+int memories_context_set_purpose(memories_context *context, const struct memories_purpose *given,
+                                 memories_error **error)
+{
+    struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;
+    if (context_check(context, error) ||
+        argument_options(&purpose, sizeof purpose, ARGUMENT_BYTES(struct memories_purpose, revision), given,
+                         "memories_purpose", error) ||
+        argument_flags(purpose.flags, 0, error))
+        return MEMORIES_INVALID;
+    json_object *remark = given ? remark_new(purpose.program, purpose.reason, "reason", error) : NULL;
+    if (given && !remark)
+        return MEMORIES_INVALID;
+    json_object_put(context->purpose.remark);
+    context->purpose = (struct lease_purpose){ .remark = remark, .revision = (int64_t)purpose.revision };
+    return 0;
+}
+
+int memories_remark(memories_context *context, const char *id, const char *program, const char *text,
+                    memories_error **error)
+{
+    context_begin(context);
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *remark = remark_new(program, text, "text", &problem);
+    AUTO_JSON json_object *record = remark ? context_find_record(context, id, &problem) : NULL;
+    if (!record)
+        return error_move(error, STEAL(problem));
+    return store_audit_add(context->store, json_get_string(record, "id"), "remark", remark, error);
+}

@@ -1,0 +1,10 @@
+/* care.h - what a deployment's configuration asks of a program that looks after it */
+#ifndef CORE_RECORD_CARE_H
+#define CORE_RECORD_CARE_H
+
+#include <json-c/json.h>
+
+/* The document of memories_care. provider: its description. New reference; NULL: no memory. */
+json_object *care_of(json_object *record, json_object *provider);
+
+#endif
