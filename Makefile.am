@@ -32,6 +32,7 @@ include plugins/plugins.mk
 include server/server.mk
 include worker/worker.mk
 include cli/cli.mk
+include agent/agent.mk
 include sdk/sdk.mk
 include tests/tests.mk
 include docs/docs.mk

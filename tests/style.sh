@@ -10,20 +10,21 @@ rule() {
     failed=1
 }
 
-product=$(find include common core plugins server worker cli sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c')
+product=$(find include common core plugins server worker cli agent sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c')
 sources="$product $(find bench tests examples -name '*.[ch]')"
-texts="$sources $(find scripts docs tests bench examples cli common core plugins sdk server worker -type f \( -name '*.sh' -o -name '*.mk' \
+texts="$sources $(find scripts docs tests bench examples agent cli common core plugins sdk server worker -type f \( -name '*.sh' -o -name '*.mk' \
     -o -name '*.md' -o -name '*.py' -o -name '*.[1-8]' \))
     $(find . -maxdepth 1 -name '*.md' -o -maxdepth 1 -name '*.sh') Makefile.am configure.ac"
 unsafe='strcpy|stpcpy|sprintf|vsprintf|gets|strtok|system|popen|tmpnam|mktemp|alloca|rand|srand|asctime|ctime|gmtime|localtime'
 
-# upward_includes TOP - prints the includes below core, server or worker that point to a folder above their own, and the folders that
+# upward_includes TOP - prints the includes below core, server, worker or agent that point to a folder above their own, and the folders that
 # have no floor. The tables of docs/architecture.md have the floors from top to bottom.
 upward_includes() {
     floors=$(sed -n "s,^| \`$1/\([a-z]*\)\` |.*,\1,p" docs/architecture.md)
     grep -rn --include='*.[ch]' '^#include "' "$1" | floors=$floors awk -F '[/"]' '
         BEGIN { for (count = split(ENVIRON["floors"], names, "\n"); count; count--) floor[names[count]] = count }
         !($2 in floor) { if (!told[$2]++) print $1 "/" $2 " is not in the table"; next }
+        $1 == "agent" && $4 == "server" && $5 ~ /^(base|http|program)$/ { next }
         $1 == "worker" && $4 == "server" && $5 ~ /^(base|notes|http|gateway|program)$/ { next }
         $4 != "common" && !($4 == $1 && floor[$5] >= floor[$2])'
 }
@@ -40,11 +41,12 @@ upward_includes() {
     rule "calls that have a safer kind" "$(grep -nE "\\b($unsafe)\\(" $product)"
     rule "set-id programs must not obey their caller's environment: secure_getenv" \
         "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/screen\.c:')"
-    rule "a folder uses only those below it in docs/architecture.md" "$(upward_includes core; upward_includes server; upward_includes worker)"
+    rule "a folder uses only those below it in docs/architecture.md" "$(upward_includes core; upward_includes server; upward_includes worker;
+        upward_includes agent)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "common/ uses <memories/…> and common/… only" "$(grep -nE '#include "[^"]*/' common/*.h | grep -v '"common/')"
-    rule "in-tree plugins use <memories/…>, common/… and plugins/… only" "$(grep -nE '#include "(core|cli|server|worker)/' $product | grep '^plugins/')"
+    rule "in-tree plugins use <memories/…>, common/… and plugins/… only" "$(grep -nE '#include "(core|cli|agent|server|worker)/' $product | grep '^plugins/')"
 }
 exit $failed

@@ -1,0 +1,22 @@
+# All of the agent but main/, for the program and its tests.
+agent_sources =
+include agent/backups/backups.mk
+include agent/base/base.mk
+include agent/duties/duties.mk
+include agent/notices/notices.mk
+include agent/schedule/schedule.mk
+include agent/visit/visit.mk
+include agent/web/web.mk
+agent_cflags = $(server_cflags)
+agent_libs = agent/libagent.a core/libmemories-core.la $(server_libs)
+noinst_LIBRARIES += agent/libagent.a
+agent_libagent_a_AR = $(AR) cr
+agent_libagent_a_SOURCES = $(agent_sources)
+agent_libagent_a_CFLAGS = $(agent_cflags)
+
+# `memories agent` runs it. It is a program of its own, so that other commands need not load its libraries.
+pkglibexec_PROGRAMS += agent/memories-agent
+include agent/main/main.mk
+agent_memories_agent_SOURCES = $(agent_main_sources)
+agent_memories_agent_CFLAGS = $(agent_cflags)
+agent_memories_agent_LDADD = $(agent_libs)

@@ -1,0 +1,10 @@
+agent_sources += %D%/clock.c
+agent_sources += %D%/clock.h
+agent_sources += %D%/files.c
+agent_sources += %D%/files.h
+agent_sources += %D%/log.c
+agent_sources += %D%/log.h
+agent_sources += %D%/settings.c
+agent_sources += %D%/settings.h
+agent_sources += %D%/text.c
+agent_sources += %D%/text.h

@@ -1,0 +1,44 @@
+/* log.c - the agent's log, see log.h */
+#include "agent/base/log.h"
+
+#include <stdint.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+#include "agent/base/clock.h"
+#include "common/cleanup.h"
+
+#define LINE_BYTES_MAX 4000
+
+/* systemd.exec(5): JOURNAL_STREAM names the device and inode of the stream that it has connected. */
+static bool goes_to_journal(void)
+{
+    const char *stream = secure_getenv("JOURNAL_STREAM");
+    uintmax_t device, inode;
+    struct stat file;
+    return stream && sscanf(stream, "%ju:%ju", &device, &inode) == 2 && fstat(STDERR_FILENO, &file) == 0 &&
+           file.st_dev == device && file.st_ino == inode;
+}
+
+void log_line(int level, const char *deployment, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *text = text_vformat(format, arguments);
+    va_end(arguments);
+    if (!text)
+        return;
+    text_make_line(text, LINE_BYTES_MAX);
+    const char *about = deployment ? deployment : "", *colon = deployment ? ": " : "";
+    const char *word = level == LOG_ERR ? "error: " : level == LOG_WARNING ? "warning: " : "";
+    if (goes_to_journal())
+        fprintf(stderr, "<%d>%s%s%s\n", level, about, colon, text);
+    else
+        fprintf(stderr, "%s %s%s%s%s\n", clock_time_text(clock_ms()).text, word, about, colon, text);
+}
+
+void log_error(const char *deployment, const memories_error *error)
+{
+    AUTO_FREE char *text = text_of_error(error);
+    log_line(LOG_ERR, deployment, "%s", text ? text : memories_error_message(error));
+}

@@ -1,0 +1,43 @@
+/* text.c - new strings, see text.h */
+#include "agent/base/text.h"
+
+#include <stdio.h>
+#include <string.h>
+
+char *text_vformat(const char *format, va_list arguments)
+{
+    char *text;
+    return vasprintf(&text, format, arguments) < 0 ? NULL : text;
+}
+
+char *text_format(const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *text = text_vformat(format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+char *text_of_error(const memories_error *error)
+{
+    const char *where = memories_error_where(error), *cause = memories_error_cause(error);
+    const char *hint = memories_error_hint(error);
+    return text_format("%s%s%s%s%s%s%s%s", where ? where : "", where ? ": " : "", memories_error_message(error),
+                       cause ? ": " : "", cause ? cause : "", hint ? " (" : "", hint ? hint : "", hint ? ")" : "");
+}
+
+void text_make_line(char *text, size_t bytes_max)
+{
+    unsigned char *bytes = (unsigned char *)text;
+    size_t length = strnlen(text, bytes_max);
+    while (length && (bytes[length] & 0xc0) == 0x80)
+        length--;
+    bytes[length] = '\0';
+    for (size_t i = 0; i < length; i++) {
+        if (bytes[i] == 0xc2 && bytes[i + 1] >= 0x80 && bytes[i + 1] < 0xa0) /* U+0080 to U+009F */
+            bytes[i] = bytes[i + 1] = ' ';
+        else if (bytes[i] < ' ' || bytes[i] == 0x7f)
+            bytes[i] = ' ';
+    }
+}

@@ -1,0 +1,27 @@
+/* text.h - new strings: from a format, and from the library's errors. Each function returns NULL without memory. */
+#ifndef AGENT_BASE_TEXT_H
+#define AGENT_BASE_TEXT_H
+
+#include <stdarg.h>
+
+#include <memories/memories.h>
+
+#define PRINTF_LIKE(string, first) __attribute__((format(printf, string, first)))
+
+static inline void cleanup_error(memories_error **error)
+{
+    memories_error_free(*error);
+}
+#define AUTO_ERROR __attribute__((cleanup(cleanup_error), unused))
+
+char *text_format(const char *format, ...) PRINTF_LIKE(1, 2);
+char *text_vformat(const char *format, va_list arguments) PRINTF_LIKE(1, 0);
+
+/* "where: message: cause (hint)". It lacks what programs have printed, which may contain secrets. */
+char *text_of_error(const memories_error *error);
+
+/* Makes a text one line of at most `bytes_max`, in place: control characters become spaces, and the end is cut off
+ * between two characters. */
+void text_make_line(char *text, size_t bytes_max);
+
+#endif

@@ -1,0 +1,13 @@
+/* duties.h - the duties that keep a deployment well; agent/schedule/lanes.c has their order */
+#ifndef AGENT_DUTIES_DUTIES_H
+#define AGENT_DUTIES_DUTIES_H
+
+#include "agent/visit/visit.h"
+
+/* Those that only tell. */
+
+/* Those that repair. */
+
+/* Those that maintain. */
+
+#endif

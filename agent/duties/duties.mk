@@ -1,0 +1,1 @@
+agent_sources += %D%/duties.h

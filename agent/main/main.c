@@ -1,0 +1,74 @@
+/* main.c - memories-agent: looks after the deployments of a state directory, until SIGTERM or SIGINT */
+#include <errno.h>
+#include <malloc.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/signalfd.h>
+
+#include "agent/main/options.h"
+#include "agent/schedule/board.h"
+#include "agent/schedule/schedule.h"
+
+/* As in memories(1). */
+enum { EXIT_USAGE = 2, EXIT_BUSY = 5 };
+
+/* Before there are threads. Returns a descriptor that can be read when the agent is to end. */
+static int catch_signals(void)
+{
+    sigset_t ending;
+    sigemptyset(&ending);
+    sigaddset(&ending, SIGTERM);
+    sigaddset(&ending, SIGINT);
+    sigaddset(&ending, SIGHUP);
+    sigprocmask(SIG_BLOCK, &ending, NULL);
+    signal(SIGPIPE, SIG_IGN);
+    return signalfd(-1, &ending, SFD_CLOEXEC);
+}
+
+static int look_after(const struct settings *settings, const struct options *options, memories_context *context)
+{
+    AUTO_FD int end_fd = catch_signals();
+    if (end_fd < 0) {
+        log_line(LOG_ERR, NULL, "can't catch signals: %s", strerror(errno));
+        return EXIT_FAILURE;
+    }
+    AUTO_ERROR memories_error *error = NULL;
+    int failed = memories_care_begin(context, &error);
+    if (failed) {
+        log_error(NULL, error);
+        return failed == MEMORIES_BUSY ? EXIT_BUSY : EXIT_FAILURE;
+    }
+    if (!incidents_start(settings))
+        return EXIT_FAILURE;
+    log_line(LOG_INFO, NULL, "looking after the deployments of %s", settings->state_dir);
+    bool has_run = schedule_run(settings, context, end_fd);
+    incidents_stop();
+    board_clear();
+    log_line(LOG_INFO, NULL, "ended");
+    return has_run ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int main(int count, char **arguments)
+{
+    struct options options;
+    options_read(&options, count, arguments);
+    if (!clock_init()) {
+        log_line(LOG_ERR, NULL, "MEMORIES_AGENT_CLOCK is not ORIGIN:SPEED; it is only meant for tests, so unset it");
+        return EXIT_USAGE;
+    }
+    mallopt(M_ARENA_MAX, 1); /* threads come and go, and each arena would keep what its last one has needed */
+
+    struct settings settings = { .state_dir = options.state_dir, .plugin_path = options.plugin_path };
+    AUTO_ERROR memories_error *error = NULL;
+    memories_context *context = settings_new_context(&settings, &error);
+    if (!context) {
+        log_error(NULL, error);
+        return EXIT_FAILURE;
+    }
+    settings.state_dir = memories_context_state_dir(context);
+    AUTO_FREE char *directory = text_format("%s/agent", settings.state_dir);
+    settings.directory = directory;
+    int code = directory ? look_after(&settings, &options, context) : EXIT_FAILURE;
+    memories_context_free(context);
+    return code;
+}

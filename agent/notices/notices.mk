@@ -1,0 +1,2 @@
+agent_sources += %D%/incidents.c
+agent_sources += %D%/incidents.h

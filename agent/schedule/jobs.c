@@ -1,0 +1,151 @@
+/* jobs.c - runs visits, each in a thread of its own, see jobs.h */
+#include "agent/schedule/jobs.h"
+
+#include <errno.h>
+#include <malloc.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/eventfd.h>
+
+#include "agent/schedule/board.h"
+#include "server/base/clock.h"
+
+/* A visit that has taken this long is waiting for something, and the next may begin. */
+#define SLOW_MS 200
+/* Each has a context, with some files and a megabyte or two. */
+#define RUNNING_MAX 64
+/* Contexts keep connections open, so one that has served lately is worth its memory. */
+#define CONTEXT_IDLE_MS (2 * MINUTE_MS)
+/* A cancellation counts only for the call that is under way, so it is repeated. */
+#define CANCEL_AGAIN_MS 50
+
+struct jobs {
+    const struct settings *settings;
+    int wake_fd;
+    atomic_bool is_ending;
+    struct job *running; /* the youngest first */
+    size_t running_count;
+    struct {
+        memories_context *context;
+        int64_t since_ms;
+    } idle[RUNNING_MAX]; /* the one that has served last is at the end */
+    size_t idle_count;
+};
+
+struct jobs *jobs_new(const struct settings *settings, int wake_fd)
+{
+    struct jobs *jobs = calloc(1, sizeof *jobs);
+    if (jobs) {
+        jobs->settings = settings;
+        jobs->wake_fd = wake_fd;
+    }
+    return jobs;
+}
+
+int64_t jobs_busy_ms(const struct jobs *jobs)
+{
+    if (jobs->running_count == RUNNING_MAX)
+        return SLOW_MS;
+    int64_t left_ms = jobs->running ? jobs->running->began_ms + SLOW_MS - monotonic_ms() : 0;
+    return left_ms > 0 ? left_ms : 0;
+}
+
+static void *run(void *argument)
+{
+    struct job *job = argument;
+    struct visit visit = { .settings = job->jobs->settings,
+                           .context = job->context,
+                           .is_ending = &job->jobs->is_ending,
+                           .id = job->id,
+                           .record = job->record };
+    job->pause_ms = lane_visit(job->lane, &visit, &job->memory);
+    if (visit.has_acted)
+        malloc_trim(0); /* a change needs many times the memory of the agent at rest */
+    job->has_ended = true;
+    eventfd_write(job->jobs->wake_fd, 1);
+    return NULL;
+}
+
+static memories_context *take_context(struct jobs *jobs, const char *id)
+{
+    if (jobs->idle_count)
+        return jobs->idle[--jobs->idle_count].context;
+    AUTO_ERROR memories_error *error = NULL;
+    memories_context *context = settings_new_context(jobs->settings, &error);
+    if (!context)
+        log_error(id, error);
+    return context;
+}
+
+static void take_back(struct jobs *jobs, struct job *job)
+{
+    jobs->idle[jobs->idle_count].context = STEAL(job->context);
+    jobs->idle[jobs->idle_count++].since_ms = monotonic_ms();
+    json_object_put(STEAL(job->record));
+    job->is_running = false;
+}
+
+bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record)
+{
+    job->began_ms = monotonic_ms();
+    job->context = take_context(jobs, job->id);
+    if (!job->context)
+        return false;
+    job->jobs = jobs;
+    job->has_ended = false;
+    int failed =
+        json_object_deep_copy(record, &job->record, NULL) ? ENOMEM : pthread_create(&job->thread, NULL, run, job);
+    if (failed) {
+        log_line(LOG_ERR, job->id, "can't start a thread: %s", strerror(failed));
+        take_back(jobs, job);
+        return false;
+    }
+    job->is_running = true;
+    job->next = jobs->running;
+    jobs->running = job;
+    jobs->running_count++;
+    return true;
+}
+
+static void free_idle_contexts(struct jobs *jobs, int64_t before_ms)
+{
+    size_t count = 0;
+    while (count < jobs->idle_count && jobs->idle[count].since_ms < before_ms)
+        memories_context_free(jobs->idle[count++].context);
+    if (!count)
+        return;
+    jobs->idle_count -= count;
+    memmove(jobs->idle, jobs->idle + count, jobs->idle_count * sizeof *jobs->idle);
+    malloc_trim(0);
+}
+
+void jobs_collect(struct jobs *jobs)
+{
+    for (struct job **link = &jobs->running; *link;) {
+        struct job *job = *link;
+        if (!job->has_ended) {
+            link = &job->next;
+            continue;
+        }
+        pthread_join(job->thread, NULL);
+        *link = job->next;
+        jobs->running_count--;
+        take_back(jobs, job);
+        board_put_visit(job->id, job->lane, &job->memory);
+    }
+    free_idle_contexts(jobs, monotonic_ms() - CONTEXT_IDLE_MS);
+}
+
+void jobs_free(struct jobs *jobs)
+{
+    if (!jobs)
+        return;
+    jobs->is_ending = true;
+    for (jobs_collect(jobs); jobs->running; jobs_collect(jobs)) {
+        for (struct job *job = jobs->running; job; job = job->next)
+            memories_cancel(job->context);
+        poll(NULL, 0, CANCEL_AGAIN_MS);
+    }
+    free_idle_contexts(jobs, INT64_MAX);
+    free(jobs);
+}

@@ -1,0 +1,44 @@
+/*
+ * jobs.h - runs visits, each in a thread of its own
+ *
+ * Most visits take milliseconds, and follow each other with one context. Only when one takes longer does the next begin
+ * beside it: so a slow deployment holds nobody up, and many quick ones need little memory. One thread calls all these
+ * functions.
+ */
+#ifndef AGENT_SCHEDULE_JOBS_H
+#define AGENT_SCHEDULE_JOBS_H
+
+#include <pthread.h>
+
+#include "agent/schedule/lanes.h"
+
+/* The visits of one lane to one deployment. */
+struct job {
+    enum lane lane;
+    const char *id;
+    struct lane_memory memory; /* the thread's, while it runs */
+    bool is_running;
+    int64_t began_ms; /* monotonic_ms() of the last visit */
+    int64_t pause_ms; /* that the last visit has asked for, by the agent's clock */
+
+    struct jobs *jobs;
+    struct job *next; /* of those that run */
+    pthread_t thread;
+    memories_context *context;
+    json_object *record;
+    atomic_bool has_ended;
+};
+
+/* wake_fd: an eventfd that is written to when a visit has ended. */
+struct jobs *jobs_new(const struct settings *settings, int wake_fd);
+/* Cancels the visits that run, and waits for them. */
+void jobs_free(struct jobs *jobs);
+
+/* For how many milliseconds no further visit should begin, unless one ends. */
+int64_t jobs_busy_ms(const struct jobs *jobs);
+/* record: its entry of memories_records, which is copied. false: the log says why it can't begin. */
+bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record);
+/* Takes back the jobs whose visits have ended, and puts what they have seen on the board. */
+void jobs_collect(struct jobs *jobs);
+
+#endif

@@ -1,0 +1,123 @@
+/* lanes.c - the duties, and one visit that gives them their turns, see lanes.h */
+#include "agent/schedule/lanes.h"
+
+#include <string.h>
+
+#include "agent/backups/backups.h"
+#include "agent/duties/duties.h"
+
+/* Between two visits that ask for the status: if that costs nothing, and at least if it costs something. */
+#define CHEAP_PAUSE_MS (30 * SECOND_MS)
+#define COSTLY_PAUSE_MS MINUTE_MS
+/* Between other visits, unless a duty asks for less. */
+#define IDLE_PAUSE_MS HOUR_MS
+#define SHORTEST_PAUSE_MS SECOND_MS
+/* After an act, and while somebody else works on the deployment. */
+#define SOON_MS (5 * SECOND_MS)
+
+/* In the order of their turns: those that only tell, then those that act, the most urgent first. */
+static const struct duty health_duties[] = {
+    /* alerts */
+
+    /* resume, start, healing */
+
+    /* certificates, scaling, defragment */
+
+    { NULL, NULL },
+};
+
+static const struct duty backup_duties[] = {
+    { NULL, NULL },
+};
+
+static const struct {
+    const char *name;
+    const struct duty *duties;
+} lanes[LANE_COUNT] = {
+    [LANE_HEALTH] = { "health", health_duties },
+    [LANE_BACKUPS] = { "backups", backup_duties },
+};
+
+static void forget_care(struct lane_memory *memory)
+{
+    if (memory->care)
+        explicit_bzero(memory->care, strlen(memory->care));
+    memories_free(STEAL(memory->care));
+}
+
+void lane_memory_clear(struct lane_memory *memory)
+{
+    saved_clear(&memory->saved);
+    forget_care(memory);
+    free(memory->status);
+    free(memory->error);
+}
+
+/* The configuration changes only with the revision. While it can't be read, the former one still says who is told. */
+static void read_care(struct visit *visit, struct lane_memory *memory)
+{
+    int64_t revision = json_get_int(visit->record, "revision", 0);
+    char *care = revision == memory->revision ? NULL : memories_care(visit->context, visit->id, &visit->error);
+    if (care) {
+        forget_care(memory);
+        memory->care = care;
+        memory->revision = revision;
+    }
+    visit->care = memory->care ? json_tokener_parse(memory->care) : NULL;
+}
+
+static void read_status(struct visit *visit, struct lane_memory *memory)
+{
+    memories_cluster_status *status = NULL;
+    if (!visit->error && visit_has_goal(visit, "running"))
+        status = memories_status(visit->context, visit->id, &visit->error);
+    free(memory->status);
+    memory->status = status ? strdup(memories_cluster_status_json(status)) : NULL;
+    memories_cluster_status_free(status);
+    visit->status = memory->status ? json_tokener_parse(memory->status) : NULL;
+    free(memory->error);
+    memory->error = visit->error ? text_of_error(visit->error) : NULL;
+    memory->status_ms = clock_ms();
+}
+
+static void give_turns(const struct duty *duties, struct visit *visit)
+{
+    visit->now_ms = clock_ms();
+    for (const struct duty *duty = duties; duty->name && !visit->has_acted && !*visit->is_ending; duty++) {
+        visit->duty = duty->name;
+        visit->state = json_ensure_object(visit->saved->document, duty->name);
+        if (visit->state)
+            duty->run(visit);
+    }
+    visit_save(visit);
+}
+
+/* What nodes do while somebody works on the deployment says nothing about their health. */
+static bool is_worked_on(const struct visit *visit)
+{
+    return json_get(visit->record, "holder") || json_get(visit->status, "holder");
+}
+
+int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory)
+{
+    if (is_worked_on(visit) || !saved_open(&memory->saved, visit->settings, visit->id, lanes[lane].name))
+        return SOON_MS;
+    visit->saved = &memory->saved;
+    visit->pause_ms = lane == LANE_HEALTH ? CHEAP_PAUSE_MS : IDLE_PAUSE_MS;
+    read_care(visit, memory);
+    if (lane == LANE_HEALTH)
+        read_status(visit, memory);
+    bool waits = is_worked_on(visit) || (lane != LANE_HEALTH && visit->error);
+    if (!waits)
+        give_turns(lanes[lane].duties, visit);
+    if (waits || visit->has_acted)
+        visit_again_within(visit, SOON_MS);
+    memory->is_costly = lane == LANE_HEALTH && !json_get_bool(visit->care, "is_cheap", false);
+
+    saved_close(&memory->saved);
+    json_object_put(visit->care);
+    json_object_put(visit->status);
+    memories_error_free(visit->error);
+    int64_t least_ms = memory->is_costly ? COSTLY_PAUSE_MS : SHORTEST_PAUSE_MS;
+    return visit->pause_ms > least_ms ? visit->pause_ms : least_ms;
+}

@@ -1,0 +1,34 @@
+/*
+ * lanes.h - the duties, and one visit that gives them their turns
+ *
+ * The duties of different lanes do not wait for each other, unless both need the deployment's lease.
+ */
+#ifndef AGENT_SCHEDULE_LANES_H
+#define AGENT_SCHEDULE_LANES_H
+
+#include "agent/visit/visit.h"
+
+enum lane {
+    LANE_HEALTH,  /* begins by asking for the status */
+    LANE_BACKUPS, /* may take hours */
+    LANE_COUNT
+};
+
+/* What is kept from one visit of a lane to the next. All zero before the first. */
+struct lane_memory {
+    struct saved saved;
+    char *care; /* the document of memories_care, as it was at `revision` */
+    int64_t revision;
+    char *status; /* of the last visit, or NULL */
+    char *error;  /* why it has got none, or NULL */
+    int64_t status_ms;
+    bool is_costly; /* a visit costs calls to a cloud, so a change of the record does not bring the next one forward */
+};
+
+void lane_memory_clear(struct lane_memory *memory);
+
+/* Makes a visit of which the settings, the context, `is_ending`, the id and the record are filled in. Returns the time
+ * until the next one, from the beginning of this one. */
+int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory);
+
+#endif

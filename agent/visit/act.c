@@ -1,0 +1,105 @@
+/* act.c - a duty changes something, see act.h */
+#include "agent/visit/act.h"
+
+#define FIRST_PAUSE_MS MINUTE_MS
+#define LONGEST_PAUSE_MS HOUR_MS
+
+int64_t act_attempts(const struct visit *visit)
+{
+    return json_get_int(visit->state, "attempts", 0);
+}
+
+static int64_t pause_ms(int64_t attempts)
+{
+    int64_t ms = FIRST_PAUSE_MS;
+    while (--attempts > 0 && ms < LONGEST_PAUSE_MS)
+        ms *= 2;
+    return ms < LONGEST_PAUSE_MS ? ms : LONGEST_PAUSE_MS;
+}
+
+bool act_is_paused(const struct visit *visit)
+{
+    int64_t attempted_ms = json_get_int(visit->state, "attempted_ms", 0);
+    return attempted_ms && !clock_has_passed(attempted_ms, clock_ms(), pause_ms(act_attempts(visit)));
+}
+
+/* attempted_ms: when the pause begins; 0: there is none. */
+static void save_attempts(struct visit *visit, int64_t attempts, int64_t attempted_ms)
+{
+    json_object_object_del(visit->state, "attempts");
+    json_object_object_del(visit->state, "attempted_ms");
+    if (attempts)
+        json_set_int(visit->state, "attempts", attempts);
+    if (attempted_ms)
+        json_set_int(visit->state, "attempted_ms", attempted_ms);
+    visit_save(visit);
+}
+
+bool act_begin(struct visit *visit, const char *format, ...)
+{
+    if (*visit->is_ending || act_is_paused(visit))
+        return false;
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *reason = text_vformat(format, arguments);
+    va_end(arguments);
+    if (!reason)
+        return false;
+    text_make_line(reason, MEMORIES_REMARK_BYTES_MAX);
+    struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;
+    purpose.program = AGENT_PROGRAM;
+    purpose.reason = reason;
+    purpose.revision = (uint64_t)json_get_int(visit->record, "revision", 0);
+    if (memories_context_set_purpose(visit->context, &purpose, NULL))
+        return false;
+    save_attempts(visit, act_attempts(visit) + 1, clock_ms());
+    log_line(LOG_INFO, visit->id, "%s", reason);
+    visit->reason = STEAL(reason);
+    visit->has_acted = true;
+    return true;
+}
+
+static void finish(struct visit *visit, enum act_outcome outcome)
+{
+    memories_context_set_purpose(visit->context, NULL, NULL);
+    free(STEAL(visit->reason));
+    if (outcome == ACT_POSTPONED)
+        save_attempts(visit, act_attempts(visit) - 1, 0);
+    else
+        save_attempts(visit, act_attempts(visit), clock_ms());
+}
+
+void act_fail(struct visit *visit, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *why = text_vformat(format, arguments);
+    va_end(arguments);
+    log_line(LOG_ERR, visit->id, "%s; the next attempt is in %s", why ? why : "out of memory",
+             clock_duration_text(pause_ms(act_attempts(visit))).text);
+    incident_begin(visit_subject(visit), visit->duty, "%s has failed: %s", visit->reason, why ? why : "out of memory");
+    finish(visit, ACT_FAILED);
+}
+
+enum act_outcome act_end(struct visit *visit, memories_error *error)
+{
+    AUTO_ERROR memories_error *owned = error;
+    int code = memories_error_code(error);
+    if (code && code != MEMORIES_BUSY && code != MEMORIES_CANCELLED) {
+        AUTO_FREE char *why = text_of_error(error);
+        act_fail(visit, "%s", why ? why : memories_error_message(error));
+        return ACT_FAILED;
+    }
+    enum act_outcome outcome = code ? ACT_POSTPONED : ACT_DONE;
+    log_line(LOG_INFO, visit->id, "%s%s",
+             code ? "postponed: " : "done: ", code ? memories_error_message(error) : visit->reason);
+    finish(visit, outcome);
+    return outcome;
+}
+
+void act_forget(struct visit *visit)
+{
+    incident_end(visit_subject(visit), visit->duty);
+    if (act_attempts(visit))
+        save_attempts(visit, 0, 0);
+}

@@ -1,0 +1,40 @@
+/*
+ * act.h - a duty changes something: with a reason, and with growing pauses as long as that does not help
+ *
+ *     memories_error *error = NULL;
+ *     if (!act_begin(visit, "replacing %s, which has been lost for %s", node, time))
+ *         return;
+ *     memories_deployment_free(memories_heal(visit->context, visit->id, &options, 0, &error));
+ *     act_end(visit, error);
+ *
+ * An attempt is saved before it begins, so that one which ends the agent is not repeated at once. The pause after the
+ * first is a minute; it doubles with each, up to an hour, until the duty calls act_forget.
+ */
+#ifndef AGENT_VISIT_ACT_H
+#define AGENT_VISIT_ACT_H
+
+#include "agent/visit/visit.h"
+
+enum act_outcome {
+    ACT_DONE,
+    ACT_POSTPONED, /* somebody else has come first or interrupted it, or the agent ends; it does not count */
+    ACT_FAILED,    /* the duty's incident has begun */
+};
+
+/* false: not now. The reason follows "the agent is …", and must not contain secrets. It is in the deployment's events
+ * as soon as a call takes the lease; a duty that needs no lease uses visit_remark. */
+bool act_begin(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
+/* error: of the call, which this frees; NULL: it has succeeded. */
+enum act_outcome act_end(struct visit *visit, memories_error *error);
+/* Ends an act that has failed outside of the library. */
+void act_fail(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* The duty has what it wants, or wants it no more: its next act needs no pause, and its incident is over. */
+void act_forget(struct visit *visit);
+
+/* The attempts since then. */
+int64_t act_attempts(const struct visit *visit);
+/* Whether the pause after the last one still lasts. */
+bool act_is_paused(const struct visit *visit);
+
+#endif

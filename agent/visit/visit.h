@@ -1,0 +1,67 @@
+/*
+ * visit.h - one visit to a deployment, as its duties see it
+ *
+ * A visit has a thread and a context to itself, so a duty may take as long as it needs. The visits of one lane to one
+ * deployment follow each other. Duties keep nothing in variables: what they have to remember goes into `state`.
+ */
+#ifndef AGENT_VISIT_VISIT_H
+#define AGENT_VISIT_VISIT_H
+
+#include <stdatomic.h>
+
+#include "agent/base/clock.h"
+#include "agent/base/log.h"
+#include "agent/base/settings.h"
+#include "agent/notices/incidents.h"
+#include "agent/visit/saved.h"
+#include "common/cleanup.h"
+#include "common/json.h"
+
+struct visit {
+    const struct settings *settings;
+    memories_context *context;
+    const atomic_bool *is_ending; /* the agent is to end; it cancels the calls of `context` too */
+    const char *id;
+    json_object *record; /* the entry of memories_records, which was read before the status */
+    json_object *care;   /* of memories_care; it has secrets */
+    /* Of memories_status. NULL in a lane that does not ask, if the deployment is not meant to run, and with `error`. */
+    json_object *status;
+    memories_error *error; /* why the status is not known */
+    int64_t now_ms;        /* clock_ms() when the status had come */
+
+    const char *duty;   /* the name of the one whose turn it is */
+    json_object *state; /* its own object, which is saved after its turn, and shown on the page: no secrets */
+    struct saved *saved;
+    char *reason;     /* of the act that has begun */
+    bool has_acted;   /* so the record and the status are out of date, and the other duties wait for the next visit */
+    int64_t pause_ms; /* until the next visit */
+};
+
+struct duty {
+    const char *name; /* of its state and its incident: "healing" */
+    void (*run)(struct visit *visit);
+};
+
+/* Saves the state now, before something that a kill must not hide. On a full disk it is only kept in memory. */
+void visit_save(struct visit *visit);
+
+/* Asks for the next visit within this time. A provider whose answers cost something is still asked once a minute at
+ * most. */
+void visit_again_within(struct visit *visit, int64_t ms);
+
+/* Writes a line to the deployment's events, and to the log. */
+void visit_remark(const struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* The deployment, for its incidents. */
+static inline struct subject visit_subject(const struct visit *visit)
+{
+    return (struct subject){ .context = visit->context, .record = visit->record, .care = visit->care };
+}
+
+/* Whether the record has this goal: "running", "stopped" or "deleted". */
+bool visit_has_goal(const struct visit *visit, const char *goal);
+
+/* Parses and frees a document that the library has returned. New reference; NULL for NULL. */
+json_object *document_take(char *text);
+
+#endif

@@ -1,0 +1,17 @@
+# The agent, as a person uses it. Each test has the steps of lib/agent.sh.
+
+# The schedule
+
+# Keys, the command and its unit
+
+# Repairs
+
+# Upkeep
+
+# Backups
+
+# Notices
+
+# The page and metrics
+
+# Cost

@@ -1,0 +1,59 @@
+# agent.sh - runs the agent beside a test; sourced after tests/env.sh
+
+agent_log=$test_dir/agent.log
+agent_pid=
+
+# agent_clock SPEED - from now on the agent's clock runs so many times as fast, also while no agent runs
+agent_clock() {
+    MEMORIES_AGENT_CLOCK=$(date +%s):$1
+    export MEMORIES_AGENT_CLOCK
+}
+
+agent_starts() { grep -c 'looking after the deployments' "$agent_log"; }
+agent_has_started() {
+    [ "$(agent_starts)" -gt "$1" ] && return
+    kill -0 "$agent_pid" || fail "the agent has ended"
+    return 1
+}
+
+# agent_start [OPTION...]
+agent_start() {
+    touch "$agent_log"
+    starts=$(agent_starts) || :
+    "$MEMORIES_LIBEXEC_DIR/memories-agent" "$@" >>"$agent_log" 2>&1 </dev/null &
+    agent_pid=$!
+    wait_until 20 agent_has_started "$starts"
+}
+
+# agent_stop - fails unless it ends well; with sanitizers that includes that it has leaked nothing
+agent_stop() {
+    kill "$agent_pid"
+    code=0
+    wait "$agent_pid" || code=$?
+    agent_pid=
+    [ "$code" = 0 ] || fail "the agent has ended with $code"
+}
+
+agent_kill() {
+    kill -KILL "$agent_pid"
+    wait "$agent_pid" 2>/dev/null || :
+    agent_pid=
+}
+
+# agent_has_logged TEXT
+agent_has_logged() { grep -qF -- "$1" "$agent_log"; }
+
+# events_have ID TEXT
+events_have() { memories events "$1" | grep -qF -- "$2"; }
+
+# Before the deployments are deleted. A test with a trap of its own ends that with `exit_as $code; end_agent_test`.
+exit_as() { return "$1"; }
+end_agent_test() {
+    result=$?
+    set +e
+    [ -z "$agent_pid" ] || { kill "$agent_pid" && wait "$agent_pid"; } 2>/dev/null
+    [ "$result" = 0 ] || [ ! -f "$agent_log" ] || tail -n 60 "$agent_log" | sed 's/^/agent: /' >&2
+    exit_as $result
+    end_test
+}
+trap end_agent_test EXIT

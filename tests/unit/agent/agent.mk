@@ -1,0 +1,11 @@
+# The schedule
+
+# Repairs
+
+# Upkeep
+
+# Backups
+
+# Notices
+
+# The page and metrics
