@@ -31,7 +31,7 @@ static void tables_fill(struct getopt_tables *tables, struct option_set options,
     *letter++ = ':'; /* a missing argument gets a message of its own */
     for (int id = 0; id < OPTION_COUNT; id++) {
         const struct option_description *description = &option_descriptions[id];
-        if (!option_set_has(options, id))
+        if (!options.has[id])
             continue;
         int argument = description->argument ? required_argument : no_argument;
         *option++ = (struct option){ description->name, argument, NULL, LONG_BASE + id };
@@ -49,7 +49,7 @@ static int option_of(int value, struct option_set options)
     if (value >= LONG_BASE)
         return value - LONG_BASE;
     for (int id = 0; id < OPTION_COUNT; id++)
-        if (option_set_has(options, id) && option_descriptions[id].letter == value)
+        if (options.has[id] && option_descriptions[id].letter == value)
             return id;
     return OPTION_COUNT;
 }
@@ -185,13 +185,22 @@ static int set_group(struct program *program, const char *value)
     return set_size(program, value, (size_t)(equals - value), count);
 }
 
+static bool note_option(struct settings *settings, enum option_id id, const char *value)
+{
+    struct given_option *longer = reallocarray(settings->sequence, settings->sequence_count + 1, sizeof *longer);
+    if (!longer)
+        return false;
+    longer[settings->sequence_count++] = (struct given_option){ id, option_descriptions[id].argument ? value : NULL };
+    settings->sequence = longer;
+    settings->given.has[id] = true;
+    return true;
+}
+
 static int set_option(struct program *program, enum option_id id, const char *value)
 {
     struct settings *settings = &program->settings;
-    if (id < OPTION_JSON)
-        settings->given.own |= UINT64_C(1) << id;
-    else
-        settings->given.common |= UINT64_C(1) << (id - OPTION_JSON);
+    if (!note_option(settings, id, value))
+        return report_no_memory(program);
     switch (id) {
     case OPTION_TOPOLOGY:
     case OPTION_LISTED_TOPOLOGY:
@@ -293,10 +302,10 @@ static int set_option(struct program *program, enum option_id id, const char *va
     case OPTION_LAST:
         if (!read_count(value, &settings->last) || !settings->last)
             return report_usage(program, "--last: \"%s\" is not a number from 1 on", value);
-        settings->given.own |= OPTION(AUDIT);
+        settings->given.has[OPTION_AUDIT] = true;
         break;
     case OPTION_WAIT: /* if both are given, the last one is used */
-        settings->given.own &= ~OPTION(NO_WAIT);
+        settings->given.has[OPTION_NO_WAIT] = false;
         break;
     default:
         break;
@@ -309,9 +318,10 @@ static int set_option(struct program *program, enum option_id id, const char *va
 static int read_as_before(struct option_set options, bool stop_at_argument, int argc, char **argv)
 {
     int value = '?';
-    for (const uint64_t *added = added_options; *added && value == '?' && !optopt; added++) {
+    for (size_t i = 0; i < added_options_count && value == '?' && !optopt; i++) {
         struct getopt_tables tables;
-        options.own &= ~*added;
+        for (int id = 0; id < OPTION_COUNT; id++)
+            options.has[id] &= !added_options[i].has[id];
         tables_fill(&tables, options, stop_at_argument);
         optind--;
         value = getopt_long(argc, argv, tables.letters, tables.longs, NULL);
@@ -351,7 +361,14 @@ static int check_combinations(const struct program *program)
         { OPTION_QUIET, OPTION_EVENTS },     { OPTION_TIMEOUT, OPTION_NO_WAIT },
         { OPTION_ROLLBACK, OPTION_NO_ROLLBACK },
         { OPTION_FOLLOW, OPTION_UNTIL },     { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },
+        { OPTION_INSTALL, OPTION_UNINSTALL },
     };
+    struct option_set taken = command_options(program->command);
+    for (size_t i = 0; i < program->settings.sequence_count; i++) {
+        enum option_id id = program->settings.sequence[i].id;
+        if (!taken.has[id]) /* it has stood before the command */
+            return report_usage(program, "%s does not take --%s", program->command->name, option_descriptions[id].name);
+    }
     for (size_t i = 0; i < ARRAY_COUNT(exclusive); i++)
         if (program_has(program, exclusive[i].one) && program_has(program, exclusive[i].other))
             return report_usage(program, "--%s and --%s exclude each other", option_descriptions[exclusive[i].one].name,
@@ -362,7 +379,7 @@ static int check_combinations(const struct program *program)
 static int read_command(struct program *program, int argc, char **argv)
 {
     const struct command *command = program->command;
-    int code = read_options(program, (struct option_set){ command->options, common_options }, false, argc, argv);
+    int code = read_options(program, command_options(command), false, argc, argv);
     if (code != GO_ON)
         return code;
     if (program_has(program, OPTION_HELP)) {
@@ -391,7 +408,7 @@ int arguments_read(struct program *program, int argc, char **argv)
 {
     program->settings.lines = DEFAULT_LINES;
     program->settings.json_seen = has_json(argc, argv);
-    int code = read_options(program, (struct option_set){ 0, program_options }, true, argc, argv);
+    int code = read_options(program, program_options, true, argc, argv);
     if (code != GO_ON)
         return code;
     if (program_has(program, OPTION_VERSION)) {
@@ -417,6 +434,7 @@ int arguments_read(struct program *program, int argc, char **argv)
 
 void settings_free(struct settings *settings)
 {
+    free(settings->sequence);
     free(settings->sets);
     free(settings->secrets);
     free(settings->metrics);

@@ -7,7 +7,9 @@ cli_libcli_la_SOURCES = cli/main.c cli/command.h cli/commands.c cli/arguments.c 
 	cli/confirm.c cli/confirm.h \
 	cli/command_work.c cli/command_scale.c cli/command_autoscale.c cli/command_plan.c cli/command_look.c \
 	cli/command_services.c cli/services.h cli/decorate.c cli/decorate.h cli/command_metrics.c cli/command_logs.c cli/log_lines.c cli/log_lines.h cli/command_plugins.c \
-	cli/command_import.c cli/command_env.c cli/command_exec.c cli/command_backup.c cli/passphrase.c cli/passphrase.h cli/command_recover.c cli/command_releases.c cli/plan.h cli/command_defragment.c cli/command_doctor.c cli/command_trial.c cli/command_events.c
+	cli/command_import.c cli/command_env.c cli/command_exec.c cli/command_backup.c cli/passphrase.c cli/passphrase.h cli/command_recover.c cli/command_releases.c cli/plan.h cli/command_defragment.c cli/command_doctor.c cli/command_trial.c cli/command_events.c \
+	cli/command_agent.c
+cli_libcli_la_CPPFLAGS = $(AM_CPPFLAGS) -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'
 cli_libcli_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 
 bin_PROGRAMS += cli/memories

@@ -48,7 +48,7 @@ enum words {
     WORDS_COMMAND,
 };
 
-/* The options of all commands begin with OPTION_JSON: struct option_set stores them separately. */
+/* In the order in which --help lists them. */
 enum option_id {
     OPTION_TOPOLOGY,
     OPTION_PROVIDER,
@@ -114,6 +114,11 @@ enum option_id {
     OPTION_TTY,
     OPTION_TRIAL,
     OPTION_REPORT,
+    OPTION_INSTALL,
+    OPTION_UNINSTALL,
+    OPTION_LISTEN,
+    OPTION_MAIL,
+    OPTION_WEBHOOK_FILE,
     OPTION_JSON,
     OPTION_QUIET,
     OPTION_VERBOSE,
@@ -136,19 +141,11 @@ struct option_description {
     char letter;          /* 0: no short form */
 };
 
-/* A set of options, with one bit for each: one number for the options that some commands have (at most 64), and one for
- * those of all commands. */
+/* A constant one is written { OPTION(NODE), OPTION(LINES) }. */
 struct option_set {
-    uint64_t own, common;
+    bool has[OPTION_COUNT];
 };
-
-#define OPTION(id) (UINT64_C(1) << (OPTION_##id % OPTION_JSON))
-_Static_assert(OPTION_JSON <= 64, "the own options of all commands have to fit into option_set.own");
-
-static inline bool option_set_has(struct option_set set, int id)
-{
-    return (id < OPTION_JSON ? set.own >> id : set.common >> (id - OPTION_JSON)) & 1;
-}
+#define OPTION(id) .has[OPTION_##id] = true
 
 struct program;
 
@@ -157,26 +154,36 @@ struct command {
     const char *arguments; /* "ID FILE"; "" if the command has no arguments */
     const char *summary;   /* one sentence without a full stop */
     const char *details;   /* more sentences for --help, or "" */
-    uint64_t options;      /* the options that only some commands have: OPTION(NODE) | OPTION(LINES) */
+    struct option_set options; /* beside the common ones */
     unsigned arguments_min, arguments_max;
     enum words words[2];
     bool reads_config; /* an error MEMORIES_INVALID is about the configuration, not about the command line */
+    bool is_own_program; /* another program takes over, and gets the options; few of the common ones apply to it */
     int (*run)(struct program *program);
 };
 
 extern const struct option_description option_descriptions[OPTION_COUNT];
 extern const struct command commands[];
 extern const size_t command_count;
-/* The options of every command, and those that can stand before the command. */
-extern const uint64_t common_options, program_options;
-/* For each release after the first, the options that it has added to existing commands: the newest first, and 0 at the
- * end. They give way when an abbreviation fits an older option too. */
-extern const uint64_t added_options[];
+/* The options that can stand before the command. */
+extern const struct option_set program_options;
+/* For each release after the first, the options that it has added to existing commands: the newest first. They give
+ * way when an abbreviation fits an older option too. */
+extern const struct option_set added_options[];
+extern const size_t added_options_count;
 
 /* NULL if there is no such command. */
 const struct command *command_find(const char *name);
 /* The command that was probably meant, or NULL. */
 const struct command *command_suggest(const char *name);
+/* The options that it shares with other commands, and all that it takes. */
+struct option_set command_common_options(const struct command *command);
+struct option_set command_options(const struct command *command);
+
+struct given_option {
+    enum option_id id;
+    const char *value; /* NULL if it takes none */
+};
 
 /* The content of the command line. The strings are those of argv. */
 struct settings {
@@ -202,6 +209,8 @@ struct settings {
     char *start_time, *end_time; /* of metrics and logs: RFC 3339, or NULL */
     uint32_t period_seconds, interval_seconds, timeout_seconds, lines, last;
     struct option_set given;
+    struct given_option *sequence; /* all options, in this order */
+    size_t sequence_count;
     bool json_seen; /* --json is somewhere on the command line. So an error before it is printed as JSON too. */
     char **arguments;
     unsigned argument_count;
@@ -217,7 +226,7 @@ struct program {
 
 static inline bool program_has(const struct program *program, enum option_id option)
 {
-    return option_set_has(program->settings.given, option);
+    return program->settings.given.has[option];
 }
 
 /* The context, which is created at the first call. NULL if that failed; the error has been printed. */
@@ -241,6 +250,7 @@ int run_resume(struct program *program);
 int run_defragment(struct program *program);
 int run_backup(struct program *program);
 int run_restore(struct program *program);
+int run_agent(struct program *program);
 int run_recover(struct program *program);
 int run_doctor(struct program *program);
 int run_trial(struct program *program, const memories_config *config);

@@ -83,6 +83,11 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_TRIAL] = { "trial", NULL, "try it: deploy one node on the account, change it, and remove it again", WORDS_NONE, 0 },
     [OPTION_REPORT] = { "report", "FILE", "write what the trial found to this file (default: memories-trial-PROVIDER.json)",
                         WORDS_FILE, 0 },
+    [OPTION_INSTALL] = { "install", NULL, "have systemd run it with the other options, now and after a reboot", WORDS_NONE, 0 },
+    [OPTION_UNINSTALL] = { "uninstall", NULL, "stop that unit and remove it", WORDS_NONE, 0 },
+    [OPTION_LISTEN] = { "listen", "ADDRESS", "serve a page and /metrics at this address on loopback", WORDS_NONE, 0 },
+    [OPTION_MAIL] = { "mail", "ADDRESS", "send every notice to this e-mail address (repeatable)", WORDS_NONE, 0 },
+    [OPTION_WEBHOOK_FILE] = { "webhook-file", "FILE", "send every notice to the URL in this file", WORDS_FILE, 0 },
     [OPTION_JSON] = { "json", NULL, "print the result as one JSON document", WORDS_NONE, 'j' },
     [OPTION_QUIET] = { "quiet", NULL, "no progress, only results, warnings and errors", WORDS_NONE, 'q' },
     [OPTION_VERBOSE] = { "verbose", NULL, "report every step and what plugins log", WORDS_NONE, 'v' },
@@ -97,16 +102,17 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_VERSION] = { "version", NULL, "print the version", WORDS_NONE, 'V' },
 };
 
-#define EVERYWHERE                                                                                                     \
-    (OPTION(JSON) | OPTION(QUIET) | OPTION(VERBOSE) | OPTION(STATE_DIR) | OPTION(PLUGIN_PATH) | OPTION(ISOLATE) |       \
-     OPTION(TRACE_PLUGIN) | OPTION(TRACE_FILE) | OPTION(FAULT) | OPTION(HELP))
-const uint64_t common_options = EVERYWHERE;
-const uint64_t program_options = EVERYWHERE | OPTION(VERSION);
-const uint64_t added_options[] = { OPTION(REVEAL_VALUES), OPTION(SEAL) | OPTION(PASSPHRASE_FILE), 0 };
+#define BASIC_OPTIONS OPTION(STATE_DIR), OPTION(PLUGIN_PATH), OPTION(HELP)
+#define COMMON_OPTIONS \
+    BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), OPTION(ISOLATE), OPTION(TRACE_PLUGIN), \
+        OPTION(TRACE_FILE), OPTION(FAULT)
+const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
+const struct option_set added_options[] = { { OPTION(REVEAL_VALUES) }, { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
+const size_t added_options_count = ARRAY_COUNT(added_options);
 
-#define CONFIG_OPTIONS (OPTION(TOPOLOGY) | OPTION(PROVIDER) | OPTION(NAME) | OPTION(SET) | OPTION(SECRET))
-#define WORK_OPTIONS (OPTION(TIMEOUT) | OPTION(WAIT) | OPTION(NO_WAIT) | OPTION(EVENTS))
-#define CHANGE_OPTIONS (WORK_OPTIONS | OPTION(ALLOW_DATA_LOSS))
+#define CONFIG_OPTIONS OPTION(TOPOLOGY), OPTION(PROVIDER), OPTION(SET), OPTION(SECRET)
+#define WORK_OPTIONS OPTION(TIMEOUT), OPTION(WAIT), OPTION(NO_WAIT), OPTION(EVENTS)
+#define CHANGE_OPTIONS WORK_OPTIONS, OPTION(ALLOW_DATA_LOSS)
 
 const struct command commands[] = {
     {
@@ -115,7 +121,8 @@ const struct command commands[] = {
         .summary = "Deploy what a configuration file describes",
         .details =
             "FILE is YAML or JSON, - for standard input. When a deployment fails, what was made is removed again.",
-        .options = CONFIG_OPTIONS | OPTION(FROM) | OPTION(PASSPHRASE_FILE) | OPTION(KEEP_ON_FAILURE) | WORK_OPTIONS,
+        .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(FROM), OPTION(PASSPHRASE_FILE), OPTION(KEEP_ON_FAILURE),
+                     WORK_OPTIONS },
         .arguments_max = 1,
         .words = { WORDS_FILE },
         .reads_config = true,
@@ -127,8 +134,8 @@ const struct command commands[] = {
         .summary = "Show what deploy or update would do, and change nothing",
         .details = "FILE alone plans a new deployment, ID FILE an update. With ID alone, or --deployment ID, "
                    "the configuration on record counts, with what --set changes.",
-        .options = CONFIG_OPTIONS | OPTION(CALLS) | OPTION(DEPLOYMENT) | OPTION(SPEC) | OPTION(RESOURCES) |
-                   OPTION(DETAILED_EXITCODE) | OPTION(REVEAL_VALUES),
+        .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(CALLS), OPTION(DEPLOYMENT), OPTION(SPEC), OPTION(RESOURCES),
+                     OPTION(DETAILED_EXITCODE), OPTION(REVEAL_VALUES) },
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT_OR_FILE, WORDS_FILE },
         .reads_config = true,
@@ -139,7 +146,7 @@ const struct command commands[] = {
         .arguments = "FILE",
         .summary = "Check a configuration file, and touch nothing else",
         .details = "Everything wrong with it is told at once.",
-        .options = CONFIG_OPTIONS,
+        .options = { CONFIG_OPTIONS, OPTION(NAME) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_FILE },
@@ -172,7 +179,7 @@ const struct command commands[] = {
         .arguments = "",
         .summary = "List all deployments",
         .details = "",
-        .options = OPTION(LISTED_TOPOLOGY) | OPTION(LISTED_PROVIDER) | OPTION(LISTED_NAME) | OPTION(LISTED_STATUS),
+        .options = { OPTION(LISTED_TOPOLOGY), OPTION(LISTED_PROVIDER), OPTION(LISTED_NAME), OPTION(LISTED_STATUS) },
         .run = run_list,
     },
     {
@@ -180,7 +187,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Show one deployment and its resources",
         .details = "",
-        .options = OPTION(AUDIT) | OPTION(LAST) | OPTION(REVEAL),
+        .options = { OPTION(AUDIT), OPTION(LAST), OPTION(REVEAL) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -191,7 +198,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Print what was done to a deployment, and with --follow what is being done",
         .details = "A line an event, with --json as JSON. It follows work of any process, such as that of --no-wait.",
-        .options = OPTION(FOLLOW) | OPTION(LAST),
+        .options = { OPTION(FOLLOW), OPTION(LAST) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -202,7 +209,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Print the configuration that a deployment has, as a file for update and deploy",
         .details = "YAML, or with --json JSON. Values that may be secrets are left out; update, plan and deploy know them.",
-        .options = OPTION(REVEAL_VALUES),
+        .options = { OPTION(REVEAL_VALUES) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -213,7 +220,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Show the state of a deployment and its members",
         .details = "",
-        .options = OPTION(EXIT_CODE),
+        .options = { OPTION(EXIT_CODE) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -244,7 +251,7 @@ const struct command commands[] = {
         .arguments = "ID [-- COMMAND...]",
         .summary = "Run a program on a node, or in a container of a service",
         .details = "Without COMMAND it is a shell. The exit code is the program's.",
-        .options = OPTION(EXEC_NODE) | OPTION(SERVICE) | OPTION(INTERACTIVE) | OPTION(TTY),
+        .options = { OPTION(EXEC_NODE), OPTION(SERVICE), OPTION(INTERACTIVE), OPTION(TTY) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT },
@@ -255,7 +262,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Show the metrics of a deployment's nodes",
         .details = "",
-        .options = OPTION(METRIC) | OPTION(START) | OPTION(END) | OPTION(PERIOD) | OPTION(PLOT),
+        .options = { OPTION(METRIC), OPTION(START), OPTION(END), OPTION(PERIOD), OPTION(PLOT) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -267,8 +274,8 @@ const struct command commands[] = {
         .summary = "Print the logs of a deployment's nodes",
         .details = "With --service, --since, --until, --timestamps or --json-lines the lines of all logs come in the order of their "
                    "times, and --json prints one object a line. Otherwise they come log by log.",
-        .options = OPTION(NODE) | OPTION(LINES) | OPTION(FOLLOW) | OPTION(LOG_SERVICE) | OPTION(SINCE) | OPTION(UNTIL) |
-                   OPTION(TIMESTAMPS) | OPTION(JSON_LINES),
+        .options = { OPTION(NODE), OPTION(LINES), OPTION(FOLLOW), OPTION(LOG_SERVICE), OPTION(SINCE), OPTION(UNTIL),
+                     OPTION(TIMESTAMPS), OPTION(JSON_LINES) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -281,8 +288,7 @@ const struct command commands[] = {
         .details = "Without FILE, --set and --secret change the configuration on record. Nodes that the change does not "
                    "concern go on undisturbed. A deployment that does not become healthy goes back to its former "
                    "configuration.",
-        .options = (CONFIG_OPTIONS & ~OPTION(NAME)) | CHANGE_OPTIONS | OPTION(ROLLBACK) | OPTION(NO_ROLLBACK) |
-                   OPTION(REVEAL_VALUES),
+        .options = { CONFIG_OPTIONS, CHANGE_OPTIONS, OPTION(ROLLBACK), OPTION(NO_ROLLBACK), OPTION(REVEAL_VALUES) },
         .arguments_min = 1,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
@@ -304,7 +310,7 @@ const struct command commands[] = {
         .arguments = "ID [N]",
         .summary = "Go back to an earlier release",
         .details = "Without N it is the one before the present one; after a failed update, the last that worked.",
-        .options = CHANGE_OPTIONS | OPTION(DRY_RUN) | OPTION(REVEAL_VALUES),
+        .options = { CHANGE_OPTIONS, OPTION(DRY_RUN), OPTION(REVEAL_VALUES) },
         .arguments_min = 1,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_RELEASE },
@@ -315,7 +321,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Change how many nodes a deployment has",
         .details = "Nodes that go are emptied first, while others take over what runs on them.",
-        .options = OPTION(WORKER_NODES) | OPTION(MANAGER_NODES) | OPTION(GROUP) | CHANGE_OPTIONS,
+        .options = { OPTION(WORKER_NODES), OPTION(MANAGER_NODES), OPTION(GROUP), CHANGE_OPTIONS },
         .arguments_min = 1,
         .arguments_max = 2, /* run_scale tells what a number without its option lacks */
         .words = { WORDS_DEPLOYMENT },
@@ -326,7 +332,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Let a deployment's load decide how many nodes it has",
         .details = "Goes on until Ctrl-C. Target and bounds are those of its configuration.",
-        .options = OPTION(ONCE) | OPTION(DRY_RUN) | OPTION(INTERVAL) | OPTION(LOAD_PERIOD),
+        .options = { OPTION(ONCE), OPTION(DRY_RUN), OPTION(INTERVAL), OPTION(LOAD_PERIOD) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -338,7 +344,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Replace a deployment's lost nodes, and switch on those that are off",
         .details = "",
-        .options = OPTION(LOST_NODE) | OPTION(FORCE_NEW_CLUSTER) | OPTION(YES) | CHANGE_OPTIONS,
+        .options = { OPTION(LOST_NODE), OPTION(FORCE_NEW_CLUSTER), OPTION(YES), CHANGE_OPTIONS },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -349,7 +355,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Give a deployment's nodes and clients new keys and certificates, one node after the other",
         .details = "",
-        .options = OPTION(CA) | WORK_OPTIONS,
+        .options = { OPTION(CA), WORK_OPTIONS },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -360,7 +366,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Give free room in a cluster's databases back, one member after the other",
         .details = "A cluster that is full loses its old revisions first, and then takes writes again.",
-        .options = OPTION(TIMEOUT) | OPTION(EVENTS),
+        .options = { OPTION(TIMEOUT), OPTION(EVENTS) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -371,7 +377,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Switch a deployment off, keeping its data and identity",
         .details = "",
-        .options = WORK_OPTIONS,
+        .options = { WORK_OPTIONS },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -382,7 +388,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Switch a stopped deployment on again",
         .details = "",
-        .options = CHANGE_OPTIONS,
+        .options = { CHANGE_OPTIONS },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -393,7 +399,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Switch a deployment's nodes off and on again, in turns where it is a cluster",
         .details = "With --service one service is restarted instead, on one node after the other.",
-        .options = OPTION(RESTARTED_NODE) | OPTION(RESTARTED_SERVICE) | WORK_OPTIONS,
+        .options = { OPTION(RESTARTED_NODE), OPTION(RESTARTED_SERVICE), WORK_OPTIONS },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -404,7 +410,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Return when a deployment has a status, whoever works on it",
         .details = "Without --timeout it waits for as long as it takes.",
-        .options = OPTION(FOR) | OPTION(TIMEOUT),
+        .options = { OPTION(FOR), OPTION(TIMEOUT) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -415,7 +421,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Finish what an interrupted command began",
         .details = "The deployment ends in the state that was last asked for.",
-        .options = CHANGE_OPTIONS,
+        .options = { CHANGE_OPTIONS },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -426,7 +432,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Delete a deployment with everything that belongs to it, also its data",
         .details = "On a terminal it asks first when ID is only the beginning of an id.",
-        .options = WORK_OPTIONS | OPTION(YES),
+        .options = { WORK_OPTIONS, OPTION(YES) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -439,7 +445,7 @@ const struct command commands[] = {
         .details = "A consensus cluster goes on working; services whose files are read are off for that time. FILE may "
                    "be - for standard output. A sealed backup needs only its passphrase on another machine. With "
                    "--allow-data-loss a backup without data may replace one that has some.",
-        .options = OPTION(SEAL) | OPTION(PASSPHRASE_FILE) | OPTION(ALLOW_DATA_LOSS) | OPTION(EVENTS),
+        .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(EVENTS) },
         .arguments_min = 2,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
@@ -450,18 +456,27 @@ const struct command commands[] = {
         .arguments = "ID FILE",
         .summary = "Replace a deployment's data by those of a backup",
         .details = "If it does not work with them, its own data come back. `deploy --from FILE` makes a new deployment.",
-        .options = OPTION(PASSPHRASE_FILE) | OPTION(YES) | WORK_OPTIONS,
+        .options = { OPTION(PASSPHRASE_FILE), OPTION(YES), WORK_OPTIONS },
         .arguments_min = 2,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .run = run_restore,
     },
     {
+        .name = "agent",
+        .arguments = "",
+        .summary = "Look after all deployments: heal, scale, make backups and send notices",
+        .details = "It runs in the foreground until Ctrl-C, and does what each deployment's configuration asks for.",
+        .options = { OPTION(INSTALL), OPTION(UNINSTALL), OPTION(LISTEN), OPTION(MAIL), OPTION(WEBHOOK_FILE) },
+        .is_own_program = true,
+        .run = run_agent,
+    },
+    {
         .name = "recover",
         .arguments = "[ID FILE]",
         .summary = "Find deployments that are not on record here, and put one on record",
         .details = "Without arguments it lists what is there; FILE is the configuration that ID was deployed with.",
-        .options = CONFIG_OPTIONS | OPTION(REGION),
+        .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(REGION) },
         .arguments_max = 2,
         .words = { WORDS_NONE, WORDS_FILE },
         .reads_config = true,
@@ -472,7 +487,7 @@ const struct command commands[] = {
         .arguments = "PROVIDER",
         .summary = "Check whether a provider can work from this machine",
         .details = "With --trial it also deploys one node. First it says what it would create, and what that costs.",
-        .options = OPTION(SET) | OPTION(REGION) | OPTION(TRIAL) | OPTION(YES) | OPTION(REPORT) | OPTION(EVENTS),
+        .options = { OPTION(SET), OPTION(REGION), OPTION(TRIAL), OPTION(YES), OPTION(REPORT), OPTION(EVENTS) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_PROVIDER },
@@ -510,6 +525,19 @@ const struct command *command_find(const char *name)
         if (strcmp(commands[i].name, name) == 0)
             return &commands[i];
     return NULL;
+}
+
+struct option_set command_common_options(const struct command *command)
+{
+    return command->is_own_program ? (struct option_set){ BASIC_OPTIONS } : (struct option_set){ COMMON_OPTIONS };
+}
+
+struct option_set command_options(const struct command *command)
+{
+    struct option_set options = command_common_options(command);
+    for (int id = 0; id < OPTION_COUNT; id++)
+        options.has[id] |= command->options.has[id];
+    return options;
 }
 
 /* The Levenshtein distance, for words shorter than `limit`; otherwise `limit`. */

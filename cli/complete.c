@@ -47,7 +47,7 @@ static void offer_commands(const char *typed)
 static void offer_options(const char *typed, struct option_set options)
 {
     for (int id = 0; id < OPTION_COUNT; id++)
-        if (option_set_has(options, id))
+        if (options.has[id])
             offer("--", typed, option_descriptions[id].name, option_descriptions[id].help);
 }
 
@@ -194,7 +194,7 @@ static int option_in(const char *word, struct option_set options, const char **v
     *value = is_long && word[count] == '=' ? word + count + 1 : NULL;
     for (int id = 0; id < OPTION_COUNT; id++) {
         const struct option_description *option = &option_descriptions[id];
-        if (!option_set_has(options, id))
+        if (!options.has[id])
             continue;
         if (is_long && strlen(option->name) == count - 2 && strncmp(option->name, word + 2, count - 2) == 0)
             return id;
@@ -220,8 +220,7 @@ static bool is_equals(const char *word)
 
 static struct option_set options_of(const struct program *program)
 {
-    return program->command ? (struct option_set){ program->command->options, common_options }
-                            : (struct option_set){ 0, program_options };
+    return program->command ? command_options(program->command) : program_options;
 }
 
 /* How many arguments can be completed. Those of a program that is to be run can't. */

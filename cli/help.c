@@ -29,11 +29,11 @@ static void print_option(const struct option_description *option)
 
 static void print_options(const char *heading, struct option_set options)
 {
-    if (!options.own && !options.common)
+    if (!memchr(options.has, true, sizeof options.has))
         return;
     print_heading(heading);
     for (int id = 0; id < OPTION_COUNT; id++)
-        if (option_set_has(options, id))
+        if (options.has[id])
             print_option(&option_descriptions[id]);
 }
 
@@ -44,7 +44,7 @@ void help_program(void)
     print_heading("Commands:");
     for (size_t i = 0; i < command_count; i++)
         printf("  %-10s %s\n", commands[i].name, commands[i].summary);
-    print_options("Options:", (struct option_set){ 0, program_options });
+    print_options("Options:", program_options);
     puts("\n\"memories COMMAND --help\" explains a command; memories(1) explains everything.\n"
          "ID is a deployment's id, its name, or the beginning of its id.");
 }
@@ -55,8 +55,8 @@ void help_command(const struct command *command)
            command->arguments, command->summary);
     if (*command->details)
         printf("%s\n", command->details);
-    print_options("Options:", (struct option_set){ command->options, 0 });
-    print_options("Common options:", (struct option_set){ 0, common_options });
+    print_options("Options:", command->options);
+    print_options("Common options:", command_common_options(command));
     printf("\nSee also: man memories-%s\n", command->name);
 }
 
@@ -65,7 +65,7 @@ static json_object *options_json(struct option_set options)
     json_object *array = json_object_new_array();
     for (int id = 0; id < OPTION_COUNT; id++) {
         const struct option_description *option = &option_descriptions[id];
-        if (!option_set_has(options, id))
+        if (!options.has[id])
             continue;
         json_object *json = json_object_new_object();
         char letter[] = { option->letter, '\0' };
@@ -84,7 +84,7 @@ static json_object *command_json(const struct command *command)
     json_object_object_add(json, "name", json_object_new_string(command->name));
     json_object_object_add(json, "arguments", json_object_new_string(command->arguments));
     json_object_object_add(json, "summary", json_object_new_string(command->summary));
-    json_object_object_add(json, "options", options_json((struct option_set){ command->options, common_options }));
+    json_object_object_add(json, "options", options_json(command_options(command)));
     return json;
 }
 

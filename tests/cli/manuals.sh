@@ -8,9 +8,9 @@ man=$srcdir/docs/man
 page() { sed -e 's/\\-/-/g' -e 's/\\f[A-Z]//g' -e 's/"//g' "$man/$1"; }
 # The options a page describes: those behind .TP.
 described() { page "$1" | grep -A 1 '^\.TP' | grep -o -e '--[a-z][a-z-]*' | sort -u; }
+common() { page "$1" | sed -n '/^\.SH COMMON OPTIONS/,/^\.SH/p' | grep -o -e '--[a-z][a-z-]*'; }
 
 program=$(described memories.1)
-common=$(page memories-list.1 | sed -n '/^\.SH COMMON OPTIONS/,/^\.SH EXIT/p' | grep -o -e '--[a-z][a-z-]*' | sort -u)
 for option in $("$m" __complete -- | cut -f 1); do
     contains "$program" "$option"
 done
@@ -19,7 +19,8 @@ for command in $("$m" __complete '' | cut -f 1); do
     [ -f "$man/memories-$command.1" ] || fail "there is no man page of $command"
     contains "$(page memories.1)" "memories-$command"
     has=$("$m" __complete "$command" -- | cut -f 1 | sort -u)
-    tells=$(printf '%s\n%s\n' "$(described "memories-$command.1")" "$common" | sed '/^$/d' | sort -u)
+    shared=$(common "memories-$command.1") || shared=$(common memories-list.1)
+    tells=$(printf '%s\n%s\n' "$(described "memories-$command.1")" "$shared" | sed '/^$/d' | sort -u)
     equal "memories-$command.1:
 $tells" "memories-$command.1:
 $has"
