@@ -7,6 +7,7 @@ import sys
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "simulators", "aws"))
 
 from refusals import whys  # noqa: E402
+from simulated_cloud import without_ids  # noqa: E402
 
 REGION, ZONE, LARGER = "us-west-2", "us-west-2b", {"instance_type": "t3.large"}
 OTHER_NAME = "new"  # that the network called "old" can get in place
@@ -39,8 +40,6 @@ def comparable(value, names, ignored):
         value = re.sub(r"\b[a-z]+-[0-9a-f]{17}\b", lambda match: names.get(match[0], "ID"), value)
         value = re.sub(r"\b(\w+-[0-9]+):[0-9a-f]{8}(?=,|$)", r"\1", value)  # memories-members
         value = re.sub(r"\bmemories-[0-9a-f]{16}\b", "BALANCER", value)
-        # Ids of the same second end in a number, which can't be told from a port that a name has behind the id.
-        value = re.sub(r"\b(\w+)-aws-[0-9]{8}-[0-9]{6}(-[0-9]+)*\b", "DEPLOYMENT", value)
         return re.sub(r"\b(198\.51\.100|203\.0\.113)\.[0-9]+\b", "PUBLIC", value)
     return value
 
@@ -80,7 +79,7 @@ def launched(cloud):
 
 def world_of(cloud, runs_alike):
     """{kind: objects} in a comparable form"""
-    things = cloud.ask("GET", "world")
+    things = without_ids(cloud.ask("GET", "world"))
     for interface in things.pop("networkInterface", []):
         owners = {one["id"] for kind in ("instance", "loadBalancer") for one in things.get(kind, [])}
         assert interface["until"] or interface.get("balancer", interface["instance"]) in owners, interface

@@ -2,6 +2,8 @@
 import json
 import re
 
+from simulated_cloud import without_ids
+
 REGION, ZONE, LARGER = "westeurope", "2", {"vm_size": "Standard_D4s_v5"}
 OTHER_NAME = "old"  # the network would be another one under another name
 LOGGING = {"log_analytics": {"enabled": True}}
@@ -37,15 +39,6 @@ def comparable(value, left_out):
         # What comes with a machine has a name of its own.
         return re.sub(r"(_OsDisk_1|_disk\d+)_[0-9a-f]{32}\b|(-interface|-address)-[0-9a-f]{8}\b", r"\1\2", value)
     return value
-
-
-def without_ids(state):
-    """The state with DEPLOYMENT for each deployment's id. The tags tell the ids: those of one second end in a number,
-    and names go on with one too, memories-ID-1."""
-    text = json.dumps(state)
-    for deployment in sorted(set(re.findall(r'"memories-deployment": "([^"]+)"', text)), key=len, reverse=True):
-        text = re.sub(re.escape(deployment) + r"\b", "DEPLOYMENT", text, flags=re.IGNORECASE)
-    return json.loads(text)
 
 
 def launched(cloud):

@@ -3,13 +3,15 @@
 usage: cloud_refusals.py CLOUD PROGRAM SIMULATOR [SCENARIO[:STEP]…]
 
 The arguments are those of cloud_walk.py. Each step of a life is first taken undisturbed, to learn its calls. Then each
-of them in turn is refused, from its first and from its last occurrence on, for each reason that the cloud has for it.
+of them in turn is refused, for each reason that the cloud has for it: from its first or from its last occurrence on,
+and in an exhaustive run from both.
 The command has to end by itself, with the reason, and without asking again and again. `stop` and `delete` have to get
 as far as they can. When the refusal is lifted, the deployment has to come back to what worked, or be deleted whole.
 """
 import collections
 import concurrent.futures
 import importlib
+import itertools
 import json
 import os
 import shutil
@@ -17,7 +19,7 @@ import sys
 import time
 
 from fork_server import ForkServer
-from simulated_cloud import Cloud, balanced_swarm
+from simulated_cloud import IS_EXHAUSTIVE, Cloud, balanced_swarm
 
 WALKS_AT_ONCE = 10
 HANGS_S = 20 * int(os.environ.get("CK_TIMEOUT_MULTIPLIER", "5"))  # as wait_until in env.sh
@@ -148,9 +150,10 @@ class Walk:
         self.run("undisturbed", *self.command())
         counts = collections.Counter(call["action"] for call in self.cloud.ask("GET", "calls"))
         self.delete()
+        takes_last = itertools.cycle([True, False])
         for action, count in counts.items():
             for why in own.refusals(action) if self.is_refused(action) else ():
-                for first in sorted({1, count}):
+                for first in sorted({1, count}) if IS_EXHAUSTIVE else [count if next(takes_last) else 1]:
                     yield {"action": action, "why": why, "from": first, "count": 0}
                 if self.step == "resize" and why != "permission":  # only the new size is refused
                     yield {"action": action, "why": why, "from": 1, "count": 1}

@@ -9,8 +9,9 @@ the cloud has done what it was asked for; killed when it waits for a reply that 
 half done that take several requests. What follows, `resume`, a second command or `delete`, must end with exactly the
 objects at the cloud that an undisturbed run makes: none missing, none twice.
 
-One node is walked whole, the other scenarios are sampled. Several walks go on side by side, each with a simulator and a
-state directory of its own: most of their time they wait, as long as the cloud may hide what it has made.
+One node is cut off at each request, and in an exhaustive run at each commit too; the rest is sampled. Several walks go
+on side by side, each with a simulator and a state directory of its own: most of their time they wait, as long as the
+cloud may hide what it has made.
 """
 import collections
 import concurrent.futures
@@ -23,7 +24,7 @@ import sys
 import time
 
 from fork_server import ForkServer
-from simulated_cloud import Cloud, balanced_swarm
+from simulated_cloud import IS_EXHAUSTIVE, Cloud, balanced_swarm
 
 OPERATIONS = ["deploy", "update", "stop", "start", "delete"]
 NOT_FOUND = 4
@@ -306,10 +307,15 @@ KINDS = {commits_resumed: "killed at commits, resumed", commits_deleted: "killed
          replies_lost: "replies lost", replies_lost_late: "replies lost, objects shown late"}
 
 # {scenario: {kind of walk: (walks that share the points, of how many points one is taken)}}
-SAMPLED = {commits_resumed: (1, 12), unanswered_resumed: (1, 4), replies_lost: (1, 3)}
+if IS_EXHAUSTIVE:
+    COMMITS = {commits_resumed: (6, 1), commits_deleted: (4, 1)}
+    SAMPLED = {commits_resumed: (1, 12), unanswered_resumed: (1, 4), replies_lost: (1, 3)}
+else:  # an odd step has points before and after commits
+    COMMITS = {commits_resumed: (2, 3), commits_deleted: (1, 5)}
+    SAMPLED = {commits_resumed: (1, 25), unanswered_resumed: (1, 6), replies_lost: (1, 5)}
 WALKS = {
-    "standalone": {commits_resumed: (6, 1), commits_deleted: (4, 1), unanswered_resumed: (1, 1),
-                   unanswered_deleted: (1, 1), replies_lost: (1, 1), replies_lost_late: (1, 3)},
+    "standalone": {**COMMITS, unanswered_resumed: (1, 1), unanswered_deleted: (1, 1), replies_lost: (1, 1),
+                   replies_lost_late: (1, 3)},
     "consensus": SAMPLED,
     "alike": {**SAMPLED, replies_lost_late: (1, 3)},
     "private": SAMPLED,

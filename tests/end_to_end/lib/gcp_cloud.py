@@ -2,6 +2,8 @@
 import json
 import re
 
+from simulated_cloud import without_ids
+
 REGION, ZONE, LARGER = "us-west1", "us-west1-b", {"machine_type": "e2-standard-4"}
 OTHER_NAME = "old"  # the network would be another one under another name
 LOGGING = {"cloud_logging": {"enabled": True}}
@@ -25,13 +27,13 @@ TOLD = {"user-data", "memories-runs"}
 def comparable(value, left_out):
     """Without what differs from run to run, as does the zone of a node that may be in any."""
     if isinstance(value, dict):
+        if "users" in value:  # of an address, in the order in which they happened to be created
+            value = {**value, "users": sorted(value["users"])}
         return {key: comparable(inner, left_out) for key, inner in value.items() if key not in OF_THE_RUN}
     if isinstance(value, list):
         return [comparable(inner, left_out) for inner in value
                 if not (isinstance(inner, dict) and inner.get("key") in left_out)]
     if isinstance(value, str):
-        # Ids of the same second end in a number, which can't be told from a port that a name has behind the id.
-        value = re.sub(r"\b[a-z]+-gcp-[0-9]{8}-[0-9]{6}(-[0-9]+)*\b", "DEPLOYMENT", value)
         value = re.sub(r"\bus-west1-[abc]\b", "ZONE", value)
         value = re.sub(r"^198\.51\.100\.[0-9]+$", "PUBLIC", value)
         value = re.sub(r"memories-token=[^;]*", "memories-token", value)
@@ -79,4 +81,4 @@ def world_of(cloud, runs_alike):
     left_out = set() if runs_alike else TOLD
     return {collection: sorted((comparable(thing, left_out) for thing in things),
                                key=lambda thing: json.dumps(thing, sort_keys=True))
-            for collection, things in cloud.ask("GET", "state").items()}
+            for collection, things in without_ids(cloud.ask("GET", "state")).items()}

@@ -5,6 +5,7 @@ What the walks have to know of each cloud is in aws_cloud.py and its like.
 import http.client
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -12,6 +13,18 @@ import time
 
 # Stands for the simulator's URL in the environment of the walks; scripts like aws/walk.sh set what names it.
 ANY_URL = "http://simulator"
+# Whether the long walks take all of their points, or a sample: see HACKING.md.
+IS_EXHAUSTIVE = bool(os.environ.get("MEMORIES_TEST_EXHAUSTIVE"))
+
+
+def without_ids(state):
+    """The state with DEPLOYMENT for each deployment's id. The marks tell the ids: those of one second end in a number,
+    and names go on with one too, memories-ID-1."""
+    text = json.dumps(state)
+    ids = set(re.findall(r'memories-deployment(?:": "|=)([\w-]+)', text))
+    for deployment in sorted(ids, key=len, reverse=True):
+        text = re.sub(re.escape(deployment) + r"\b", "DEPLOYMENT", text, flags=re.IGNORECASE)
+    return json.loads(text)
 
 
 def balanced_swarm(region, ports=(80,), workers=2):
