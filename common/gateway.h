@@ -2,6 +2,9 @@
 #ifndef COMMON_GATEWAY_H
 #define COMMON_GATEWAY_H
 
+#include <stdbool.h>
+#include <string.h>
+
 #define GATEWAY_SERVICE "memories-gateway"
 
 /* A balancer checks this port; memories reads the gateway's state there. */
@@ -28,5 +31,14 @@
 #define GATEWAY_RULE_PREFIX "memories-port-"
 
 #define GATEWAY_ROUTES_MAX 16
+
+/* Whether a gateway can ask its targets for this path. It goes into HAProxy's file as it is. */
+static inline bool gateway_can_check(const char *path)
+{
+    static const char characters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._~?=&-";
+    enum { PATH_BYTES_MAX = 255 };
+    size_t bytes = strspn(path, characters);
+    return *path == '/' && !path[bytes] && bytes <= PATH_BYTES_MAX;
+}
 
 #endif

@@ -13,8 +13,6 @@
 #define DEFAULT_HOLD_S 90
 #define HOLD_MAX_S 3600
 #define TARGETS_MAX 4096
-#define CHECK_BYTES_MAX 255
-#define CHECK_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._~?=&-"
 
 static int read_file(struct settings *settings, const char *path, const char **text, struct problem *problem)
 {
@@ -62,7 +60,7 @@ static int read_check(const struct json_member *member, struct arena *arena, con
     if (!member->value.length)
         return 0;
     const char *path = *check = json_member_text(member, arena);
-    if (!path || *path != '/' || path[strspn(path, CHECK_CHARACTERS)] || strlen(path) > CHECK_BYTES_MAX)
+    if (!path || !gateway_can_check(path))
         return problem_invalid(problem, member->name, "expected / and then letters, digits and / . _ ~ ? = & -");
     return 0;
 }

@@ -1,5 +1,6 @@
 /* balancing.c - a standalone behind a load balancer, see balancing.h */
 #include "plugins/topologies/standalone/balancing.h"
+#include "common/gateway.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -8,9 +9,6 @@
 #include "plugins/common/server.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/standalone/standalone.h"
-
-#define CHECK_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/._~?=&-"
-#define CHECK_BYTES_MAX 255
 
 int64_t balancing_patience_s(json_object *spec)
 {
@@ -44,7 +42,7 @@ static const char *check_of(struct spec *spec, int port)
     const char *path = json_get_string(health, "path");
     if (!path || json_get_int(health, "port", 0) != port || !balancer_takes(spec, port))
         return NULL;
-    if (!path[strspn(path, CHECK_CHARACTERS)] && strlen(path) <= CHECK_BYTES_MAX)
+    if (gateway_can_check(path))
         return path;
     spec_warn(spec, "the gateway can't ask workload.health.path, which is too long or has unusual characters: it takes "
                     "a program that listens for one that works, unless the balanced port has a `check`");
