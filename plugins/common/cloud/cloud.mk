@@ -59,6 +59,8 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/objects/objects.h \
 	plugins/common/cloud/objects/places.c \
 	plugins/common/cloud/objects/places.h \
+	plugins/common/cloud/prepare/balancers.c \
+	plugins/common/cloud/prepare/balancers.h \
 	plugins/common/cloud/prepare/disks.c \
 	plugins/common/cloud/prepare/disks.h \
 	plugins/common/cloud/prepare/images.c \

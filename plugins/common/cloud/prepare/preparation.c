@@ -86,15 +86,6 @@ bool preparation_has_public_nodes(const struct preparation *preparation)
     return false;
 }
 
-json_object *preparation_choose_balancer(struct preparation *preparation, int64_t drain_s)
-{
-    if (!json_get_object(preparation->spec, "load_balancer"))
-        return NULL;
-    json_object *choice = json_set_new_object(preparation->choices, "load_balancer");
-    preparation->failed |= json_set_int(choice, "drain_s", drain_s);
-    return choice;
-}
-
 /* ---- Where ---- */
 
 static const char *asked_region(struct preparation *preparation)

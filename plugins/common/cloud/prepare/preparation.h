@@ -94,10 +94,6 @@ const char *preparation_where(struct preparation *preparation, const struct dema
 
 bool preparation_has_public_nodes(const struct preparation *preparation);
 
-/* If the spec has a balancer, makes the choice "load_balancer" and returns it, borrowed; else NULL. drain_s: how long
- * the cloud's balancer takes at most to follow a node's health check. */
-json_object *preparation_choose_balancer(struct preparation *preparation, int64_t drain_s);
-
 /* For a cloud's check_region: reports that `name` is a zone of `region`, unless that is NULL. */
 int32_t preparation_refuse_zone(struct memories_call *call, const char *name, const char *region);
 

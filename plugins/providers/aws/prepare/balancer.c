@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "plugins/common/block.h"
+#include "plugins/common/cloud/prepare/balancers.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/aws/prepare/prepare.h"
@@ -20,14 +21,9 @@
 #define SUBNETS_KEY "load_balancer_subnet_ids"
 #define SUBNETS_WHERE "config." SUBNETS_KEY
 
-static json_object *asked_of(const struct preparation *preparation)
-{
-    return json_get_object(preparation->spec, "load_balancer");
-}
-
 static bool is_internal(const struct preparation *preparation)
 {
-    return json_get_bool(asked_of(preparation), "internal", false);
+    return json_get_bool(balancers_asked(preparation), "internal", false);
 }
 
 static json_object *find_subnet(json_object *subnets, const char *member, const char *text)
@@ -106,7 +102,7 @@ static int32_t choose_own(struct preparation *preparation, json_object *chosen)
 int balancer_ask(struct preparation *preparation)
 {
     json_object *ids = json_get_array(preparation->cloud->config, SUBNETS_KEY);
-    if (!ids || !asked_of(preparation))
+    if (!ids || !balancers_asked(preparation))
         return 0;
     json_object *parameters = json_object_new_object();
     return json_set(parameters, "SubnetId", json_ref(ids)) |
@@ -118,7 +114,7 @@ static json_object *earlier_subnets(const struct preparation *preparation)
     json_object *network = json_get_object(preparation->choices, "network");
     bool is_same =
         json_object_equal(json_get(json_get_object(preparation->earlier, "network"), "vpc"), json_get(network, "vpc"));
-    return is_same ? json_get_array(json_get_object(preparation->earlier, "load_balancer"), "subnets") : NULL;
+    return is_same ? json_get_array(balancers_earlier(preparation), "subnets") : NULL;
 }
 
 /* `seen`: as AWS lists it. */
@@ -133,7 +129,7 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
     if (find_subnet(chosen, "zone", zone))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "name one subnet for each zone",
                            "two of the subnets are in %s", zone);
-    bool was_internal = json_get_bool(json_get_object(preparation->earlier, "load_balancer"), "internal", false);
+    bool was_internal = json_get_bool(balancers_earlier(preparation), "internal", false);
     if (before && strcmp(before, id) != 0 && was_internal == is_internal(preparation))
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
@@ -207,8 +203,8 @@ static void warn_if_closed(struct preparation *preparation, int64_t port, const 
 
 static void check_groups(struct preparation *preparation)
 {
-    json_object *ports = json_get_array(asked_of(preparation), "ports");
-    warn_if_closed(preparation, json_get_int(asked_of(preparation), "check_port", 0),
+    json_object *ports = json_get_array(balancers_asked(preparation), "ports");
+    warn_if_closed(preparation, json_get_int(balancers_asked(preparation), "check_port", 0),
                    "the load balancer's subnets, from which it checks the nodes");
     for (size_t i = 0; i < json_count(ports); i++)
         warn_if_closed(preparation, json_get_int(json_at(ports, i), "node_port", 0), "the load balancer's clients");
@@ -224,7 +220,7 @@ static int by_zone(const void *one, const void *other)
 
 int32_t balancer_choose(struct preparation *preparation)
 {
-    json_object *config = preparation->cloud->config, *choice = preparation_choose_balancer(preparation, DRAIN_S);
+    json_object *config = preparation->cloud->config, *choice = balancers_choose(preparation, DRAIN_S);
     if (!choice)
         return MEMORIES_OK;
     json_object *chosen = json_set_new_array(choice, "subnets");
@@ -238,7 +234,7 @@ int32_t balancer_choose(struct preparation *preparation)
     json_object_array_sort(chosen, by_zone);
     if (json_get_array(config, "security_group_ids"))
         check_groups(preparation);
-    json_object *was_internal = json_get(json_get_object(preparation->earlier, "load_balancer"), "internal");
+    json_object *was_internal = json_get(balancers_earlier(preparation), "internal");
     if (was_internal && json_object_get_boolean(was_internal) != is_internal(preparation)) {
         preparation_note(preparation, "config.network.load_balancer.internal",
                          "the load balancer is replaced: its address changes, and for some minutes there is none");

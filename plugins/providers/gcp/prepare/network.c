@@ -60,7 +60,7 @@ static bool needs_addresses(const struct preparation *preparation)
     for (size_t i = 0; i < preparation->count; i++)
         if (preparation->demands[i].has_address && !address_of_earlier(&preparation->demands[i]))
             return true;
-    return balancer_is_internal(preparation) && !balancer_earlier_address(preparation);
+    return balancers_is_internal(preparation) && !balancer_earlier_address(preparation);
 }
 
 /* Part of all places' objects of a kind. */

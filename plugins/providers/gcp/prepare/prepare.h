@@ -23,6 +23,7 @@
 #ifndef GCP_PREPARE_H
 #define GCP_PREPARE_H
 
+#include "plugins/common/cloud/prepare/balancers.h"
 #include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/common/cloud/prepare/question.h"
 #include "plugins/providers/gcp/gcp.h"
@@ -70,7 +71,6 @@ int32_t images_choose(struct preparation *preparation);
 
 /* balancer.c: a part of network_choose, after the nodes. taken: {address: true} of those that are not free. */
 int32_t balancer_choose(struct preparation *preparation, json_object *taken);
-bool balancer_is_internal(const struct preparation *preparation);
 /* The private address that an earlier preparation chose for it, or NULL. */
 const char *balancer_earlier_address(const struct preparation *preparation);
 

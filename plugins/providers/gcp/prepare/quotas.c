@@ -123,7 +123,7 @@ static void add_balancer(struct preparation *preparation, json_object *needed)
     json_object *ports = json_get_array(json_get_object(preparation->spec, "load_balancer"), "ports");
     json_object *groups = json_get_array(json_get_object(preparation->choices, "load_balancer"), "groups");
     add(preparation, needed, "NETWORK_ENDPOINT_GROUPS", (double)json_count(groups));
-    if (balancer_is_internal(preparation)) {
+    if (balancers_is_internal(preparation)) {
         add(preparation, needed, "REGIONAL_INTERNAL_LB_BACKEND_SERVICES", 1);
         return;
     }
