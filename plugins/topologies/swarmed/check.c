@@ -7,7 +7,9 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/services/services.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 /* A plan does not wait for the end of an election. */
 #define CHECK_TIMEOUT_MS 5000

@@ -4,7 +4,8 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 /* A status that waits for the end of an election would look like one that hangs. */
 #define STATUS_TIMEOUT_MS 5000

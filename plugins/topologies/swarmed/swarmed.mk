@@ -3,9 +3,11 @@ noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la
 plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/check.c \
 	plugins/topologies/swarmed/encode.c \
+	plugins/topologies/swarmed/gateways/gateways.h \
 	plugins/topologies/swarmed/gateways/gateway_reports.c \
 	plugins/topologies/swarmed/gateways/gateways.c \
 	plugins/topologies/swarmed/gateways/pace.c \
+	plugins/topologies/swarmed/images/images.h \
 	plugins/topologies/swarmed/images/base_image.c \
 	plugins/topologies/swarmed/images/built_image.c \
 	plugins/topologies/swarmed/images/image.c \
@@ -13,10 +15,12 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/images/old_images.c \
 	plugins/topologies/swarmed/images/tar_stream.c \
 	plugins/topologies/swarmed/images/tar_stream.h \
+	plugins/topologies/swarmed/nodes/nodes.h \
 	plugins/topologies/swarmed/nodes/credentials.c \
 	plugins/topologies/swarmed/nodes/form.c \
 	plugins/topologies/swarmed/nodes/release.c \
 	plugins/topologies/swarmed/nodes/release_check.c \
+	plugins/topologies/swarmed/plan/plan.h \
 	plugins/topologies/swarmed/plan/pin.c \
 	plugins/topologies/swarmed/plan/plan.c \
 	plugins/topologies/swarmed/plan/plan_engine.c \
@@ -25,9 +29,11 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/plan/plan_server.c \
 	plugins/topologies/swarmed/plan/plan_services.c \
 	plugins/topologies/swarmed/plan/plan_worker.c \
+	plugins/topologies/swarmed/server/server.h \
 	plugins/topologies/swarmed/server/server_api.c \
 	plugins/topologies/swarmed/server/server_notes.c \
 	plugins/topologies/swarmed/server/server_secrets.c \
+	plugins/topologies/swarmed/services/services.h \
 	plugins/topologies/swarmed/services/containers.c \
 	plugins/topologies/swarmed/services/definition.c \
 	plugins/topologies/swarmed/services/endings.c \
@@ -42,6 +48,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/swarm.c \
 	plugins/topologies/swarmed/swarmed.c \
 	plugins/topologies/swarmed/swarmed.h \
+	plugins/topologies/swarmed/volumes/volumes.h \
 	plugins/topologies/swarmed/volumes/backup.c \
 	plugins/topologies/swarmed/volumes/contents.c \
 	plugins/topologies/swarmed/volumes/restore.c \

@@ -5,7 +5,8 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 static void take_report(struct swarm *swarm, struct gateway_report *report,
                         const struct memories_http_response *response)

@@ -9,7 +9,8 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 /* After its drain a gateway gives open requests 30 s. */
 #define FINISH_S 45

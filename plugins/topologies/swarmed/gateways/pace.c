@@ -14,7 +14,8 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define NS_PER_MS 1000000
 #define ENDLESS_MS (INT64_C(10) * 365 * 24 * 3600 * 1000)

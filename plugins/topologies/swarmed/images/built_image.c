@@ -16,7 +16,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
 
 /* Before each task Docker tries to pull an image that has a name. No registry can listen on port 0. */
 #define REPOSITORY "localhost:0/memories"

@@ -24,7 +24,10 @@
 #include "plugins/common/json.h"
 #include "plugins/common/tar.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define LOAD_TIMEOUT_MS 300000
 #define ARCHIVE_BYTES_MAX ((off_t)2 << 30)

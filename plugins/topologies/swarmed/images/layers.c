@@ -16,7 +16,7 @@
 #include "common/names.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
 
 #define FILE_MODE 0644
 #define PROGRAM_MODE 0755

@@ -14,7 +14,8 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 static const char *image_in(json_object *definition)
 {

@@ -8,7 +8,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/nodes/nodes.h"
 
 int32_t credentials_rotate_tokens(struct swarm *swarm, bool *rotated)
 {

@@ -9,7 +9,13 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/nodes/nodes.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 #define POLL_MS 100
 #define POLL_MAX_MS 2000

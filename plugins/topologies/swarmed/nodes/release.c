@@ -10,7 +10,10 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/nodes/nodes.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define POLL_MS 200
 /* Managers without a leader take 20 s to say so. */

@@ -2,7 +2,9 @@
 #include <string.h>
 
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/nodes/nodes.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 struct check {
     struct swarm *swarm;

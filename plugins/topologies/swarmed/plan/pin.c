@@ -7,7 +7,9 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 /* Images name architectures as Go does. Processors of 64 bits run the programs of their predecessors, too. */
 static const char *processor_for(const char *architecture)

@@ -3,7 +3,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 
 /* dockerd gives its part of the swarm 15 s to end, and then its containers as much. */
 #define STOP_TIMEOUT_MS 45000

@@ -4,7 +4,8 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define DEFAULT_MODE "0444"
 

@@ -9,7 +9,8 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 
 /* Clouds limit the members of a balancer. These reach the tasks of all nodes. */
 #define WORKERS_WITH_GATEWAY_MAX 20

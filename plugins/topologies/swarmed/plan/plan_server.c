@@ -8,7 +8,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 
 #define API_REPLICAS 3
 #define PORT MEMORIES_STRINGIFY(SERVER_PORT)

@@ -9,7 +9,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 
 #define PORT MEMORIES_STRINGIFY(SERVER_PORT)
 #define USER MEMORIES_STRINGIFY(WORKER_USER_ID) ":" MEMORIES_STRINGIFY(WORKER_USER_ID)

@@ -10,7 +10,8 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define PORT_TIMEOUT_MS 1000
 #define PROBE_TIMEOUT_MS 10000

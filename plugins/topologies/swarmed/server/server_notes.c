@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 #define COUNT_TIMEOUT_MS 10000
 /* The program prints nothing until it has copied all notes. */

@@ -4,7 +4,9 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
+#include "plugins/topologies/swarmed/server/server.h"
 
 /* In a line of the digests: a SHA-256 in hexadecimal, and two spaces. */
 #define NAME_COLUMN 66

@@ -10,7 +10,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define FRAME_HEAD_BYTES 8
 #define STANDARD_ERROR 2

@@ -4,7 +4,10 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/quote.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define RESTART_DELAY_NS 500000000
 

@@ -9,7 +9,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 /* {"event":["die"]} */
 #define ONLY_ENDINGS "%7B%22event%22%3A%5B%22die%22%5D%7D"

@@ -17,7 +17,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 /* For how long a deletion that Docker refuses is tried again. After that the next change tries it. */
 #define DELETION_MS 30000

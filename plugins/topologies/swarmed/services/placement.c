@@ -5,7 +5,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define SPACES " \t\r\n"
 #define NODE_LABELS "node.labels."

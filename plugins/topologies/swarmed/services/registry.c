@@ -12,7 +12,8 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 #define DOCKER_HUB "docker.io"
 #define DOCKER_HUB_ADDRESS "https://index.docker.io/v1/"

@@ -5,7 +5,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 const char *task_state(json_object *task)
 {

@@ -3,7 +3,9 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 /* Tasks of a new service fail at times, while its network comes up on a node. Who still fails so long after the last
  * node has joined will go on so. */

@@ -11,7 +11,10 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/services.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 /* For how long an engine may send nothing while it reads its disk. */
 #define SILENCE_MS 60000

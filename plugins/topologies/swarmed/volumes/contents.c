@@ -13,7 +13,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 #define CHUNK_BYTES (1u << 18)
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"

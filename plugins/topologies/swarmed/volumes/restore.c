@@ -13,7 +13,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 /* For how long an engine may take nothing while it writes. */
 #define SILENCE_MS 300000

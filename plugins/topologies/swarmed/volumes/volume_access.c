@@ -11,7 +11,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
 #include "plugins/common/tar.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 #define IMAGE VOLUME_CONTAINER ":1"
 /* For how long services wait until leftovers are removed. */

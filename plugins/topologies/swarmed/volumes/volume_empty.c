@@ -9,7 +9,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
-#include "plugins/topologies/swarmed/swarmed.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 #define KEEPER VOLUME_CONTAINER ".kept"
 #define KEPT_LABEL "memories.volumes"

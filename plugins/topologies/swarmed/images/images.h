@@ -1,0 +1,71 @@
+/* images.h - brings images to the nodes, builds them, and removes old ones */
+#ifndef PLUGINS_TOPOLOGIES_SWARMED_IMAGES_H
+#define PLUGINS_TOPOLOGIES_SWARMED_IMAGES_H
+
+#include "plugins/topologies/swarmed/swarmed.h"
+
+/* image.c: makes sure that every node in `nodes` has the images that come as archives, and the built ones that it
+ * may run. Archives are read at most once a call. */
+int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count);
+/* Notes in result.pinned which image the service's archive has, unless the request has one that is to stay. An archive
+ * that can't be read is left out. Non-zero: no memory. */
+int image_pin_archive(struct memories_call *call, json_object *request, json_object *service, json_object *result);
+/* Adds one service's image to the "pinned" of a document. Non-zero: no memory. */
+int image_pin(json_object *document, const char *service, const char *id);
+/* Fails for a service of `spec` whose own archive can't be used. */
+int32_t image_require(struct swarm *swarm, json_object *spec, json_object *service);
+/* Why a service's own archive would not give the image that it runs. NULL: it would, or the service has none. */
+const char *image_archive_problem(const struct swarm *swarm, json_object *service);
+/* Whether the core has a copy of the service's own archive, which backups carry. */
+bool image_archive_is_kept(json_object *service);
+/* Whether memories brings the image of a service of the spec; otherwise the nodes pull it. */
+bool image_is_archive(json_object *service);
+/* Whether one of Docker's RepoTags is this name. A name without a tag means "latest". */
+bool image_is_among(const char *image, json_object *tags);
+/* What the service's archive says about its image. *configuration: to be put; it stays NULL without an archive, or if
+ * that can't be read. Non-zero: no memory. */
+int image_read_configuration(struct memories_call *call, json_object *request, json_object *service,
+                             json_object **configuration);
+/* The image of a service's tasks: its id if it comes as an archive, its name if it is built, or the reference of the
+ * configuration. */
+int32_t image_of(struct swarm *swarm, json_object *service, const char **image);
+/* The request that gives a node an archive, without its body; and whether it has worked. */
+struct memories_http_request image_load_request(struct swarm *swarm, const struct swarm_node *node);
+int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
+                         const struct memories_http_response *response, const char *image);
+
+/* built_image.c: whether memories builds the image of a service of the spec, and whether on the worker's programs. */
+bool image_is_built(json_object *service);
+bool image_has_programs(json_object *service);
+/* Notes the digest of these programs in result.pinned, unless the request has one that is to stay. *installed begins
+ * as NULL, and keeps the digest for the next service. */
+int32_t built_image_pin(struct memories_call *call, json_object *request, json_object *service, const char **installed,
+                        json_object *result);
+/* NULL: no memory. */
+const char *built_image_name(const struct swarm *swarm, json_object *service);
+int32_t built_image_load(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes,
+                         size_t count);
+
+/* layers.c: the installed worker with its libraries. */
+int32_t layer_of_programs(struct memories_call *call, struct tar_stream *layer);
+/* `layers` needs room for one for each of the references. */
+int32_t layers_of_bundles(struct swarm *swarm, json_object *bundles, struct tar_stream *layers, size_t *count);
+
+/* base_image.c: makes sure that the nodes have the image that a service names. */
+struct base_image {
+    const struct memories_http_response **answers; /* what each node tells of it */
+    const struct swarm_node **pullers;             /* those that did not have it before */
+    size_t puller_count;
+};
+int32_t base_image_pull(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes, size_t count,
+                        struct base_image *base);
+/* Takes its name away from these again. */
+int32_t base_image_drop(struct swarm *swarm, json_object *service, const struct base_image *base);
+
+/* old_images.c: a step of converge, when the services are as the spec has them. Notes their images; unless the slot
+ * waits, it also removes those that are older than the version before. */
+int32_t old_images_tidy(struct swarm *swarm);
+/* Notes the images that are about to be built, so that they go too if the change fails before a service has them. */
+int32_t old_images_note_built(struct swarm *swarm);
+
+#endif

@@ -1,0 +1,16 @@
+/* nodes.h - nodes join the swarm, rest, and leave */
+#ifndef PLUGINS_TOPOLOGIES_SWARMED_NODES_H
+#define PLUGINS_TOPOLOGIES_SWARMED_NODES_H
+
+#include "plugins/topologies/swarmed/swarmed.h"
+
+/* release_check.c: fails if the nodes can't leave. leaving: by position in swarm->nodes. *losses: [{"node", "reason"}],
+ * the data that go with them; to be put. */
+int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **losses);
+
+/* credentials.c: replaces both join tokens. If *rotated stays false, swarm->waiting says why. */
+int32_t credentials_rotate_tokens(struct swarm *swarm, bool *rotated);
+/* A step of converge: replaces the swarm's own certificate authority when the deployment has got a new one. */
+int32_t credentials_rotate_authority(struct swarm *swarm);
+
+#endif
