@@ -39,12 +39,14 @@ char *memories_care(memories_context *context, const char *id, memories_error **
 {
     context_begin(context);
     AUTO_JSON json_object *record = context_find_record(context, id, error);
+    json_object *config = json_get(record, "config");
+    const struct plugin *topology =
+        record ? context_topology(context, json_get_string(record, "topology"), config, error) : NULL;
     const struct plugin *provider =
-        record ? context_provider(context, json_get_string(record, "provider"), json_get(record, "config"), error)
-               : NULL;
+        topology ? context_provider(context, json_get_string(record, "provider"), config, error) : NULL;
     if (!provider)
         return NULL;
-    AUTO_JSON json_object *care = care_of(record, provider->description);
+    AUTO_JSON json_object *care = care_of(record, topology->description, provider->description);
     return care ? json_result(care, error) : error_null(error);
 }
 

@@ -21,6 +21,7 @@
 #include "core/preview/plan_text.h"
 #include "core/realize/deletion.h"
 #include "core/realize/realize.h"
+#include "core/status/unattended.h"
 
 /* Deployments of the same second get a counter at the end of their ids, up to this number. */
 #define SAME_SECOND_MAX 1000
@@ -279,6 +280,7 @@ memories_deployment *memories_deploy(memories_context *context, const memories_c
         return NULL;
     session_audit(session, "deploy", session_shown_config(session, config->config));
     session_say_notes(session, blueprint.notes);
+    unattended_say(session, NULL);
     blueprint_clear(&blueprint);
 
     memories_deployment *deployment = NULL;

@@ -16,6 +16,7 @@
 #include "core/status/gateways.h"
 #include "core/status/inspect.h"
 #include "core/status/programs.h"
+#include "core/status/unattended.h"
 
 /* The status that the nodes' states tell, for a deployment that nobody works on. */
 static const char *observed_status(const char *recorded, json_object *resources)
@@ -137,7 +138,7 @@ memories_cluster_status *memories_status(memories_context *context, const char *
     AUTO_JSON json_object *status = resources ? inspect_status(session, resources, error) : NULL;
     int failed = !status || programs_judge_units(session, resources, status, error) ||
                  gateways_report(session, resources, status, error) || service_tail_report(session, status, error) ||
-                 given_secrets_report(session->record, status, error) ||
+                 given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (outcome_put_holder(status, session->record) ||
                     (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))

@@ -184,7 +184,7 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
             failed |= copy_secret(values, secrets, name);
         else if (!is_given && !whole && may_have(&file, name))
             failed |= json_add_string(missing, name);
-        else if (!saved && !json_get(config->secrets, name))
+        else if (!saved && value && !json_get(config->secrets, name))
             warn(context, id,
                  text_format("the secret %s gets a new random value, which the backup's data do not know", name));
     }

@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/base/text.h"
+#include "core/blueprint/care_check.h"
 #include "core/blueprint/certificates.h"
 #include "core/blueprint/given_secrets.h"
 #include "core/blueprint/joins.h"
@@ -211,6 +212,16 @@ static int settle_secrets(json_object *document, const memories_config *config, 
     return settled ? 0 : MEMORIES_INVALID;
 }
 
+/* What heals or brings back a deployment is not held up by what it has already. */
+static int settle_secrets_and_care(const struct plugin *topology, const struct plugin *provider, json_object *schema,
+                                   const memories_config *config, struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = json_ref(blueprint->secrets);
+    int failed = settle_secrets(schema, config, blueprint, error);
+    bool is_new = blueprint->is_new_config || !blueprint->earlier;
+    return failed || !is_new ? failed : care_check(topology, provider, config, recorded, blueprint, error);
+}
+
 /* A later version of a topology may set its nodes up in another way. That restarts them, which nobody expects of a
  * command that adds or replaces other nodes. */
 static int keep_revision(json_object *request, json_object *spec)
@@ -280,7 +291,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     if (!blueprint->notes || !blueprint->request || (context && model_files_tell(context, blueprint->request)) ||
         keep_revision(blueprint->request, blueprint->is_new_config ? NULL : blueprint->earlier))
         return error_no_memory(error);
-    failed = settle_secrets(schema, config, blueprint, error);
+    failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
     if (failed)
         return failed;
     failed = ask_topology(topology, provider, environment, blueprint, error);
@@ -387,6 +398,8 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
     bool is_new_design = blueprint->is_new_config || (!blueprint->earlier && !blueprint->reason);
     int failed = is_new_design ? given_secrets_check(blueprint, NULL, error) : 0;
     if (!failed)
+        failed = care_require_secrets(blueprint, error);
+    if (!failed)
         failed = prepare(provider, instance, environment, earlier_choices, blueprint, error);
     if (!failed && note_kept(blueprint))
         failed = error_no_memory(error);
@@ -409,6 +422,24 @@ int blueprint_recorded(json_object *record, struct blueprint *blueprint, memorie
     blueprint->choices = json_ref(json_get_object(record, "choices"));
     blueprint->resources = json_ref(json_get_array(record, "resources"));
     return !blueprint->request || keep_revision(blueprint->request, blueprint->spec) ? error_no_memory(error) : 0;
+}
+
+int blueprint_with_care(const struct plugin *topology, const struct plugin *provider, json_object *record,
+                        const memories_config *config, struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_JSON json_object *schema = blueprint_schema(topology, provider, error);
+    int failed = schema ? config_check(config, schema, error) : MEMORIES_INTERNAL;
+    if (!failed)
+        failed = blueprint_recorded(record, blueprint, error);
+    if (failed)
+        return failed;
+    json_object_put(blueprint->config);
+    blueprint->config = json_ref(config->config);
+    blueprint->notes = json_object_new_array();
+    if (!blueprint->notes)
+        return error_no_memory(error);
+    failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
+    return failed ? failed : care_require_secrets(blueprint, error);
 }
 
 json_object *blueprint_design(const struct blueprint *blueprint)

@@ -20,6 +20,7 @@ struct blueprint {
     bool is_new_config;   /* the caller sets whether it is that of an update, and not of its way back; only then
                              existing nodes may get the latest `revision` of the topology */
     bool revokes;         /* the caller sets whether nodes leave now whose certificates can be revoked */
+    bool only_care;       /* it differs from the record only in what the agent does (core/change/care_change.h) */
     json_object *config;  /* the configuration that it is made of */
     json_object *request; /* the request of the topology's `plan`: {"config", …} */
     json_object *spec;    /* the topology's answer, with the specifiers of addresses replaced */
@@ -29,6 +30,7 @@ struct blueprint {
     json_object *check; /* what the topology says of the update to this design (core/change/update_check.h); or NULL */
 };
 void blueprint_clear(struct blueprint *blueprint);
+#define AUTO_BLUEPRINT __attribute__((cleanup(blueprint_clear)))
 
 /* The JSON Schema for configurations of this topology on this provider. New reference. */
 json_object *blueprint_schema(const struct plugin *topology, const struct plugin *provider, memories_error **error);
@@ -51,6 +53,10 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
 
 /* The blueprint that is on record for a deployment, without notes. */
 int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error);
+
+/* The same with a configuration that differs only in the keys of core/config/care_keys.h, and with its secrets. */
+int blueprint_with_care(const struct plugin *topology, const struct plugin *provider, json_object *record,
+                        const memories_config *config, struct blueprint *blueprint, memories_error **error);
 
 /* {"config", "secrets", "spec"} as a record has them, to be compared with one. New reference; NULL without memory. */
 json_object *blueprint_design(const struct blueprint *blueprint);

@@ -1,5 +1,6 @@
 core_sources += \
 	core/blueprint/blueprint.c core/blueprint/blueprint.h \
+	core/blueprint/care_check.c core/blueprint/care_check.h \
 	core/blueprint/certificates.c core/blueprint/certificates.h \
 	core/blueprint/given_secrets.c core/blueprint/given_secrets.h \
 	core/blueprint/joins.c core/blueprint/joins.h \

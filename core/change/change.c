@@ -4,10 +4,12 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/change/care_change.h"
 #include "core/change/redesign.h"
 #include "core/preview/config_changes.h"
 #include "core/realize/realize.h"
 #include "core/realize/release.h"
+#include "core/status/unattended.h"
 
 /* With MEMORIES_NO_WAIT, nodes that the topology has to release first are left to memories_resume: this may take long.
  */
@@ -32,15 +34,21 @@ static json_object *describe(struct session *session, json_object *before)
 
 int change_carry_out(struct session *session, const struct update *update, uint32_t flags, memories_error **error)
 {
-    static const char *const compared[] = { "config", "secrets", NULL };
+    static const char *const compared[] = { "config", "secrets", "spec", NULL };
     AUTO_JSON json_object *before = json_object_new_object();
     if (!before || json_take_members(before, session->record, compared))
         return error_no_memory(error);
     session->reason = update->reason;
-    int failed = redesign_record(session, update, flags, error);
+    AUTO_BLUEPRINT struct blueprint care = { 0 };
+    int failed = care_change_design(session, update, &care, error);
+    if (!failed)
+        failed = care.only_care ? care_change_record(session, update, &care, error)
+                                : redesign_record(session, update, flags, error);
     if (failed)
         return failed;
     session_audit(session, reasons[update->reason].word,
                   update->detail ? json_ref(update->detail) : describe(session, before));
-    return realize(session, flags, error);
+    unattended_say(session, before);
+    return care.only_care ? session_settle(session, json_get_string(session->record, "status"), error)
+                          : realize(session, flags, error);
 }

@@ -1,5 +1,6 @@
 core_sources += \
 	core/change/admit.c core/change/admit.h \
+	core/change/care_change.c core/change/care_change.h \
 	core/change/change.c core/change/change.h \
 	core/change/last_good.c core/change/last_good.h \
 	core/change/member_list.c core/change/member_list.h \

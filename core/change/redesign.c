@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/blueprint/certificates.h"
 #include "core/change/admit.h"
+#include "core/change/care_change.h"
 #include "core/change/last_good.h"
 #include "core/change/member_list.h"
 #include "core/change/membership.h"
@@ -344,7 +345,7 @@ int redesign_record(struct session *session, const struct update *update, uint32
     return failed;
 }
 
-char *redesign_plan_text(struct session *session, const struct update *update, memories_error **error)
+static char *full_plan_text(struct session *session, const struct update *update, memories_error **error)
 {
     struct redesign redesign = { .session = session, .update = *update };
     AUTO_JSON json_object *present = session_refresh(session, error);
@@ -356,4 +357,15 @@ char *redesign_plan_text(struct session *session, const struct update *update, m
     char *text = failed ? NULL : session_plan_text(session, &redesign.blueprint, present, error);
     redesign_clear(&redesign);
     return text;
+}
+
+char *redesign_plan_text(struct session *session, const struct update *update, memories_error **error)
+{
+    AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
+    if (care_change_design(session, update, &blueprint, error))
+        return NULL;
+    if (!blueprint.only_care)
+        return full_plan_text(session, update, error);
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    return recorded ? session_plan_text(session, &blueprint, recorded, error) : NULL;
 }

@@ -5,6 +5,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/config/care_keys.h"
 #include "core/config/config.h"
 #include "core/config/schema.h"
 
@@ -136,6 +137,7 @@ json_object *config_schema_combine(json_object *topology_description, json_objec
         return NULL;
     if (set_made(combined, "required", json_object_new_array()))
         return error_null(error);
+    care_keys_give_way(json_get(combined, "properties"), topology_description, provider_description);
     for (size_t i = 0; i < ARRAY_COUNT(contributors); i++) {
         if (!contributors[i].description)
             continue;

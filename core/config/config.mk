@@ -1,6 +1,7 @@
 core_sources += \
 	core/config/address.c core/config/address.h \
 	core/config/assignment.c \
+	core/config/care_keys.c core/config/care_keys.h \
 	core/config/check.c \
 	core/config/combine.c \
 	core/config/config.c core/config/config.h \

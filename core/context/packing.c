@@ -17,6 +17,7 @@
 #include "core/bundle/pack.h"
 #include "core/bundle/scan.h"
 #include "core/bundle/sweep.h"
+#include "core/config/care_keys.h"
 #include "core/config/config.h"
 #include "core/config/schema.h"
 #include "core/config/schema_node.h"
@@ -211,8 +212,9 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
 {
     const struct plugin *planner = context_topology(context, topology, config->config, error);
     const struct plugin *maker = planner ? context_provider(context, provider, config->config, error) : NULL;
-    AUTO_JSON json_object *document =
-        maker ? config_schema_combine(planner->description, maker->description, error) : NULL;
+    if (!maker || care_keys_settle_paths(config, planner->description, maker->description, error))
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *document = config_schema_combine(planner->description, maker->description, error);
     struct schema *schema = document ? schema_compile(document, "the schema of this configuration", error) : NULL;
     if (!schema)
         return MEMORIES_FAILED;

@@ -28,7 +28,7 @@ void packing_end(struct packing *packing);
 
 /* Packs what the keys with the formats "bundle" and "file-bundle" name, after checking the configuration. A path is
  * read once in a call, however often it comes. A bundle that a reference names is taken from the configuration's backup
- * if the state directory lacks it. */
+ * if the state directory lacks it. The paths of `backup` become absolute. */
 int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
                           const char *provider, memories_error **error);
 

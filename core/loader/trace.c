@@ -42,7 +42,7 @@ static bool is_named_like_a_secret(const char *name)
 {
     static const char *const words[] = { "password", "passwd", "passphrase", "secret", "credential", "private_key",
                                          "api_key", "access_key", "apikey", "authorization", "auth_token", "cookie",
-                                         "session_token", "access_token", "signature",
+                                         "session_token", "access_token", "signature", "webhook",
                                          /* the output of a program may contain any secret */
                                          "last_lines" };
     for (size_t i = 0; i < ARRAY_COUNT(words); i++)
@@ -101,6 +101,7 @@ static enum given what_is_given(const char *name, json_object *value)
         { "command", json_type_array, GIVEN_WORDS },
         { "arguments", json_type_array, GIVEN_WORDS },
         { "args", json_type_array, GIVEN_WORDS },
+        { "copy", json_type_array, GIVEN_WORDS },
         { "content", json_type_string, GIVEN_CONTENT },
     };
     for (size_t i = 0; name && i < ARRAY_COUNT(known); i++)

@@ -8,15 +8,14 @@
 #include "core/base/secret.h"
 #include "core/base/text.h"
 #include "core/blueprint/secret_values.h"
+#include "core/config/care_keys.h"
 #include "core/preview/differences.h"
 
 #define BOOTSTRAP "bootstrap"
 
 /* ---- The keys ---- */
 
-/* The configuration, in which a mark replaces each reference to a secret with a new value. So the comparison finds
- * these keys without seeing any value. New reference. */
-static json_object *mark_new_secrets(json_object *config, json_object *old_values, json_object *new_values)
+json_object *config_changes_mark_secrets(json_object *config, json_object *old_values, json_object *new_values)
 {
     AUTO_JSON json_object *marks = json_object_new_object();
     json_each_member(old_values, name, value) {
@@ -45,7 +44,7 @@ json_object *config_changes(const struct session *session, json_object *before, 
     AUTO_JSON json_object *old_config = config_of(before);
     AUTO_JSON json_object *new_config = config_of(after);
     AUTO_JSON json_object *marked =
-        mark_new_secrets(new_config, json_get_object(before, "secrets"), json_get_object(after, "secrets"));
+        config_changes_mark_secrets(new_config, json_get_object(before, "secrets"), json_get_object(after, "secrets"));
     if (!lines || !old_config || !marked)
         return error_null(error);
     if (json_equal(old_config, marked))
@@ -57,6 +56,19 @@ json_object *config_changes(const struct session *session, json_object *before, 
     if (differences_add_keys(lines, (struct version){ old_config, old_shown }, (struct version){ marked, new_shown }))
         return error_null(error);
     return STEAL(lines);
+}
+
+static json_object *care_keys(const struct session *session, json_object *design)
+{
+    return care_keys_of(json_get(design, "config"), session->topology->description, session->provider->description);
+}
+
+int config_changes_care(const struct session *session, json_object *before, json_object *after)
+{
+    AUTO_JSON json_object *old_keys = care_keys(session, before), *new_keys = care_keys(session, after);
+    AUTO_JSON json_object *marked =
+        config_changes_mark_secrets(new_keys, json_get_object(before, "secrets"), json_get_object(after, "secrets"));
+    return old_keys && marked ? !json_equal(old_keys, marked) : -1;
 }
 
 bool config_changes_programs(json_object *before, json_object *after)

@@ -20,4 +20,11 @@ bool config_changes_programs(json_object *before, json_object *after);
  * their file: marks lines as "repeated", and rewrites the texts of effects. 0 or MEMORIES_NO_MEMORY. */
 int config_changes_relate(json_object *details);
 
+/* The configuration, in which a mark replaces each reference to a secret with a new value. So a comparison finds these
+ * keys without seeing any value. New reference; NULL without memory. */
+json_object *config_changes_mark_secrets(json_object *config, json_object *old_values, json_object *new_values);
+
+/* Whether two designs or records ask the agent for something else. -1 without memory. */
+int config_changes_care(const struct session *session, json_object *before, json_object *after);
+
 #endif

@@ -147,10 +147,12 @@ static int describe_config(struct session *session, const struct blueprint *afte
     bool has_effect = has_files || is_unshipped || json_count(json_get(details, "operations")) ||
                       json_count(json_get(details, "services")) || json_count(settings) ||
                       (json_count(keys) && config_changes_programs(session->record, design));
-    if ((settings && json_set(details, "settings", json_ref(settings))) ||
+    int has_care = config_changes_care(session, session->record, design);
+    if (has_care < 0 || (has_care && !has_effect && json_set_bool(details, "only_care", true)) ||
+        (settings && json_set(details, "settings", json_ref(settings))) ||
         json_set(details, "config_changes", json_ref(keys)) ||
         (is_unshipped && json_set_bool(details, "unshipped", true)) ||
-        json_set_bool(details, "has_effect", has_effect) || config_changes_relate(details))
+        json_set_bool(details, "has_effect", has_effect || has_care) || config_changes_relate(details))
         return error_no_memory(error);
     return 0;
 }
@@ -158,8 +160,12 @@ static int describe_config(struct session *session, const struct blueprint *afte
 json_object *plan_details(struct session *session, const struct blueprint *blueprint, const struct blueprint *shown,
                           json_object *recorded, memories_error **error)
 {
-    const struct plan_request request = { .desired = blueprint->resources,
-                                          .recorded = recorded,
+    AUTO_JSON json_object *none = json_object_new_array();
+    if (!none)
+        return error_null(error);
+    /* An update of what the agent does leaves the resources as they are, even lost ones. */
+    const struct plan_request request = { .desired = blueprint->only_care ? none : blueprint->resources,
+                                          .recorded = blueprint->only_care ? none : recorded,
                                           .resource_types = json_get(session->provider->description, "resource_types"),
                                           .stopped = record_has_goal(session->record, "stopped"),
                                           .can_update = session->provider->ops.provider.update != NULL };

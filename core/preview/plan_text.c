@@ -33,6 +33,10 @@ static int estimate(struct session *session, const struct blueprint *blueprint, 
 {
     const struct plugin *provider = session->provider;
     bool can_tell = !recorded || json_get_bool(provider->description, "estimates_changes", false);
+    if (blueprint->only_care) {
+        *calls = json_object_new_object();
+        return !json_set_new_array(*calls, "calls") || json_set_int(*calls, "total", 0) ? error_no_memory(error) : 0;
+    }
     if (!provider->ops.provider.estimate || !can_tell)
         return 0;
     AUTO_JSON json_object *request = estimate_request(session, blueprint, recorded, operations);

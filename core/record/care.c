@@ -5,6 +5,8 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/base/secret.h"
+#include "core/config/care_keys.h"
 
 /* The defaults, as core/schemas/config.json tells them. */
 #define HEAL_AFTER_S 120
@@ -37,9 +39,32 @@ static int put_scaling(json_object *care, json_object *spec)
     return follows_load ? json_set_bool(care, "scaling", true) : 0;
 }
 
-static int put_backup(json_object *care, json_object *wish)
+/* A text, or the value of the secret that it refers to. New reference. */
+static json_object *reveal(json_object *text, json_object *secrets)
 {
-    static const char *const copied[] = { "to", "copy", "passphrase", NULL };
+    const char *name = secret_name(json_object_get_string(text));
+    json_object *value = name ? json_get(secrets, name) : NULL;
+    return json_ref(value ? value : text);
+}
+
+static int put_revealed(json_object *target, json_object *wish, const char *key, json_object *secrets)
+{
+    json_object *text = json_get(wish, key);
+    return text ? json_set(target, key, reveal(text, secrets)) : 0;
+}
+
+/* The program itself can't be a secret. */
+static int put_copy(json_object *backup, json_object *words, json_object *secrets)
+{
+    json_object *copy = words ? json_set_new_array(backup, "copy") : NULL;
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(words); i++)
+        failed = json_add(copy, reveal(json_object_array_get_idx(words, i), i ? secrets : NULL));
+    return failed;
+}
+
+static int put_backup(json_object *care, json_object *wish, json_object *secrets)
+{
     if (!wish)
         return 0;
     json_object *backup = json_set_new_object(care, "backup");
@@ -47,16 +72,27 @@ static int put_backup(json_object *care, json_object *wish)
            json_set_int(backup, "keep", json_get_int(wish, "keep", BACKUPS_KEPT)) ||
            (json_get_bool(wish, "prove_every", true) &&
             json_set_int(backup, "prove_every_s", seconds_of(wish, "prove_every", PROVE_EVERY_S))) ||
-           json_take_members(backup, wish, copied);
+           json_set_string(backup, "to", json_get_string(wish, "to")) ||
+           put_copy(backup, json_get_array(wish, "copy"), secrets) || put_revealed(backup, wish, "passphrase", secrets);
 }
 
-json_object *care_of(json_object *record, json_object *provider)
+static int put_notify(json_object *care, json_object *wish, json_object *secrets)
 {
-    static const char *const copied[] = { "notify", NULL };
-    json_object *config = json_get_object(record, "config");
+    static const char *const copied[] = { "mail", NULL };
+    if (!json_first_entry(wish))
+        return 0;
+    json_object *notify = json_set_new_object(care, "notify");
+    return put_revealed(notify, wish, "webhook", secrets) || json_take_members(notify, wish, copied);
+}
+
+json_object *care_of(json_object *record, json_object *topology, json_object *provider)
+{
+    AUTO_JSON json_object *keys = care_keys_of(json_get_object(record, "config"), topology, provider);
     AUTO_JSON json_object *care = json_object_new_object();
-    int failed = json_set_bool(care, "is_cheap", json_get_bool(provider, "cheap_read", false)) ||
-                 put_healing(care, config) || put_scaling(care, json_get_object(record, "spec")) ||
-                 put_backup(care, json_get_object(config, "backup")) || json_take_members(care, config, copied);
+    json_object *secrets = json_get_object(record, "secrets");
+    int failed = !keys || json_set_bool(care, "is_cheap", json_get_bool(provider, "cheap_read", false)) ||
+                 put_healing(care, keys) || put_scaling(care, json_get_object(record, "spec")) ||
+                 put_backup(care, json_get_object(keys, "backup"), secrets) ||
+                 put_notify(care, json_get_object(keys, "notify"), secrets);
     return failed ? NULL : STEAL(care);
 }

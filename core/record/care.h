@@ -4,7 +4,7 @@
 
 #include <json-c/json.h>
 
-/* The document of memories_care. provider: its description. New reference; NULL: no memory. */
-json_object *care_of(json_object *record, json_object *provider);
+/* The document of memories_care. topology, provider: their descriptions. New reference; NULL: no memory. */
+json_object *care_of(json_object *record, json_object *topology, json_object *provider);
 
 #endif

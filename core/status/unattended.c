@@ -1,0 +1,57 @@
+/* unattended.c - tells when a configuration asks for an agent, and none runs, see unattended.h */
+#include "core/status/unattended.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+#include "core/config/care_keys.h"
+#include "core/context/keeper.h"
+#include "core/record/care.h"
+
+#define WARNING "no agent runs to act on %s; start one with: memories agent"
+
+/* "backup, notify": the keys that need an agent; "" if there are none. New string; NULL without memory. */
+static char *keys_in_need(const struct session *session, json_object *record)
+{
+    static const struct {
+        const char *member, *key;
+    } needs[] = { { "healing", "healing" },
+                  { "scaling", "scaling" },
+                  { "backup", "backup" },
+                  { "notify", "notify" },
+                  { "alerts", "monitoring.alerts" } };
+    json_object *topology = session->topology->description, *provider = session->provider->description;
+    AUTO_JSON json_object *care = care_of(record, topology, provider);
+    AUTO_JSON json_object *written = care_keys_of(json_get(record, "config"), topology, provider);
+    if (!care || !written)
+        return NULL;
+    if (!json_get(written, "healing")) /* nobody has asked for the default */
+        json_object_object_del(care, "healing");
+    struct text keys = TEXT_INIT;
+    for (size_t i = 0; i < ARRAY_COUNT(needs); i++)
+        if (json_get(care, needs[i].member))
+            text_printf(&keys, "%s`%s`", keys.length ? ", " : "", needs[i].key);
+    return text_take(&keys);
+}
+
+int unattended_report(const struct session *session, json_object *status, memories_error **error)
+{
+    if (!record_has_goal(session->record, "running"))
+        return 0;
+    AUTO_FREE char *keys = keys_in_need(session, session->record);
+    if (keys && (!*keys || keeper_runs(session->context)))
+        return 0;
+    AUTO_FREE char *warning = keys ? text_format(WARNING, keys) : NULL;
+    return !warning || json_add_string(json_ensure_array(status, "warnings"), warning) ? error_no_memory(error) : 0;
+}
+
+void unattended_say(struct session *session, json_object *before)
+{
+    AUTO_FREE char *keys = keys_in_need(session, session->record);
+    AUTO_FREE char *former = before ? keys_in_need(session, before) : NULL;
+    if (keys && *keys && (!former || strcmp(keys, former) != 0) && !keeper_runs(session->context))
+        session_printf(session, MEMORIES_EVENT_WARNING, "note", WARNING, keys);
+}
