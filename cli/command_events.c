@@ -14,6 +14,15 @@ static json_object *member(json_object *object, const char *key)
     return value;
 }
 
+/* "agent: replacing node2, which has been lost for 2m" */
+static void print_remark(json_object *detail)
+{
+    text_put(stdout, document_string(detail, "program"));
+    fputs(": ", stdout);
+    text_put(stdout, document_string(detail, "text"));
+    putchar('\n');
+}
+
 /* The text of an event: "node/node1: done" for an operation of the engine, the message of an error, or otherwise who
  * has done it, and to which keys. */
 static void print_entry(json_object *entry)
@@ -23,6 +32,10 @@ static void print_entry(json_object *entry)
     const char *key = document_string(detail, "key"), *state = document_string(detail, "state");
     const char *actor = document_string(entry, "actor"), *message = document_string(error ? error : detail, "message");
     printf("%s  ", at ? at : "-");
+    if (event && !strcmp(event, "remark") && document_string(detail, "program") && document_string(detail, "text")) {
+        print_remark(detail);
+        return;
+    }
     text_put(stdout, event ? event : "-");
     if (key) {
         putchar(' ');

@@ -46,9 +46,23 @@ static int print_listed(struct program *program, const memories_deployment_list 
     return code;
 }
 
+/* What a program such as the agent is doing of its own accord. */
+static void add_activity(struct table *table, const memories_deployment *deployment)
+{
+    json_object *json = json_tokener_parse(memories_deployment_json(deployment));
+    json_object *holder = json_object_object_get(json, "holder");
+    const char *name = document_string(holder, "program"), *reason = document_string(holder, "reason");
+    char *text = NULL;
+    if (name && reason && asprintf(&text, "%s: %s", name, reason) < 0)
+        text = NULL;
+    table_add(table, text);
+    free(text);
+    json_object_put(json);
+}
+
 static int print_list(const struct program *program, const memories_deployment_list *list)
 {
-    static const char *const headings[] = { "ID", "NAME", "TYPE", "PROVIDER", "STATUS", "CREATED", NULL };
+    static const char *const headings[] = { "ID", "NAME", "TYPE", "PROVIDER", "STATUS", "CREATED", "ACTIVITY", NULL };
     static const int droppable[] = {
         5, 3, 2, 1, -1
     }; /* columns that may be left out on a narrow terminal; id and status always stay */
@@ -75,7 +89,9 @@ static int print_list(const struct program *program, const memories_deployment_l
         table_add(table, memories_deployment_provider(one));
         table_add(table, memories_deployment_status(one));
         table_add(table, memories_deployment_created_at(one));
+        add_activity(table, one);
     }
+    table_may_fold(table);
     table_may_drop(table, droppable);
     return print_table(program, table, 4);
 }
@@ -118,6 +134,29 @@ static void print_interrupted(const char *id)
     printf("Interrupted: \"memories resume %s\" finishes what was begun, \"memories delete %s\" removes it\n", id, id);
 }
 
+/* Prints which process works on the deployment, and why if it has a purpose. */
+static void print_holder(json_object *json)
+{
+    json_object *holder = NULL, *pid = NULL;
+    json_object_object_get_ex(json, "holder", &holder);
+    if (!holder || !json_object_object_get_ex(holder, "pid", &pid))
+        return;
+    if (document_string(holder, "reason")) {
+        fputs("In progress: the ", stdout);
+        text_put(stdout, document_string(holder, "program"));
+        fputs(" is ", stdout);
+        text_put(stdout, document_string(holder, "reason"));
+        printf(" (process %lld, since %s)\n", (long long)json_object_get_int64(pid), document_string(holder, "since"));
+        return;
+    }
+    fputs("In progress: process ", stdout);
+    printf("%lld of ", (long long)json_object_get_int64(pid));
+    text_put(stdout, document_string(holder, "user"));
+    putchar('@');
+    text_put(stdout, document_string(holder, "host"));
+    printf(" changes it since %s\n", document_string(holder, "since"));
+}
+
 static int print_details(const struct program *program, const memories_deployment *deployment)
 {
     static const char *const headings[] = { "RESOURCE", "TYPE", "STATE", "ADDRESS", NULL };
@@ -132,6 +171,8 @@ static int print_details(const struct program *program, const memories_deploymen
     if (!strcmp(memories_deployment_status(deployment), "interrupted"))
         print_interrupted(memories_deployment_id(deployment));
     json_object *json = document_read(program, memories_deployment_json(deployment));
+    if (document_string(json_object_object_get(json, "holder"), "reason"))
+        print_holder(json);
     print_field("Rolled Back", document_string(json, "rolled_back"));
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
     if (!count) {
@@ -303,21 +344,6 @@ static void print_warnings(json_object *status)
     const char *warning = document_string(certificates, "warning"), *message = document_string(status, "message");
     if (warning && (!message || strcmp(message, warning)))
         print_field("Warning", warning);
-}
-
-/* Prints which process works on the deployment. */
-static void print_holder(json_object *status)
-{
-    json_object *holder = NULL, *pid = NULL;
-    json_object_object_get_ex(status, "holder", &holder);
-    if (!holder || !json_object_object_get_ex(holder, "pid", &pid))
-        return;
-    fputs("In progress: process ", stdout);
-    printf("%lld of ", (long long)json_object_get_int64(pid));
-    text_put(stdout, document_string(holder, "user"));
-    putchar('@');
-    text_put(stdout, document_string(holder, "host"));
-    printf(" changes it since %s\n", document_string(holder, "since"));
 }
 
 /* "Last lines of web on node1:", or without the node for a service of a swarm. */

@@ -222,6 +222,8 @@ static void print_keys(json_object *plan)
     print_changes(keys, "change ", "");
     if (count && !is_true(plan, "has_effect"))
         puts("this changes only the configuration on record");
+    if (is_true(plan, "only_care"))
+        puts("this changes only what the agent does");
     if (!count && is_true(plan, "unshipped"))
         puts("ship the version on record, which the nodes do not run yet");
 }
