@@ -70,6 +70,7 @@ dist_python_package_DATA = \
 	sdk/python/memories/deployments/consensus.py \
 	sdk/python/memories/deployments/deployment.py \
 	sdk/python/memories/deployments/errors.py \
+	sdk/python/memories/deployments/caretaker.py \
 	sdk/python/memories/deployments/manager.py \
 	sdk/python/memories/deployments/py.typed \
 	sdk/python/memories/deployments/standalone.py \

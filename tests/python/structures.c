@@ -49,6 +49,10 @@ int main(void)
     printf("\"ExecOptions\": [%zu, [%zu, %zu, %zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags),
            AT(node), AT(service), AT(command));
 #undef STRUCTURE
+#define STRUCTURE memories_purpose
+    printf("\"PurposeStructure\": [%zu, [%zu, %zu, %zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags),
+           AT(program), AT(reason), AT(revision));
+#undef STRUCTURE
 #define STRUCTURE memories_trial_options
     printf("\"TrialOptions\": [%zu, [%zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags));
     printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE, MEMORIES_NO_WAIT,

@@ -17,6 +17,7 @@ import unittest
 from memories.deployments import (
     Busy,
     Cancelled,
+    Caretaker,
     Deployment,
     DeploymentManager,
     Invalid,
@@ -406,6 +407,62 @@ class PackageTest(unittest.TestCase):
                 deployment.stop()
             self.assertEqual(caught.exception.holder["pid"], other.pid)
             other.send_signal(signal.SIGINT)
+
+    def test_a_caretaker_learns_what_is_asked_for(self):
+        backup = {"every": "2h", "to": pathlib.Path("backups"), "passphrase": "secret:a", "copy": ["cp", "secret:a"]}
+        config = {"isolation": "process", "workload": {"command": ["sleep", "1000"]}, "backup": backup}
+        caretaker = Caretaker()
+        with self.assertLogs("memories", "WARNING") as logged:
+            made = caretaker.deploy("standalone", "local", config, secrets={"a": "value\n"})["id"]
+        self.addCleanup(caretaker.delete_deployment, made, wait=True)
+        self.assertIn("no agent runs to act on `backup`", "".join(logged.output))
+        self.assertEqual(caretaker.state_dir, os.environ["MEMORIES_STATE_DIR"])
+        self.assertEqual(
+            caretaker.get_care(made)["backup"],
+            {"every_s": 7200, "keep": 24, "prove_every_s": 86400, "to": os.path.realpath("backups"),
+             "passphrase": "value", "copy": ["cp", "value"]},
+        )
+        with caretaker.looking_after():
+            self.assertNotIn("warnings", caretaker.get_cluster_status(made))
+            with self.assertRaises(Busy), Caretaker().looking_after():
+                pass
+        self.assertIn("warnings", caretaker.get_cluster_status(made))
+
+    def test_work_with_a_purpose(self):
+        deployment = self.deployed()
+        caretaker = Caretaker()
+        deployment.stop()
+        [record] = [one for one in caretaker.get_records() if one["id"] == deployment.id]
+        self.assertEqual(record["goal"], "stopped")
+        starter = caretaker.with_purpose("robot", "starting it", record["revision"])
+        starter.start_deployment(deployment.id, wait=False)
+        wait_until(lambda: status(deployment) == "running")
+        with self.assertRaises(Busy):
+            starter.stop_deployment(deployment.id)
+        with self.assertRaises(Invalid):
+            caretaker.with_purpose("robot", "").stop_deployment(deployment.id)
+        caretaker.add_remark(deployment.id, "robot", "it runs")
+        remarks = [one["detail"]["text"] for one in caretaker.get_events(deployment.id) if one["event"] == "remark"]
+        self.assertEqual((remarks[0], remarks[-1]), ("starting it", "it runs"))
+
+    def test_commands_show_work_with_a_purpose_and_interrupt_it(self):
+        def command(*words):
+            done = subprocess.run(["memories", *words], capture_output=True, text=True, check=True)
+            return done.stdout + done.stderr
+
+        deployment = self.deployed()
+        Caretaker().with_purpose("robot", "trying \033[1m").update_deployment(deployment.id, HANGS, wait=False)
+        wait_until(lambda: "holder" in deployment.get_details())
+        self.assertRegex(command("list"), rf"(?m)ACTIVITY\n(.*\n)*{deployment.id} .*  robot: trying .\[1m$")
+        for look in ("status", "show"):
+            self.assertIn(f"[1m (process {os.getpid()}, since ", command(look, deployment.id))
+        self.assertIn("In progress: the robot is trying", command("status", deployment.id))
+        self.assertIn("Z  robot: trying", command("events", deployment.id))
+        self.assertNotIn("\033", command("list") + command("status", deployment.id) + command("events", deployment.id))
+        with self.assertLogs("memories", "ERROR") as logged:
+            self.assertIn("interrupting the robot, which is trying", command("stop", deployment.id))
+            wait_until(lambda: logged.output)
+        self.assertNotIn("ACTIVITY", command("list"))
 
     def program(self, text, signals):
         """Runs a program that prints "ready" before what the signals are to interrupt."""

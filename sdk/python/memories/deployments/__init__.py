@@ -3,6 +3,7 @@
 This package does what libmemories-core does, which has to be installed.
 """
 
+from .caretaker import Caretaker
 from .consensus import ConsensusDeployment
 from .deployment import Deployment
 from .errors import Busy, Cancelled, Invalid, LibraryNotFound, MemoriesError, NotFound, TimedOut, Unsupported
@@ -13,6 +14,7 @@ from .swarmed import SwarmedDeployment
 __all__ = [
     "Busy",
     "Cancelled",
+    "Caretaker",
     "ConsensusDeployment",
     "Deployment",
     "DeploymentManager",

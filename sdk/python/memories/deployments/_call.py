@@ -8,7 +8,7 @@ import sys
 import threading
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, TypeVar, Union
 
-from ._library import ContextOptions, EventFunction, library, take_text
+from ._library import ContextOptions, EventFunction, PurposeStructure, library, take_text
 from ._progress import TerminalProgress
 from .errors import MemoriesError, error_of
 
@@ -22,6 +22,14 @@ LOOK_AGAIN_S = 0.2
 _log = logging.getLogger("memories")
 
 
+class Purpose(NamedTuple):
+    """Why a program works of its own accord."""
+
+    program: str
+    reason: str
+    revision: int
+
+
 class Settings(NamedTuple):
     """What all calls of a manager have in common."""
 
@@ -30,6 +38,11 @@ class Settings(NamedTuple):
     timeout: int = 0
     busy_timeout: int = 0
     on_event: Optional[EventCallback] = None
+    purpose: Optional[Purpose] = None
+
+    def for_going_on(self) -> "Settings":
+        """Those for the rest of what a call has begun, which has changed the revision."""
+        return self._replace(purpose=self.purpose._replace(revision=0)) if self.purpose else self
 
 
 def encode(text: Optional[Path]) -> Optional[bytes]:
@@ -59,6 +72,18 @@ class Call:
         self.context = self.made(self.library.memories_context_new(ctypes.byref(options), self.error))
         self.library.memories_context_set_timeout(self.context, settings.timeout)
         self.library.memories_context_set_busy_timeout(self.context, settings.busy_timeout)
+        if settings.purpose:
+            self._set_purpose(settings.purpose)
+
+    def _set_purpose(self, purpose: Purpose) -> None:
+        try:
+            given = PurposeStructure(
+                ctypes.sizeof(PurposeStructure), 0, encode(purpose.program), encode(purpose.reason), purpose.revision
+            )
+            self.check(self.library.memories_context_set_purpose(self.context, ctypes.byref(given), self.error))
+        except BaseException:
+            self.close()
+            raise
 
     @property
     def error(self) -> Any:

@@ -149,6 +149,18 @@ class TrialOptions(ctypes.Structure):
     _fields_ = [("size", c_uint32), ("flags", c_uint32)]
 
 
+class PurposeStructure(ctypes.Structure):
+    """struct memories_purpose"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("program", c_char_p),
+        ("reason", c_char_p),
+        ("revision", ctypes.c_uint64),
+    ]
+
+
 _ERROR = POINTER(c_void_p)
 _CHANGE = (c_void_p, [c_void_p, c_char_p, c_uint32, _ERROR])
 _LOOK = (c_void_p, [c_void_p, c_char_p, _ERROR])
@@ -167,6 +179,12 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_context_set_timeout": (None, [c_void_p, c_uint32]),
     "memories_context_set_busy_timeout": (None, [c_void_p, c_uint32]),
     "memories_context_set_reveal": (None, [c_void_p, c_int]),
+    "memories_context_set_purpose": (c_int, [c_void_p, POINTER(PurposeStructure), _ERROR]),
+    "memories_context_state_dir": _TEXT,
+    "memories_care_begin": (c_int, [c_void_p, _ERROR]),
+    "memories_care": _LOOK,
+    "memories_records": (c_void_p, [c_void_p, _ERROR]),
+    "memories_remark": (c_int, [c_void_p, c_char_p, c_char_p, c_char_p, _ERROR]),
     "memories_cancel": _FREE,
     "memories_config_parse": (c_void_p, [c_void_p, c_char_p, c_size_t, c_char_p, _ERROR]),
     "memories_config_recorded": (c_void_p, [_ERROR]),

@@ -756,7 +756,7 @@ class DeploymentManager:
         if not wait and result["status"] not in _OVER:
             resume = _by_id("resume", result["id"])
             _background.go_on(
-                self._settings,
+                self._settings.for_going_on(),
                 result["id"],
                 result.get("name"),
                 lambda call: call.document(resume(call, 0), "deployment"),

@@ -1,0 +1,75 @@
+"""For programs that look after deployments without a person, as `memories agent` does."""
+
+import copy
+import json
+import os
+from contextlib import contextmanager
+from typing import Any, Iterator, List
+
+from ._call import Call, Purpose, encode, make_call
+from ._library import take_text
+from .manager import DeploymentManager, Document
+
+
+class Caretaker(DeploymentManager):
+    """A manager with the functions of memories/care.h."""
+
+    @property
+    def state_dir(self) -> str:
+        """The absolute path of the state directory, which need not exist yet."""
+
+        def work(call: Call) -> str:
+            return os.fsdecode(call.library.memories_context_state_dir(call.context))
+
+        return make_call(self._settings, work)
+
+    @contextmanager
+    def looking_after(self) -> Iterator[None]:
+        """Declares for the time of a `with` statement that this program looks after the deployments. Meanwhile no
+        status warns that nobody does, and no agent can start. Raises Busy if another program has declared it."""
+        call = Call(self._settings, None)
+        try:
+            call.check(call.library.memories_care_begin(call.context, call.error))
+            yield
+        finally:
+            call.close()
+
+    def get_records(self) -> List[Document]:
+        """Like list_deployments, but no provider and no node is asked. Each also has its goal ("running", "stopped"
+        or "deleted") and its revision, a number that grows whenever somebody begins to work on it."""
+
+        def work(call: Call) -> Any:
+            return json.loads(take_text(call.made(call.library.memories_records(call.context, call.error))))
+
+        records: List[Document] = make_call(self._settings, work)
+        return records
+
+    def get_care(self, deployment: str) -> Document:
+        """What its configuration asks for: healing, scaling, backup, notify and alerts, with defaults filled in,
+        times in seconds, and the values of secrets."""
+
+        def work(call: Call) -> Any:
+            found = call.library.memories_care(call.context, encode(deployment), call.error)
+            return json.loads(take_text(call.made(found)))
+
+        care: Document = make_call(self._settings, work)
+        return care
+
+    def add_remark(self, deployment: str, program: str, text: str) -> None:
+        """Adds a line to its events, also while others work on it. The text must not contain secrets."""
+
+        def work(call: Call) -> None:
+            words = encode(deployment), encode(program), encode(text)
+            call.check(call.library.memories_remark(call.context, *words, call.error))
+
+        make_call(self._settings, work)
+
+    def with_purpose(self, program: str, reason: str, revision: int = 0) -> "Caretaker":
+        """A caretaker whose work shows its reason, such as "replacing node2", in the events and in `memories list`.
+        Work without a purpose waits for it, and stopping and deleting interrupt it. revision: the one of get_records
+        on which the decision rests; a method raises Busy if there has been any work since, an earlier method's too."""
+        if not 0 <= revision < 2**63:
+            raise ValueError(f"{revision} is not a revision")
+        other = copy.copy(self)
+        other._settings = self._settings._replace(purpose=Purpose(program, reason, revision))
+        return other
