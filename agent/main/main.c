@@ -3,6 +3,7 @@
 #include <malloc.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/signalfd.h>
 
 #include "agent/main/options.h"
@@ -50,6 +51,7 @@ static int look_after(const struct settings *settings, const struct options *opt
 
 int main(int count, char **arguments)
 {
+    prctl(PR_SET_DUMPABLE, 0); /* a core dump of this process would contain the deployments' keys */
     struct options options;
     options_read(&options, count, arguments);
     if (!clock_init()) {
