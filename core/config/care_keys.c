@@ -102,6 +102,7 @@ int care_keys_settle_paths(const memories_config *config, json_object *topology,
     json_object *copy = json_get_array(backup, "copy");
     json_object *program = json_count(copy) ? json_object_array_get_idx(copy, 0) : NULL;
     int failed = make_absolute(config, json_get(backup, "to"), "config.backup.to", error);
-    bool is_path = program && strchr(json_object_get_string(program), '/'); /* others are looked for in PATH */
+    bool is_path = json_object_is_type(program, json_type_string) &&
+                   strchr(json_object_get_string(program), '/'); /* others are looked for in PATH */
     return failed || !is_path ? failed : make_absolute(config, program, "config.backup.copy[0]", error);
 }

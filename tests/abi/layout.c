@@ -168,12 +168,12 @@ FIELD(memories_holder, host, 16, 12);
 FIELD(memories_holder, since, 24, 16);
 SIZE(memories_holder, 32, 20);
 
-FIELD(memories_holder, size, 0, 0);
-FIELD(memories_holder, pid, 4, 4);
-FIELD(memories_holder, user, 8, 8);
-FIELD(memories_holder, host, 16, 12);
-FIELD(memories_holder, since, 24, 16);
-SIZE(memories_holder, 32, 20);
+FIELD(memories_purpose, size, 0, 0);
+FIELD(memories_purpose, flags, 4, 4);
+FIELD(memories_purpose, program, 8, 8);
+FIELD(memories_purpose, reason, 16, 12);
+FIELD(memories_purpose, revision, 24, 16);
+SIZE(memories_purpose, 32, 24);
 
 FIELD(memories_context_options, size, 0, 0);
 FIELD(memories_context_options, flags, 4, 4);

@@ -3,6 +3,7 @@
 # The schedule
 
 # Keys, the command and its unit
+sanitized_tests += %D%/keys.sh
 
 # Repairs
 

@@ -1,12 +1,13 @@
 # Tests of the core, in the folders that it has.
 
-check_PROGRAMS += %D%/api/test_api %D%/api/test_arguments %D%/api/test_autoscale %D%/api/test_heal \
+check_PROGRAMS += %D%/api/test_api %D%/api/test_arguments %D%/api/test_autoscale %D%/api/test_care %D%/api/test_heal \
 	%D%/api/test_optional_members %D%/api/test_recover %D%/api/test_replacement %D%/api/test_restart \
 	%D%/api/test_rollback %D%/api/test_rotate %D%/api/test_scale %D%/api/test_secrets %D%/api/test_bundles
 %C%_api_test_api_LDADD = $(unit_libs)
 %C%_api_test_arguments_LDADD = $(api_test_libs)
 %C%_api_test_autoscale_LDADD = $(api_test_libs)
 %C%_api_test_bundles_LDADD = $(api_test_libs)
+%C%_api_test_care_LDADD = $(api_test_libs)
 %C%_api_test_heal_LDADD = $(api_test_libs)
 %C%_api_test_optional_members_LDADD = $(api_test_libs)
 %C%_api_test_recover_LDADD = $(api_test_libs)
@@ -30,12 +31,16 @@ check_PROGRAMS += %D%/bootstrap/test_bootstrap
 check_PROGRAMS += %D%/bundle/test_bundle
 %C%_bundle_test_bundle_LDADD = $(unit_libs)
 
+check_PROGRAMS += %D%/change/test_care_change
+%C%_change_test_care_change_LDADD = $(api_test_libs)
+
 check_PROGRAMS += %D%/compose/test_import
 %C%_compose_test_import_LDADD = $(unit_libs)
 
 check_PROGRAMS += %D%/config/test_assignment %D%/config/test_check %D%/config/test_parse %D%/config/test_schema \
-	%D%/config/test_write
+	%D%/config/test_care_keys %D%/config/test_write
 %C%_config_test_assignment_LDADD = $(unit_libs)
+%C%_config_test_care_keys_LDADD = $(unit_libs)
 %C%_config_test_check_LDADD = $(unit_libs)
 %C%_config_test_memory_LDADD = $(unit_libs)
 %C%_config_test_parse_LDADD = $(unit_libs)

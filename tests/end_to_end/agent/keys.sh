@@ -1,0 +1,111 @@
+#!/bin/sh
+# keys.sh - the keys backup and notify as a person gives them, the command agent, and what other commands show of it
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+
+here=$(cd "$test_dir" && pwd -P)
+cd "$here" || exit
+mkdir project
+cat >project/web.yaml <<'END'
+topology: standalone
+provider: local
+name: web
+config:
+  isolation: process
+  workload: {command: [sleep, "1000"]}
+  backup:
+    every: 1h
+    to: ../backups
+    prove_every: false
+    passphrase: secret:seal
+    copy: [./copy.sh, "%f", "secret:target", hidden-argument]
+  notify: {webhook: "secret:hook"}
+END
+echo http://127.0.0.1:1/hidden-hook >hook
+echo hidden-passphrase >seal
+echo hidden-target >target
+printf 'two\nlines\n' >lines
+
+shows_no_secret() {
+    expect 0 "$@"
+    case $out$err in *hidden-*) fail "$* shows a secret: $out$err" ;; esac
+}
+
+# ---- Secrets have to be given ----
+
+expect 0 memories validate project/web.yaml
+contains "$err" "warning: config.backup.passphrase: the secret seal is not given; give it with --secret seal=FILE"
+expect 3 memories deploy project/web.yaml --secret hook=hook --secret seal=seal
+contains "$err" "config.backup.copy: the secret target is not given"
+set -- --secret hook=hook --secret target=target
+expect 3 memories deploy project/web.yaml "$@" --secret seal
+contains "$err" "web.yaml:11: config.backup.passphrase: the secret seal can't be a random one"
+expect 3 memories deploy project/web.yaml "$@" --secret seal=lines
+contains "$err" "a passphrase is one line"
+set -- "$@" --secret seal=seal
+expect 3 memories deploy project/web.yaml "$@" --set 'backup.to=~/backups'
+contains "$err" "config.backup.to: the path begins with ~"
+expect 3 memories deploy project/web.yaml "$@" --set backup.every=1.5h
+contains "$err" "A whole number with s, m, h or d behind it"
+equal "$(memories list --json)" '[]'
+
+# ---- Without an agent ----
+
+unattended='no agent runs to act on `backup`, `notify`; start one with: memories agent'
+shows_no_secret memories deploy project/web.yaml "$@" --trace-plugin local --trace-plugin standalone
+contains "$err" "note: $unattended"
+expect 0 memories status web --exit-code
+contains "$out" "Warning: $unattended"
+
+shows_no_secret memories export web
+contains "$out" "to: $here/backups"
+contains "$out" "copy: [$here/project/copy.sh, "
+echo "$out" >exported.yaml
+expect 0 memories plan web exported.yaml --detailed-exitcode
+expect 0 memories plan web project/web.yaml "$@" --detailed-exitcode
+
+expect 2 memories plan web --set backup.keep=3 --detailed-exitcode
+contains "$out" "change backup.keep: (none) -> 3
+this changes only what the agent does"
+shows_no_secret memories update web --set backup.to=elsewhere --set notify.webhook=http://127.0.0.1:1/hidden-too \
+    --trace-plugin local
+contains "$err" "change backup.to: $here/backups -> $here/elsewhere"
+case $err in *"no agent"*) fail "the note is repeated" ;; esac
+for command in events releases show; do
+    shows_no_secret memories $command web --json
+done
+
+# A new deployment gets the secrets from the backup.
+expect 0 memories update web project/web.yaml
+expect 0 memories backup web web.backup
+expect 0 memories deploy --from web.backup --name second
+equal "$(memories show second --reveal seal)" hidden-passphrase
+expect 0 memories stop second
+expect 0 memories status second
+case $out in *"no agent"*) fail "a stopped deployment needs no agent" ;; esac
+expect 0 memories delete second
+
+# ---- The command ----
+
+expect 2 memories --json agent
+contains "$err" "agent does not take --json"
+expect 2 memories agent --install --uninstall
+expect 1 env MEMORIES_LIBEXEC_DIR="$here/project" memories agent
+contains "$err" "$here/project/memories-agent: can't run the agent: No such file or directory"
+
+expect 0 memories update web --set backup=null --set notify=null --set healing.after=1h
+expect 0 memories status web
+contains "$out" 'Warning: no agent runs to act on `healing`;'
+
+# Options reach the agent from both sides of the command, also abbreviated.
+touch "$agent_log"
+memories --state "$MEMORIES_STATE_DIR" agent --plug "$MEMORIES_PLUGIN_PATH" 2>>"$agent_log" &
+agent_pid=$!
+wait_until 20 agent_has_started 0
+contains "$(tr '\0' '\n' </proc/$agent_pid/cmdline)" "--state-dir=$MEMORIES_STATE_DIR
+--plugin-path=$MEMORIES_PLUGIN_PATH"
+expect 5 memories agent
+contains "$err" "another process looks after the deployments"
+expect 0 memories status web
+case $out in *"no agent"*) fail "the agent is not noticed" ;; esac
+agent_stop
