@@ -47,6 +47,13 @@ static int not_scaled(json_object *record, const char *what, const char *hint, m
     return MEMORIES_INVALID;
 }
 
+/* A time in the future is from before the clock was set back. It would hold up all scaling until it has come again. */
+static int64_t past_ms(json_object *scaled, const char *key, int64_t now_ms)
+{
+    int64_t ms = json_get_int(scaled, key, 0);
+    return ms > now_ms + COOLDOWN_S * 1000 ? 0 : ms;
+}
+
 static int read_wish(json_object *record, struct decision *decision, memories_error **error)
 {
     json_object *scaling = json_get_object(json_get_object(record, "spec"), "scaling");
@@ -63,8 +70,8 @@ static int read_wish(json_object *record, struct decision *decision, memories_er
     decision->target = target ? json_object_get_double(target) : 0;
     decision->up_cooldown_s = json_get_int(scaling, "scale_up_cooldown", COOLDOWN_S);
     decision->down_cooldown_s = json_get_int(scaling, "scale_down_cooldown", COOLDOWN_S);
-    decision->up_ms = json_get_int(scaled, "up_ms", 0);
-    decision->down_ms = json_get_int(scaled, "down_ms", 0);
+    decision->up_ms = past_ms(scaled, "up_ms", decision->now_ms);
+    decision->down_ms = past_ms(scaled, "down_ms", decision->now_ms);
     if (!target)
         return not_scaled(record, "it has no target", "set config.scaling.target_cpu_utilization (memories update)",
                           error);

@@ -118,6 +118,9 @@ static const struct {
     { FOUR ALL("20"), 199, 0, "none", 4,
       "the load is below the target; the number has changed within scale_down_cooldown" },
     { FOUR ALL("20"), 201, 201, "down", 2, "the load is below the target" },
+    /* A clock that was set back holds them up for some minutes at most. */
+    { FOUR ALL("80"), -200, 0, "none", 4, "nothing is measured yet" },
+    { FOUR ALL("20"), -86400, -86400, "down", 2, "the load is below the target" },
     /* The mean of the nodes that have been measured, of this group alone. */
     { FOUR "{node1: 90, node2: 10, node3: 100, node4: 0}}}", 0, 0, "none", 4, "the load is near the target" },
     { FOUR "{node1: 75, node3: 75}}}", 0, 0, "up", 6, "the load is above the target" },
