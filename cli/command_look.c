@@ -404,9 +404,29 @@ static void print_alerts(json_object *alerts)
 static int print_status(const struct program *program, const memories_cluster_status *status)
 {
     static const char *const known[] = {
-        "deployment_id", "status",  "leader",      "leader_node", "term",         "committed_index", "applied_index",
-        "message",       "address", "members",     "services",    "certificates", "programs",        "manager_count",
-        "worker_count",  "holder",  "interrupted", "alerts",      "warnings",     "load_balancer",   NULL,
+        "deployment_id",
+        "status",
+        "leader",
+        "leader_node",
+        "term",
+        "committed_index",
+        "applied_index",
+        "message",
+        "address",
+        "members",
+        "services",
+        "certificates",
+        "programs",
+        "manager_count",
+        "worker_count",
+        "holder",
+        "interrupted",
+        "alerts",
+        "warnings",
+        "load_balancer",
+        "room",
+        "site_certificates",
+        NULL,
     };
     json_object *json = document_read(program, memories_cluster_status_json(status));
     if (!json)

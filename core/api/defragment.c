@@ -23,9 +23,11 @@ static int refuse_unable(const struct session *session, memories_error **error)
     return error_set(error, MEMORIES_UNSUPPORTED, "topology %s has nothing to defragment", topology->name);
 }
 
-static int take_steps(struct session *session, json_object **answer, memories_error **error)
+static int take_steps(struct session *session, uint32_t flags, json_object **answer, memories_error **error)
 {
     AUTO_JSON json_object *request = session_refreshed_request(session, "defragment", error);
+    if (request && flags & MEMORIES_DEFRAGMENT_KEEP_REVISIONS && json_set_bool(request, "keep_revisions", true))
+        return error_no_memory(error);
     const struct session_steps steps = { .slot_name = "converge",
                                          .slot = session->topology->ops.topology.converge,
                                          .request = request,
@@ -60,7 +62,7 @@ static char *describe(struct session *session, json_object *told, memories_error
     return failed ? error_null(error) : json_result(result, error);
 }
 
-static char *defragment(struct session *session, memories_error **error)
+static char *defragment(struct session *session, uint32_t flags, memories_error **error)
 {
     if (refuse_unable(session, error) || session_lock(session, error) || session_refuse_deleted(session, error) ||
         session_require_running(session, error) || restore_refuse_pending(session, error) ||
@@ -69,7 +71,7 @@ static char *defragment(struct session *session, memories_error **error)
     AUTO_JSON json_object *answer = NULL;
     memories_error *problem = NULL;
     session_audit(session, "defragment", NULL);
-    if (!take_steps(session, &answer, &problem))
+    if (!take_steps(session, flags, &answer, &problem))
         return describe(session, json_get_object(answer, "result"), error);
     note_failure(session, problem, error);
     return NULL;
@@ -78,6 +80,8 @@ static char *defragment(struct session *session, memories_error **error)
 char *memories_defragment(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
     context_begin(context);
-    AUTO_SESSION struct session *session = argument_flags(flags, 0, error) ? NULL : session_find(context, id, error);
-    return session ? defragment(session, error) : NULL;
+    if (argument_flags(flags, MEMORIES_DEFRAGMENT_KEEP_REVISIONS, error))
+        return NULL;
+    AUTO_SESSION struct session *session = session_find(context, id, error);
+    return session ? defragment(session, flags, error) : NULL;
 }

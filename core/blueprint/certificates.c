@@ -287,7 +287,8 @@ int certificates_report(const struct secrets *secrets, const char *deployment, j
     char date[CLOCK_TEXT_BYTES];
     clock_format(end_ms, 0, date);
     json_object *report = json_object_new_object();
-    if (json_set(status, "certificates", report) || json_set_string(report, DATE, date))
+    if (json_set(status, "certificates", report) || json_set_string(report, DATE, date) ||
+        json_set_int(report, "days_left", left_ms > 0 ? left_ms / DAY_MS : left_ms / DAY_MS - 1))
         return error_no_memory(error);
     if (secrets_rotation(secrets) == ROTATION_AT_ONCE)
         return report_exchange(deployment, status, error);

@@ -500,11 +500,15 @@ MEMORIES_API memories_deployment *memories_restart(memories_context *context, co
                                                    const struct memories_restart_options *options, uint32_t flags,
                                                    memories_error **error);
 
+/* defragment: remove no old revisions, even if the cluster stays full. Since 1.2. */
+#define MEMORIES_DEFRAGMENT_KEEP_REVISIONS 1u
+
 /* Gives the free room in the databases of a cluster back, one member after the other, the leader last. Of a cluster
- * that is full it removes the old revisions first, and lets it take writes again. flags: 0. Returns {"deployment_id",
- * "members": [{"name", "before_bytes", "after_bytes"}]}, with "compacted_revision" if revisions were removed. The
- * caller frees it with memories_free. MEMORIES_CONFLICT: not all members work. MEMORIES_QUOTA: the cluster is still
- * full. MEMORIES_UNSUPPORTED: the topology has nothing to defragment. Since 1.2. */
+ * that is full it removes the old revisions first, and lets it take writes again. flags: MEMORIES_DEFRAGMENT_….
+ * Returns {"deployment_id", "members": [{"name", "before_bytes", "after_bytes"}]}, with "compacted_revision" if
+ * revisions were removed. The caller frees it with memories_free. MEMORIES_CONFLICT: not all members work.
+ * MEMORIES_QUOTA: the cluster is still full. MEMORIES_UNSUPPORTED: the topology has nothing to defragment. Since 1.2.
+ */
 MEMORIES_API char *memories_defragment(memories_context *context, const char *id, uint32_t flags,
                                        memories_error **error);
 

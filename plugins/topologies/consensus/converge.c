@@ -257,12 +257,12 @@ static int32_t defragment(struct cluster *cluster)
 {
     struct memories_call *call = cluster->call;
     struct defragmentation state = { 0 };
-    bool takes_writes;
+    bool takes_writes, may_compact = !json_get_bool(cluster->request, "keep_revisions", false);
     if (cluster_find_sick(cluster) || !cluster->agreed)
         return await_turn(cluster);
     int32_t code = cluster_require_root(cluster);
     if (!code)
-        code = defragment_step(cluster, true, &state);
+        code = defragment_step(cluster, may_compact, &state);
     if (code)
         return code;
     if (state.problem)
@@ -278,8 +278,8 @@ static int32_t defragment(struct cluster *cluster)
     if (code)
         return code;
     if (!space_has_room(cluster))
-        return plugin_fail(call, MEMORIES_QUOTA, NULL, space_growth_hint(cluster), "even without its old revisions, %s",
-                           describe_full(cluster));
+        return plugin_fail(call, MEMORIES_QUOTA, NULL, space_growth_hint(cluster), "%s its old revisions, %s",
+                           may_compact ? "even without" : "with", describe_full(cluster));
     if (!takes_writes)
         return wait_on(cluster, "disarming the alarm NOSPACE", poll_after_ms(cluster));
     AUTO_JSON json_object *document = json_object_new_object();

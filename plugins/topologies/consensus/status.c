@@ -137,6 +137,19 @@ static int add_warnings(struct cluster *cluster, json_object *document)
     return failed;
 }
 
+/* Of the largest database, which reaches the quota first. Before 3.4 etcd does not tell how much of it is in use. */
+static int add_room(const struct cluster *cluster, json_object *document)
+{
+    const struct member *member = space_largest(cluster);
+    if (!member->db_used_bytes)
+        return 0;
+    json_object *room = json_set_new_object(document, "room");
+    return json_set_int(room, "quota_bytes", (int64_t)cluster->quota_bytes) |
+           json_set_int(room, "size_bytes", (int64_t)member->db_size_bytes) |
+           json_set_int(room, "used_bytes", (int64_t)member->db_used_bytes) |
+           json_set_bool(room, "is_full", alarm_find(cluster, ALARM_NOSPACE, NULL));
+}
+
 /* For etcd's own client. */
 static int add_environment(struct cluster *cluster, json_object *document)
 {
@@ -184,6 +197,7 @@ int32_t consensus_status(struct memories_call *call, const char *request)
     for (size_t i = 0; i < cluster.count; i++)
         failed |= add_member(members, &cluster, &cluster.members[i]);
     failed |= add_warnings(&cluster, document);
+    failed |= add_room(&cluster, document);
     failed |= add_environment(&cluster, document);
     const char *problem = NULL;
     code = servers_report(&cluster, document, &problem);

@@ -148,9 +148,9 @@ class Deployment:
         """
         return self.manager.restart_deployment(self.id, nodes, service=service, wait=wait)
 
-    def defragment(self) -> Document:
+    def defragment(self, *, keep_revisions: bool = False) -> Document:
         """Gives free room in a cluster's databases back, in turns. A full cluster takes writes again."""
-        return self.manager.defragment_deployment(self.id)
+        return self.manager.defragment_deployment(self.id, keep_revisions=keep_revisions)
 
     def wait_for(self, status: str = "running") -> Document:
         """Returns the deployment as soon as it has this status."""

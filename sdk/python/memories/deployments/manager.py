@@ -13,6 +13,7 @@ from . import _background
 from ._call import Call, EventCallback, Path, Settings, encode, make_call
 from ._library import (
     ALLOW_DATA_LOSS,
+    DEFRAGMENT_KEEP_REVISIONS,
     KEEP_ON_FAILURE,
     LOG_FOLLOW,
     NO_WAIT,
@@ -698,11 +699,13 @@ class DeploymentManager:
         _background.settle(deployment, stop=False)
         return self._change("restart", work, wait)
 
-    def defragment_deployment(self, deployment: str) -> Document:
-        """Gives free room in a cluster's databases back, in turns. Returns the sizes of the "members"."""
+    def defragment_deployment(self, deployment: str, *, keep_revisions: bool = False) -> Document:
+        """Gives free room in a cluster's databases back, in turns. Returns the sizes of the "members". A full cluster
+        loses its old revisions, unless they are to be kept."""
+        flags = DEFRAGMENT_KEEP_REVISIONS if keep_revisions else 0
 
         def work(call: Call) -> Any:
-            text = call.library.memories_defragment(call.context, encode(deployment), 0, call.error)
+            text = call.library.memories_defragment(call.context, encode(deployment), flags, call.error)
             return json.loads(take_text(call.made(text)))
 
         _background.settle(deployment, stop=False)

@@ -101,7 +101,7 @@ static struct fake_response play(const struct memories_http_request *request, vo
     snprintf(connect, sizeof connect, "127.9.0.%u:2379", node);
     ck_assert_str_eq(request->connect_to, connect);
     ck_assert_str_eq(request->identity, "deployment");
-    if (!strstr(path, "defragment") && !strstr(path, "snapshot") && !stage.changes)
+    if (!strstr(path, "defragment") && !strstr(path, "compaction") && !strstr(path, "snapshot") && !stage.changes)
         ck_assert_uint_eq(request->timeout_ms, 2000);
     ck_assert_uint_gt(request->timeout_ms, 0);
     ck_assert_uint_le(node, NODES);
@@ -364,6 +364,8 @@ START_TEST(a_member_tells_all_it_knows)
                      "\"applied_index\":8,\"db_size_bytes\":20480,\"version\":\"3.4.23\"}");
     ck_assert_int_eq(json_get_int(result, "committed_index", 0), 9);
     ck_assert_int_eq(json_get_int(result, "applied_index", 0), 8);
+    ck_assert_str_eq(json_object_to_json_string_ext(json_get(result, "room"), JSON_C_TO_STRING_PLAIN),
+                     "{\"quota_bytes\":2147483648,\"size_bytes\":20480,\"used_bytes\":16384,\"is_full\":false}");
 }
 END_TEST
 
@@ -535,6 +537,19 @@ START_TEST(members_are_defragmented_in_turns_and_the_leader_last)
     json_object *members = json_get_array(json_get_object(fake_call_result(call), "result"), "members");
     for (size_t i = 0; i < NODES; i++)
         ck_assert_str_eq(json_get_string(json_at(members, i), "name"), order[i]);
+}
+END_TEST
+
+START_TEST(a_full_cluster_loses_its_old_revisions_unless_they_are_to_be_kept)
+{
+    static const struct script nodes[] = { GOOD(ALARMED(ID1, ID2, "2")), GOOD(ALARMED(ID2, ID2, "2")),
+                                           GOOD(ALARMED(ID3, ID2, "2")) };
+    AUTO_JSON json_object *request = json_tokener_parse(request_for("ready ready ready", "defragment", 0));
+    json_set_bool(request, "keep_revisions", _i);
+    stage.nodes = nodes;
+    ck_assert_int_eq(ops->converge(call, json_object_to_json_string(request)), MEMORIES_OK);
+    ck_assert_uint_eq(stage.changes, 1);
+    ck_assert_ptr_nonnull(strstr(stage.changed, _i ? "/v3/maintenance/defragment" : "/v3/kv/compaction"));
 }
 END_TEST
 
@@ -789,6 +804,7 @@ int main(void)
     tcase_add_test(test_case, the_alarm_of_a_cluster_with_room_is_disarmed);
     tcase_add_loop_test(test_case, corruption_fails_at_once_unless_it_came_with_a_snapshot, 0, 2);
     tcase_add_test(test_case, members_are_defragmented_in_turns_and_the_leader_last);
+    tcase_add_loop_test(test_case, a_full_cluster_loses_its_old_revisions_unless_they_are_to_be_kept, 0, 2);
     tcase_add_loop_test(test_case, no_member_is_defragmented_while_one_is_down, 0, 2);
     tcase_add_test(test_case, a_backup_without_a_majority_asks_the_member_with_the_highest_index);
     tcase_add_loop_test(test_case, a_cluster_keeps_the_default_that_it_was_created_with, 0, 5);
