@@ -9,5 +9,8 @@
 /* Those that repair. */
 
 /* Those that maintain. */
+void certificates_run(struct visit *visit);
+void scaling_run(struct visit *visit);
+void defragment_run(struct visit *visit);
 
 #endif

@@ -21,7 +21,9 @@ static const struct duty health_duties[] = {
 
     /* resume, start, healing */
 
-    /* certificates, scaling, defragment */
+    { "certificates", certificates_run },
+    { "scaling", scaling_run },
+    { "defragment", defragment_run },
 
     { NULL, NULL },
 };

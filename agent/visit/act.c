@@ -97,6 +97,14 @@ enum act_outcome act_end(struct visit *visit, memories_error *error)
     return outcome;
 }
 
+void act_refused(struct visit *visit, memories_error *error)
+{
+    AUTO_ERROR memories_error *owned = error;
+    visit_remark(visit, "refused: %s; the next attempt is in %s", memories_error_message(error),
+                 clock_duration_text(pause_ms(act_attempts(visit))).text);
+    finish(visit, ACT_FAILED);
+}
+
 void act_forget(struct visit *visit)
 {
     incident_end(visit_subject(visit), visit->duty);

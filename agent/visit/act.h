@@ -28,6 +28,8 @@ bool act_begin(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 enum act_outcome act_end(struct visit *visit, memories_error *error);
 /* Ends an act that has failed outside of the library. */
 void act_fail(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Ends an act that the library has refused for a reason that needs nobody's help: it counts, but is no incident. */
+void act_refused(struct visit *visit, memories_error *error);
 
 /* The duty has what it wants, or wants it no more: its next act needs no pause, and its incident is over. */
 void act_forget(struct visit *visit);

@@ -35,6 +35,21 @@ bool visit_has_goal(const struct visit *visit, const char *goal)
     return recorded && strcmp(recorded, goal) == 0;
 }
 
+bool visit_is_settled(const struct visit *visit)
+{
+    const char *recorded = json_get_string(visit->record, "status");
+    return recorded && strcmp(recorded, "running") == 0;
+}
+
+bool visit_is_undisturbed(const struct visit *visit)
+{
+    json_object *members = json_get_array(visit->status, "members");
+    for (size_t i = 0; i < json_count(members); i++)
+        if (!json_get_bool(json_object_array_get_idx(members, i), "healthy", false))
+            return false;
+    return visit->status && visit_is_settled(visit);
+}
+
 json_object *document_take(char *text)
 {
     json_object *document = text ? json_tokener_parse(text) : NULL;

@@ -61,6 +61,11 @@ static inline struct subject visit_subject(const struct visit *visit)
 /* Whether the record has this goal: "running", "stopped" or "deleted". */
 bool visit_has_goal(const struct visit *visit, const char *goal);
 
+/* Whether the last work on the deployment has left it running, with nothing to finish. */
+bool visit_is_settled(const struct visit *visit);
+/* Whether it is settled, and the status shows all members healthy. What can wait is done only then. */
+bool visit_is_undisturbed(const struct visit *visit);
+
 /* Parses and frees a document that the library has returned. New reference; NULL for NULL. */
 json_object *document_take(char *text);
 

@@ -8,6 +8,7 @@ sanitized_tests += %D%/keys.sh
 # Repairs
 
 # Upkeep
+sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh
 
 # Backups
 

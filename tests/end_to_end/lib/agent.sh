@@ -45,6 +45,10 @@ agent_has_logged() { grep -qF -- "$1" "$agent_log"; }
 
 # events_have ID TEXT
 events_have() { memories events "$1" | grep -qF -- "$2"; }
+# count_events ID TEXT
+count_events() { memories events "$1" | grep -cF -- "$2" || :; }
+# events_say_over ID TEXT - whether an incident with this text has ended
+events_say_over() { memories events "$1" | grep -F -- "$2" | grep -q 'over after'; }
 
 # Before the deployments are deleted. A test with a trap of its own ends that with `exit_as $code; end_agent_test`.
 exit_as() { return "$1"; }

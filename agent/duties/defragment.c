@@ -1,0 +1,91 @@
+/*
+ * defragment.c - gives the free room in a cluster's databases back, and tells when the data themselves near the quota
+ *
+ * A member answers nothing during its turn, and uses free pages again anyway. So this is done only for much room, or to
+ * stay away from the quota. Old revisions are data: whether they go is left to a person.
+ *
+ * State: "last_ms", when the last defragmentation has ended.
+ */
+#include "agent/duties/defragment.h"
+
+#include "agent/duties/duties.h"
+#include "agent/visit/act.h"
+
+/* In per cent of the quota. From NEAR on the status warns. */
+#define NEAR_PERCENT 80
+#define CLEAR_PERCENT 70
+#define WORTHWHILE_PERCENT 10
+/* A workload may fill the free pages again after each compaction. */
+#define NEAR_PAUSE_MS HOUR_MS
+#define TIDY_PAUSE_MS DAY_MS
+#define QUOTA_INCIDENT "defragment/quota"
+
+static bool reaches(const struct room *room, int64_t bytes, int percent)
+{
+    return bytes * 100 >= room->quota_bytes * percent;
+}
+
+bool defragment_is_due(const struct room *room, int64_t last_ms, int64_t now_ms)
+{
+    /* This also disarms an alarm that has outlasted its cause. */
+    if (room->is_full)
+        return !reaches(room, room->used_bytes, 100 - WORTHWHILE_PERCENT);
+    int64_t free_bytes = room->size_bytes - room->used_bytes;
+    if (!reaches(room, free_bytes, WORTHWHILE_PERCENT))
+        return false;
+    if (reaches(room, room->size_bytes, NEAR_PERCENT))
+        return clock_has_passed(last_ms, now_ms, NEAR_PAUSE_MS);
+    /* The clients of an only member would have to wait, for nothing but a smaller file. */
+    return room->member_count > 1 && free_bytes >= room->used_bytes && clock_has_passed(last_ms, now_ms, TIDY_PAUSE_MS);
+}
+
+static double mib(int64_t bytes)
+{
+    return (double)bytes / (1 << 20);
+}
+
+static void tell_of_quota(struct visit *visit, const struct room *room)
+{
+    if (reaches(room, room->used_bytes, NEAR_PERCENT))
+        incident_begin(
+            visit_subject(visit), QUOTA_INCIDENT,
+            "keys and their old revisions take %.1f MiB, and writes end at %.1f MiB (`memories status %s` says "
+            "what helps)",
+            mib(room->used_bytes), mib(room->quota_bytes), visit->id);
+    else if (!reaches(room, room->used_bytes, CLEAR_PERCENT))
+        incident_end(visit_subject(visit), QUOTA_INCIDENT);
+}
+
+static void defragment(struct visit *visit, const struct room *room)
+{
+    if (!act_begin(visit, "defragmenting, because a database of %.1f MiB has %.1f MiB in use, and %s %.1f MiB",
+                   mib(room->size_bytes), mib(room->used_bytes),
+                   room->is_full ? "takes no writes since it has reached its quota of" : "a quota of",
+                   mib(room->quota_bytes)))
+        return;
+    memories_error *error = NULL;
+    memories_free(memories_defragment(visit->context, visit->id, MEMORIES_DEFRAGMENT_KEEP_REVISIONS, &error));
+    if (act_end(visit, error) == ACT_DONE)
+        json_set_int(visit->state, "last_ms", clock_ms());
+}
+
+void defragment_run(struct visit *visit)
+{
+    if (!visit_has_goal(visit, "running")) {
+        incident_end(visit_subject(visit), QUOTA_INCIDENT);
+        act_forget(visit);
+    }
+    json_object *told = json_get_object(visit->status, "room");
+    if (!told || !visit_is_undisturbed(visit))
+        return;
+    const struct room room = { .quota_bytes = json_get_int(told, "quota_bytes", 0),
+                               .size_bytes = json_get_int(told, "size_bytes", 0),
+                               .used_bytes = json_get_int(told, "used_bytes", 0),
+                               .is_full = json_get_bool(told, "is_full", false),
+                               .member_count = json_count(json_get_array(visit->status, "members")) };
+    tell_of_quota(visit, &room);
+    if (defragment_is_due(&room, json_get_int(visit->state, "last_ms", 0), visit->now_ms))
+        defragment(visit, &room);
+    else
+        act_forget(visit);
+}

@@ -1,0 +1,50 @@
+#!/bin/sh
+# defragment.sh - the agent gives a real etcd its free room back, and leaves its old revisions to a person
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+
+command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
+command -v etcdctl >/dev/null || skip "etcdctl is not installed (apt-get install etcd-client)"
+
+ctl() { etcdctl --dial-timeout 60s --command-timeout 60s "$@"; }
+write() { ctl put big <"$test_dir/value" >"$test_dir/written" 2>&1; }
+# room MEMBER - of the status
+room() { memories status one --json | sed -n "s/.*\"room\":{[^}]*\"$1\":\([0-9a-z]*\).*/\1/p"; }
+is_full() { [ "$(room is_full)" = "$1" ]; }
+
+echo '{topology: consensus, provider: local, config: {isolation: process, healing: false,
+    consensus: {min_nodes: 1, quota_mib: 12, compact_after_s: 0}}}' >"$test_dir/one.yaml"
+expect 0 memories deploy "$test_dir/one.yaml" --name one
+eval "$(memories env one)"
+expect 0 ctl put colour green -w fields
+first=$(printf '%s\n' "$out" | sed -n 's/"Revision" : //p')
+expect 0 ctl put colour blue
+
+# How many pages are free when the alarm is raised is up to etcd. In the end hardly any are.
+head -c 524288 /dev/zero | tr '\0' x >"$test_dir/value"
+revisions=0
+while :; do
+    while write; do revisions=$((revisions + 1)); done
+    contains "$(cat "$test_dir/written")" "database space exceeded"
+    [ "$revisions" -le 21 ] || break
+    expect 0 ctl defrag
+    expect 0 ctl alarm disarm
+done
+wait_until 30 is_full true
+
+echo "a cluster that is full of old revisions is told of, and keeps them"
+agent_clock 100
+agent_start
+wait_until 30 events_have one "writes end at 12.0 MiB"
+equal "$(count_events one defragmenting)" 0
+equal "$(ctl get colour --rev "$first" --print-value-only)" green
+
+echo "when they are compacted it is defragmented, and takes writes again"
+expect 0 ctl compaction --physical "$(ctl get colour -w fields | sed -n 's/"Revision" : //p')"
+wait_until 60 events_have one "takes no writes since it has reached its quota of 12.0 MiB"
+wait_until 60 is_full false
+expect 0 ctl put other key
+equal "$(ctl get colour --print-value-only)" blue
+[ "$(room size_bytes)" -lt 2000000 ] || fail "the database still has $(room size_bytes) bytes"
+wait_until 30 events_say_over one "writes end at 12.0 MiB"
+agent_stop
