@@ -7,7 +7,7 @@ include agent/notices/notices.mk
 include agent/schedule/schedule.mk
 include agent/visit/visit.mk
 include agent/web/web.mk
-agent_cflags = $(server_cflags)
+agent_cflags = $(server_cflags) -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'
 agent_libs = agent/libagent.a core/libmemories-core.la $(server_libs)
 noinst_LIBRARIES += agent/libagent.a
 agent_libagent_a_AR = $(AR) cr
@@ -20,3 +20,5 @@ include agent/main/main.mk
 agent_memories_agent_SOURCES = $(agent_main_sources)
 agent_memories_agent_CFLAGS = $(agent_cflags)
 agent_memories_agent_LDADD = $(agent_libs)
+
+include agent/courier/courier.mk

@@ -1,6 +1,6 @@
 # What core and plugins share without a library: headers alone.
 noinst_HEADERS = common/cleanup.h common/condition.h common/encoding.h common/fnv.h common/gateway.h \
-	common/hex.h common/images.h common/json.h common/names.h common/path.h common/spawn.h common/specifiers.h \
+	common/hex.h common/images.h common/json.h common/memory_file.h common/names.h common/path.h common/spawn.h common/specifiers.h \
 	common/state.h common/utf8.h common/write.h
 
 # A script becomes a string that core and plugins carry: memories_server.py -> script_memories_server[]

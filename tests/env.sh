@@ -92,6 +92,7 @@ export MEMORIES_SERVER_PROGRAM="$builddir/server/memories-server"
 link_program "$builddir/worker/memories-worker" "$libexec/memories-worker"
 export MEMORIES_WORKER_PROGRAM="$builddir/worker/memories-worker"
 link_program "$builddir/agent/.libs/memories-agent" "$libexec/memories-agent"
+link_program "$builddir/agent/courier/memories-courier" "$libexec/memories-courier"
 link_program "$srcdir/plugins/providers/local/machine/memories-machine-root" "$libexec/memories-machine-root"
 
 # Every directory that holds a plugin that `make` or `make check` has built, our own before those of the tests.

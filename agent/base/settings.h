@@ -11,6 +11,10 @@ struct settings {
     const char *state_dir;   /* absolute */
     const char *plugin_path; /* NULL: the default */
     const char *directory;   /* STATE_DIR/agent: what the agent keeps for itself */
+    /* Who gets all notices. */
+    const char *webhook; /* a URL, which is a secret; or NULL */
+    const char *const *addresses;
+    size_t address_count;
 };
 
 /* A context for the state directory, whose warnings go to the log. */

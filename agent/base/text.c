@@ -1,6 +1,7 @@
 /* text.c - new strings, see text.h */
 #include "agent/base/text.h"
 
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,4 +41,13 @@ void text_make_line(char *text, size_t bytes_max)
         else if (bytes[i] < ' ' || bytes[i] == 0x7f)
             bytes[i] = ' ';
     }
+}
+
+void text_shorten(char *text, size_t bytes_max)
+{
+    static const char dots[] = "...";
+    bool is_too_long = strlen(text) > bytes_max;
+    text_make_line(text, is_too_long ? bytes_max - strlen(dots) : bytes_max);
+    if (is_too_long)
+        memcpy(text + strlen(text), dots, sizeof dots);
 }

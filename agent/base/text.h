@@ -23,5 +23,7 @@ char *text_of_error(const memories_error *error);
 /* Makes a text one line of at most `bytes_max`, in place: control characters become spaces, and the end is cut off
  * between two characters. */
 void text_make_line(char *text, size_t bytes_max);
+/* The same, with "..." at the end of a text that was too long. */
+void text_shorten(char *text, size_t bytes_max);
 
 #endif

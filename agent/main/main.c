@@ -7,6 +7,7 @@
 #include <sys/signalfd.h>
 
 #include "agent/main/options.h"
+#include "agent/notices/post.h"
 #include "agent/schedule/board.h"
 #include "agent/schedule/schedule.h"
 
@@ -39,11 +40,11 @@ static int look_after(const struct settings *settings, const struct options *opt
         log_error(NULL, error);
         return failed == MEMORIES_BUSY ? EXIT_BUSY : EXIT_FAILURE;
     }
-    if (!incidents_start(settings))
+    if (!post_start(settings))
         return EXIT_FAILURE;
     log_line(LOG_INFO, NULL, "looking after the deployments of %s", settings->state_dir);
     bool has_run = schedule_run(settings, context, end_fd);
-    incidents_stop();
+    post_stop();
     board_clear();
     log_line(LOG_INFO, NULL, "ended");
     return has_run ? EXIT_SUCCESS : EXIT_FAILURE;
@@ -61,6 +62,10 @@ int main(int count, char **arguments)
     mallopt(M_ARENA_MAX, 1); /* threads come and go, and each arena would keep what its last one has needed */
 
     struct settings settings = { .state_dir = options.state_dir, .plugin_path = options.plugin_path };
+    AUTO_FREE char *webhook = options.webhook;
+    settings.webhook = webhook;
+    settings.addresses = options.mail.items;
+    settings.address_count = options.mail.count;
     AUTO_ERROR memories_error *error = NULL;
     memories_context *context = settings_new_context(&settings, &error);
     if (!context) {

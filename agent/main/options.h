@@ -7,6 +7,9 @@
 /* NULL or false: not given. */
 struct options {
     const char *state_dir, *plugin_path;
+    struct option_values mail;
+    const char *webhook_file;
+    char *webhook; /* the URL in that file, which the caller frees */
 };
 
 /* Wrong options end the program. */

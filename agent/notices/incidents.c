@@ -1,17 +1,207 @@
-/* incidents.c - what people are told of, see incidents.h */
+/*
+ * incidents.c - what people are told of, see incidents.h
+ *
+ * The open incidents and the notices that wait are one document, so that one write changes both: no kill leaves an
+ * incident without its notice. An open incident is the notice of its beginning (notice.h), whose "routes" are those on
+ * which that was or will be delivered. Nothing of the document is shared with a caller.
+ */
 #include "agent/notices/incidents.h"
 
+#include <errno.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/random.h>
+
+#include "agent/base/clock.h"
+#include "agent/base/files.h"
 #include "agent/base/log.h"
+#include "agent/notices/ledger.h"
+#include "agent/notices/notice.h"
+#include "agent/notices/outbox.h"
+#include "agent/notices/routes.h"
 #include "common/cleanup.h"
+#include "common/hex.h"
 #include "common/json.h"
 
-bool incidents_start(const struct settings *settings)
+/* A notice's line has to fit into a remark. */
+#define TEXT_BYTES_MAX (MEMORIES_REMARK_BYTES_MAX - 200)
+#define INCIDENT_ID_BYTES 16
+#define ROUTE_KEY_PREFIX "notices/"
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static struct {
+    json_object *document;
+    json_object *open;   /* its member: {"DEPLOYMENT KEY": incident}; NULL while closed */
+    json_object *outbox; /* its member */
+    bool has_changed;    /* since the last attempt to write it */
+    bool is_unwritten;   /* that attempt has failed */
+    struct ledger ledger;
+    struct routes routes;
+    int news_fd;
+} book;
+
+/* ---- On disk ---- */
+
+static void write_book(void)
 {
+    AUTO_FREE char *text = json_write(book.document, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
+    int failed = !text ? ENOMEM : directory_make(book.routes.settings->directory);
+    if (!failed)
+        failed = ledger_write(&book.ledger, text);
+    if (failed && !book.is_unwritten)
+        log_line(LOG_WARNING, NULL, "can't write %s.*: %s; incidents are kept in memory meanwhile", book.ledger.path,
+                 strerror(failed));
+    book.is_unwritten = failed != 0;
+    book.has_changed = false;
+}
+
+static void leave(void)
+{
+    if (book.has_changed) {
+        write_book();
+        eventfd_write(book.news_fd, 1);
+    }
+    pthread_mutex_unlock(&lock);
+}
+
+/* Takes the lock and returns true, unless the book is closed. */
+static bool enter(struct subject subject)
+{
+    pthread_mutex_lock(&lock);
+    if (!book.open) {
+        pthread_mutex_unlock(&lock);
+        return false;
+    }
+    if (routes_learn(&book.routes, subject) && json_count(book.outbox))
+        eventfd_write(book.news_fd, 1);
     return true;
 }
 
-void incidents_stop(void)
+static json_object *read_document(void)
 {
+    AUTO_FREE char *text = ledger_read(&book.ledger);
+    if (!text && errno != ENOENT)
+        log_line(LOG_WARNING, NULL, "can't read %s.*: %s; open incidents will be told again", book.ledger.path,
+                 errno == EBADMSG ? "they are damaged" : strerror(errno));
+    return text ? json_tokener_parse(text) : json_object_new_object();
+}
+
+bool incidents_open(const struct settings *settings)
+{
+    book.routes.settings = settings;
+    book.news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    book.ledger.path = book.news_fd < 0 ? NULL : text_format("%s/incidents", settings->directory);
+    book.document = book.ledger.path ? read_document() : NULL;
+    book.outbox = json_ensure_array(book.document, "outbox");
+    book.open = book.outbox ? json_ensure_object(book.document, "open") : NULL;
+    if (!book.open) {
+        log_line(LOG_ERR, NULL, "can't keep incidents: %s", strerror(errno));
+        incidents_close();
+        return false;
+    }
+    if (!book.ledger.number)
+        write_book(); /* takes its room while there is some */
+    return true;
+}
+
+void incidents_close(void)
+{
+    json_object_put(book.document);
+    free(book.ledger.path);
+    routes_clear(&book.routes);
+    cleanup_fd(&book.news_fd);
+    memset(&book, 0, sizeof book);
+}
+
+bool incidents_save(void)
+{
+    if (!enter((struct subject){ 0 }))
+        return true;
+    if (book.is_unwritten)
+        write_book();
+    bool is_saved = !book.is_unwritten;
+    leave();
+    return is_saved;
+}
+
+/* ---- Beginning ---- */
+
+static json_object *copy_of(json_object *json)
+{
+    json_object *copy = NULL;
+    return json_object_deep_copy(json, &copy, NULL) ? NULL : copy;
+}
+
+/* The name of an incident in book.open. */
+static char *name_of(struct subject subject, const char *key)
+{
+    return text_format("%s %s", subject.record ? json_get_string(subject.record, "id") : "agent", key);
+}
+
+static void log_notice(json_object *notice)
+{
+    AUTO_FREE char *line = notice_line(notice);
+    log_line(notice_is_over(notice) ? LOG_INFO : LOG_WARNING, json_get_string(notice, "deployment_id"), "%s",
+             line ? line : "out of memory");
+}
+
+static json_object *incident_new(struct subject subject, const char *key, const char *text)
+{
+    unsigned char random[INCIDENT_ID_BYTES];
+    char id[2 * INCIDENT_ID_BYTES + 1];
+    AUTO_FREE char *line = utf8_repair(text);
+    if (!line || getrandom(random, sizeof random, 0) != sizeof random)
+        return NULL;
+    hex_write(random, sizeof random, id);
+    text_shorten(line, TEXT_BYTES_MAX);
+    AUTO_JSON json_object *incident = json_object_new_object();
+    int failed = json_set_string(incident, "incident", id) ||
+                 json_set_string(incident, "deployment_id", json_get_string(subject.record, "id")) ||
+                 json_set_string(incident, "name", json_get_string(subject.record, "name")) ||
+                 json_set_string(incident, "key", key) || json_set_string(incident, "text", line) ||
+                 json_set_int(incident, "since_ms", clock_ms()) || !json_set_new_array(incident, "routes");
+    return failed ? NULL : STEAL(incident);
+}
+
+/* Has the incident told on those of its routes from `first` on. ending may be NULL. */
+static void tell(json_object *incident, size_t first, bool is_over, const char *ending)
+{
+    AUTO_JSON json_object *notice = copy_of(incident);
+    json_object *routes = json_get_array(notice, "routes");
+    book.has_changed = true;
+    if (!routes ||
+        (is_over && (json_set_int(notice, "until_ms", clock_ms()) || json_set_string(notice, "ending", ending))))
+        return;
+    if (is_over)
+        log_notice(notice);
+    if (json_count(routes) == first || (first && json_object_array_del_idx(routes, 0, first)))
+        return;
+    AUTO_FREE char *id = notice_id(notice);
+    const char *key = json_get_string(notice, "key");
+    const char *failing = strncmp(key, ROUTE_KEY_PREFIX, strlen(ROUTE_KEY_PREFIX)) ? NULL : strchr(key, '/') + 1;
+    outbox_add(book.outbox, json_ref(notice));
+    if (id && failing) /* that a route fails is no news when it arrives there */
+        outbox_settle(book.outbox, id, failing);
+}
+
+static void begin(struct subject subject, const char *key, const char *text)
+{
+    AUTO_FREE char *name = name_of(subject, key);
+    if (!name || !text)
+        return;
+    json_object *incident = json_get(book.open, name);
+    bool is_new = !incident;
+    if (is_new && json_set_new(book.open, name, incident = incident_new(subject, key, text)))
+        return;
+    if (is_new)
+        log_notice(incident);
+    json_object *routes = json_get_array(incident, "routes");
+    size_t told_count = json_count(routes);
+    routes_add(&book.routes, subject, routes);
+    if (is_new || json_count(routes) > told_count)
+        tell(incident, told_count, false, NULL);
 }
 
 void incident_begin(struct subject subject, const char *key, const char *format, ...)
@@ -20,18 +210,143 @@ void incident_begin(struct subject subject, const char *key, const char *format,
     va_start(arguments, format);
     AUTO_FREE char *text = text_vformat(format, arguments);
     va_end(arguments);
-    log_line(LOG_WARNING, json_get_string(subject.record, "id"), "%s", text ? text : key);
+    if (!enter(subject))
+        return;
+    begin(subject, key, text);
+    leave();
+}
+
+/* ---- Ending ---- */
+
+static void end(const char *name, const char *ending)
+{
+    json_object *incident = json_get(book.open, name);
+    if (!incident)
+        return;
+    tell(incident, 0, true, ending);
+    json_object_object_del(book.open, name);
 }
 
 void incident_end(struct subject subject, const char *key)
 {
+    AUTO_FREE char *name = name_of(subject, key);
+    if (!name || !enter(subject))
+        return;
+    end(name, NULL);
+    leave();
+}
+
+void incidents_dismiss(struct subject subject, const char *prefix, json_object *kept, const char *ending)
+{
+    AUTO_FREE char *first = name_of(subject, prefix);
+    if (!first || !enter(subject))
+        return;
+    json_object_object_foreach(book.open, name, incident) {
+        if (strncmp(name, first, strlen(first)) == 0 && !json_get(kept, json_get_string(incident, "key")))
+            end(name, ending);
+    }
+    leave();
 }
 
 void incidents_end_deleted(json_object *records)
 {
+    if (!enter((struct subject){ 0 }))
+        return;
+    json_object_object_foreach(book.open, name, incident) {
+        const char *id = json_get_string(incident, "deployment_id");
+        if (id && !json_get(records, id))
+            end(name, "the deployment was deleted");
+    }
+    AUTO_JSON json_object *heads = outbox_heads(book.outbox);
+    if (heads)
+        routes_forget_deleted(&book.routes, records, heads);
+    if (json_count(book.outbox))
+        eventfd_write(book.news_fd, 1);
+    json_object_put(STEAL(heads)); /* it shares the notices, so not without the lock */
+    leave();
 }
+
+/* ---- Showing ---- */
 
 json_object *incidents_list(void)
 {
-    return json_object_new_array();
+    static const char *const copied[] = { "deployment_id", "key", "text" };
+    json_object *list = json_object_new_array();
+    if (!list || !enter((struct subject){ 0 }))
+        return list;
+    json_object_object_foreach(book.open, name, incident) {
+        (void)name;
+        AUTO_JSON json_object *entry = json_object_new_object();
+        int failed = json_set_string(entry, "since", clock_time_text(json_get_int(incident, "since_ms", 0)).text);
+        for (size_t i = 0; i < ARRAY_COUNT(copied); i++)
+            failed |= json_set_string(entry, copied[i], json_get_string(incident, copied[i]));
+        if (!failed)
+            json_add(list, STEAL(entry));
+    }
+    leave();
+    return list;
+}
+
+/* ---- Delivering ---- */
+
+int incidents_news_fd(void)
+{
+    return book.news_fd;
+}
+
+static json_object *list_deliveries(void)
+{
+    AUTO_JSON json_object *heads = outbox_heads(book.outbox);
+    AUTO_JSON json_object *deliveries = json_object_new_object();
+    if (!heads)
+        return NULL;
+    json_object_object_foreach(heads, route, notice) {
+        json_object *delivery = json_set_new_object(deliveries, route);
+        AUTO_FREE char *id = notice_id(notice);
+        const char *url;
+        if (!id || json_set_string(delivery, "id", id) || json_set_new(delivery, "notice", copy_of(notice)) ||
+            (routes_find_url(&book.routes, route, &url) && json_set_string(delivery, "url", url)))
+            return NULL;
+    }
+    return STEAL(deliveries);
+}
+
+json_object *incidents_deliveries(void)
+{
+    if (!enter((struct subject){ 0 }))
+        return NULL;
+    json_object *deliveries = list_deliveries();
+    leave();
+    return deliveries;
+}
+
+static bool is_waited_for(const char *route)
+{
+    AUTO_JSON json_object *heads = outbox_heads(book.outbox);
+    return json_get(heads, route) != NULL;
+}
+
+void incidents_settle(const char *id, const char *route, bool is_delivered)
+{
+    AUTO_FREE char *key = text_format(ROUTE_KEY_PREFIX "%s", route);
+    if (!enter((struct subject){ 0 }))
+        return;
+    outbox_settle(book.outbox, id, route);
+    book.has_changed = true;
+    json_object_object_foreach(book.open, name, incident) {
+        if (key && strcmp(json_get_string(incident, "key"), key) == 0 && (is_delivered || !is_waited_for(route)))
+            end(name, is_delivered ? NULL : "the notices were given up");
+    }
+    leave();
+}
+
+void incidents_report_route(const char *route, json_object *notice, const char *text)
+{
+    const char *id = json_get_string(notice, "deployment_id");
+    AUTO_FREE char *key = text_format(ROUTE_KEY_PREFIX "%s", route);
+    AUTO_JSON json_object *record = id ? json_object_new_object() : NULL;
+    if (!key ||
+        (id && (json_set_string(record, "id", id) || json_set_string(record, "name", json_get_string(notice, "name")))))
+        return;
+    incident_begin((struct subject){ .record = record }, key, "%s", text);
 }

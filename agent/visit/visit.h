@@ -55,7 +55,7 @@ void visit_remark(const struct visit *visit, const char *format, ...) PRINTF_LIK
 /* The deployment, for its incidents. */
 static inline struct subject visit_subject(const struct visit *visit)
 {
-    return (struct subject){ .context = visit->context, .record = visit->record, .care = visit->care };
+    return (struct subject){ .record = visit->record, .care = visit->care };
 }
 
 /* Whether the record has this goal: "running", "stopped" or "deleted". */

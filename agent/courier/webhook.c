@@ -1,0 +1,93 @@
+/*
+ * webhook.c - posts a notice to a URL
+ *
+ * Any part of the URL may be the secret. So neither libcurl's detailed errors nor the server's answer are printed.
+ */
+#include <curl/curl.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/courier/courier.h"
+#include "common/cleanup.h"
+
+static size_t ignore_body(char *bytes, size_t size, size_t count, void *unused)
+{
+    return 0; /* ends the transfer: the status says all, and a body may be endless */
+}
+
+static bool is_on_this_machine(const char *url)
+{
+    CURLU *parsed = curl_url();
+    char *host = NULL;
+    bool is_local = parsed && !curl_url_set(parsed, CURLUPART_URL, url, 0) &&
+                    !curl_url_get(parsed, CURLUPART_HOST, &host, 0) &&
+                    (strcasecmp(host, "localhost") == 0 || strcmp(host, "[::1]") == 0 ||
+                     (strncmp(host, "127.", 4) == 0 && !host[strspn(host, "0123456789.")]));
+    curl_free(host);
+    curl_url_cleanup(parsed);
+    return is_local;
+}
+
+/* NULL: no memory. The key is a quoted string (draft-ietf-httpapi-idempotency-key-header). */
+static struct curl_slist *headers_new(const char *key)
+{
+    char *line;
+    if (asprintf(&line, "Idempotency-Key: \"%s\"", key) < 0)
+        return NULL;
+    struct curl_slist *headers = curl_slist_append(NULL, line);
+    free(line);
+    if (headers && curl_slist_append(headers, "Content-Type: application/json") &&
+        curl_slist_append(headers, "Expect:"))
+        return headers;
+    curl_slist_free_all(headers);
+    return NULL;
+}
+
+static enum outcome judge_status(long status)
+{
+    if (status / 100 == 2)
+        return OUTCOME_DELIVERED;
+    /* These are about the body. Others, such as 404, end when somebody mends the server or the URL. */
+    bool is_refused = status == 400 || status == 413 || status == 415 || status == 422;
+    const char *hint = status / 100 == 3                    ? "; redirects are not followed, so give the final URL"
+                       : is_refused                         ? "; it has to take JSON with a member \"text\""
+                       : status / 100 == 4 && status != 429 ? "; check its URL"
+                                                            : "";
+    printf("it has answered with HTTP %ld%s\n", status, hint);
+    return is_refused ? OUTCOME_REFUSED : OUTCOME_FAILED;
+}
+
+static enum outcome perform(CURL *easy)
+{
+    CURLcode code = curl_easy_perform(easy);
+    long status = 0, cause = 0;
+    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+    if (status >= 200)
+        return judge_status(status);
+    curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &cause);
+    printf("%s%s%s\n", curl_easy_strerror(code), cause ? ": " : "", cause ? strerror((int)cause) : "");
+    return OUTCOME_FAILED;
+}
+
+enum outcome webhook_post(const char *url, const char *key, const char *body, int timeout_ms)
+{
+    CURL *easy = curl_global_init(CURL_GLOBAL_DEFAULT) ? NULL : curl_easy_init();
+    struct curl_slist *headers = easy ? headers_new(key) : NULL;
+    enum outcome outcome = OUTCOME_FAILED;
+    if (!headers || curl_easy_setopt(easy, CURLOPT_URL, url) ||
+        curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") ||
+        (is_on_this_machine(url) && curl_easy_setopt(easy, CURLOPT_PROXY, "")) ||
+        curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) ||
+        curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)timeout_ms) ||
+        curl_easy_setopt(easy, CURLOPT_USERAGENT, "memories/" PACKAGE_VERSION) ||
+        curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers) || curl_easy_setopt(easy, CURLOPT_POSTFIELDS, body) ||
+        curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, ignore_body))
+        puts("libcurl can't prepare the request");
+    else
+        outcome = perform(easy);
+    curl_easy_cleanup(easy);
+    curl_slist_free_all(headers);
+    curl_global_cleanup();
+    return outcome;
+}

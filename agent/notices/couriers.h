@@ -1,0 +1,35 @@
+/*
+ * couriers.h - runs memories-courier (agent/courier/order.h), and keeps its receipts
+ *
+ * The file of receipts has a place for each courier that can run at once. It is locked as long as the agent or any of
+ * its couriers lives. So the next agent can wait for them, and then knows what they have delivered.
+ */
+#ifndef AGENT_NOTICES_COURIERS_H
+#define AGENT_NOTICES_COURIERS_H
+
+#include <json-c/json.h>
+#include <stdbool.h>
+#include <sys/types.h>
+
+#include "agent/courier/order.h"
+
+#define COURIERS_MAX 8
+
+/* Returns the file's descriptor. -1: it can't be made, and couriers run without. */
+int receipts_open(const char *directory);
+/* false: couriers of a former agent are still at work. */
+bool receipts_lock(int receipts);
+/* Whether the notice with this id was the last one that a courier in some place has delivered on this route. */
+bool receipts_have(int receipts, const char *id, const char *route);
+
+struct courier {
+    pid_t pid;  /* 0: none runs in this place */
+    int output; /* can be read when it ends */
+};
+
+/* delivery: as of incidents_deliveries. Returns 0 or an errno. */
+int courier_start(struct courier *courier, size_t place, int receipts, const char *route, json_object *delivery);
+/* Waits for its end. reason: of a failure. */
+enum outcome courier_finish(struct courier *courier, char reason[static REASON_BYTES_MAX]);
+
+#endif

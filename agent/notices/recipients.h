@@ -1,0 +1,11 @@
+/* recipients.h - checks the options that say who gets all notices. A wrong one ends the program. */
+#ifndef AGENT_NOTICES_RECIPIENTS_H
+#define AGENT_NOTICES_RECIPIENTS_H
+
+#include "server/program/command_line.h"
+
+void recipients_check_addresses(const struct option_values *addresses);
+/* The URL in the file of --webhook-file, which the caller frees. NULL if `path` is. */
+char *recipients_read_webhook(const char *path);
+
+#endif

@@ -1,0 +1,59 @@
+/* remarks.c - delivers notices to the events of their deployments, see remarks.h */
+#include "agent/notices/remarks.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/base/text.h"
+#include "agent/notices/notice.h"
+#include "common/cleanup.h"
+#include "common/json.h"
+
+/* How far back a notice in doubt is looked for. */
+#define EVENTS_SEARCHED 200
+
+/* The same line never follows itself, since each incident ends before it begins again. */
+static bool is_last_notice(memories_context *context, const char *id, const char *line)
+{
+    char *document = memories_audit_last(context, id, EVENTS_SEARCHED, NULL);
+    AUTO_JSON json_object *events = document ? json_tokener_parse(document) : NULL;
+    memories_free(document);
+    for (size_t i = json_count(events); i--;) {
+        json_object *detail = json_get(json_object_array_get_idx(events, i), "detail");
+        const char *program = json_get_string(detail, "program"), *text = json_get_string(detail, "text");
+        if (program && text && strcmp(program, AGENT_PROGRAM) == 0 && notice_is_line(text))
+            return strcmp(text, line) == 0;
+    }
+    return false;
+}
+
+static int add_remark(struct remarks *remarks, json_object *notice, memories_error **error)
+{
+    const char *id = json_get_string(notice, "deployment_id");
+    AUTO_FREE char *line = notice_line(notice);
+    if (!remarks->context)
+        remarks->context = settings_new_context(remarks->settings, error);
+    if (!line || !remarks->context)
+        return MEMORIES_FAILED;
+    if (!remarks->has_delivered && is_last_notice(remarks->context, id, line))
+        return 0;
+    return memories_remark(remarks->context, id, AGENT_PROGRAM, line, error);
+}
+
+enum outcome remarks_deliver(struct remarks *remarks, json_object *notice, char reason[static REASON_BYTES_MAX])
+{
+    AUTO_ERROR memories_error *error = NULL;
+    int failed = add_remark(remarks, notice, &error);
+    if (!failed || failed == MEMORIES_NOT_FOUND) { /* a deleted deployment gets no more events */
+        remarks->has_delivered = true;
+        return OUTCOME_DELIVERED;
+    }
+    AUTO_FREE char *why = error ? text_of_error(error) : NULL;
+    snprintf(reason, REASON_BYTES_MAX, "%s", why ? why : "out of memory");
+    return OUTCOME_FAILED;
+}
+
+void remarks_rest(struct remarks *remarks)
+{
+    memories_context_free(STEAL(remarks->context));
+}
