@@ -5,6 +5,9 @@
 #include "agent/visit/visit.h"
 
 /* Those that only tell. */
+void disk_run(struct visit *visit);
+void health_run(struct visit *visit);
+void alerts_run(struct visit *visit);
 
 /* Those that repair. */
 

@@ -17,7 +17,9 @@
 
 /* In the order of their turns: those that only tell, then those that act, the most urgent first. */
 static const struct duty health_duties[] = {
-    /* alerts */
+    { "disk", disk_run },
+    { "health", health_run },
+    { "alerts", alerts_run },
 
     /* resume, start, healing */
 

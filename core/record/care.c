@@ -2,6 +2,7 @@
 #include "core/record/care.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -12,6 +13,7 @@
 #define HEAL_AFTER_S 120
 #define BACKUPS_KEPT 24
 #define PROVE_EVERY_S 86400
+#define ALERT_DURATION_S 300
 
 /* A `duration` of the schema: a number of seconds, or a number with a unit. */
 static int64_t seconds_of(json_object *object, const char *key, int64_t otherwise)
@@ -85,6 +87,42 @@ static int put_notify(json_object *care, json_object *wish, json_object *secrets
     return put_revealed(notify, wish, "webhook", secrets) || json_take_members(notify, wish, copied);
 }
 
+json_object *care_alerts(json_object *spec)
+{
+    static const char *const copied[] = { "type", "threshold", "notify", NULL };
+    json_object *monitoring = json_get_object(spec, "monitoring");
+    json_object *wishes = json_get_bool(monitoring, "enabled", true) ? json_get_array(monitoring, "alerts") : NULL;
+    AUTO_JSON json_object *alerts = json_object_new_array();
+    for (size_t i = 0; i < json_count(wishes); i++) {
+        json_object *wish = json_object_array_get_idx(wishes, i);
+        AUTO_JSON json_object *alert = json_object_new_object();
+        if (!json_get_string(wish, "type")) /* the spec is a plugin's word */
+            continue;
+        if (json_take_members(alert, wish, copied) ||
+            json_set_int(alert, "duration_s", json_get_int(wish, "duration", ALERT_DURATION_S)) ||
+            json_add(alerts, STEAL(alert)))
+            return NULL;
+    }
+    return STEAL(alerts);
+}
+
+static int put_alerts(json_object *care, json_object *spec, json_object *provider)
+{
+    const char *own = json_get_string(provider, "alerts");
+    if (own && !strcmp(own, "told"))
+        return 0;
+    AUTO_JSON json_object *alerts = care_alerts(spec);
+    if (!json_count(alerts))
+        return !alerts;
+    return json_set(care, "alerts", STEAL(alerts)) || (!own && json_set_bool(care, "alerts_need_metrics", true));
+}
+
+static int put_log_keep(json_object *care, json_object *spec, json_object *provider)
+{
+    int64_t days = json_get_int(json_get(spec, "logging"), "retention_days", 0);
+    return days && json_get_bool(provider, "logs_expire", false) ? json_set_int(care, "log_keep_s", days * 86400) : 0;
+}
+
 json_object *care_of(json_object *record, json_object *topology, json_object *provider)
 {
     AUTO_JSON json_object *keys = care_keys_of(json_get_object(record, "config"), topology, provider);
@@ -93,6 +131,8 @@ json_object *care_of(json_object *record, json_object *topology, json_object *pr
     int failed = !keys || json_set_bool(care, "is_cheap", json_get_bool(provider, "cheap_read", false)) ||
                  put_healing(care, keys) || put_scaling(care, json_get_object(record, "spec")) ||
                  put_backup(care, json_get_object(keys, "backup"), secrets) ||
-                 put_notify(care, json_get_object(keys, "notify"), secrets);
+                 put_notify(care, json_get_object(keys, "notify"), secrets) ||
+                 put_alerts(care, json_get_object(record, "spec"), provider) ||
+                 put_log_keep(care, json_get_object(record, "spec"), provider);
     return failed ? NULL : STEAL(care);
 }

@@ -7,4 +7,7 @@
 /* The document of memories_care. topology, provider: their descriptions. New reference; NULL: no memory. */
 json_object *care_of(json_object *record, json_object *topology, json_object *provider);
 
+/* The alerts that a spec asks for: [{"type", "threshold", "duration_s", "notify"}]. New reference; NULL: no memory. */
+json_object *care_alerts(json_object *spec);
+
 #endif

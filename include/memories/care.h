@@ -34,10 +34,19 @@ MEMORIES_API char *memories_records(memories_context *context, memories_error **
  *     "scaling"   true: the number of nodes is to follow the load (memories_autoscale)
  *     "backup"    {"every_s", "keep", "to", "prove_every_s", "copy": [program and arguments], "passphrase"}
  *     "notify"    {"webhook", "mail": [addresses]}
- *     "alerts"    those of `monitoring.alerts` of which the provider tells nobody
+ *     "alerts"    those of `monitoring.alerts` of which the provider tells nobody: [{"type", "threshold",
+ *                 "duration_s", "notify": [addresses]}]. memories_status has those that are raised, unless
+ *     "alerts_need_metrics" is true: then memories_alerts has them
+ *     "log_keep_s"  older text of logs is deleted when they are read (memories_logs), also of nodes that are off
  *
  * The caller frees it with memories_free. */
 MEMORIES_API char *memories_care(memories_context *context, const char *id, memories_error **error);
+
+/* Judges `monitoring.alerts` by the provider's metrics, for which it asks once for each alert. One is raised on a node
+ * whose mean over the last `duration` is above the threshold. Returns {"alerts": [{"node", "type", "threshold",
+ * "duration_s", "value", "since", "message"}]}, and a "warning" if some can't be judged. MEMORIES_UNSUPPORTED: the
+ * provider has no metrics. The caller frees it with memories_free. */
+MEMORIES_API char *memories_alerts(memories_context *context, const char *id, memories_error **error);
 
 /* Why a program works on a deployment of its own accord. Start from MEMORIES_PURPOSE_INIT. */
 struct memories_purpose {

@@ -115,6 +115,7 @@ static int add_node(struct memories_call *call, json_object *nodes, const char *
            (json_get_bool(config, "fake_data", false) &&
             json_add_string(json_set_new_array(node, "data"), "/srv/data")) ||
            (json_get_bool(config, "fake_static_ips", false) && json_set_bool(node, "static_ip", true)) ||
+           pass_on(config, "hardware", node, "hardware") ||
            (machine && json_set_string(json_set_new_object(node, "machine"), "instance_type", machine));
 }
 
@@ -171,7 +172,7 @@ static int32_t fake_plan(struct memories_call *call, const char *request)
     static const char *const keys[] = {
         "fake_converge_ms",     "fake_patience_ms",      "fake_release_ms",   "fake_release_one",
         "fake_release_refused", "fake_release_reunites", "fake_release_file", "fake_services",
-        "fake_result",          "fake_progress",         "services"
+        "fake_result",          "fake_progress",         "services",          "monitoring"
     };
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of plan");
     if (!document)

@@ -76,6 +76,8 @@ MEMORIES_PLUGIN_DESCRIPTION(
     " \"static_ips\": true,"
     " \"load_balancer\": true,"
     " \"log_timestamps\": true,"
+    " \"logs_expire\": true,"
+    " \"alerts\": \"raised\","
     " \"local_data\": true,"
     " \"restarts_services\": true,"
     " \"changes_bootstraps\": true,"

@@ -160,15 +160,6 @@ static int note_scaling(json_object *notes, const char *where, json_object *valu
                      "it is recorded, not honoured: this topology adds and removes no nodes by their load");
 }
 
-static int note_notify(json_object *notes, const char *where, json_object *value, const struct machine *machine)
-{
-    (void)machine;
-    if (!json_count(value))
-        return 0;
-    return notes_add(notes, where,
-                     "it is recorded, not honoured: no mail is sent; memories status and memories logs tell of alerts");
-}
-
 static int note_measuring(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     if (json_object_get_boolean(value) || !machine->follows_load)
@@ -228,7 +219,6 @@ static const struct {
     { NULL, "scaling", note_scaling },
     { "monitoring", "enabled", note_measuring },
     { "monitoring", "metrics", note_metrics },
-    { "alerts", "notify", note_notify },
     { "logging", "retention_days", note_retention },
     { "logging", "cloudwatch", note_log_service },
     { "logging", "cloud_logging", note_log_service },

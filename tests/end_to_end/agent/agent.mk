@@ -13,6 +13,7 @@ sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh
 # Backups
 
 # Notices
+sanitized_tests += %D%/notices.sh
 
 # The page and metrics
 

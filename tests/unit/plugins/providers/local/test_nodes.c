@@ -551,7 +551,6 @@ START_TEST(what_is_not_honoured_is_noted_at_its_key)
         { "config.network.subnets.public.cidr", "10.0.1.0/24 is recorded" },
         { "config.network.security.rules", "firewall rules are recorded" },
         { "config.monitoring.metrics", "the choice is recorded" },
-        { "config.monitoring.alerts[0].notify", "no mail is sent" },
         { "config.logging.retention_days", "30 days are kept, but 30 MiB at most" },
         { "config.logging.cloudwatch", "logs stay" },
         { "config.logging.log_analytics", "logs stay" },

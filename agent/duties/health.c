@@ -1,0 +1,47 @@
+/* health.c - the duty that tells of a deployment that has not been well, or could not be asked, for some time */
+#include <string.h>
+
+#include "agent/duties/condition.h"
+#include "agent/duties/duties.h"
+
+/* Long enough for healing, with its default, to have come first. */
+static const struct condition unwell = { "health/unwell", 5 * MINUTE_MS, MINUTE_MS };
+static const struct condition unknown = { "health/unknown", 10 * MINUTE_MS, MINUTE_MS };
+
+/* Ends the condition's incident, or returns for how long it has lasted if that is to be told; 0 otherwise. */
+static int64_t judge(struct visit *visit, const struct condition *condition, bool has_trouble)
+{
+    enum verdict verdict = condition_judge(condition, visit->state, has_trouble, visit->now_ms);
+    if (verdict == VERDICT_FINE)
+        incident_end(visit_subject(visit), condition->name);
+    return verdict == VERDICT_TROUBLE ? visit->now_ms - condition_since_ms(condition, visit->state) : 0;
+}
+
+static void judge_status(struct visit *visit)
+{
+    const char *status = json_get_string(visit->status, "status"), *message = json_get_string(visit->status, "message");
+    int64_t lasted_ms = judge(visit, &unwell, status && strcmp(status, "running") != 0);
+    if (lasted_ms)
+        incident_begin(visit_subject(visit), unwell.name, "it has not been well for %s, and is %s%s%s",
+                       clock_duration_text(lasted_ms).text, status, message ? ": " : "", message ? message : "");
+}
+
+void health_run(struct visit *visit)
+{
+    if (!visit_has_goal(visit, "running")) {
+        incidents_dismiss(visit_subject(visit), "health/", NULL, "the deployment is no longer meant to run");
+        json_object_object_del(visit->state, unwell.name);
+        json_object_object_del(visit->state, unknown.name);
+        return;
+    }
+    /* A provider that can't tell a status is not in trouble. */
+    int64_t lasted_ms =
+        judge(visit, &unknown, visit->error && memories_error_code(visit->error) != MEMORIES_UNSUPPORTED);
+    AUTO_FREE char *why = lasted_ms ? text_of_error(visit->error) : NULL;
+    if (why)
+        incident_begin(visit_subject(visit), unknown.name,
+                       "its status has not been known for %s, so it is not healed: %s",
+                       clock_duration_text(lasted_ms).text, why);
+    if (visit->status)
+        judge_status(visit);
+}
