@@ -1,6 +1,7 @@
 /* release_check.c - `release` with "check": whether the swarm can do without some nodes, and what is lost with them */
 #include <string.h>
 
+#include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
 #include "plugins/topologies/swarmed/server/server.h"
@@ -129,21 +130,58 @@ static int32_t check_notes(const struct check *check, bool *named)
     return code;
 }
 
-/* Docker starts a task elsewhere with an empty volume. One volume of each node is named. */
+/* named: by position, the nodes of which a volume has been named. One of each is enough. */
+static int32_t lose_first_volume(const struct check *check, bool *named, const struct swarm_node *node,
+                                 const char *volume)
+{
+    if (!node || !check->leaving[node - check->swarm->nodes] || named[node - check->swarm->nodes])
+        return MEMORIES_OK;
+    named[node - check->swarm->nodes] = true;
+    return lose_volume(check, node->name, volume);
+}
+
+/* Docker gives up the tasks of a node that is down, but their data are still there. */
+static int32_t check_tasks(const struct check *check, bool *named)
+{
+    struct swarm *swarm = check->swarm;
+    int32_t code = MEMORIES_OK;
+    for (size_t i = 0; !code && i < json_count(swarm->tasks_listed); i++) {
+        json_object *task = json_at(swarm->tasks_listed, i);
+        const struct swarm_node *node = swarm_node_of(swarm, task);
+        const char *volume = node && (task_is_wanted(task) || swarm_node_is_gone(node)) ? own_volume(task) : NULL;
+        code = volume ? lose_first_volume(check, named, node, volume) : MEMORIES_OK;
+    }
+    return code;
+}
+
+/* Docker forgets such tasks in time. A service that can't move has its data on the node all the same. */
+static int32_t check_bound_service(const struct check *check, bool *named, json_object *service)
+{
+    struct swarm *swarm = check->swarm;
+    const char *volume = json_get_string(json_at(json_get_array(service, "volumes"), 0), "name");
+    if (!volume)
+        return MEMORIES_OK;
+    AUTO_JSON json_object *nodes = placement_nodes(swarm->spec, service, NULL);
+    int32_t code = nodes ? MEMORIES_OK : plugin_no_memory(swarm->call);
+    for (size_t i = 0; !code && !placement_is_loose(service, nodes) && i < swarm->count; i++) {
+        const struct swarm_node *node = &swarm->nodes[i];
+        if (swarm_node_is_gone(node) && json_get_bool(nodes, node->name, false))
+            code = lose_first_volume(check, named, node, volume);
+    }
+    return code;
+}
+
+/* Docker starts a task elsewhere with an empty volume. */
 static int32_t check_volumes(const struct check *check)
 {
     struct swarm *swarm = check->swarm;
+    json_object *services = json_get_array(swarm->spec, "services");
     bool *named = plugin_host->allocate(swarm->call, swarm->count);
     int32_t code = named ? check_notes(check, named) : plugin_no_memory(swarm->call);
-    for (size_t i = 0; !code && i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
-        const char *volume = task_is_wanted(task) ? own_volume(task) : NULL;
-        const struct swarm_node *node = volume ? swarm_node_of(swarm, task) : NULL;
-        if (!node || !check->leaving[node - swarm->nodes] || named[node - swarm->nodes])
-            continue;
-        named[node - swarm->nodes] = true;
-        code = lose_volume(check, node->name, volume);
-    }
+    if (!code)
+        code = check_tasks(check, named);
+    for (size_t i = 0; !code && i < json_count(services); i++)
+        code = check_bound_service(check, named, json_at(services, i));
     return code;
 }
 

@@ -506,6 +506,26 @@ START_TEST(a_volume_does_not_go_unasked)
 }
 END_TEST
 
+/* Docker has given the task up, and has not forgotten it yet; or the service is bound to the node. */
+START_TEST(a_volume_is_named_while_its_node_is_down)
+{
+    const char *loose = "'services':[{'name':'db','image':'db:1','replicas':2,'volumes':[{'name':'state','path':'/s'}],"
+                        "'placement':{'role':'worker'}}]";
+    const char *bound = "'services':[{'name':'db','image':'db:1','replicas':0,'volumes':[{'name':'state','path':'/s'}],"
+                        "'placement':{'node':'worker-2'}}]";
+    swarmed_open_formed(1, 2, _i ? bound : loose);
+    fake_engine_die("worker-2");
+    swarmed_set_state("worker-2", "stopped");
+    for (int passes = 0; fake_tasks_on("worker-2"); passes++) {
+        ck_assert_int_lt(passes, 10);
+        fake_swarm_pass();
+    }
+    swarmed_set_request("{'leaving':['worker-2'],'check':true,'keep_data':false}");
+    ck_assert_str_eq(json_object_to_json_string(json_get(swarmed_call(swarmed->release), "data_loss")),
+                     "[ { \"node\": \"worker-2\", \"reason\": \"the volume state is on this node only\" } ]");
+}
+END_TEST
+
 START_TEST(the_notes_are_named_while_their_node_is_down)
 {
     swarmed_open_formed(1, 3, "");
@@ -699,6 +719,7 @@ int main(void)
     tcase_add_test(test_case, what_can_be_is_checked_and_not_done);
     tcase_add_test(test_case, managers_that_stay_need_a_majority);
     tcase_add_test(test_case, a_volume_does_not_go_unasked);
+    tcase_add_loop_test(test_case, a_volume_is_named_while_its_node_is_down, 0, 2);
     tcase_add_test(test_case, the_notes_are_named_while_their_node_is_down);
     tcase_add_loop_test(test_case, reservations_need_room_on_the_nodes_that_stay, 0, 4);
     tcase_add_loop_test(test_case, without_a_majority_nobody_can_let_nodes_go, 0, 2);
