@@ -1,5 +1,6 @@
 /* restart.c - memories_restart: switches nodes off and on again in turns, or restarts one service */
 #include "core/api/outcome.h"
+#include "core/backup/restore_record.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -7,11 +8,16 @@
 #include "core/change/service_restart.h"
 #include "core/realize/realize.h"
 #include "core/realize/restarts.h"
+#include "core/realize/revive.h"
 #include "core/record/names.h"
 
 /* The given names, or the names of all nodes in the order of the spec. New reference. */
 static json_object *choose_nodes(struct session *session, const char *const *given, memories_error **error)
 {
+    if (!session->provider->ops.provider.power) {
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
+        return NULL;
+    }
     json_object *nodes = record_nodes(session->record);
     AUTO_JSON json_object *names = given ? json_object_new_array() : names_of_hosts(session->record, NULL);
     int failed = !names;
@@ -41,8 +47,6 @@ static int add_pending(const struct session *session, json_object *names)
 
 static int record_turns(struct session *session, const char *const *nodes, memories_error **error)
 {
-    if (!session->provider->ops.provider.power)
-        return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
     AUTO_JSON json_object *names = choose_nodes(session, nodes, error);
     if (!names)
         return MEMORIES_FAILED;
@@ -64,12 +68,29 @@ static int record_service(struct session *session, const struct memories_restart
     return service_restart_record(session, options->service, error);
 }
 
+static int restart_at_once(struct session *session, const char *const *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *names = restore_refuse_pending(session, error) ? NULL : choose_nodes(session, nodes, error);
+    session->reason = FOR_START;
+    return names ? session_restart_at_once(session, names, error) : MEMORIES_FAILED;
+}
+
+static int check_options(const struct memories_restart_options *options, uint32_t flags, memories_error **error)
+{
+    if (options->flags & MEMORIES_RESTART_AT_ONCE && (options->service || flags & MEMORIES_NO_WAIT))
+        return error_set(error, MEMORIES_INVALID, "MEMORIES_RESTART_AT_ONCE can't be combined with %s",
+                         options->service ? "a service" : "MEMORIES_NO_WAIT");
+    return argument_flags(options->flags, MEMORIES_RESTART_AT_ONCE, error);
+}
+
 static int restart(struct session *session, const struct memories_restart_options *options, uint32_t flags,
                    memories_error **error)
 {
     int failed = session_lock(session, error);
     if (!failed)
         failed = session_refuse_deleted(session, error) || session_require_running(session, error);
+    if (!failed && options->flags & MEMORIES_RESTART_AT_ONCE)
+        return restart_at_once(session, options->nodes, error);
     if (!failed)
         failed =
             options->service ? record_service(session, options, error) : record_turns(session, options->nodes, error);
@@ -92,7 +113,7 @@ memories_deployment *memories_restart(memories_context *context, const char *id,
     if (context_begin_change(context, flags, error) ||
         argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_restart_options, nodes), given,
                          "memories_restart_options", error) ||
-        argument_flags(options.flags, 0, error))
+        check_options(&options, flags, error))
         return NULL;
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session || restart(session, &options, flags, error))

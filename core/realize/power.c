@@ -54,8 +54,15 @@ static int add_as_it_is(json_object *desired, json_object *resource)
     return json_add(desired, same) || json_take_members(same, resource, members);
 }
 
-int power_switch_with_others(struct session *session, json_object *wanted, json_object *lost, bool stopped,
-                             memories_error **error)
+static bool is_of(json_object *resource, json_object *nodes)
+{
+    const char *node = json_get_string(resource, "node");
+    return node && json_get(nodes, node);
+}
+
+/* only: {node: true} of those that are switched beside `wanted`; NULL: all machines. */
+static int switch_machines(struct session *session, json_object *wanted, json_object *only, json_object *lost,
+                           bool stopped, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_refresh(session, error);
     AUTO_JSON json_object *desired = json_object_new_array(), *keys = json_object_new_object();
@@ -66,14 +73,46 @@ int power_switch_with_others(struct session *session, json_object *wanted, json_
     for (size_t i = 0; !failed && i < json_count(recorded); i++) {
         json_object *resource = json_object_array_get_idx(recorded, i);
         const char *key = json_get_string(resource, "key");
+        bool is_switched = is_switchable(session, resource) && (!only || is_of(resource, only));
         if (!json_get(known, key))
-            failed =
-                is_switchable(session, resource) ? add_as_it_is(desired, resource) : json_set_bool(keys, key, true);
+            failed = is_switched ? add_as_it_is(desired, resource) : json_set_bool(keys, key, true);
     }
     if (failed)
         return error_no_memory(error);
     return session_run_engine_except(session, desired, stopped,
                                      &(struct engine_exceptions){ .nodes = lost, .keys = keys }, error);
+}
+
+int power_switch_with_others(struct session *session, json_object *wanted, json_object *lost, bool stopped,
+                             memories_error **error)
+{
+    return switch_machines(session, wanted, NULL, lost, stopped, error);
+}
+
+int power_switch_only(struct session *session, json_object *nodes, bool stopped, memories_error **error)
+{
+    return switch_machines(session, NULL, nodes, NULL, stopped, error);
+}
+
+static int refuse_switching(const struct session *session, json_object *machine, memories_error **error)
+{
+    const char *state = json_get_string(machine, "doubt") ? "being changed" : json_get_string(machine, "state");
+    error_set(error, MEMORIES_CONFLICT, "%s of %s can't be switched off and on: it is %s",
+              json_get_string(machine, "node"), session->id, state);
+    error_hint(error, "bring it back with: memories heal %s", session->id);
+    return MEMORIES_CONFLICT;
+}
+
+int power_require_switchable(struct session *session, json_object *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_refresh(session, error);
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        if (is_of(resource, nodes) && engine_is_machine(session->provider, resource) &&
+            !is_switchable(session, resource))
+            return refuse_switching(session, resource, error);
+    }
+    return recorded ? 0 : MEMORIES_FAILED;
 }
 
 int power_switch_all(struct session *session, json_object *lost, bool stopped, memories_error **error)

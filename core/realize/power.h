@@ -16,6 +16,11 @@ int session_add_unwanted(struct session *session, json_object *nodes, memories_e
 int power_switch_with_others(struct session *session, json_object *wanted, json_object *lost, bool stopped,
                              memories_error **error);
 
+/* Switches the machines of these nodes ({node: true}) as they are, and touches nothing else. */
+int power_switch_only(struct session *session, json_object *nodes, bool stopped, memories_error **error);
+/* MEMORIES_CONFLICT if that would leave one of them out, for example because it is lost. */
+int power_require_switchable(struct session *session, json_object *nodes, memories_error **error);
+
 /* Makes the record's resources and switches them. Nodes that are not wanted any more are switched too: only those that
  * the topology has released may be deleted, or the others could lose their majority. */
 int power_switch_all(struct session *session, json_object *lost, bool stopped, memories_error **error);

@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/converge/run.h"
+#include "core/realize/power.h"
 #include "core/status/inspect.h"
 #include "core/status/programs.h"
 
@@ -102,6 +103,22 @@ int session_restart_nodes(struct session *session, json_object *chosen, const ch
     const struct engine_exceptions exceptions = { .nodes = others, .stops_only_nodes = true };
     int failed = session_run_engine_except(session, resources, true, &exceptions, error);
     return failed ? failed : session_run_engine_except(session, resources, false, &exceptions, error);
+}
+
+int session_restart_at_once(struct session *session, json_object *names, memories_error **error)
+{
+    AUTO_JSON json_object *chosen = json_object_new_object();
+    int failed = !chosen;
+    for (size_t i = 0; i < json_count(names); i++)
+        failed |= json_set_bool(chosen, json_object_get_string(json_object_array_get_idx(names, i)), true);
+    if (failed)
+        return error_no_memory(error);
+    failed = power_require_switchable(session, chosen, error);
+    if (failed)
+        return failed;
+    tell(session, chosen, "restarting");
+    failed = power_switch_only(session, chosen, true, error);
+    return failed ? failed : power_switch_only(session, chosen, false, error);
 }
 
 int session_revive(struct session *session, memories_error **error)

@@ -1,4 +1,4 @@
-/* revive.h - restarts nodes whose programs hang: a part of memories_heal */
+/* revive.h - restarts nodes whose programs hang: a part of memories_heal and memories_restart */
 #ifndef CORE_REALIZE_REVIVE_H
 #define CORE_REALIZE_REVIVE_H
 
@@ -11,5 +11,8 @@ int session_revive(struct session *session, memories_error **error);
 
 /* Switches these nodes ({name: true}) off and on again, and says so in an event: "restarting: node1". */
 int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error);
+
+/* The same for an array of names, with the machines as they are: it creates, updates and deletes nothing. */
+int session_restart_at_once(struct session *session, json_object *names, memories_error **error);
 
 #endif

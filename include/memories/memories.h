@@ -472,10 +472,16 @@ MEMORIES_API memories_deployment *memories_rotate(memories_context *context, con
                                                   const struct memories_rotate_options *options, uint32_t flags,
                                                   memories_error **error);
 
+/* For nodes that do not work anyway: all are switched at the same time, and nothing else is changed or waited for, so
+ * that it does not matter whether others are lost or hang. The call returns when the machines run. If it is cancelled,
+ * they may be left off. When the nodes work again, memories_resume does the rest, such as certificates for new
+ * addresses. Not with `service` or MEMORIES_NO_WAIT. */
+#define MEMORIES_RESTART_AT_ONCE 1u
+
 /* Start from MEMORIES_RESTART_OPTIONS_INIT. Since 1.2. */
 struct memories_restart_options {
     uint32_t size;            /* sizeof(struct memories_restart_options) */
-    uint32_t flags;           /* 0 */
+    uint32_t flags;           /* MEMORIES_RESTART_AT_ONCE, or 0 */
     const char *const *nodes; /* names, the last element is NULL; NULL: all nodes */
     /* Only this service, on all nodes that have it; NULL: the nodes with everything that they run. */
     const char *service;

@@ -71,7 +71,7 @@ class PackageTest(unittest.TestCase):
         with open(os.environ["STRUCTURES"], encoding="utf-8") as file:
             expected = json.load(file)
         names = ("KEEP_ON_FAILURE", "NO_WAIT", "ALLOW_DATA_LOSS", "ROLL_BACK", "ROTATE_AUTHORITY", "TRIAL_DRY_RUN",
-                 "LOG_FOLLOW", "ROLL_BACK_UNHEALTHY")
+                 "LOG_FOLLOW", "ROLL_BACK_UNHEALTHY", "RESTART_AT_ONCE")
         flags = [getattr(_library, name) for name in names]
         self.assertEqual(expected.pop("flags"), flags)
         for name, layout in expected.items():

@@ -140,13 +140,19 @@ class Deployment:
         return self.manager.rotate_deployment(self.id, ca=ca, wait=wait)
 
     def restart(
-        self, nodes: Optional[Iterable[str]] = None, *, service: Optional[str] = None, wait: bool = True
+        self,
+        nodes: Optional[Iterable[str]] = None,
+        *,
+        service: Optional[str] = None,
+        at_once: bool = False,
+        wait: bool = True,
     ) -> Document:
         """Switches all nodes off and on again, or those that are named, in turns where it is a cluster.
 
         service: restarts this service instead, on one node after the other; of a swarm it replaces the tasks.
+        at_once: for nodes that do not work anyway: no turns, and no waiting until the whole works.
         """
-        return self.manager.restart_deployment(self.id, nodes, service=service, wait=wait)
+        return self.manager.restart_deployment(self.id, nodes, service=service, at_once=at_once, wait=wait)
 
     def defragment(self, *, keep_revisions: bool = False) -> Document:
         """Gives free room in a cluster's databases back, in turns. A full cluster takes writes again."""

@@ -17,6 +17,7 @@ from ._library import (
     KEEP_ON_FAILURE,
     LOG_FOLLOW,
     NO_WAIT,
+    RESTART_AT_ONCE,
     ROLL_BACK,
     ROLL_BACK_UNHEALTHY,
     ROTATE_AUTHORITY,
@@ -682,15 +683,18 @@ class DeploymentManager:
         nodes: Optional[Iterable[str]] = None,
         *,
         service: Optional[str] = None,
+        at_once: bool = False,
         wait: bool = True,
     ) -> Document:
         """Switches all nodes off and on again, or those that are named, in turns where it is a cluster.
 
         service: restarts this service instead, on one node after the other; of a swarm it replaces the tasks.
+        at_once: for nodes that do not work anyway: no turns, and no waiting until the whole works.
         """
 
         def work(call: Call, wait_flag: int) -> Optional[int]:
-            options = RestartOptions(ctypes.sizeof(RestartOptions), 0, _strings(nodes), encode(service))
+            flags = RESTART_AT_ONCE if at_once else 0
+            options = RestartOptions(ctypes.sizeof(RestartOptions), flags, _strings(nodes), encode(service))
             result: Optional[int] = call.library.memories_restart(
                 call.context, encode(deployment), ctypes.byref(options), wait_flag, call.error
             )

@@ -50,6 +50,46 @@ START_TEST(one_node_is_restarted_alone)
 }
 END_TEST
 
+static memories_deployment *restart_at_once(const char *const *nodes, uint32_t flags, memories_error **error)
+{
+    struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
+    options.flags = MEMORIES_RESTART_AT_ONCE;
+    options.nodes = nodes;
+    api_events();
+    return memories_restart(context, "one", &options, flags, error);
+}
+
+START_TEST(at_once_nothing_else_is_touched_or_waited_for)
+{
+    api_deploy("{fake_nodes: 5, fake_max_unavailable: 1, fake_replace: false}");
+    api_lose("node1");
+    api_switch_off("node2");
+    api_switch_off("node3");
+    memories_error *error = NULL;
+    memories_deployment *restarted = restart_at_once((const char *const[]){ "node3", "node4", NULL }, 0, &error);
+    api_expect(restarted, error, "running");
+    ck_assert_str_eq(api_events(), "restart\nstop node/node4\nstart node/node3\nstart node/node4\n");
+    ck_assert_str_eq(api_nodes(), "node3 node4 node5");
+    ck_assert_str_eq(api_recorded("status"), "\"running\"");
+}
+END_TEST
+
+START_TEST(at_once_refuses_what_it_can_not_do)
+{
+    api_deploy("{fake_nodes: 2}");
+    api_lose("node2");
+    AUTO_FREE char *message = text_format("node2 of %s can't be switched off and on: it is lost", api_id());
+    AUTO_FREE char *hint = text_format("bring it back with: memories heal %s", api_id());
+    memories_error *error = NULL;
+    memories_deployment *restarted = restart_at_once(NULL, 0, &error);
+    api_expect_error(restarted, error, MEMORIES_CONFLICT, message, hint);
+    ck_assert_str_eq(api_events(), "");
+    AUTO_ERROR memories_error *invalid = NULL;
+    ck_assert_ptr_null(restart_at_once(NULL, MEMORIES_NO_WAIT, &invalid));
+    ck_assert_int_eq(memories_error_code(invalid), MEMORIES_INVALID);
+}
+END_TEST
+
 START_TEST(without_waiting_a_restart_is_only_recorded)
 {
     struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
@@ -329,6 +369,8 @@ int main(void)
     tcase_add_test(cases, nodes_take_turns);
     tcase_add_test(cases, a_node_that_does_not_work_has_its_turn_first);
     tcase_add_test(cases, one_node_is_restarted_alone);
+    tcase_add_test(cases, at_once_nothing_else_is_touched_or_waited_for);
+    tcase_add_test(cases, at_once_refuses_what_it_can_not_do);
     tcase_add_test(cases, without_waiting_a_restart_is_only_recorded);
     tcase_add_test(cases, nodes_whose_turn_was_to_come_are_restarted_by_resume);
     tcase_add_test(cases, a_second_restart_keeps_the_turns_of_the_first);
