@@ -24,16 +24,33 @@ static int await_reunion(struct session *session, memories_error **error)
     return failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY ? error_move(error, STEAL(problem)) : 0;
 }
 
-/* {node: true} of those whose data must not come back, as a new cluster is formed without them. New reference; NULL: no
- * memory. */
-static json_object *given_up(const struct session *session)
+/* {node: true} of those that are to be replaced. New reference; NULL: no memory. */
+static json_object *find_replaced(const struct session *session)
 {
     json_object *replacing = pending_get(session->record, PENDING_REPLACING);
     AUTO_JSON json_object *names = json_object_new_object();
     int failed = !names;
-    for (size_t i = 0; !failed && pending_get(session->record, PENDING_SURVIVOR) && i < json_count(replacing); i++)
+    for (size_t i = 0; !failed && i < json_count(replacing); i++)
         failed = json_set_bool(names, json_object_get_string(json_object_array_get_idx(replacing, i)), true);
     return failed ? NULL : STEAL(names);
+}
+
+/* The same of those whose data must not come back, as a new cluster is formed without them. */
+static json_object *given_up(const struct session *session)
+{
+    return pending_get(session->record, PENDING_SURVIVOR) ? find_replaced(session) : json_object_new_object();
+}
+
+/* That a node can't be switched on may be the very reason why it is replaced. */
+static int switch_on_for_release(struct session *session, json_object *left_off, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!power_switch_with_others(session, NULL, left_off, false, &problem))
+        return 0;
+    AUTO_JSON json_object *replaced = find_replaced(session);
+    if (!replaced || json_equal(replaced, left_off) || !session_can_go_on(session, problem))
+        return error_move(error, STEAL(problem));
+    return power_switch_with_others(session, NULL, replaced, false, error);
 }
 
 int switch_on_members(struct session *session, memories_error **error)
@@ -52,7 +69,7 @@ int switch_on_members(struct session *session, memories_error **error)
     }
     if (!is_off)
         return 0;
-    int failed = power_switch_with_others(session, NULL, left_off, false, error);
+    int failed = switch_on_for_release(session, left_off, error);
     return failed ? failed : await_reunion(session, error);
 }
 
