@@ -15,6 +15,7 @@
 #include "core/logs/service_tail.h"
 #include "core/status/gateways.h"
 #include "core/status/inspect.h"
+#include "core/status/members.h"
 #include "core/status/programs.h"
 #include "core/status/unattended.h"
 
@@ -140,7 +141,8 @@ memories_cluster_status *memories_status(memories_context *context, const char *
                  gateways_report(session, resources, status, error) || service_tail_report(session, status, error) ||
                  given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
-    if (!failed && (outcome_put_holder(status, session->record) ||
+    if (!failed && (members_add_states(session, resources, status) || outcome_put_holder(status, session->record) ||
+                    (pending_changes_programs(session->record) && json_set_bool(status, "untried", true)) ||
                     (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))
         failed = error_no_memory(error);
     return failed ? NULL : cluster_status_new(STEAL(status), error);

@@ -10,6 +10,7 @@
 #include "core/node/units.h"
 #include "core/session/topology_request.h"
 #include "core/status/due_restarts.h"
+#include "core/status/members.h"
 
 /* The last lines of this many programs are shown, and this many lines of each. */
 #define SHOWN_MAX 3
@@ -160,11 +161,12 @@ int programs_judge_status(struct session *session, json_object *resources, json_
     AUTO_JSON json_object *troubled = find_troubled(programs);
     if (!troubled)
         return error_no_memory(error);
+    if (blame_members(status, troubled) || members_add_programs(status, programs))
+        return error_no_memory(error);
     if (!json_count(troubled))
         return 0;
     const char *recorded = json_get_string(status, "status");
-    int failed = add_last_lines(session, resources, troubled) || blame_members(status, troubled) ||
-                 json_set(status, "programs", json_ref(troubled));
+    int failed = add_last_lines(session, resources, troubled) || json_set(status, "programs", json_ref(troubled));
     if (!failed && recorded && !strcmp(recorded, "running")) {
         json_object_object_del(status, "message"); /* the message said that all is well */
         failed = json_set_string(status, "status", "degraded");

@@ -3,5 +3,6 @@ core_sources += \
 	core/status/due_restarts.c core/status/due_restarts.h \
 	core/status/gateways.c core/status/gateways.h \
 	core/status/inspect.c core/status/inspect.h \
+	core/status/members.c core/status/members.h \
 	core/status/programs.c core/status/programs.h \
 	core/status/unattended.c core/status/unattended.h

@@ -68,6 +68,9 @@ struct member {
     json_object *errors; /* that it reports; borrowed from `status` */
     const char *problem; /* why it is not healthy; NULL when it is */
     json_object *status; /* its answer; released by cluster_release */
+
+    bool peers_have_told; /* set by peers_ask, if it has not answered */
+    bool is_seen_by_peers;
 };
 
 struct cluster {
@@ -107,6 +110,9 @@ void cluster_release(struct cluster *cluster);
  * servers_report also adds warnings and variables to the document of `status`. */
 int32_t servers_await(struct cluster *cluster, const char **waiting);
 int32_t servers_report(struct cluster *cluster, json_object *document, const char **problem);
+
+/* peers.c: asks the healthy members about those that do not answer although their nodes run. */
+int32_t peers_ask(struct cluster *cluster);
 
 /* A number in an answer of etcd, which writes them as strings and leaves zeros out. */
 uint64_t cluster_number(json_object *object, const char *key);

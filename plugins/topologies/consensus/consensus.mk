@@ -12,6 +12,7 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/grpc.h \
 	plugins/topologies/consensus/join.c \
 	plugins/topologies/consensus/members.c \
+	plugins/topologies/consensus/peers.c \
 	plugins/topologies/consensus/plan.c \
 	plugins/topologies/consensus/plan_balancer.c \
 	plugins/topologies/consensus/plan_balancer.h \

@@ -9,7 +9,7 @@
 /* The name in the certificate of a deployment's client. */
 #define CLIENT_NAME "memories-client"
 
-/* A request without a body is for /health, which needs no user. */
+/* A request without a body is for /health or /metrics, which need no user. */
 static bool goes_by_grpc(const struct cluster *cluster, const struct question *question)
 {
     return cluster->has_users && question->body;

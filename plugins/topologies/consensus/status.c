@@ -36,8 +36,11 @@ static int add_member(json_object *list, const struct cluster *cluster, const st
     failed |= json_set_bool(entry, "bootstrapped", member->answered); /* with its key */
     failed |= json_set_string(entry, "address", member->url);
     failed |= json_set_string(entry, "message", member->problem);
+    failed |= member->learner ? 0 : json_set_bool(entry, "voting", member->healthy);
+    failed |= member->peers_have_told ? json_set_bool(entry, "seen_by_peers", member->is_seen_by_peers) : 0;
     if (!member->answered)
         return failed;
+    failed |= member->healthy ? 0 : json_set_bool(entry, "reached", true);
     failed |= set_id(entry, "member_id", member->id);
     failed |= json_set_int(entry, "term", (int64_t)member->term);
     failed |= json_set_int(entry, "committed_index", (int64_t)member->index);
@@ -179,6 +182,8 @@ int32_t consensus_status(struct memories_call *call, const char *request)
         return cluster_tell_listed(&cluster);
     if (!code)
         code = cluster_ask_role(&cluster);
+    if (!code)
+        code = peers_ask(&cluster);
     if (code)
         return code;
     AUTO_JSON json_object *document = json_object_new_object();

@@ -26,6 +26,7 @@ struct probe {
     int64_t start_period_s; /* -1: not configured */
     int64_t up_ms;          /* of the program that was started last; -1: unknown */
     bool is_asked;          /* there is a health check */
+    bool has_answered;      /* it has, by HTTP, whatever it said */
     bool is_server;         /* the workload is the Memories Server */
     struct server_health server;
     const char *authority; /* of the health check; or NULL */
@@ -52,6 +53,7 @@ static int32_t probe_http(struct probe *probe, const char *authority, const char
     int32_t code = http_send_all(call, &request, 1, &response);
     if (code)
         return code;
+    probe->has_answered = response->status != 0;
     if (probe->is_server)
         probe->server = server_judge(call, response);
     if (probe->is_server && probe->server.state != SERVER_WAITING)
@@ -207,7 +209,8 @@ int32_t standalone_status(struct memories_call *call, const char *request)
     int32_t code = probe_node(&probe, call, request);
     if (code)
         return code;
-    if (!probe.problem)
+    bool awaits_worker = !probe.problem && probe.server.worker;
+    if (awaits_worker)
         probe.problem = probe.server.worker;
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_string(document, "status", judge(&probe));
@@ -219,6 +222,8 @@ int32_t standalone_status(struct memories_call *call, const char *request)
     failed |= json_set_bool(member, "bootstrapped", probe.is_asked && !probe.problem);
     failed |= json_set_string(member, "address", probe.address);
     failed |= json_set_string(member, "message", probe.problem);
+    failed |= probe.problem && probe.has_answered ? json_set_bool(member, "reached", true) : 0;
+    failed |= awaits_worker || !strcmp(judge(&probe), "starting") ? json_set_bool(member, "starting", true) : 0;
     json_object *spec = json_get(probe.request, "spec"), *balanced = balancer_port_to(spec, SERVER_PORT);
     const char *authority = balanced ? balancer_authority(call, probe.request, balanced) : probe.authority;
     if (probe.is_server)

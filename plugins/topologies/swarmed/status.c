@@ -42,6 +42,19 @@ static const char *node_problem(struct swarm *swarm, const struct swarm_node *no
     return NULL;
 }
 
+/* What a node means for the majority, and who knows that it is not well. */
+static int add_standing(const struct swarm *swarm, json_object *entry, const struct swarm_node *node, bool is_well)
+{
+    bool is_manager = node->role && !strcmp(node->role, "manager");
+    int failed = is_manager ? json_set_bool(entry, "voting", is_well && node->is_manager && swarm->nodes_listed) : 0;
+    if (is_well || strcmp(node->state, "ready"))
+        return failed;
+    if (node->swarm_state)
+        return failed | json_set_bool(entry, "reached", true);
+    bool is_seen = node->listed && !strcmp(listed_state(node->listed), "ready");
+    return failed | (swarm->nodes_listed ? json_set_bool(entry, "seen_by_peers", is_seen) : 0);
+}
+
 static int add_member(struct swarm *swarm, json_object *list, const struct swarm_node *node)
 {
     const char *problem = node_problem(swarm, node);
@@ -56,7 +69,7 @@ static int add_member(struct swarm *swarm, json_object *list, const struct swarm
     failed |= json_set_string(entry, "availability", node->listed ? listed_availability(node->listed) : NULL);
     failed |= json_set_string(entry, "node_id", node->node_id && *node->node_id ? node->node_id : NULL);
     failed |= json_set_string(entry, "version", json_get_string(node->info, "ServerVersion"));
-    return failed;
+    return failed | add_standing(swarm, entry, node, !problem);
 }
 
 struct count {

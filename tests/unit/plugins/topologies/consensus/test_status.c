@@ -88,6 +88,8 @@ static struct {
     char changed[256];           /* "PATH BODY" of the last of these */
     size_t changes;
     size_t asked;
+    const char *metrics[NODES]; /* NULL: it does not tell them */
+    size_t asked_metrics;       /* not among `asked` */
 } stage;
 
 static struct fake_response play(const struct memories_http_request *request, void *user_data)
@@ -108,6 +110,11 @@ static struct fake_response play(const struct memories_http_request *request, vo
     if (!strcmp(path, "/health?exclude=NOSPACE")) {
         ck_assert_str_eq(request->method, "GET");
         return stage.nodes[node - 1].health;
+    }
+    if (!strcmp(path, "/metrics")) {
+        stage.asked--;
+        stage.asked_metrics++;
+        return (struct fake_response){ stage.metrics[node - 1] ? 200 : 404, stage.metrics[node - 1], 0, NULL };
     }
     ck_assert_str_eq(request->method, "POST"); /* the gateway knows no other */
     if (!strcmp(path, "/v3/maintenance/status"))
@@ -346,8 +353,50 @@ START_TEST(status_tells_what_is_there)
                  json_get_string(json_at(members, i), "role"));
     }
     ck_assert_str_eq(roles, cases[_i].roles);
-    ck_assert_uint_eq(stage.asked, cases[_i].asked);
-    ck_assert_uint_eq(fake_host_http_batches(), cases[_i].asked ? 1 : 0);
+    /* The metrics come in a second batch, with the list of members. */
+    size_t more = stage.asked_metrics ? 1 : 0;
+    ck_assert_uint_eq(stage.asked, cases[_i].asked + more);
+    ck_assert_uint_eq(fake_host_http_batches(), (cases[_i].asked ? 1 : 0) + more);
+}
+END_TEST
+
+/* ID3 is dd50ae8e7f39d9a6. */
+#define PEER(remote, value) "\netcd_network_active_peers{Local=\"9482eb0017e95ced\",Remote=\"" remote "\"} " value
+#define PEERS(third) "# TYPE etcd_network_active_peers gauge" PEER("65a126c321c7dac", "1") third "\n"
+#define CONNECTED PEERS(PEER("dd50ae8e7f39d9a6", "1"))
+#define UNCONNECTED PEERS(PEER("dd50ae8e7f39d9a6", "0"))
+#define TWO_WELL GOOD(FOLLOWS(ID1, ID2, "2")), GOOD(FOLLOWS(ID2, ID2, "2"))
+
+static const struct {
+    struct script nodes[NODES];
+    const char *states;
+    const char *metrics[2];
+    size_t asked_metrics;
+    const char *third; /* its voting, reached and seen_by_peers */
+} witnesses[] = {
+    { { TWO_WELL, HANGING }, "ready ready ready", { CONNECTED, CONNECTED }, 2, "false null true" },
+    { { TWO_WELL, HANGING }, "ready ready ready", { CONNECTED, UNCONNECTED }, 2, "false null true" },
+    { { TWO_WELL, HANGING }, "ready ready ready", { UNCONNECTED, UNCONNECTED }, 2, "false null false" },
+    { { TWO_WELL, DOWN }, "ready ready ready", { PEERS(""), NULL }, 2, "false null false" },
+    { { TWO_WELL, DOWN }, "ready ready ready", { "etcd_other 1\n", NULL }, 2, "false null null" },
+    { { TWO_WELL, DOWN }, "ready ready stopped", { CONNECTED, CONNECTED }, 0, "false null null" },
+    { { TWO_WELL, BAD(LEADERLESS(ID3, "1")) }, "ready ready ready", { CONNECTED, CONNECTED }, 0, "false true null" },
+    { { TWO_WELL, GOOD(LEARNS(ID3, ID2, "2")) }, "ready ready ready", { NULL, NULL }, 0, "null null null" },
+    { { WHOLE }, "ready ready ready", { CONNECTED, CONNECTED }, 0, "true null null" },
+};
+
+START_TEST(the_others_tell_of_a_member_that_does_not_answer)
+{
+    stage.nodes = witnesses[_i].nodes;
+    memcpy(stage.metrics, witnesses[_i].metrics, sizeof witnesses[_i].metrics);
+    ck_assert_int_eq(ops->status(call, request_for(witnesses[_i].states, "status", 0)), MEMORIES_OK);
+    json_object *third = json_at(json_get_array(fake_call_result(call), "members"), 2);
+    char told[32];
+    snprintf(told, sizeof told, "%s %s %s", json_object_to_json_string(json_get(third, "voting")),
+             json_object_to_json_string(json_get(third, "reached")),
+             json_object_to_json_string(json_get(third, "seen_by_peers")));
+    ck_assert_str_eq(told, witnesses[_i].third);
+    ck_assert_uint_eq(stage.asked_metrics, witnesses[_i].asked_metrics);
 }
 END_TEST
 
@@ -360,7 +409,7 @@ START_TEST(a_member_tells_all_it_knows)
     ck_assert_str_eq(json_object_to_json_string_ext(json_at(json_get_array(result, "members"), 1),
                                                     JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
                      "{\"name\":\"node2\",\"role\":\"leader\",\"healthy\":true,\"bootstrapped\":true,\"address\":\"https://127.9.0.2:2379\","
-                     "\"message\":null,\"member_id\":\"9482eb0017e95ced\",\"term\":2,\"committed_index\":9,"
+                     "\"message\":null,\"voting\":true,\"member_id\":\"9482eb0017e95ced\",\"term\":2,\"committed_index\":9,"
                      "\"applied_index\":8,\"db_size_bytes\":20480,\"version\":\"3.4.23\"}");
     ck_assert_int_eq(json_get_int(result, "committed_index", 0), 9);
     ck_assert_int_eq(json_get_int(result, "applied_index", 0), 8);
@@ -797,6 +846,7 @@ int main(void)
     tcase_add_checked_fixture(test_case, setup, teardown);
     tcase_add_loop_test(test_case, status_tells_what_is_there, 0, (int)ARRAY_COUNT(cases));
     tcase_add_test(test_case, a_member_tells_all_it_knows);
+    tcase_add_loop_test(test_case, the_others_tell_of_a_member_that_does_not_answer, 0, ARRAY_COUNT(witnesses));
     tcase_add_loop_test(test_case, converge_waits, 0, (int)ARRAY_COUNT(waits));
     tcase_add_loop_test(test_case, a_member_that_does_not_come_back_is_not_waited_for_without_end, 0,
                         (int)ARRAY_COUNT(patience));

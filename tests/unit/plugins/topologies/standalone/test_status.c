@@ -67,6 +67,7 @@ static const char *request_for(const char *health, const char *state, const char
 #define ILL "false,\"bootstrapped\":false"
 #define URL "http://127.9.0.1:8000"
 #define BROKEN(text) STATUS("degraded", text, ILL, URL, "\"" text "\"")
+#define REACHED(text) STATUS("degraded", text, ILL, URL, "\"" text "\",\"reached\":true")
 
 static const struct {
     const char *health;
@@ -99,13 +100,13 @@ static const struct {
       { 302, NULL, 0, NULL },
       "GET " URL "/healthz",
       WAIT(URL "/healthz: HTTP status 302"),
-      BROKEN(URL "/healthz: HTTP status 302") },
+      REACHED(URL "/healthz: HTTP status 302") },
     { HTTP_HEALTH,
       "ready",
       { 500, "{\"error\":\"no disk\"}", 0, NULL },
       "GET " URL "/healthz",
       WAIT(URL "/healthz: HTTP status 500: no disk"),
-      BROKEN(URL "/healthz: HTTP status 500: no disk") },
+      REACHED(URL "/healthz: HTTP status 500: no disk") },
     { HTTP_HEALTH,
       "pending",
       { 200, NULL, 0, NULL },

@@ -1,0 +1,123 @@
+/* members.c - what the core adds to the members of a status, see members.h */
+#include "core/status/members.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/status/programs.h"
+
+/* A program that does not answer so soon after its start may yet do so. */
+#define STARTING_MS 20000
+
+static bool has(json_object *object, const char *key, const char *text)
+{
+    const char *own = json_get_string(object, key);
+    return own && !strcmp(own, text);
+}
+
+static bool is_unhealthy(json_object *member)
+{
+    return !json_get_bool(member, "healthy", true);
+}
+
+/* ---- Programs ---- */
+
+/* The word for the worst that is known of a node's programs; NULL: they seem to run. */
+static const char *trouble_of(json_object *programs)
+{
+    size_t halted = 0, failed = 0, troubled = 0, finished = 0;
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        halted += has(program, "state", "halted");
+        failed += has(program, "state", "failed");
+        troubled += program_is_in_trouble(program);
+        finished += program_is_finished(program);
+    }
+    if (halted)
+        return "halted";
+    if (failed || finished == json_count(programs))
+        return "ended";
+    return troubled ? "crashing" : NULL;
+}
+
+static bool has_young(json_object *programs)
+{
+    for (size_t i = 0; i < json_count(programs); i++) {
+        int64_t up_ms = json_get_int(json_object_array_get_idx(programs, i), "up_ms", -1);
+        if (up_ms >= 0 && up_ms < STARTING_MS)
+            return true;
+    }
+    return false;
+}
+
+static int add_programs(json_object *member, json_object *programs)
+{
+    const char *trouble = trouble_of(programs);
+    if (json_set_bool(member, "reached", true))
+        return MEMORIES_NO_MEMORY;
+    if (trouble)
+        return json_set_string(member, "program", trouble);
+    return has_young(programs) ? json_set_bool(member, "starting", true) : 0;
+}
+
+int members_add_programs(json_object *status, json_object *programs)
+{
+    json_object *members = json_get_array(status, "members");
+    AUTO_JSON json_object *by_node = json_object_new_object();
+    int failed = by_node ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; !failed && i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        const char *node = json_get_string(program, "node");
+        failed = node ? json_add(json_ensure_array(by_node, node), json_ref(program)) : 0;
+    }
+    for (size_t i = 0; !failed && i < json_count(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        const char *name = json_get_string(member, "name");
+        json_object *own = name && is_unhealthy(member) ? json_get(by_node, name) : NULL;
+        failed = own ? add_programs(member, own) : 0;
+    }
+    return failed;
+}
+
+/* ---- Provider and load balancer ---- */
+
+static int add_state(const struct session *session, json_object *member, json_object *node)
+{
+    const char *state = json_get_bool(node, "unseen", false) ? "unknown" : json_get_string(node, "state");
+    /* Where reading costs nothing, no network lies between this machine and the nodes. */
+    bool is_here = json_get_bool(session->provider->description, "cheap_read", false);
+    if (json_set_string(member, "state", state))
+        return MEMORIES_NO_MEMORY;
+    return is_here && is_unhealthy(member) && has(member, "state", "ready") ? json_set_bool(member, "reached", true)
+                                                                            : 0;
+}
+
+/* A balancer checks the gateway alone. So it can confirm that a node is dead, but not that it works. */
+static int add_gateway(json_object *member, json_object *gateway)
+{
+    if (!is_unhealthy(member))
+        return 0;
+    if (!has(gateway, "gateway", "down"))
+        return json_set_bool(member, "reached", true);
+    bool confirms = has(gateway, "health", "unhealthy") && !json_get(member, "seen_by_peers");
+    return confirms ? json_set_bool(member, "seen_by_peers", false) : 0;
+}
+
+int members_add_states(const struct session *session, json_object *resources, json_object *status)
+{
+    AUTO_JSON json_object *by_name = json_index(json_get_array(status, "members"), "name");
+    json_object *gateways = json_get_array(json_get(status, "load_balancer"), "members");
+    int failed = by_name ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *name = json_get_string(resource, "node");
+        json_object *member = name && session_type_is(session, resource, "is_node") ? json_get(by_name, name) : NULL;
+        failed = member ? add_state(session, member, resource) : 0;
+    }
+    for (size_t i = 0; !failed && i < json_count(gateways); i++) {
+        json_object *gateway = json_object_array_get_idx(gateways, i);
+        failed = add_gateway(json_get(by_name, json_get_string(gateway, "node")), gateway);
+    }
+    return failed;
+}

@@ -1,0 +1,19 @@
+/*
+ * members.h - what the core adds to the members of a status, so that a program can tell why one is not healthy
+ *
+ * docs/documents.md has the meaning of each field. The functions return 0 or MEMORIES_NO_MEMORY.
+ */
+#ifndef CORE_STATUS_MEMBERS_H
+#define CORE_STATUS_MEMBERS_H
+
+#include "core/session/session.h"
+
+/* For members that are not healthy: "reached", and "program" or "starting", by what their nodes have told of
+ * `programs`. */
+int members_add_programs(json_object *status, json_object *programs);
+
+/* For a status that is complete otherwise: each member's "state", and what provider and load balancer know of those
+ * that are not healthy. */
+int members_add_states(const struct session *session, json_object *resources, json_object *status);
+
+#endif

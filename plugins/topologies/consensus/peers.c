@@ -1,0 +1,87 @@
+/*
+ * peers.c - whether the others still work with a member that does not answer this machine
+ *
+ * etcd's API does not tell, but its metrics do. A member has a line for each peer that it has ever been connected to,
+ * with 1 as long as it is (rafthttp/peer_status.go); it gives a connection up after five seconds of silence:
+ *
+ *     etcd_network_active_peers{Local="9482eb0017e95ced",Remote="65a11ab1e0c2e2c"} 1
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "plugins/common/cleanup.h"
+#include "plugins/common/json.h"
+#include "plugins/common/plugin.h"
+#include "plugins/topologies/consensus/consensus.h"
+
+#define METRIC "\netcd_network_active_peers{"
+/* They have about 150 KiB, and more with `--metrics extensive`. */
+#define METRICS_BYTES_MAX (4u << 20)
+
+static bool is_silent(const struct member *member)
+{
+    return !member->answered && !strcmp(member->state, "ready");
+}
+
+static bool has_silent(const struct cluster *cluster)
+{
+    for (size_t i = 0; i < cluster->count; i++)
+        if (is_silent(&cluster->members[i]))
+            return true;
+    return false;
+}
+
+static bool is_connected(const char *metrics, uint64_t peer)
+{
+    for (const char *line = metrics; (line = strstr(line, METRIC)); line++) {
+        uint64_t remote;
+        int connections;
+        if (sscanf(line + strlen(METRIC), "Local=\"%*16[0-9a-f]\",Remote=\"%16" SCNx64 "\"} %9d", &remote,
+                   &connections) == 2 &&
+            remote == peer)
+            return connections > 0;
+    }
+    return false;
+}
+
+/* One witness is enough, since a member may take a peer for unconnected by mistake (cluster_reconfigure). */
+static void take_metrics(struct cluster *cluster, json_object *list, const struct memories_http_response *response)
+{
+    if (response->status != 200 || !response->body || !strstr(response->body, METRIC))
+        return;
+    for (size_t i = 0; i < cluster->count; i++) {
+        struct member *member = &cluster->members[i];
+        if (!is_silent(member))
+            continue;
+        member->peers_have_told = true;
+        member->is_seen_by_peers |=
+            is_connected(response->body, cluster_number(cluster_find_listed(list, member), "ID"));
+    }
+}
+
+int32_t peers_ask(struct cluster *cluster)
+{
+    if (!cluster->spokesman || !has_silent(cluster))
+        return MEMORIES_OK;
+    size_t room = cluster->count + 1, count = 0;
+    struct question *questions = plugin_allocate(cluster->call, room * sizeof *questions);
+    const struct memories_http_response **responses = plugin_allocate(cluster->call, room * sizeof *responses);
+    if (!questions || !responses)
+        return plugin_no_memory(cluster->call);
+    questions[count++] =
+        (struct question){ .member = cluster->spokesman, .path = "/v3/cluster/member/list", .body = "{}" };
+    for (size_t i = 0; i < cluster->count; i++)
+        if (cluster->members[i].healthy)
+            questions[count++] = (struct question){ .member = &cluster->members[i],
+                                                    .path = "/metrics",
+                                                    .max_response_bytes = METRICS_BYTES_MAX };
+    int32_t code = cluster_send(cluster, questions, count, responses);
+    if (code || responses[0]->status != 200)
+        return code;
+    AUTO_JSON json_object *answer = json_tokener_parse(responses[0]->body);
+    json_object *list = json_get_array(answer, "members");
+    for (size_t i = 1; list && i < count; i++)
+        take_metrics(cluster, list, responses[i]);
+    return MEMORIES_OK;
+}
