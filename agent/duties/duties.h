@@ -10,6 +10,7 @@ void health_run(struct visit *visit);
 void alerts_run(struct visit *visit);
 
 /* Those that repair. */
+void healing_run(struct visit *visit);
 
 /* Those that maintain. */
 void certificates_run(struct visit *visit);

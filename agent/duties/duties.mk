@@ -5,3 +5,5 @@ agent_sources += %D%/condition.h
 agent_sources += %D%/disk.c
 agent_sources += %D%/duties.h
 agent_sources += %D%/health.c
+agent_sources += %D%/healing.c %D%/healing_findings.c %D%/healing_findings.h %D%/healing_rules.c %D%/healing_rules.h \
+	%D%/healing_words.c %D%/healing_words.h

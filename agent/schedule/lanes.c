@@ -22,6 +22,7 @@ static const struct duty health_duties[] = {
     { "alerts", alerts_run },
 
     /* resume, start, healing */
+    { "healing", healing_run },
 
     { "certificates", certificates_run },
     { "scaling", scaling_run },

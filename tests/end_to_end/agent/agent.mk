@@ -6,6 +6,8 @@
 sanitized_tests += %D%/keys.sh
 
 # Repairs
+sanitized_tests += %D%/healing.sh
+system_tests += %D%/healing_cloud.sh %D%/healing_swarm.sh
 
 # Upkeep
 sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh

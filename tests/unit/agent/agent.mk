@@ -1,6 +1,8 @@
 # The schedule
 
 # Repairs
+check_PROGRAMS += %D%/duties/test_healing_rules
+%C%_duties_test_healing_rules_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Upkeep
 check_PROGRAMS += %D%/duties/test_defragment

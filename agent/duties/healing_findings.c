@@ -1,0 +1,133 @@
+/* healing_findings.c - what one status says of each node, see healing_findings.h */
+#include "agent/duties/healing_findings.h"
+
+#include <string.h>
+
+#include "common/json.h"
+
+static const struct {
+    enum condition condition;
+    const char *words;
+} findings[] = {
+    [FOUND_WELL] = { CONDITION_WELL, "well" },
+    [FOUND_UNCLEAR] = { CONDITION_UNCLEAR, "in an unknown state" },
+    [FOUND_OFF] = { CONDITION_OFF, "off" },
+    [FOUND_LOST] = { CONDITION_GONE, "lost" },
+    [FOUND_BROKEN] = { CONDITION_GONE, "broken" },
+    [FOUND_HALTED] = { CONDITION_FAILING, "halted" },
+    [FOUND_CRASHING] = { CONDITION_FAILING, "crashing" },
+    [FOUND_HUNG] = { CONDITION_FAILING, "unhealthy" },
+    [FOUND_CUT_OFF] = { CONDITION_FAILING, "silent" },
+    [FOUND_ENDED] = { CONDITION_DOUBTFUL, "without its program" },
+    [FOUND_UNTRIED] = { CONDITION_DOUBTFUL, "unhealthy" },
+    [FOUND_SEEN_BY_PEERS] = { CONDITION_DOUBTFUL, "out of reach" },
+    [FOUND_WITHOUT_MAJORITY] = { CONDITION_DOUBTFUL, "unhealthy" },
+    [FOUND_UNREACHED] = { CONDITION_DOUBTFUL, "out of reach" },
+};
+
+enum condition finding_condition(enum finding finding)
+{
+    return findings[finding].condition;
+}
+
+const char *finding_words(enum finding finding)
+{
+    return findings[finding].words;
+}
+
+const char *condition_name(enum condition condition)
+{
+    static const char *const names[] = {
+        [CONDITION_WELL] = "well", [CONDITION_UNCLEAR] = "unclear", [CONDITION_OFF] = "off",
+        [CONDITION_GONE] = "gone", [CONDITION_FAILING] = "failing", [CONDITION_DOUBTFUL] = "doubtful",
+    };
+    return names[condition];
+}
+
+/* ---- The whole ---- */
+
+/* A topology need not judge its members. */
+static bool is_healthy(json_object *member)
+{
+    return json_get_bool(member, "healthy", true);
+}
+
+struct census census_take(json_object *status)
+{
+    json_object *members = json_get_array(status, "members");
+    struct census census = { .members = json_count(members), .is_untried = json_get_bool(status, "untried", false) };
+    for (size_t i = 0; i < census.members; i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        census.healthy += is_healthy(member);
+        census.reached += is_healthy(member) || json_get_bool(member, "reached", false);
+        census.voters += json_get(member, "voting") != NULL;
+        census.voting += json_get_bool(member, "voting", false);
+    }
+    return census;
+}
+
+static size_t majority(const struct census *census)
+{
+    return census->voters / 2 + 1;
+}
+
+bool census_lacks_majority(const struct census *census)
+{
+    return census->voters && census->voting < majority(census);
+}
+
+size_t census_spare(const struct census *census)
+{
+    return census->voting > majority(census) ? census->voting - majority(census) : 0;
+}
+
+/* ---- One node ---- */
+
+static bool has(json_object *member, const char *key, const char *text)
+{
+    const char *value = json_get_string(member, key);
+    return value && strcmp(value, text) == 0;
+}
+
+/* Of a node whose programs seem to run. That it does not answer says as much of this machine as of the node, so it
+ * takes a witness: the node itself, or its peers. */
+static enum finding find_in_silence(json_object *member, const struct census *census)
+{
+    bool is_reached = json_get_bool(member, "reached", false), peers_have_told = json_get(member, "seen_by_peers");
+    bool is_only_voter = census->voters == 1 && json_get(member, "voting");
+    if (json_get_bool(member, "starting", false))
+        return FOUND_UNCLEAR;
+    if (json_get_bool(member, "seen_by_peers", false))
+        return FOUND_SEEN_BY_PEERS;
+    if (census_lacks_majority(census) && !is_only_voter)
+        return census->reached ? FOUND_WITHOUT_MAJORITY : FOUND_UNREACHED;
+    if (peers_have_told)
+        return FOUND_CUT_OFF;
+    return is_reached ? FOUND_HUNG : FOUND_UNREACHED;
+}
+
+static enum finding find_in_running(json_object *member, const struct census *census)
+{
+    if (is_healthy(member))
+        return FOUND_WELL;
+    if (has(member, "program", "halted"))
+        return FOUND_HALTED;
+    if (census->is_untried)
+        return FOUND_UNTRIED;
+    if (has(member, "program", "ended"))
+        return FOUND_ENDED;
+    return has(member, "program", "crashing") ? FOUND_CRASHING : find_in_silence(member, census);
+}
+
+enum finding finding_of(json_object *member, const struct census *census)
+{
+    if (has(member, "state", "ready"))
+        return find_in_running(member, census);
+    if (has(member, "state", "stopped"))
+        return FOUND_OFF;
+    if (has(member, "state", "lost"))
+        return FOUND_LOST;
+    if (has(member, "state", "broken"))
+        return FOUND_BROKEN;
+    return is_healthy(member) ? FOUND_WELL : FOUND_UNCLEAR;
+}

@@ -1,0 +1,63 @@
+/* healing_findings.h - what one status says of each node, and how far that can be believed */
+#ifndef AGENT_DUTIES_HEALING_FINDINGS_H
+#define AGENT_DUTIES_HEALING_FINDINGS_H
+
+#include <json-c/json.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+enum finding {
+    FOUND_WELL,
+    FOUND_UNCLEAR, /* it is starting or being switched, or the provider can't tell */
+
+    /* The provider says so. */
+    FOUND_OFF,
+    FOUND_LOST,
+    FOUND_BROKEN,
+
+    /* It runs, and the fault is its own. */
+    FOUND_HALTED,
+    FOUND_CRASHING,
+    FOUND_HUNG,    /* it does not work although this machine reaches it */
+    FOUND_CUT_OFF, /* neither this machine nor its peers do */
+
+    /* It runs, and the cause may lie elsewhere. */
+    FOUND_ENDED,            /* a program has ended, and the configuration says that it is not started again */
+    FOUND_UNTRIED,          /* an update has not worked yet */
+    FOUND_SEEN_BY_PEERS,    /* only this machine does not reach it */
+    FOUND_WITHOUT_MAJORITY, /* then no member works */
+    FOUND_UNREACHED,        /* this machine does not reach it, and there is nobody else to ask */
+};
+
+/* The groups above. Evidence adds up as long as the findings stay in one of them. */
+enum condition {
+    CONDITION_WELL,
+    CONDITION_UNCLEAR,
+    CONDITION_OFF,
+    CONDITION_GONE,
+    CONDITION_FAILING,
+    CONDITION_DOUBTFUL
+};
+
+/* The members of a status, counted. */
+struct census {
+    size_t members;
+    size_t healthy;
+    size_t reached; /* by this machine: the healthy ones, and others */
+    size_t voters;  /* 0: the topology has no majority, or does not tell of it */
+    size_t voting;  /* voters that take part in a majority now */
+    bool is_untried;
+};
+
+struct census census_take(json_object *status);
+bool census_lacks_majority(const struct census *census);
+/* How many of the voting members can be switched off without loss of the majority. */
+size_t census_spare(const struct census *census);
+
+enum finding finding_of(json_object *member, const struct census *census);
+enum condition finding_condition(enum finding finding);
+/* What follows "node1, which has been": "lost". */
+const char *finding_words(enum finding finding);
+const char *condition_name(enum condition condition);
+
+#endif

@@ -1,0 +1,283 @@
+/* healing_rules.c - what is to be done about the nodes of a deployment, see healing_rules.h */
+#include "agent/duties/healing_rules.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "agent/base/clock.h"
+#include "common/cleanup.h"
+#include "common/json.h"
+
+/* What one look counts for at most. So the time in which nobody has looked is no evidence: the agent did not run, this
+ * machine slept, its clock was set, or somebody worked on the deployment. */
+#define LOOK_MS_MAX MINUTE_MS
+/* How long a node gets at least to work after a remedy: a cloud's machine has to boot. */
+#define RECOVERY_MS (5 * MINUTE_MS)
+/* After so long a node that is well has no history. */
+#define STEADY_MS (10 * MINUTE_MS)
+/* A node that stays off after so many starts is replaced. */
+#define STARTS_MAX 3
+/* New machines that are broken too have a cause that the next one would not escape. */
+#define BROKEN_REPLACEMENTS_MAX 3
+/* For so long it is not asked again whether a node has the only copy of something. */
+#define ONLY_COPY_MS HOUR_MS
+
+/* ---- The history ---- */
+
+static int64_t count_of(const struct patient *patient, const char *key)
+{
+    return json_get_int(patient->history, key, 0);
+}
+
+void history_interrupt(json_object *state)
+{
+    json_object *nodes = json_get_object(state, "nodes");
+    if (!nodes)
+        return;
+    json_object_object_del(state, "looked_ms");
+    json_object_object_foreach(nodes, name, history) {
+        (void)name;
+        json_set_int(history, "for_ms", 0);
+    }
+}
+
+void history_count_remedy(const struct patient *patient, int count)
+{
+    static const char *const keys[] = {
+        [VERDICT_START] = "starts",
+        [VERDICT_RESTART] = "restarts",
+        [VERDICT_REPLACE] = "replacements",
+    };
+    const char *key = keys[patient->verdict];
+    json_set_int(patient->history, key, count_of(patient, key) + count);
+    json_set_bool(patient->history, "is_treated", true);
+    json_object_object_del(patient->history, "told");
+    json_set_int(patient->history, "for_ms", count > 0 ? 0 : patient->for_ms);
+    json_set_string(patient->history, "condition",
+                    condition_name(count > 0 ? CONDITION_UNCLEAR : finding_condition(patient->finding)));
+}
+
+void history_note_only_copy(const struct patient *patient, int64_t now_ms)
+{
+    json_set_int(patient->history, "only_copy_ms", now_ms);
+}
+
+/* Returns for how long the node has been in this condition. What is unclear neither adds evidence nor breaks it. */
+static int64_t add_evidence(json_object *history, enum condition condition, int64_t look_ms)
+{
+    const char *former = json_get_string(history, "condition"), *name = condition_name(condition);
+    if (condition == CONDITION_UNCLEAR)
+        return 0;
+    int64_t for_ms = former && strcmp(former, name) == 0 ? json_get_int(history, "for_ms", 0) + look_ms : 0;
+    json_set_string(history, "condition", name);
+    json_set_int(history, "for_ms", for_ms);
+    return for_ms;
+}
+
+/* Of a node that is well. Returns whether its history is still needed. A remedy that has helped may help again. */
+static bool note_well(json_object *history, int64_t look_ms)
+{
+    static const char *const over[] = { "starts", "restarts", "is_treated", "only_copy_ms", "told" };
+    const char *former = json_get_string(history, "condition");
+    if (!json_get(history, "is_treated") && !json_get(history, "replacements") &&
+        !(former && strcmp(former, condition_name(CONDITION_WELL)) == 0))
+        return false;
+    for (size_t i = 0; i < ARRAY_COUNT(over); i++)
+        json_object_object_del(history, over[i]);
+    return add_evidence(history, CONDITION_WELL, look_ms) < STEADY_MS;
+}
+
+/* former, nodes: {name: history} before this look, and after it. */
+static bool examine(struct triage *triage, json_object *member, json_object *former, json_object *nodes,
+                    int64_t look_ms)
+{
+    const char *name = json_get_string(member, "name");
+    json_object *history = name ? json_get_object(former, name) : NULL;
+    enum finding finding = name ? finding_of(member, &triage->census) : FOUND_WELL;
+    if (finding == FOUND_WELL)
+        return !history || !note_well(history, look_ms) || !json_set(nodes, name, json_ref(history));
+    history = history ? json_ref(history) : json_object_new_object();
+    if (json_set_new(nodes, name, history))
+        return false;
+    triage->gone += finding_condition(finding) == CONDITION_GONE;
+    triage->patients[triage->count++] = (struct patient){
+        .name = name,
+        .history = history,
+        .finding = finding,
+        .for_ms = add_evidence(history, finding_condition(finding), look_ms),
+        .is_voting = json_get_bool(member, "voting", false),
+    };
+    return true;
+}
+
+static bool examine_all(struct triage *triage, json_object *state, json_object *members, int64_t now_ms)
+{
+    int64_t look_ms = MAX(0, MIN(now_ms - json_get_int(state, "looked_ms", now_ms), LOOK_MS_MAX));
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    triage->patients = calloc(json_count(members) + 1, sizeof *triage->patients);
+    if (!nodes || !triage->patients)
+        return false;
+    for (size_t i = 0; i < json_count(members); i++)
+        if (!examine(triage, json_object_array_get_idx(members, i), json_get(state, "nodes"), nodes, look_ms))
+            return false;
+    if (json_object_object_length(nodes))
+        return !json_set_int(state, "looked_ms", now_ms) && !json_set(state, "nodes", STEAL(nodes));
+    json_object_object_del(state, "looked_ms");
+    json_object_object_del(state, "nodes");
+    return true;
+}
+
+/* ---- One node ---- */
+
+struct judging {
+    struct triage *triage;
+    int64_t now_ms;
+    int64_t after_ms;
+    size_t spare; /* voting members that may still be switched off */
+};
+
+static int64_t evidence_needed_ms(const struct judging *judging, const struct patient *patient)
+{
+    enum condition condition = finding_condition(patient->finding);
+    bool recovers =
+        json_get(patient->history, "is_treated") && condition != CONDITION_OFF && condition != CONDITION_GONE;
+    return recovers ? MAX(judging->after_ms, RECOVERY_MS) : judging->after_ms;
+}
+
+/* A member may vote while another of its programs fails. A cluster of one has no majority to lose. */
+static enum verdict if_spared(struct judging *judging, const struct patient *patient, enum verdict remedy)
+{
+    if (!patient->is_voting || (remedy == VERDICT_RESTART && judging->triage->census.voters == 1))
+        return remedy;
+    if (!judging->spare)
+        return VERDICT_NEEDED;
+    judging->spare--;
+    return remedy;
+}
+
+static enum verdict judge_replacement(struct judging *judging, const struct patient *patient)
+{
+    int64_t only_copy_ms = count_of(patient, "only_copy_ms");
+    if (census_lacks_majority(&judging->triage->census))
+        return VERDICT_NO_MAJORITY;
+    if (only_copy_ms && !clock_has_passed(only_copy_ms, judging->now_ms, ONLY_COPY_MS))
+        return VERDICT_ONLY_COPY;
+    return if_spared(judging, patient, VERDICT_REPLACE);
+}
+
+/* A machine that still exists is given up once, and only if most nodes are well: what most of them have is no fault of
+ * their machines. */
+static enum verdict judge_last_resort(struct judging *judging, const struct patient *patient)
+{
+    const struct census *census = &judging->triage->census;
+    if (census->voters > 1 && census_lacks_majority(census))
+        return VERDICT_NO_MAJORITY;
+    if (count_of(patient, "replacements") || !census->voters || census->healthy * 2 < census->members)
+        return VERDICT_NO_HELP;
+    return judge_replacement(judging, patient);
+}
+
+/* To start a node harms nothing, so that goes on where nothing else can be done. */
+static enum verdict judge_off(struct judging *judging, const struct patient *patient)
+{
+    bool is_given_up = count_of(patient, "starts") >= STARTS_MAX && !judging->triage->gone &&
+                       judge_last_resort(judging, patient) == VERDICT_REPLACE;
+    return is_given_up ? VERDICT_REPLACE : VERDICT_START;
+}
+
+static enum verdict judge(struct judging *judging, const struct patient *patient)
+{
+    switch (patient->finding) {
+    case FOUND_WELL:
+    case FOUND_UNCLEAR:
+        break;
+    case FOUND_OFF:
+        return judge_off(judging, patient);
+    case FOUND_LOST:
+        return judge_replacement(judging, patient);
+    case FOUND_BROKEN:
+        return count_of(patient, "replacements") < BROKEN_REPLACEMENTS_MAX ? judge_replacement(judging, patient)
+                                                                           : VERDICT_NO_HELP;
+    case FOUND_HALTED:
+    case FOUND_CRASHING:
+    case FOUND_HUNG:
+    case FOUND_CUT_OFF:
+        return count_of(patient, "restarts") ? judge_last_resort(judging, patient)
+                                             : if_spared(judging, patient, VERDICT_RESTART);
+    case FOUND_ENDED:
+        return VERDICT_ENDED;
+    case FOUND_UNTRIED:
+        return VERDICT_UNTRIED;
+    case FOUND_SEEN_BY_PEERS:
+        return VERDICT_SEEN_BY_PEERS;
+    case FOUND_WITHOUT_MAJORITY:
+        return VERDICT_NO_MAJORITY;
+    case FOUND_UNREACHED:
+        return VERDICT_UNREACHED;
+    }
+    return VERDICT_WAIT;
+}
+
+/* ---- All together ---- */
+
+static void judge_each(struct judging *judging)
+{
+    struct triage *triage = judging->triage;
+    for (size_t i = 0; i < triage->count; i++) {
+        struct patient *patient = &triage->patients[i];
+        int64_t left_ms = evidence_needed_ms(judging, patient) - patient->for_ms;
+        patient->verdict = left_ms > 0 ? VERDICT_WAIT : judge(judging, patient);
+        triage->verdicts[patient->verdict]++;
+        if (left_ms > 0 && patient->finding != FOUND_UNCLEAR)
+            triage->due_in_ms = MIN(triage->due_in_ms, left_ms);
+    }
+}
+
+static void postpone(struct triage *triage, enum verdict verdict)
+{
+    for (size_t i = 0; i < triage->count; i++)
+        if (triage->patients[i].verdict == verdict)
+            triage->patients[i].verdict = VERDICT_WAIT;
+    triage->verdicts[VERDICT_WAIT] += triage->verdicts[verdict];
+    triage->verdicts[verdict] = 0;
+}
+
+/* A replacement ends when the whole works. It can't while a node is gone and is not replaced with the others. And it
+ * would only wait for one that may yet get a milder remedy, but that is no reason to wait for ever. */
+static bool can_replace_now(const struct judging *judging)
+{
+    const struct triage *triage = judging->triage;
+    bool is_overdue = false;
+    for (size_t i = 0; i < triage->count; i++) {
+        const struct patient *patient = &triage->patients[i];
+        if (patient->verdict != VERDICT_REPLACE && finding_condition(patient->finding) == CONDITION_GONE)
+            return false;
+        is_overdue |= patient->verdict == VERDICT_REPLACE &&
+                      patient->for_ms >= evidence_needed_ms(judging, patient) + judging->after_ms + RECOVERY_MS;
+    }
+    bool has_others =
+        triage->verdicts[VERDICT_WAIT] || triage->verdicts[VERDICT_START] || triage->verdicts[VERDICT_RESTART];
+    return !has_others || (is_overdue && !triage->verdicts[VERDICT_RESTART]);
+}
+
+bool triage_make(struct triage *triage, json_object *state, json_object *status, int64_t now_ms, int64_t after_ms)
+{
+    *triage = (struct triage){ .census = census_take(status), .due_in_ms = INT64_MAX };
+    if (!examine_all(triage, state, json_get_array(status, "members"), now_ms))
+        return false;
+    struct judging judging = { triage, now_ms, after_ms, .spare = census_spare(&triage->census) };
+    judge_each(&judging);
+    /* The majority may come back with the nodes that are still being looked after. */
+    bool has_hope = triage->verdicts[VERDICT_WAIT] || triage->verdicts[VERDICT_START] ||
+                    triage->verdicts[VERDICT_RESTART] || triage->verdicts[VERDICT_REPLACE];
+    if (triage->verdicts[VERDICT_REPLACE] && can_replace_now(&judging))
+        postpone(triage, VERDICT_START); /* a replacement switches them on too */
+    else
+        postpone(triage, VERDICT_REPLACE);
+    if (has_hope) {
+        postpone(triage, VERDICT_NO_MAJORITY);
+        postpone(triage, VERDICT_NEEDED);
+    }
+    return true;
+}

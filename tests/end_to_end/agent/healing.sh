@@ -1,0 +1,105 @@
+#!/bin/sh
+# healing.sh - the agent starts, restarts and replaces nodes of `local`, and tells what it leaves to a person
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/healing.sh"
+
+command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
+command -v etcdctl >/dev/null || skip "etcdctl is not installed (apt-get install etcd-client)"
+
+# Each of these takes a deployment's id and a node.
+directory() { echo "$MEMORIES_STATE_DIR/local/$1/nodes/$2"; }
+supervisor() { cut -d' ' -f1 "$(directory "$@")/lock"; }
+is_over() { ! kill -0 "$1" 2>/dev/null || grep -qs '^State:.Z' "/proc/$1/status"; }
+switch_off() {
+    process=$(supervisor "$@")
+    kill "$process"
+    wait_until 30 is_over "$process"
+}
+lose() {
+    switch_off "$@"
+    rm -rf "$(directory "$@")"
+}
+halt() { kill -STOP "$(pgrep -P "$(supervisor "$@")")"; }
+
+# deploy NAME TOPOLOGY KEYS - sets $id
+deploy() {
+    echo "{topology: $2, provider: local, config: {isolation: process, $3}}" >"$test_dir/$1.yaml"
+    expect 0 memories deploy --json --name "$1" "$test_dir/$1.yaml"
+    id=$(id_of "$1")
+}
+
+agent_clock 120
+
+# ---- Nodes that are alone ----
+
+# It notes each of its starts, and ends at once while there is a file `crash`.
+workload='command: [sh, -c, "echo >>%d/starts; test -e %d/crash || exec sleep infinity; exit 3"]'
+starts() { wc -l <"$(directory "$1" node1)/data/starts"; }
+deploy halted standalone "workload: {$workload}" && halted=$id
+deploy unwanted standalone "workload: {$workload}, healing: false" && unwanted=$id
+deploy crashing standalone "workload: {$workload}" && crashing=$id
+deploy ended standalone "workload: {$workload, restart: never}" && ended=$id
+deploy lost standalone "workload: {$workload}" && lost=$id
+
+halt "$halted" node1
+halt "$unwanted" node1
+touch "$(directory "$crashing" node1)/data/crash"
+for one in "$crashing" "$ended"; do kill -KILL "$(pgrep -P "$(supervisor "$one" node1)")"; done
+lose "$lost" node1
+agent_start
+
+await_remark halted "restarting node1, which has been halted for"
+await_healed halted
+equal "$(starts "$halted")" 2
+
+await_remark lost "does not heal node1, which has been lost for"
+await_remark lost "replace it with: memories heal $lost --node node1"
+await_remark ended "a program has ended that is not to be started again"
+await_remark crashing "restarting node1, which has been crashing for"
+
+# It goes on where it was: no second restart, and nothing is told twice.
+await_done "$crashing" restarting
+agent_kill
+agent_start
+await_remark crashing "in spite of a restart: what the agent may do has not helped; look for the cause with: memories logs"
+equal "$(count_events crashing restart) $(count_events crashing heal)" "1 0"
+equal "$(count_events lost heal) $(count_remarks lost "does not heal")" "0 1"
+equal "$(starts "$ended") $(starts "$unwanted")" "1 1"
+
+# The command that it has named works.
+expect 0 memories heal "$lost" --node node1
+await_no_history "$lost"
+for one in halted unwanted crashing ended lost; do expect 0 memories delete $one; done
+
+# ---- A cluster ----
+
+deploy three consensus "consensus: {min_nodes: 3}"
+meet_etcd three
+expect 0 ctl put colour green
+
+switch_off "$id" node1
+await_remark three "starting node1, which has been off for"
+await_healed three
+
+# Without a majority it repairs what it can see, and only then replaces a member.
+agent_stop
+before=$(member_id three node3)
+lose "$id" node3
+halt "$id" node2
+agent_start
+await_remark three "restarting node2, which has been halted for"
+await_remark three "replacing node3, which has been lost for"
+await_done "$id" replacing
+await_healthy 3 three
+[ "$(member_id three node3)" != "$before" ] || fail "node3 is the same member as before"
+equal "$(count_events three heal)" 1
+equal "$(ctl get colour --print-value-only)" green
+
+agent_stop
+lose "$id" node2
+lose "$id" node3
+agent_start
+await_remark three "no majority of the members works"
+equal "$(count_events three heal)" 1
+agent_stop

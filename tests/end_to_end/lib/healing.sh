@@ -1,0 +1,36 @@
+# healing.sh - what the tests of the agent's healing look at; sourced after agent.sh
+# shellcheck shell=sh disable=SC2154 # test_dir: of tests/env.sh
+
+id_of() { memories show "$1" --json | grep -o '"deployment_id":"[^"]*"' | head -n 1 | cut -d '"' -f 4; }
+
+# await_remark ID TEXT - the log is asked first, which costs less
+await_remark() {
+    wait_until 90 agent_has_logged "$2"
+    wait_until 90 events_have "$1" "$2"
+}
+# await_done ID VERB - until the agent has returned from such an act
+await_done() { wait_until 120 agent_has_logged "$1: done: $2"; }
+
+# count_events ID EVENT, count_remarks ID PATTERN
+count_events() { memories events "$1" --json | grep -o "\"event\":\"$2\"" | wc -l; }
+count_remarks() { memories events "$1" | grep -c -- "$2"; }
+
+# await_healed ID - until the last act of the agent is the one that completes a healing, and has succeeded
+await_healed() { wait_until 120 is_healed "$(id_of "$1")"; }
+is_healed() { grep -F "$1: done: " "$agent_log" | tail -n 1 | grep -q "completing the healing"; }
+
+# await_no_history ID - until healing has forgotten the deployment's nodes
+await_no_history() { wait_until 90 has_no_history "$1"; }
+has_no_history() { ! grep -qs '"nodes"' "$MEMORIES_STATE_DIR/agent/deployments/$1/health.json"; }
+
+# member ID NODE - its entry in the status
+member() { memories status "$1" --json | grep -o "{\"name\":\"$2\",\"role\"[^}]*}"; }
+member_id() { member "$@" | grep -o '"member_id":"[^"]*"'; }
+
+# meet_etcd ID - `ctl` is etcd's own client for it from now on
+meet_etcd() { memories env "$1" >"$test_dir/etcd.env"; }
+ctl() (
+    # shellcheck disable=SC1091 # written above
+    . "$test_dir/etcd.env"
+    exec etcdctl --dial-timeout 60s --command-timeout 60s "$@"
+)
