@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
@@ -41,27 +42,29 @@ static int put_scaling(json_object *care, json_object *spec)
     return follows_load ? json_set_bool(care, "scaling", true) : 0;
 }
 
-/* A text, or the value of the secret that it refers to. New reference. */
-static json_object *reveal(json_object *text, json_object *secrets)
+/* The value of the secret that a text refers to; NULL if it refers to none. */
+static const char *secret_behind(const char *text, json_object *secrets)
 {
-    const char *name = secret_name(json_object_get_string(text));
-    json_object *value = name ? json_get(secrets, name) : NULL;
-    return json_ref(value ? value : text);
+    return secret_name(text) ? json_get_string(secrets, secret_name(text)) : NULL;
 }
 
 static int put_revealed(json_object *target, json_object *wish, const char *key, json_object *secrets)
 {
-    json_object *text = json_get(wish, key);
-    return text ? json_set(target, key, reveal(text, secrets)) : 0;
+    const char *text = json_get_string(wish, key), *secret = secret_behind(text, secrets);
+    return text ? json_set_string(target, key, secret ? secret : text) : 0;
 }
 
-/* The program itself can't be a secret. */
+/* A per cent sign in the program's path or in a secret means nothing, so it is doubled. */
 static int put_copy(json_object *backup, json_object *words, json_object *secrets)
 {
     json_object *copy = words ? json_set_new_array(backup, "copy") : NULL;
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(words); i++)
-        failed = json_add(copy, reveal(json_object_array_get_idx(words, i), i ? secrets : NULL));
+    for (size_t i = 0; !failed && i < json_count(words); i++) {
+        const char *word = json_object_get_string(json_object_array_get_idx(words, i));
+        const char *literal = i ? secret_behind(word, secrets) : word;
+        AUTO_FREE char *escaped = literal ? specifiers_escape(literal) : NULL;
+        failed = json_add_string(copy, literal ? escaped : word);
+    }
     return failed;
 }
 

@@ -39,7 +39,8 @@ MEMORIES_API char *memories_records(memories_context *context, memories_error **
  *     "alerts_need_metrics" is true: then memories_alerts has them
  *     "log_keep_s"  older text of logs is deleted when they are read (memories_logs), also of nodes that are off
  *
- * The caller frees it with memories_free. */
+ * "to" is absolute. In "copy", %f stands for the file and %% for a per cent sign. The caller frees the text with
+ * memories_free. */
 MEMORIES_API char *memories_care(memories_context *context, const char *id, memories_error **error);
 
 /* Judges `monitoring.alerts` by the provider's metrics, for which it asks once for each alert. One is raised on a node

@@ -319,9 +319,10 @@ MEMORIES_API char *memories_plan(memories_context *context, const memories_confi
  * may be missing. "config_changes", like "changes", are the keys of the configuration that differ, or whose secret
  * does. One that names a directory has "files": {"added", "changed", "removed": how many; "first": [{"change",
  * "path"}]}. An entry of any of these with "repeated": true says what another one says too. "has_effect" is false if
- * the update would change nothing but the record. "unshipped" is true if the nodes lack files or settings that are on
- * record. memories_update tells the same as events: MEMORIES_EVENT_PHASE with the operation "change", and for data
- * MEMORIES_EVENT_WARNING with "loss" or "left behind". */
+ * the update would change nothing but the record, and "only_care" true if its one effect is on memories_care.
+ * "unshipped" is true if the nodes lack files or settings that are on record. memories_update tells the same as
+ * events: MEMORIES_EVENT_PHASE with the operation "change", and for data MEMORIES_EVENT_WARNING with "loss" or
+ * "left behind". */
 MEMORIES_API char *memories_plan_update(memories_context *context, const char *id, const memories_config *config,
                                         memories_error **error);
 

@@ -413,14 +413,14 @@ class PackageTest(unittest.TestCase):
         config = {"isolation": "process", "workload": {"command": ["sleep", "1000"]}, "backup": backup}
         caretaker = Caretaker()
         with self.assertLogs("memories", "WARNING") as logged:
-            made = caretaker.deploy("standalone", "local", config, secrets={"a": "value\n"})["id"]
+            made = caretaker.deploy("standalone", "local", config, secrets={"a": "val%fue\n"})["id"]
         self.addCleanup(caretaker.delete_deployment, made, wait=True)
         self.assertIn("no agent runs to act on `backup`", "".join(logged.output))
         self.assertEqual(caretaker.state_dir, os.environ["MEMORIES_STATE_DIR"])
         self.assertEqual(
             caretaker.get_care(made)["backup"],
             {"every_s": 7200, "keep": 24, "prove_every_s": 86400, "to": os.path.realpath("backups"),
-             "passphrase": "value", "copy": ["cp", "value"]},
+             "passphrase": "val%fue", "copy": ["cp", "val%%fue"]},
         )
         with caretaker.looking_after():
             self.assertNotIn("warnings", caretaker.get_cluster_status(made))
