@@ -16,6 +16,7 @@ for plugin in provider-local topology-standalone topology-consensus topology-swa
     [ -f "$plugindir/$plugin.so" ] || fail "$plugindir/$plugin.so is not installed"
 done
 [ -x "$pkglibexecdir/memories-plugin-host" ] || fail "$pkglibexecdir/memories-plugin-host is not installed"
+[ -x "$pkglibexecdir/memories-agent" ] || fail "$pkglibexecdir/memories-agent is not installed"
 [ -f "$imagedir/memories-server.tar" ] || fail "$imagedir/memories-server.tar is not installed"
 "$imagedir/memories-worker/run" --version >/dev/null || fail "$imagedir/memories-worker/run does not start the worker"
 if find "$plugindir" -name '*.la' | grep -q .; then fail ".la files are installed"; fi

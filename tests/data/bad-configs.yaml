@@ -63,7 +63,7 @@ cases:
       colour: red
     expect:
       - 'x.yaml:1: config.colour: `colour` is not a known key'
-      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `update`, `isolate`, `server`, `workload`, `isolation`'
+      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `update`, `isolate`, `server`, `workload`, `isolation`'
   - name: 'key: a topology''s key under another topology'
     topology: standalone
     text: |
@@ -71,14 +71,14 @@ cases:
         algorithm: raft
     expect:
       - 'x.yaml:1: config.consensus: `consensus` is not a known key'
-      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `update`, `isolate`, `server`, `workload`, `isolation`'
+      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `update`, `isolate`, `server`, `workload`, `isolation`'
   - name: 'key: in the wrong place'
     topology: standalone
     text: |
       cidr: 10.0.0.0/16
     expect:
       - 'x.yaml:1: config.cidr: `cidr` is not a known key'
-      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `update`, `isolate`, `server`, `workload`, `isolation`'
+      - '  known keys: `instance_type`, `machine_type`, `vm_size`, `region`, `zone`, `location`, `project_id`, `resource_group`, `storage`, `hardware`, `network`, `monitoring`, `logging`, `scaling`, `healing`, `backup`, `notify`, `update`, `isolate`, `server`, `workload`, `isolation`'
   - name: 'key: under a scalar''s name'
     topology: standalone
     text: |
@@ -833,3 +833,26 @@ cases:
       - 'x.yaml:12: config.logging.level: expected "debug", "info", "warning" or "error", found "loud"'
       - 'x.yaml:9: config.network.subnets.public.cidr: "10.9.0.0/24" is not inside the network''s "10.0.0.0/16"'
       - '  choose a CIDR inside config.network.cidr, or make that one larger'
+  - name: 'agent: times'
+    topology: standalone
+    text: |
+      healing: {after: 2min}
+      backup:
+        every: 0
+        to: /var/backups
+    expect:
+      - 'x.yaml:1: config.healing.after: "2min" can''t be the time before a node is healed'
+      - '  For how long a node must have failed: a whole number with s, m, h or d behind it; for example "90m"'
+      - 'x.yaml:3: config.backup.every: must be at least 1, found 0'
+      - '  A whole number with s, m, h or d behind it, or a number of seconds; for example "90m"'
+  - name: 'agent: a webhook is not repeated, and an address can''t be an option of sendmail'
+    topology: standalone
+    text: |
+      notify:
+        webhook: chat.example.com/hooks/key
+        mail: [-operator@example.com]
+    expect:
+      - 'x.yaml:2: config.notify.webhook: the value can''t be the URL that gets each notice'
+      - '  A URL with https:// or http://, or secret:NAME; for example "secret:webhook"'
+      - 'x.yaml:3: config.notify.mail[0]: "-operator@example.com" can''t be the e-mail address'
+      - '  for example "operator@example.com"'
