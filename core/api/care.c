@@ -13,7 +13,7 @@
 
 static json_object *entry_of(json_object *record)
 {
-    static const char *const copied[] = { "goal", "revision", NULL };
+    static const char *const copied[] = { "goal", "revision", "last_work", NULL };
     AUTO_JSON json_object *entry =
         outcome_summary(record, record_is_interrupted(record) ? "interrupted" : json_get_string(record, "status"));
     return !entry || json_take_members(entry, record, copied) ? NULL : STEAL(entry);

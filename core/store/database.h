@@ -69,6 +69,8 @@ int resources_insert(struct store *store, const char *deployment, json_object *r
 int lease_is_alive(const char *owner, int64_t expires_ms);
 /* {"pid", "user", "host", "since"}; NULL without memory. */
 json_object *lease_holder(const char *owner, int64_t since_ms);
+/* {"is_before_boot", "program"} of a lease that has ended; NULL without memory. */
+json_object *lease_last_work(const char *owner);
 /* The revision of a record with this fencing number. It is never 0, though a recovered record has had no lease. */
 static inline int64_t lease_revision(int64_t fence)
 {

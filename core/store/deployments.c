@@ -146,11 +146,12 @@ static json_object *row(sqlite3_stmt *statement, bool brief)
 {
     AUTO_JSON json_object *record = json_object_new_object();
     int at = 4;
-    bool leased = lease_is_alive(column_text(statement, 0), sqlite3_column_int64(statement, 1));
+    const char *owner = column_text(statement, 0);
+    bool leased = lease_is_alive(owner, sqlite3_column_int64(statement, 1));
     if (json_set_bool(record, "leased", leased) ||
         json_set_int(record, "revision", lease_revision(sqlite3_column_int64(statement, 3))) ||
-        (leased &&
-         json_set(record, "holder", lease_holder(column_text(statement, 0), sqlite3_column_int64(statement, 2)))))
+        (leased && json_set(record, "holder", lease_holder(owner, sqlite3_column_int64(statement, 2)))) ||
+        (!leased && owner && json_set_new(record, "last_work", lease_last_work(owner))))
         return NULL;
     for (size_t i = 0; i < ARRAY_COUNT(columns); i++) {
         if (brief && !columns[i].brief)

@@ -47,10 +47,25 @@ static long long start_time(long long pid)
     return state == 'Z' || state == 'X' ? 0 : ticks;
 }
 
+static char this_boot[64];
+
+static void read_this_boot(void)
+{
+    read_line("/proc/sys/kernel/random/boot_id", this_boot, sizeof this_boot);
+}
+
+/* Another one after each start of the machine; "" if it is not known. */
+static const char *boot_id(void)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, read_this_boot);
+    return this_boot;
+}
+
 /* If both texts are equal, a process id means the same process: the boot id of the machine, and the pid namespace. */
 static void process_space(char *boot, size_t boot_size, char *space, size_t space_size)
 {
-    read_line("/proc/sys/kernel/random/boot_id", boot, boot_size);
+    snprintf(boot, boot_size, "%s", boot_id());
     ssize_t length = readlink("/proc/self/ns/pid", space, space_size - 1);
     space[length > 0 ? length : 0] = '\0';
 }
@@ -105,6 +120,18 @@ json_object *lease_holder(const char *owner, int64_t since_ms)
                     json_set_string(holder, "reason", json_get_string(purpose, "text"))))
         return NULL;
     return STEAL(holder);
+}
+
+json_object *lease_last_work(const char *owner)
+{
+    AUTO_JSON json_object *parsed = json_parse(owner, "a lease's owner", NULL);
+    AUTO_JSON json_object *work = json_object_new_object();
+    const char *boot = json_get_string(parsed, "boot");
+    const char *program = json_get_string(json_get(parsed, "purpose"), "program");
+    if (json_set_bool(work, "is_before_boot", boot && *boot && *boot_id() && strcmp(boot, boot_id()) != 0) ||
+        (program && json_set_string(work, "program", program)))
+        return NULL;
+    return STEAL(work);
 }
 
 static bool is_this_process(const char *owner)
@@ -323,11 +350,11 @@ int store_lease_renew(struct store *store, const struct lease *lease, int64_t tt
     return failed ? failed : database_end(store, renew(store, lease, ttl_ms, error), error);
 }
 
+/* The owner stays on record, for lease_last_work. */
 int lease_give_back(struct store *store, const struct lease *lease, memories_error **error)
 {
     AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(
-        store, "UPDATE deployments SET lease_owner = NULL, lease_expires_ms = 0 WHERE id = ?1 AND lease_fence = ?2",
-        error);
+        store, "UPDATE deployments SET lease_expires_ms = 0 WHERE id = ?1 AND lease_fence = ?2", error);
     if (!statement)
         return MEMORIES_FAILED;
     bind_text(statement, 1, lease->deployment);

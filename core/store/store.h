@@ -33,7 +33,8 @@ void store_close(struct store *store);
  *  "secrets": {name: value}: the secrets to which the configuration refers as `secret:NAME`,
  *  "recovered": what is known of a deployment that was found without a record (core/api/recover.c), or null};
  * what is read has "revision" besides, which grows with each lease, and "leased": whether a living process works on it,
- * and if so "holder": {"pid", "user", "host", "since"}, with "program" and "reason" if the work has a purpose */
+ * and if so "holder": {"pid", "user", "host", "since"}, with "program" and "reason" if the work has a purpose;
+ * if not, "last_work" as in memories_records */
 
 /* Adds the record. MEMORIES_CONFLICT if the id or the name is in use. */
 int store_deployment_insert(struct store *store, json_object *record, memories_error **error);
