@@ -5,6 +5,7 @@ include agent/base/base.mk
 include agent/duties/duties.mk
 include agent/notices/notices.mk
 include agent/schedule/schedule.mk
+include agent/systemd/systemd.mk
 include agent/visit/visit.mk
 include agent/web/web.mk
 agent_cflags = $(server_cflags) -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'

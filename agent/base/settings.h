@@ -7,6 +7,9 @@
 /* The agent's name in the audit trail, and as the holder of a lease. */
 #define AGENT_PROGRAM "agent"
 
+/* As in memories(1). */
+enum { EXIT_USAGE = 2, EXIT_BUSY = 5 };
+
 struct settings {
     const char *state_dir;   /* absolute */
     const char *plugin_path; /* NULL: the default */

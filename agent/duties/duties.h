@@ -10,6 +10,8 @@ void health_run(struct visit *visit);
 void alerts_run(struct visit *visit);
 
 /* Those that repair. */
+void resume_run(struct visit *visit);
+void start_run(struct visit *visit);
 void healing_run(struct visit *visit);
 
 /* Those that maintain. */

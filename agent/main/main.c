@@ -10,9 +10,8 @@
 #include "agent/notices/post.h"
 #include "agent/schedule/board.h"
 #include "agent/schedule/schedule.h"
-
-/* As in memories(1). */
-enum { EXIT_USAGE = 2, EXIT_BUSY = 5 };
+#include "agent/systemd/install.h"
+#include "agent/systemd/readiness.h"
 
 /* Before there are threads. Returns a descriptor that can be read when the agent is to end. */
 static int catch_signals(void)
@@ -29,6 +28,7 @@ static int catch_signals(void)
 
 static int look_after(const struct settings *settings, const struct options *options, memories_context *context)
 {
+    AUTO_FD int readiness_fd = readiness_open();
     AUTO_FD int end_fd = catch_signals();
     if (end_fd < 0) {
         log_line(LOG_ERR, NULL, "can't catch signals: %s", strerror(errno));
@@ -43,6 +43,7 @@ static int look_after(const struct settings *settings, const struct options *opt
     if (!post_start(settings))
         return EXIT_FAILURE;
     log_line(LOG_INFO, NULL, "looking after the deployments of %s", settings->state_dir);
+    readiness_tell(readiness_fd);
     bool has_run = schedule_run(settings, context, end_fd);
     post_stop();
     board_clear();
@@ -50,10 +51,17 @@ static int look_after(const struct settings *settings, const struct options *opt
     return has_run ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
+static int run(const struct settings *settings, const struct options *options, memories_context *context)
+{
+    if (options->installs)
+        return install_unit(settings, options->for_unit);
+    return options->uninstalls ? uninstall_unit(settings) : look_after(settings, options, context);
+}
+
 int main(int count, char **arguments)
 {
     prctl(PR_SET_DUMPABLE, 0); /* a core dump of this process would contain the deployments' keys */
-    struct options options;
+    __attribute__((cleanup(options_clear))) struct options options;
     options_read(&options, count, arguments);
     if (!clock_init()) {
         log_line(LOG_ERR, NULL, "MEMORIES_AGENT_CLOCK is not ORIGIN:SPEED; it is only meant for tests, so unset it");
@@ -75,7 +83,7 @@ int main(int count, char **arguments)
     settings.state_dir = memories_context_state_dir(context);
     AUTO_FREE char *directory = text_format("%s/agent", settings.state_dir);
     settings.directory = directory;
-    int code = directory ? look_after(&settings, &options, context) : EXIT_FAILURE;
+    int code = directory ? run(&settings, &options, context) : EXIT_FAILURE;
     memories_context_free(context);
     return code;
 }

@@ -1,16 +1,54 @@
 /* options.c - the agent's command line, see options.h */
 #include "agent/main/options.h"
 
+#include <fnmatch.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/base/text.h"
 #include "agent/notices/recipients.h"
+#include "agent/systemd/paths.h"
 #include "common/cleanup.h"
+#include "common/json.h"
 
 static const char usage[] = "Usage: memories agent [OPTION...]\n"
                             "Looks after the deployments of a state directory: see memories-agent(1).\n";
+
+/* A unit has another working directory. The end of an option's name tells whether its value is a path. */
+static bool add_option(json_object *words, const char *name, const char *value)
+{
+    bool is_file = fnmatch("*-file", name, 0) == 0, is_list = fnmatch("*-path", name, 0) == 0;
+    AUTO_FREE char *portable = is_file ? path_absolute(value) : is_list ? path_list_absolute(value) : strdup(value);
+    AUTO_FREE char *word = portable ? text_format("--%s=%s", name, portable) : NULL;
+    return word && !json_add_string(words, word);
+}
+
+/* All options of the agent that have a value are texts. */
+static bool list_for_unit(struct options *options, const struct command_line *line)
+{
+    options->for_unit = json_object_new_array();
+    for (const struct option_rule *rule = line->rules; rule < line->rules + line->rule_count; rule++) {
+        bool has_text = rule->text && *rule->text && rule->text != &options->state_dir;
+        if (has_text && !add_option(options->for_unit, rule->name, *rule->text))
+            return false;
+        for (size_t i = 0; rule->values && i < rule->values->count; i++)
+            if (!add_option(options->for_unit, rule->name, rule->values->items[i]))
+                return false;
+    }
+    return true;
+}
+
+void options_clear(struct options *options)
+{
+    json_object_put(options->for_unit);
+}
 
 void options_read(struct options *options, int count, char **arguments)
 {
     *options = (struct options){ 0 };
     const struct option_rule rules[] = {
+        { "install", .flag = &options->installs },
+        { "uninstall", .flag = &options->uninstalls },
         { "state-dir", .text = &options->state_dir },
         { "plugin-path", .text = &options->plugin_path },
         { "mail", .values = &options->mail },
@@ -20,4 +58,10 @@ void options_read(struct options *options, int count, char **arguments)
     command_line_read(&line, count, arguments);
     recipients_check_addresses(&options->mail);
     options->webhook = recipients_read_webhook(options->webhook_file);
+    if (options->installs && options->uninstalls)
+        wrong_usage("--install and --uninstall exclude each other");
+    if (options->installs && !list_for_unit(options, &line)) {
+        perror("memories-agent: can't find out the paths for the unit");
+        exit(EXIT_FAILURE);
+    }
 }

@@ -2,10 +2,14 @@
 #ifndef AGENT_MAIN_OPTIONS_H
 #define AGENT_MAIN_OPTIONS_H
 
+#include <json-c/json.h>
+
 #include "server/program/command_line.h"
 
 /* NULL or false: not given. */
 struct options {
+    bool installs, uninstalls;
+    json_object *for_unit; /* with --install: the other options but --state-dir, as an array of words */
     const char *state_dir, *plugin_path;
     struct option_values mail;
     const char *webhook_file;
@@ -14,5 +18,6 @@ struct options {
 
 /* Wrong options end the program. */
 void options_read(struct options *options, int count, char **arguments);
+void options_clear(struct options *options);
 
 #endif

@@ -21,7 +21,8 @@ static const struct duty health_duties[] = {
     { "health", health_run },
     { "alerts", alerts_run },
 
-    /* resume, start, healing */
+    { "resume", resume_run },
+    { "start", start_run },
     { "healing", healing_run },
 
     { "certificates", certificates_run },
@@ -85,10 +86,15 @@ static void read_status(struct visit *visit, struct lane_memory *memory)
     memory->status_ms = clock_ms();
 }
 
+static bool is_over(const struct visit *visit)
+{
+    return visit->has_acted || visit->is_claimed || *visit->is_ending;
+}
+
 static void give_turns(const struct duty *duties, struct visit *visit)
 {
     visit->now_ms = clock_ms();
-    for (const struct duty *duty = duties; duty->name && !visit->has_acted && !*visit->is_ending; duty++) {
+    for (const struct duty *duty = duties; duty->name && !is_over(visit); duty++) {
         visit->duty = duty->name;
         visit->state = json_ensure_object(visit->saved->document, duty->name);
         if (visit->state)

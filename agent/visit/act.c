@@ -105,9 +105,14 @@ void act_refused(struct visit *visit, memories_error *error)
     finish(visit, ACT_FAILED);
 }
 
+void act_start_over(struct visit *visit)
+{
+    if (act_attempts(visit))
+        save_attempts(visit, 0, 0);
+}
+
 void act_forget(struct visit *visit)
 {
     incident_end(visit_subject(visit), visit->duty);
-    if (act_attempts(visit))
-        save_attempts(visit, 0, 0);
+    act_start_over(visit);
 }

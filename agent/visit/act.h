@@ -33,6 +33,8 @@ void act_refused(struct visit *visit, memories_error *error);
 
 /* The duty has what it wants, or wants it no more: its next act needs no pause, and its incident is over. */
 void act_forget(struct visit *visit);
+/* The same for a duty that has got another task in place of the former one: its incident stays open. */
+void act_start_over(struct visit *visit);
 
 /* The attempts since then. */
 int64_t act_attempts(const struct visit *visit);

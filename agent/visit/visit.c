@@ -50,6 +50,18 @@ bool visit_is_undisturbed(const struct visit *visit)
     return visit->status && visit_is_settled(visit);
 }
 
+bool visit_follows_own_work(const struct visit *visit)
+{
+    const char *program = json_get_string(json_get(visit->record, "last_work"), "program");
+    return program && strcmp(program, AGENT_PROGRAM) == 0;
+}
+
+bool visit_follows_reboot(const struct visit *visit)
+{
+    return json_get_bool(visit->care, "is_cheap", false) &&
+           json_get_bool(json_get(visit->record, "last_work"), "is_before_boot", false);
+}
+
 json_object *document_take(char *text)
 {
     json_object *document = text ? json_tokener_parse(text) : NULL;

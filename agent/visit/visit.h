@@ -34,6 +34,7 @@ struct visit {
     struct saved *saved;
     char *reason;     /* of the act that has begun */
     bool has_acted;   /* so the record and the status are out of date, and the other duties wait for the next visit */
+    bool is_claimed;  /* by a duty that will act later: the others would get ahead of it, so they wait too */
     int64_t pause_ms; /* until the next visit */
 };
 
@@ -65,6 +66,11 @@ bool visit_has_goal(const struct visit *visit, const char *goal);
 bool visit_is_settled(const struct visit *visit);
 /* Whether it is settled, and the status shows all members healthy. What can wait is done only then. */
 bool visit_is_undisturbed(const struct visit *visit);
+
+/* Whether it was the agent that has worked on the deployment last. */
+bool visit_follows_own_work(const struct visit *visit);
+/* Whether its nodes are on this machine, and nobody has worked on it since that was started. */
+bool visit_follows_reboot(const struct visit *visit);
 
 /* Parses and frees a document that the library has returned. New reference; NULL for NULL. */
 json_object *document_take(char *text);

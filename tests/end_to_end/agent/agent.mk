@@ -4,10 +4,13 @@
 
 # Keys, the command and its unit
 sanitized_tests += %D%/keys.sh
+sanitized_tests += %D%/install.sh
+system_tests += %D%/install_booted.sh
 
 # Repairs
 sanitized_tests += %D%/healing.sh
 system_tests += %D%/healing_cloud.sh %D%/healing_swarm.sh
+sanitized_tests += %D%/resume.sh %D%/start.sh
 
 # Upkeep
 sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh

@@ -9,6 +9,9 @@ agent_clock() {
     export MEMORIES_AGENT_CLOCK
 }
 
+# agent_clock_ahead SECONDS - for the next agent, the clock is so far ahead of this machine's; it runs twice as fast
+agent_clock_ahead() { export MEMORIES_AGENT_CLOCK=$(($(date +%s) - $1)):2; }
+
 agent_starts() { grep -c 'looking after the deployments' "$agent_log"; }
 agent_has_started() {
     [ "$(agent_starts)" -gt "$1" ] && return

@@ -36,7 +36,8 @@ class Caretaker(DeploymentManager):
 
     def get_records(self) -> List[Document]:
         """Like list_deployments, but no provider and no node is asked. Each also has its goal ("running", "stopped"
-        or "deleted") and its revision, a number that grows whenever somebody begins to work on it."""
+        or "deleted") and its revision, a number that grows whenever somebody begins to work on it; while nobody
+        does, last_work tells of the work that began last (memories/care.h)."""
 
         def work(call: Call) -> Any:
             return json.loads(take_text(call.made(call.library.memories_records(call.context, call.error))))

@@ -100,6 +100,20 @@ START_TEST(records_tell_of_interrupted_work)
 }
 END_TEST
 
+START_TEST(records_tell_whose_work_was_the_last)
+{
+    api_deploy("{}");
+    set_purpose(context, 0);
+    restart(context);
+    AUTO_JSON json_object *with_purpose = record();
+    assert_json(json_get(with_purpose, "last_work"), "{'is_before_boot': false, 'program': 'robot'}");
+    ck_assert_int_eq(memories_context_set_purpose(context, NULL, NULL), 0);
+    restart(context);
+    AUTO_JSON json_object *without = record();
+    assert_json(json_get(without, "last_work"), "{'is_before_boot': false}");
+}
+END_TEST
+
 static const struct {
     const char *config, *care;
 } wishes[] = {
@@ -412,6 +426,7 @@ int main(void)
     tcase_add_test(cases, records_ask_no_provider);
     tcase_add_test(cases, the_revision_grows_with_work_and_not_with_looks);
     tcase_add_test(cases, records_tell_of_interrupted_work);
+    tcase_add_test(cases, records_tell_whose_work_was_the_last);
     tcase_add_loop_test(cases, wishes_have_their_defaults_and_times_in_seconds, 0, ARRAY_COUNT(wishes));
     tcase_add_test(cases, one_context_at_a_time_looks_after_a_state_directory);
     tcase_add_test(cases, looking_after_ends_with_a_killed_process);

@@ -1,0 +1,168 @@
+/*
+ * resume.c - the duty that finishes work which was interrupted or has failed
+ *
+ * Its state, which is empty while no work is unfinished:
+ *
+ *     "since_ms"      when it has noticed the work
+ *     "revision"      of the record, when it has looked last
+ *     "is_foreign"    a person has begun the work; that stays so when the agent goes on with it
+ *     "failure"       why the work has failed, and "is_retryable"
+ */
+#include <string.h>
+
+#include "agent/duties/duties.h"
+#include "agent/duties/resume_rules.h"
+#include "agent/visit/act.h"
+
+/* So many of the last events are searched for the failure: remarks and backups may have followed it. */
+#define EVENTS_SEARCHED 200
+
+static bool is_text(json_object *object, const char *key, const char *text)
+{
+    const char *value = json_get_string(object, key);
+    return value && strcmp(value, text) == 0;
+}
+
+/* false: the last work is finished. */
+static bool find_end(json_object *record, enum work_end *end)
+{
+    static const char *const statuses[] = {
+        [WORK_INTERRUPTED] = "interrupted",
+        [WORK_UNWATCHED] = "starting",
+        [WORK_FAILED] = "failed",
+    };
+    for (*end = 0; *end < ARRAY_COUNT(statuses); (*end)++)
+        if (is_text(record, "status", statuses[*end]))
+            return true;
+    return false;
+}
+
+static const char *name_of_work(const struct visit *visit)
+{
+    return visit_has_goal(visit, "deleted") ? "deletion" : visit_has_goal(visit, "stopped") ? "stop" : "change";
+}
+
+/* ---- The state ---- */
+
+static void forget(struct visit *visit)
+{
+    static const char *const keys[] = { "since_ms", "revision", "is_foreign", "failure", "is_retryable" };
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
+        json_object_object_del(visit->state, keys[i]);
+    act_forget(visit);
+}
+
+/* false: the events can't be read now. */
+static bool note_failure(struct visit *visit)
+{
+    AUTO_JSON json_object *events =
+        document_take(memories_audit_last(visit->context, visit->id, EVENTS_SEARCHED, NULL));
+    json_object *error = NULL;
+    for (size_t i = 0; i < json_count(events); i++)
+        if (is_text(json_object_array_get_idx(events, i), "event", "failed"))
+            error = json_get(json_object_array_get_idx(events, i), "detail");
+    const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
+    AUTO_FREE char *text =
+        text_format("%s%s%s", message ? message : "its events tell why", cause ? ": " : "", cause ? cause : "");
+    return events && text && !json_set_string(visit->state, "failure", text) &&
+           !json_set_bool(visit->state, "is_retryable", json_get_bool(error, "retryable", false));
+}
+
+/* Brings the state up to date with a record that has changed. Returns whether a grace has begun. The agent never stops
+ * or deletes a deployment of its own accord. */
+static bool note_work(struct visit *visit)
+{
+    bool is_new = !visit_follows_own_work(visit) || !json_get(visit->state, "since_ms");
+    json_set_int(visit->state, "revision", json_get_int(visit->record, "revision", 0));
+    if (!is_new)
+        return false;
+    json_set_int(visit->state, "since_ms", visit->now_ms);
+    json_set_bool(visit->state, "is_foreign", !visit_follows_own_work(visit) || !visit_has_goal(visit, "running"));
+    act_start_over(visit);
+    return true;
+}
+
+/* Nodes that are not well are left to the duties with the rules for that, and resuming would only wait for them. */
+static bool has_other_duty(const struct visit *visit)
+{
+    return !visit->status || (json_get(visit->care, "healing") && !is_text(visit->status, "status", "running"));
+}
+
+static struct unfinished_work describe(const struct visit *visit, enum work_end end)
+{
+    return (struct unfinished_work){
+        .end = end,
+        .is_own = !json_get_bool(visit->state, "is_foreign", true),
+        .is_deletion = visit_has_goal(visit, "deleted"),
+        .is_after_reboot = visit_has_goal(visit, "running") && visit_follows_reboot(visit),
+        .is_retryable = json_get_bool(visit->state, "is_retryable", false),
+        .has_other_duty = has_other_duty(visit),
+        .attempts = act_attempts(visit),
+    };
+}
+
+/* ---- Telling and acting ---- */
+
+static void tell_failure(const struct visit *visit, struct resume_decision decision)
+{
+    incident_begin(visit_subject(visit), visit->duty, "the last %s has failed: %s; %s: memories resume %s",
+                   name_of_work(visit), json_get_string(visit->state, "failure"),
+                   decision.step == RESUME_AFTER_GRACE ? "the agent may try again for some hours, as you can with"
+                                                       : "remove the cause, and go on with",
+                   visit->id);
+}
+
+static void announce(const struct visit *visit, const struct unfinished_work *work, int64_t grace_ms)
+{
+    if (work->is_deletion)
+        incident_begin(visit_subject(visit), visit->duty,
+                       "its deletion was interrupted; the agent will finish it at %s, so rescue before then what "
+                       "you need, or finish it now with: memories delete %s",
+                       clock_time_text(visit->now_ms + grace_ms).text, visit->id);
+    else
+        visit_remark(visit, "the last %s is not finished; the agent will go on in %s, unless a command comes first",
+                     name_of_work(visit), clock_duration_text(grace_ms).text);
+}
+
+static void resume(struct visit *visit, const struct unfinished_work *work)
+{
+    static const char *const ends[] = {
+        [WORK_INTERRUPTED] = "was interrupted",
+        [WORK_UNWATCHED] = "nobody has waited for",
+        [WORK_FAILED] = "has failed",
+    };
+    /* The agent always waits for its own work, unless it is killed. */
+    enum work_end end = work->is_own && work->end == WORK_UNWATCHED ? WORK_INTERRUPTED : work->end;
+    if (!act_begin(visit, "resuming %s %s, which %s", work->is_own ? "its own" : "the last", name_of_work(visit),
+                   ends[end]))
+        return;
+    memories_error *error = NULL;
+    memories_deployment_free(memories_resume(visit->context, visit->id, 0, &error));
+    if (act_end(visit, error) == ACT_DONE)
+        forget(visit);
+}
+
+void resume_run(struct visit *visit)
+{
+    enum work_end end;
+    if (!find_end(visit->record, &end)) {
+        forget(visit);
+        return;
+    }
+    /* Any other act would finish the work too. */
+    visit->is_claimed = end != WORK_FAILED;
+    bool has_changed = json_get_int(visit->state, "revision", 0) != json_get_int(visit->record, "revision", 0);
+    if (end == WORK_FAILED && (has_changed || !json_get(visit->state, "failure")) && !note_failure(visit))
+        return;
+    bool is_new = has_changed && note_work(visit);
+
+    const struct unfinished_work work = describe(visit, end);
+    struct resume_decision decision = resume_decide(&work);
+    if (end == WORK_FAILED && !work.is_own)
+        tell_failure(visit, decision);
+    else if (end != WORK_FAILED && is_new && decision.grace_ms)
+        announce(visit, &work, decision.grace_ms);
+    if (decision.step == RESUME_AFTER_GRACE &&
+        clock_has_passed(json_get_int(visit->state, "since_ms", 0), visit->now_ms, decision.grace_ms))
+        resume(visit, &work);
+}

@@ -1,0 +1,118 @@
+/* manager.c - talks to the service manager of a unit, see manager.h */
+#include "agent/systemd/manager.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <time.h>
+
+#include "agent/systemd/complain.h"
+#include "common/cleanup.h"
+#include "common/spawn.h"
+
+#define OUTPUT_BYTES_MAX 600
+#define WORD_BYTES 32
+
+struct output {
+    char line[OUTPUT_BYTES_MAX + 1]; /* how it begins, or why the program could not be run */
+};
+
+static void read_output(int fd, struct output *output)
+{
+    ssize_t count = pread(fd, output->line, OUTPUT_BYTES_MAX, 0);
+    while (count > 0 && output->line[count - 1] == '\n')
+        count--;
+    output->line[count > 0 ? count : 0] = '\0';
+    text_make_line(output->line, OUTPUT_BYTES_MAX);
+}
+
+/* Returns whether it has succeeded. These programs have time limits of their own. */
+static bool run(const char *const *arguments, struct output *output)
+{
+    AUTO_FD int fd = memfd_create("output", MFD_CLOEXEC);
+    const struct spawn spawn = { .program = arguments[0], .arguments = arguments, .output = fd, .errors = fd };
+    pid_t pid;
+    int status = -1, failed = fd < 0 ? errno : spawn_start(&spawn, &pid);
+    if (failed) {
+        snprintf(output->line, sizeof output->line, "can't run %s: %s", arguments[0], strerror(failed));
+        return false;
+    }
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
+        ;
+    read_output(fd, output);
+    return status == 0;
+}
+
+static bool systemctl(const struct unit *unit, const char *verb, const char *argument, struct output *output)
+{
+    const char *const arguments[] = { "systemctl", unit->is_system ? "--system" : "--user", verb, argument, NULL };
+    return run(arguments, output);
+}
+
+/* In a chroot systemctl succeeds without asking anybody, so its answer has to be looked at. */
+bool manager_check(const struct unit *unit)
+{
+    struct output output;
+    if (systemctl(unit, "show", "--property=Version", &output) && strstr(output.line, "Version="))
+        return true;
+    return complain("%s does not answer: %s\n%sWithout systemd, have your service manager run: memories agent",
+                    unit->is_system ? "systemd" : "this user's systemd", output.line,
+                    unit->is_system ? "" : "It needs a login as this user, not su or sudo.\n");
+}
+
+bool manager_do(const struct unit *unit, const char *verb, const char *argument)
+{
+    struct output output;
+    return systemctl(unit, verb, argument, &output) ||
+           complain("`systemctl%s %s` has failed: %s", manager_option(unit), verb, output.line);
+}
+
+bool manager_try(const struct unit *unit, const char *verb, const char *argument)
+{
+    struct output output;
+    return systemctl(unit, verb, argument, &output);
+}
+
+/* The journal may not learn the unit of a process that ends at once, so this asks by the program's name. */
+static bool find_last_error(time_t since, struct output *output)
+{
+    char start[WORD_BYTES], user[WORD_BYTES];
+    snprintf(start, sizeof start, "--since=@%lld", (long long)since);
+    snprintf(user, sizeof user, "_UID=%u", geteuid());
+    const char *const arguments[] = {
+        "journalctl", "--quiet", "--output=cat", "--lines=1", "--priority=err", "--identifier=memories-agent",
+        start,        user,      NULL,
+    };
+    return run(arguments, output) && *output->line;
+}
+
+bool manager_restart(const struct unit *unit)
+{
+    struct output output, logged;
+    time_t began = time(NULL);
+    return systemctl(unit, "restart", unit->name, &output) ||
+           complain("the unit's agent does not start: %s", find_last_error(began, &logged) ? logged.line : output.line);
+}
+
+static bool loginctl(const char *verb, const char *option, struct output *output)
+{
+    char user[WORD_BYTES];
+    snprintf(user, sizeof user, "%u", geteuid());
+    return run((const char *const[]){ "loginctl", option, verb, user, NULL }, output);
+}
+
+bool manager_lingers(void)
+{
+    struct output output;
+    return loginctl("show-user", "--property=Linger", &output) && strcmp(output.line, "Linger=yes") == 0;
+}
+
+bool manager_enable_lingering(void)
+{
+    struct output output;
+    return loginctl("enable-linger", "--no-ask-password", &output) ||
+           complain("warning: can't enable lingering: %s\nThe agent and the nodes that it starts run only while you "
+                    "are logged in, until root runs: loginctl enable-linger %u",
+                    output.line, geteuid());
+}

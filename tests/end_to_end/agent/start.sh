@@ -1,0 +1,70 @@
+#!/bin/sh
+# start.sh - after a reboot the agent starts what ran before, and nothing else; other nodes that are off follow `healing`
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/gated.sh"
+
+# deploy NAME HEALING
+deploy() {
+    gated "$@"
+    expect 0 memories deploy "$test_dir/$1.yaml" --name "$1"
+}
+id_of() { memories show "$1" --json | cut -d '"' -f 4; }
+
+# switch_off NAME - as a shutdown does
+switch_off() {
+    kill "$(cut -d ' ' -f 1 "$MEMORIES_STATE_DIR/local/$(id_of "$1")/nodes/node1/lock")"
+    wait_until 20 is_listed "$1" stopped
+}
+
+# The leases on record are from an earlier boot. install_booted.sh has a real one.
+reboot() {
+    python3 -Sc 'import sqlite3, sys
+with sqlite3.connect(sys.argv[1]) as store:
+    store.execute("UPDATE deployments SET lease_owner = json_set(lease_owner, ?, ?)", ("$.boot", "former"))
+' "$MEMORIES_STATE_DIR/memories.db"
+}
+
+touch "$gate"
+deploy unhealed false
+deploy healed '{after: 1h}'
+deploy resting true
+expect 0 memories stop resting
+
+# ---- A reboot: at once, whatever `healing` says. Killed meanwhile, it goes on with its own work at once ----
+
+switch_off unhealed
+switch_off healed
+reboot
+rm "$gate"
+agent_start
+wait_until 30 events_have healed "starting the nodes, which ran before this machine was restarted"
+wait_until 30 is_listed healed starting
+wait_until 30 is_listed unhealed starting
+agent_kill
+touch "$gate"
+agent_clock_ahead 120
+agent_start
+wait_until 30 events_have healed "resuming its own change"
+wait_until 30 is_listed healed running
+wait_until 30 is_listed unhealed running
+agent_stop
+! agent_has_logged "the agent will go on in" || fail "its own work has got a grace"
+
+# ---- Nodes that go off otherwise ----
+
+switch_off unhealed
+switch_off healed
+agent_start
+has_noticed() { grep -qs off_since_ms "$MEMORIES_STATE_DIR/agent/deployments/$(id_of healed)/health.json"; }
+wait_until 30 has_noticed
+agent_stop
+is_listed healed stopped || fail "it has not waited: $(memories list)"
+
+agent_clock_ahead 7200
+agent_start
+wait_until 30 events_have healed "starting the nodes, which have been off for 1h"
+wait_until 30 is_listed healed running
+agent_stop
+is_listed unhealed stopped || fail "healing is off: $(memories list)"
+is_listed resting stopped || fail "a person has stopped it: $(memories list)"
