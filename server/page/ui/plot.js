@@ -4,6 +4,7 @@
 
 import { $, html, svg } from "./dom.js";
 import { describeMoment, describeTime } from "./list.js";
+import { roundNumbers, scale } from "./scale.js";
 
 const MARGIN_PX = { left: 40, right: 14, top: 8, bottom: 54 }; // at the bottom are the lane of gaps and the axis
 const AXIS_ABOVE_BOTTOM_PX = 24;
@@ -25,16 +26,11 @@ export function describeValue({ mean, deviation, error }) {
     return `${format(mean)} ± ${format(deviation)}`;
 }
 
-const scale = (from, to, first, last) => value => first + (value - from) / (to - from) * (last - first);
-
 // Round numbers that enclose the values with their deviations.
 function numberTicks(values, most) {
     const low = Math.min(...values.map(value => value.mean - value.deviation));
     const high = Math.max(...values.map(value => value.mean + value.deviation));
-    const least = (high - low || Math.abs(high) || 1) / most, power = 10 ** Math.floor(Math.log10(least));
-    const step = power * [1, 2, 5, 10].find(factor => factor * power >= least);
-    const first = Math.floor(low / step), last = Math.max(Math.ceil(high / step), first + 1);
-    return Array.from({ length: last - first + 1 }, (_, i) => +((first + i) * step).toPrecision(12));
+    return roundNumbers(low, high, most);
 }
 
 // Beginnings of days, months or years in this time zone, as [time, label].

@@ -1,27 +1,8 @@
-// session.js - signing in and out. The token lies in sessionStorage, which is one tab's and ends with it.
+// session.js - signing in and out
 
 import { ask, useCredentials } from "./api.js";
+import { forgetCredentials, keepCredentials, keptCredentials, takeFragment } from "./credentials.js";
 import { $ } from "./dom.js";
-
-const KEY = "memories.credentials";
-
-// A browser that is set to store nothing throws; the token then lasts until the page is left.
-function withStorage(action) {
-    try {
-        return action(sessionStorage);
-    } catch {
-        return null;
-    }
-}
-
-// Takes #token=…&space=… out of the address, and of the tab's history.
-function takeFragment() {
-    const fragment = new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B"));
-    if (!fragment.has("token"))
-        return null;
-    history.replaceState(null, "", location.pathname);
-    return { token: fragment.get("token"), space: fragment.get("space") ?? "" };
-}
 
 function showForm({ token = "", space = "" }, message = "") {
     $("token").value = token;
@@ -45,11 +26,11 @@ async function tryCredentials(credentials) {
     $("sign-in").ariaBusy = "true";
     try {
         const grant = await check(credentials);
-        withStorage(storage => storage.setItem(KEY, JSON.stringify(credentials)));
+        keepCredentials(credentials);
         return grant;
     } catch (error) {
         if (error.status === 401)
-            withStorage(storage => storage.removeItem(KEY));
+            forgetCredentials();
         showForm(error.status === 401 ? { space: credentials.space } : credentials, error.message);
         return null;
     } finally {
@@ -78,7 +59,7 @@ function showHttpsAddress() {
 
 // A new page has none of the notes.
 function signOut() {
-    withStorage(storage => storage.removeItem(KEY));
+    forgetCredentials();
     location.reload();
 }
 
@@ -86,7 +67,7 @@ async function firstGrant() {
     const linked = takeFragment();
     if (await needsHttps())
         return new Promise(showHttpsAddress); // nobody signs in here
-    const known = linked ?? withStorage(storage => JSON.parse(storage.getItem(KEY)));
+    const known = linked ?? keptCredentials();
     // A link must not send its token unencrypted before the person has seen the warning.
     if (known && (isSecureContext || !linked))
         return tryCredentials(known);
