@@ -12,6 +12,8 @@
 #include "agent/schedule/schedule.h"
 #include "agent/systemd/install.h"
 #include "agent/systemd/readiness.h"
+#include "agent/web/access.h"
+#include "agent/web/web.h"
 
 /* Before there are threads. Returns a descriptor that can be read when the agent is to end. */
 static int catch_signals(void)
@@ -42,9 +44,14 @@ static int look_after(const struct settings *settings, const struct options *opt
     }
     if (!post_start(settings))
         return EXIT_FAILURE;
+    if (options->listen && !web_start(settings, &options->address)) {
+        post_stop();
+        return EXIT_FAILURE;
+    }
     log_line(LOG_INFO, NULL, "looking after the deployments of %s", settings->state_dir);
     readiness_tell(readiness_fd);
     bool has_run = schedule_run(settings, context, end_fd);
+    web_stop();
     post_stop();
     board_clear();
     log_line(LOG_INFO, NULL, "ended");
@@ -53,6 +60,8 @@ static int look_after(const struct settings *settings, const struct options *opt
 
 static int run(const struct settings *settings, const struct options *options, memories_context *context)
 {
+    if (options->link)
+        return access_print_link(settings) ? EXIT_SUCCESS : EXIT_FAILURE;
     if (options->installs)
         return install_unit(settings, options->for_unit);
     return options->uninstalls ? uninstall_unit(settings) : look_after(settings, options, context);

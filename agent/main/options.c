@@ -8,6 +8,7 @@
 #include "agent/base/text.h"
 #include "agent/notices/recipients.h"
 #include "agent/systemd/paths.h"
+#include "agent/web/web.h"
 #include "common/cleanup.h"
 #include "common/json.h"
 
@@ -43,19 +44,27 @@ void options_clear(struct options *options)
     json_object_put(options->for_unit);
 }
 
+static void read_listen(struct options *options)
+{
+    const char *wrong = options->listen ? web_read_address(options->listen, &options->address) : NULL;
+    if (wrong)
+        wrong_usage("--listen %s: %s", options->listen, wrong);
+    if (options->link && (options->listen || options->installs || options->uninstalls))
+        wrong_usage("--link asks an agent that already runs: give it in a command of its own");
+}
+
 void options_read(struct options *options, int count, char **arguments)
 {
     *options = (struct options){ 0 };
     const struct option_rule rules[] = {
-        { "install", .flag = &options->installs },
-        { "uninstall", .flag = &options->uninstalls },
-        { "state-dir", .text = &options->state_dir },
-        { "plugin-path", .text = &options->plugin_path },
-        { "mail", .values = &options->mail },
-        { "webhook-file", .text = &options->webhook_file },
+        { "install", .flag = &options->installs },    { "uninstall", .flag = &options->uninstalls },
+        { "state-dir", .text = &options->state_dir }, { "plugin-path", .text = &options->plugin_path },
+        { "mail", .values = &options->mail },         { "webhook-file", .text = &options->webhook_file },
+        { "listen", .text = &options->listen },       { "link", .flag = &options->link },
     };
     const struct command_line line = { "memories-agent", usage, rules, ARRAY_COUNT(rules) };
     command_line_read(&line, count, arguments);
+    read_listen(options);
     recipients_check_addresses(&options->mail);
     options->webhook = recipients_read_webhook(options->webhook_file);
     if (options->installs && options->uninstalls)

@@ -4,6 +4,7 @@
 
 #include <json-c/json.h>
 
+#include "server/base/endpoint.h"
 #include "server/program/command_line.h"
 
 /* NULL or false: not given. */
@@ -14,6 +15,9 @@ struct options {
     struct option_values mail;
     const char *webhook_file;
     char *webhook; /* the URL in that file, which the caller frees */
+    const char *listen;
+    struct endpoint address; /* what that says */
+    bool link;
 };
 
 /* Wrong options end the program. */

@@ -36,6 +36,7 @@ void board_put_visit(const char *id, enum lane lane, const struct lane_memory *m
         json_set_string(visit, "seen", memory->status);
         json_set_string(visit, "error", memory->error);
         json_set_int(visit, "seen_ms", memory->status_ms);
+        json_set_bool(visit, "is_cheap", !memory->is_costly);
     }
     pthread_mutex_unlock(&lock);
 }
@@ -69,7 +70,7 @@ static int complete(json_object *entry, json_object *visit)
         failed |= json_set_string(entry, "error", json_get_string(visit, "error"));
     if (json_get(visit, "seen_ms"))
         failed |= json_set_int(entry, "seen_ms", json_get_int(visit, "seen_ms", 0));
-    return failed;
+    return failed | json_set_bool(entry, "is_cheap", json_get_bool(visit, "is_cheap", false));
 }
 
 json_object *board_read(const char *id)

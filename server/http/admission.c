@@ -121,6 +121,19 @@ static bool came_by_tls(const struct exchange *exchange)
     return exchange->service->settings.is_behind_gateway && scheme && !strcmp(scheme, "https");
 }
 
+/* A browser sends no Origin with a GET to the page's own site, nor for another site's pictures, scripts and links. With
+ * those it does send a password that it remembers. */
+static int check_private(struct exchange *exchange, const char *host)
+{
+    struct request *request = &exchange->request;
+    const char *site = request_header(request, "Sec-Fetch-Site");
+    if (!is_fixed_host(host))
+        return problem_set(&request->problem, 403, "foreign_host", "call this server localhost, or by its IP address");
+    if (exchange->route->right != RIGHT_NONE && site && strcmp(site, "same-origin") && strcmp(site, "none"))
+        return problem_set(&request->problem, 403, "foreign_origin", "pages of other sites may not call this server");
+    return 0;
+}
+
 /* Only the server's own pages may call it from a browser. Without TLS a name proves nothing: it may be that of a
  * foreign site, which has pointed it here (DNS rebinding). */
 static int check_site(struct exchange *exchange)
@@ -142,7 +155,7 @@ static int check_site(struct exchange *exchange)
     if (origin && !is_tls && !is_fixed_host(host))
         return problem_set(&request->problem, 403, "foreign_origin",
                            "a page may call this server by a name only with https; use that, or its IP address");
-    return 0;
+    return exchange->service->settings.is_private ? check_private(exchange, host) : 0;
 }
 
 /* ---- The token ---- */

@@ -18,6 +18,7 @@ struct service_settings {
     bool is_behind_gateway;  /* nobody else can connect, so X-Forwarded-Proto is true */
     bool takes_plain_tokens; /* from other addresses than loopback too */
     bool is_relayed;         /* its clients are servers, so BASE_URL_HEADER is true */
+    bool is_private;         /* it listens on loopback, for this machine's programs and its own page alone */
     const char *spool;       /* the directory for bulk bodies */
     int64_t timeout_ms;      /* for a request to arrive; for a large body, for each step of progress */
 };

@@ -21,5 +21,8 @@ sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh
 sanitized_tests += %D%/notices.sh
 
 # The page and metrics
+sanitized_tests += %D%/web.sh %D%/web_cloud.sh
+system_tests += %D%/page.sh
+EXTRA_DIST += %D%/page.py %D%/served.py %D%/web.py
 
 # Cost

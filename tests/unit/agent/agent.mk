@@ -15,3 +15,11 @@ check_PROGRAMS += %D%/duties/test_defragment
 # Notices
 
 # The page and metrics
+check_PROGRAMS += %D%/web/test_answers
+%C%_web_test_answers_LDADD = $(agent_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/web/test_log_lines
+%C%_web_test_log_lines_LDADD = $(agent_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/web/test_metrics
+%C%_web_test_metrics_LDADD = $(agent_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/web/test_web
+%C%_web_test_web_LDADD = $(agent_libs) $(CHECK_LIBS)

@@ -1,0 +1,250 @@
+/* metrics.c - /metrics, see metrics.h. docs/agent-page.md has their list. */
+#include "agent/web/metrics.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <time.h>
+
+#include "agent/notices/incidents.h"
+#include "agent/web/contexts.h"
+#include "agent/web/overview.h"
+#include "agent/web/routes.h"
+#include "common/cleanup.h"
+#include "common/json.h"
+
+/* A gauge for all deployments. */
+struct family {
+    const char *name, *help;
+    void (*add)(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents);
+    const char *key; /* of the member that has the value, where `add` serves several */
+};
+
+/* ---- The format ---- */
+
+static void add_heading(struct buffer *text, const char *name, const char *help)
+{
+    buffer_printf(text, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name);
+}
+
+static void add_label(struct buffer *text, char before, const char *name, const char *value)
+{
+    AUTO_FREE char *valid = utf8_repair(value ? value : "");
+    text->failed |= !valid;
+    buffer_printf(text, "%c%s=\"", before, name);
+    for (const char *at = valid; at && *at; at++) {
+        if (strchr("\\\"\n", *at))
+            buffer_add(text, "\\");
+        buffer_add_bytes(text, *at == '\n' ? "n" : at, 1);
+    }
+    buffer_add(text, "\"");
+}
+
+/* Leaves the braces open. */
+static void begin_sample(const struct family *family, struct buffer *text, json_object *entry)
+{
+    buffer_add(text, family->name);
+    add_label(text, '{', "deployment", json_get_string(entry, "id"));
+    add_label(text, ',', "name", json_get_string(entry, "name"));
+}
+
+static void end_sample(struct buffer *text, int64_t value)
+{
+    buffer_printf(text, "} %" PRId64 "\n", value);
+}
+
+/* A value that is not known is negative, and has no sample. */
+static void add_sample(const struct family *family, struct buffer *text, json_object *entry, int64_t value)
+{
+    if (value < 0)
+        return;
+    begin_sample(family, text, entry);
+    end_sample(text, value);
+}
+
+/* ---- The samples of one deployment ---- */
+
+static int64_t seconds_of(int64_t ms)
+{
+    return ms < 0 ? -1 : ms / 1000;
+}
+
+static bool is_same(const char *a, const char *b)
+{
+    return a && b ? !strcmp(a, b) : a == b;
+}
+
+/* id: NULL for those of the agent as a whole. */
+static int64_t count_incidents(json_object *incidents, const char *id)
+{
+    int64_t count = 0;
+    for (size_t i = 0; i < json_count(incidents); i++)
+        count += is_same(json_get_string(json_object_array_get_idx(incidents, i), "deployment_id"), id);
+    return count;
+}
+
+static void add_info(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    begin_sample(family, text, entry);
+    add_label(text, ',', "topology", json_get_string(entry, "topology"));
+    add_label(text, ',', "provider", json_get_string(entry, "provider"));
+    end_sample(text, 1);
+}
+
+static void add_status(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    begin_sample(family, text, entry);
+    add_label(text, ',', "status", json_get_string(entry, "status"));
+    end_sample(text, 1);
+}
+
+static void add_up(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    bool is_up = is_same(json_get_string(json_get(entry, "seen"), "status"), "running");
+    bool is_known = json_get(entry, "seen") || json_get(entry, "error");
+    add_sample(family, text, entry, is_known ? is_up : -1);
+}
+
+static void add_busy(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    add_sample(family, text, entry, json_get(entry, "holder") != NULL);
+}
+
+static void add_count(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    add_sample(family, text, entry, json_get_int(entry, family->key, -1));
+}
+
+static void add_time(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    add_sample(family, text, entry, seconds_of(json_get_int(entry, family->key, -1)));
+}
+
+static void add_incidents(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    add_sample(family, text, entry, count_incidents(incidents, json_get_string(entry, "id")));
+}
+
+static void add_expiry(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    const char *until = json_get_string(json_get(json_get(entry, "seen"), "certificates"), "valid_until");
+    struct tm parts = { 0 };
+    if (until && strptime(until, "%Y-%m-%dT%H:%M:%S", &parts))
+        add_sample(family, text, entry, timegm(&parts));
+}
+
+static int64_t of_backup(json_object *entry, const char *key)
+{
+    return json_get_int(json_get(json_get(entry, "duties"), "backup"), key, -1);
+}
+
+static void add_backup_size(const struct family *family, struct buffer *text, json_object *entry,
+                            json_object *incidents)
+{
+    add_sample(family, text, entry, of_backup(entry, family->key));
+}
+
+static void add_backup_time(const struct family *family, struct buffer *text, json_object *entry,
+                            json_object *incidents)
+{
+    add_sample(family, text, entry, seconds_of(of_backup(entry, family->key)));
+}
+
+static void add_attempts(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    json_object *duties = json_get_object(entry, "duties");
+    if (!duties)
+        return;
+    json_object_object_foreach(duties, duty, state) {
+        if (!json_get(state, "attempts"))
+            continue;
+        begin_sample(family, text, entry);
+        add_label(text, ',', "duty", duty);
+        end_sample(text, json_get_int(state, "attempts", 0));
+    }
+}
+
+/* A sample for each element of an array in the status, whose name is this label. */
+static void add_each(const struct family *family, struct buffer *text, json_object *entry, const char *array,
+                     const char *label)
+{
+    json_object *elements = json_get_array(json_get(entry, "seen"), array);
+    for (size_t i = 0; i < json_count(elements); i++) {
+        json_object *element = json_object_array_get_idx(elements, i), *value = json_get(element, family->key);
+        if (!value)
+            continue;
+        begin_sample(family, text, entry);
+        add_label(text, ',', label, json_get_string(element, "name"));
+        end_sample(text, json_object_get_int64(value));
+    }
+}
+
+static void add_nodes(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    add_each(family, text, entry, "members", "node");
+}
+
+static void add_services(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    add_each(family, text, entry, "services", "service");
+}
+
+static const struct family families[] = {
+    { "memories_deployment_info", "Always 1, with the topology and the provider.", add_info, NULL },
+    { "memories_deployment_status", "Always 1, with the status.", add_status, NULL },
+    { "memories_deployment_up", "1 if all was well at the last visit, else 0; only for those that are meant to run.",
+      add_up, NULL },
+    { "memories_deployment_busy", "1 while the agent or somebody else works on it, else 0.", add_busy, NULL },
+    { "memories_deployment_visited_timestamp_seconds", "Time of the last visit.", add_time, "seen_ms" },
+    { "memories_deployment_nodes", "Its nodes.", add_count, "member_count" },
+    { "memories_deployment_healthy_nodes", "Its nodes that are healthy.", add_count, "healthy_count" },
+    { "memories_deployment_incidents", "Its incidents that are open, with its alerts.", add_incidents, NULL },
+    { "memories_deployment_attempts", "Acts of a duty that have not helped yet.", add_attempts, NULL },
+    { "memories_node_healthy", "1 if the node is healthy, else 0.", add_nodes, "healthy" },
+    { "memories_service_replicas", "Tasks that the service is to have.", add_services, "replicas" },
+    { "memories_service_running_replicas", "Tasks of the service that run.", add_services, "running" },
+    { "memories_certificates_expiry_timestamp_seconds", "Time at which the first certificate ends.", add_expiry, NULL },
+    { "memories_backup_timestamp_seconds", "Time of the agent's last backup.", add_backup_time, "last_ms" },
+    { "memories_backup_size_bytes", "Size of that backup.", add_backup_size, "last_bytes" },
+    { "memories_backup_proven_timestamp_seconds", "Time of the last proof by a restoration.", add_backup_time,
+      "proven_ms" },
+    { "memories_backup_copied_timestamp_seconds", "Time of the last copy elsewhere.", add_backup_time, "copied_ms" },
+};
+
+/* ---- All of them ---- */
+
+static void add_gauge(struct buffer *text, const char *name, const char *help, int64_t value)
+{
+    add_heading(text, name, help);
+    buffer_printf(text, "%s %" PRId64 "\n", name, value);
+}
+
+void metrics_write(struct buffer *text, json_object *entries, json_object *incidents)
+{
+    add_heading(text, "memories_agent_info", "Always 1, with the version.");
+    buffer_printf(text, "memories_agent_info{version=\"%s\"} 1\n", memories_version());
+    add_gauge(text, "memories_agent_deployments", "Deployments in the state directory.", (int64_t)json_count(entries));
+    add_gauge(text, "memories_agent_incidents", "Open incidents that are not about one deployment.",
+              count_incidents(incidents, NULL));
+    add_gauge(text, "memories_agent_log_followers", "Pages for which logs are being followed.",
+              (int64_t)contexts_count_lent(CONTEXT_FOR_LOGS));
+    for (const struct family *family = families; family < families + ARRAY_COUNT(families); family++) {
+        add_heading(text, family->name, family->help);
+        for (size_t i = 0; i < json_count(entries); i++)
+            family->add(family, text, json_object_array_get_idx(entries, i), incidents);
+    }
+}
+
+static int answer_metrics(struct request *request)
+{
+    AUTO_JSON json_object *entries = overview_read(NULL), *incidents = incidents_list();
+    if (!entries || !incidents)
+        return problem_no_memory(&request->problem);
+    request->content_type = "text/plain; version=0.0.4; charset=utf-8";
+    metrics_write(&request->answer, entries, incidents);
+    return 0;
+}
+
+const struct route metrics_routes[] = {
+    { .method = "GET", .path = "/metrics", .right = RIGHT_READ, .answer = answer_metrics },
+    { 0 },
+};

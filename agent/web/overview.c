@@ -1,0 +1,104 @@
+/* overview.c - the board's entries as they are shown, and the routes that need nothing else, see overview.h */
+#include "agent/web/overview.h"
+
+#include <limits.h>
+#include <string.h>
+
+#include "agent/schedule/board.h"
+#include "agent/web/access.h"
+#include "agent/web/routes.h"
+
+static bool has_text(json_object *object, const char *key, const char *wanted)
+{
+    const char *text = json_get_string(object, key);
+    return text && !strcmp(text, wanted);
+}
+
+static int count_members(json_object *entry, json_object *members)
+{
+    int64_t healthy = 0;
+    for (size_t i = 0; i < json_count(members); i++)
+        healthy += json_get_bool(json_object_array_get_idx(members, i), "healthy", false);
+    return json_set_int(entry, "member_count", (int64_t)json_count(members)) ||
+           json_set_int(entry, "healthy_count", healthy);
+}
+
+int overview_judge(json_object *entry)
+{
+    if (!has_text(entry, "goal", "running")) {
+        json_object_object_del(entry, "seen");
+        json_object_object_del(entry, "error");
+    }
+    json_object *seen = json_get(entry, "seen"), *members = json_get_array(seen, "members");
+    if (members && count_members(entry, members))
+        return MEMORIES_NO_MEMORY;
+    /* Work that goes on or has not ended well says more than the nodes do. */
+    if (json_get(entry, "holder") || has_text(entry, "status", "interrupted") || has_text(entry, "status", "failed"))
+        return 0;
+    const char *status = json_get(entry, "error") ? "unknown" : json_get_string(seen, "status");
+    return status ? json_set_string(entry, "status", status) : 0;
+}
+
+json_object *overview_read(const char *id)
+{
+    AUTO_JSON json_object *entries = board_read(id);
+    for (size_t i = 0; i < json_count(entries); i++)
+        if (overview_judge(json_object_array_get_idx(entries, i)))
+            return NULL;
+    return STEAL(entries);
+}
+
+json_object *overview_find(struct request *request)
+{
+    if (access_check_page(request))
+        return NULL;
+    AUTO_JSON json_object *entries = overview_read(request->argument);
+    if (json_count(entries))
+        return json_ref(json_object_array_get_idx(entries, 0));
+    if (entries)
+        problem_set(&request->problem, 404, "not_found", "there is no such deployment; it may have been deleted");
+    else
+        problem_no_memory(&request->problem);
+    return NULL;
+}
+
+/* Sends {key: value}, with what each view needs. Takes the value. */
+static int send_view(struct request *request, const char *key, json_object *value)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    gethostname(host, sizeof host - 1);
+    AUTO_JSON json_object *view = json_object_new_object();
+    int failed = json_set_new(view, key, value) || json_set_new(view, "incidents", incidents_list()) ||
+                 json_set_string(view, "host", host) || json_set_int(view, "now_ms", clock_ms());
+    AUTO_FREE char *text = failed ? NULL : json_write(view, JSON_C_TO_STRING_PLAIN);
+    if (!text)
+        return problem_no_memory(&request->problem);
+    buffer_add(&request->answer, text);
+    return 0;
+}
+
+/* Of a status, which may have a thousand members, the list gets only the message. */
+static int answer_all(struct request *request)
+{
+    if (access_check_page(request))
+        return request->problem.status;
+    json_object *entries = overview_read(NULL);
+    for (size_t i = 0; i < json_count(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        json_set_string(entry, "message", json_get_string(json_get(entry, "seen"), "message"));
+        json_object_object_del(entry, "seen");
+    }
+    return send_view(request, "deployments", entries);
+}
+
+static int answer_one(struct request *request)
+{
+    json_object *entry = overview_find(request);
+    return entry ? send_view(request, "deployment", entry) : request->problem.status;
+}
+
+const struct route overview_routes[] = {
+    { .method = "GET", .path = "/page/deployments", .right = RIGHT_READ, .answer = answer_all },
+    { .method = "GET", .path = "/page/deployments/*", .right = RIGHT_READ, .answer = answer_one },
+    { 0 },
+};

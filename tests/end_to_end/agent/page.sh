@@ -1,0 +1,8 @@
+#!/bin/sh
+# page.sh - the agent's page in Chromium: by keyboard, on a telephone, in the dark, with hostile text (page.py)
+. "${srcdir:-.}/tests/env.sh"
+
+for program in python3 chromium chromedriver; do
+    command -v $program >/dev/null || skip "$program is not installed (apt-get install python3 chromium chromium-driver)"
+done
+PYTHONPATH=$srcdir/tests/end_to_end/server python3 -B "$srcdir/tests/end_to_end/agent/page.py" -v "$@"
