@@ -77,12 +77,12 @@ static int date_file(json_object *file, const char *reference, void *user_data)
         return number_list(dating, file);
     if (count_authorities(dating, file, reference))
         return MEMORIES_NO_MEMORY;
-    struct validity validity;
+    struct dates dates;
     if (!json_object_object_get_ex(dating->known, reference, NULL)) {
         char date[CLOCK_TEXT_BYTES];
-        bool renewed = secrets_validity(dating->secrets, reference, &validity) && validity.first_until_ms;
+        bool renewed = secrets_dates(dating->secrets, reference, &dates) && dates.first_until_ms;
         if (renewed)
-            clock_format(validity.until_ms, 0, date);
+            clock_format(dates.until_ms, 0, date);
         if (json_set_string(dating->known, reference, renewed ? date : NULL))
             return MEMORIES_NO_MEMORY;
     }
@@ -147,11 +147,11 @@ int certificates_expect_revocation(json_object *resources, memories_error **erro
 int certificates_tell_authority(const struct secrets *secrets, json_object *request)
 {
     enum rotation step = secrets_rotation(secrets);
-    struct validity validity;
-    if ((step != ROTATION_LEAVE && step != ROTATION_AT_ONCE) || !secrets_validity(secrets, AUTHORITY, &validity))
+    struct dates dates;
+    if ((step != ROTATION_LEAVE && step != ROTATION_AT_ONCE) || !secrets_dates(secrets, AUTHORITY, &dates))
         return 0;
     char date[CLOCK_TEXT_BYTES];
-    clock_format(validity.until_ms, 0, date);
+    clock_format(dates.until_ms, 0, date);
     return json_set_string(request, "new_authority", date);
 }
 
@@ -197,7 +197,7 @@ struct search {
 static int find_end(json_object *file, const char *reference, void *user_data)
 {
     struct search *search = user_data;
-    struct validity validity;
+    struct dates dates;
     const char *date = json_get_string(file, DATE);
     int64_t end_ms = 0;
     AUTO_FREE char *seen = text_format("%s %s", reference, date ? date : "");
@@ -205,8 +205,8 @@ static int find_end(json_object *file, const char *reference, void *user_data)
         return 0;
     if (date && clock_parse(date, &end_ms))
         return 0;
-    if (!date && secrets_validity(search->secrets, reference, &validity))
-        end_ms = validity.first_until_ms ? validity.first_until_ms : validity.until_ms;
+    if (!date && secrets_dates(search->secrets, reference, &dates))
+        end_ms = dates.first_until_ms ? dates.first_until_ms : dates.until_ms;
     if (end_ms && end_ms < search->end_ms)
         search->end_ms = end_ms;
     return 0;
@@ -216,11 +216,11 @@ int64_t certificates_end_ms(const struct secrets *secrets, json_object *resource
 {
     AUTO_JSON json_object *seen = json_object_new_object();
     struct search search = { secrets, seen, INT64_MAX };
-    struct validity client;
+    struct dates client;
     for (size_t i = 0; i < json_count(resources); i++)
         each_certificate(json_get(json_object_array_get_idx(resources, i), "inputs"), find_end, &search);
     bool has_any = search.end_ms != INT64_MAX;
-    if (has_any && secrets_validity(secrets, "secret:client/certificate", &client) && client.until_ms < search.end_ms)
+    if (has_any && secrets_dates(secrets, "secret:client/certificate", &client) && client.until_ms < search.end_ms)
         search.end_ms = client.until_ms;
     return search.end_ms;
 }
@@ -267,8 +267,8 @@ static char *describe_end(const struct secrets *secrets, const char *deployment,
 static bool judge_clock(const struct secrets *secrets, char **warning)
 {
     int64_t now_ms = clock_now_ms(), true_ms = clock_true_ms(), earlier_ms = now_ms < true_ms ? now_ms : true_ms;
-    struct validity client;
-    if (!secrets_validity(secrets, "secret:client/certificate", &client) || client.from_ms <= earlier_ms)
+    struct dates client;
+    if (!secrets_dates(secrets, "secret:client/certificate", &client) || client.from_ms <= earlier_ms)
         return false;
     char now[CLOCK_TEXT_BYTES], from[CLOCK_TEXT_BYTES];
     clock_format(earlier_ms, 0, now);

@@ -12,14 +12,13 @@
 #include <time.h>
 
 #include "core/base/clock.h"
+#include "core/pki/dates.h"
 
 /* A certificate is valid from this long before its making on, since the clocks of nodes and of this machine may be
  * wrong by that much. */
 #define BACKDATE_S (24 * 3600)
 /* Certificates whose ends are closer than this were made right after each other. */
 #define CLOSE_ENDS_S 60
-/* The comment in a certificate that replaces another one. */
-#define FIRST_UNTIL "the first one was valid until "
 
 static bool add_extension(X509 *certificate, X509 *issuer, int kind, const char *value)
 {
@@ -58,40 +57,11 @@ static bool set_dates(X509 *certificate, int days)
            X509_time_adj_ex(X509_getm_notAfter(certificate), days, 0, &true_time);
 }
 
-static int64_t time_ms(const ASN1_TIME *time)
-{
-    struct tm parts;
-    return ASN1_TIME_to_tm(time, &parts) ? (int64_t)timegm(&parts) * 1000 : 0;
-}
-
-int64_t certificate_from_ms(X509 *certificate)
-{
-    return time_ms(X509_get0_notBefore(certificate));
-}
-
-int64_t certificate_until_ms(X509 *certificate)
-{
-    return time_ms(X509_get0_notAfter(certificate));
-}
-
-int64_t certificate_first_until_ms(X509 *certificate)
-{
-    ASN1_IA5STRING *comment = X509_get_ext_d2i(certificate, NID_netscape_comment, NULL, NULL);
-    size_t length = strlen(FIRST_UNTIL);
-    char text[CLOCK_TEXT_BYTES] = "";
-    int64_t first_ms = 0;
-    if (comment && (size_t)comment->length > length && (size_t)comment->length < length + sizeof text &&
-        !memcmp(comment->data, FIRST_UNTIL, length))
-        memcpy(text, comment->data + length, (size_t)comment->length - length);
-    ASN1_IA5STRING_free(comment);
-    return *text && !clock_parse(text, &first_ms) ? first_ms : 0;
-}
-
 /* Notes when the first certificate ended, because nodes that were created with it may still use it. */
 static bool note_first(X509 *certificate, int64_t first_until_ms)
 {
-    char comment[sizeof FIRST_UNTIL + CLOCK_TEXT_BYTES] = FIRST_UNTIL;
-    clock_format(first_until_ms, 0, comment + strlen(FIRST_UNTIL));
+    char comment[sizeof DATES_FIRST_UNTIL + CLOCK_TEXT_BYTES] = DATES_FIRST_UNTIL;
+    clock_format(first_until_ms, 0, comment + strlen(DATES_FIRST_UNTIL));
     return add_extension(certificate, certificate, NID_netscape_comment, comment);
 }
 
@@ -99,8 +69,8 @@ static bool note_first(X509 *certificate, int64_t first_until_ms)
  * not end together. */
 static bool outlast(X509 *certificate, X509 *replaced)
 {
-    int64_t replaced_s = certificate_until_ms(replaced) / 1000;
-    int64_t ahead_s = replaced_s - certificate_until_ms(certificate) / 1000;
+    int64_t replaced_s = dates_of(replaced).until_ms / 1000;
+    int64_t ahead_s = replaced_s - dates_of(certificate).until_ms / 1000;
     return ahead_s < 0 || ahead_s >= CLOSE_ENDS_S ||
            ASN1_TIME_set(X509_getm_notAfter(certificate), (time_t)(replaced_s + 1));
 }
@@ -144,14 +114,14 @@ enum fitness certificate_fitness(X509 *certificate, EVP_PKEY *key, const struct 
                                  const struct pair *issuer)
 {
     int64_t now_ms = clock_true_ms();
-    if (!certificate || X509_check_private_key(certificate, key) != 1 || certificate_until_ms(certificate) <= now_ms ||
-        certificate_from_ms(certificate) > now_ms)
+    if (!certificate || X509_check_private_key(certificate, key) != 1 || dates_of(certificate).until_ms <= now_ms ||
+        dates_of(certificate).from_ms > now_ms)
         return CERTIFICATE_UNFIT;
     if (issuer && X509_verify(certificate, X509_get0_pubkey(issuer->certificate)) != 1)
         return CERTIFICATE_UNFIT;
     if (profile->alternative_names && !has_names(certificate, profile->alternative_names))
         return CERTIFICATE_UNFIT;
-    int64_t left_ms = certificate_until_ms(certificate) - now_ms;
+    int64_t left_ms = dates_of(certificate).until_ms - now_ms;
     return left_ms < profile->renewal_days * INT64_C(86400000) ? CERTIFICATE_DUE : CERTIFICATE_FIT;
 }
 

@@ -40,10 +40,4 @@ enum fitness certificate_fitness(X509 *certificate, EVP_PKEY *key, const struct 
 /* Whether it proves a client although the profile is a server's alone. */
 bool certificate_is_wide(X509 *certificate, const struct profile *profile);
 
-/* In ms since 1970. */
-int64_t certificate_from_ms(X509 *certificate);
-int64_t certificate_until_ms(X509 *certificate);
-/* The end of the first certificate in the row of those that replaced each other; 0 when this is the first. */
-int64_t certificate_first_until_ms(X509 *certificate);
-
 #endif

@@ -56,9 +56,9 @@ static void append_own(struct text *list, X509 *certificate)
  * then end first, and `status` warns only of them. */
 static bool ends_first(const struct secrets *secrets)
 {
-    struct validity own, client;
-    return secrets_validity(secrets, REFERENCE, &own) &&
-           secrets_validity(secrets, "secret:client/certificate", &client) && own.until_ms + DAY_MS < client.until_ms;
+    struct dates own, client;
+    return secrets_dates(secrets, REFERENCE, &own) && secrets_dates(secrets, "secret:client/certificate", &client) &&
+           own.until_ms + DAY_MS < client.until_ms;
 }
 
 int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
@@ -107,7 +107,7 @@ int64_t gateway_site_until_ms(const char *pem)
 {
     ERR_set_mark();
     X509 *certificate = read_first(pem);
-    int64_t until_ms = certificate ? certificate_until_ms(certificate) : 0;
+    int64_t until_ms = certificate ? dates_of(certificate).until_ms : 0;
     X509_free(certificate);
     ERR_pop_to_mark();
     return until_ms;

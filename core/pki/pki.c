@@ -173,10 +173,10 @@ static enum secrets_renewal shared_renewal(enum secrets_renewal renewal)
  * takes the place of one that is lost, nodes have certificates that may be unknown here: they live as long. */
 static int64_t first_until_ms(const struct secrets *secrets, const struct profile *profile, X509 *replaced)
 {
-    int64_t first_ms = replaced ? certificate_first_until_ms(replaced) : 0;
+    int64_t first_ms = replaced ? dates_of(replaced).first_until_ms : 0;
     if (!replaced && rotation_read(secrets->directory) == ROTATION_AT_ONCE)
         return clock_true_ms() + profile->days * DAY_MS;
-    return !replaced || first_ms ? first_ms : certificate_until_ms(replaced);
+    return !replaced || first_ms ? first_ms : dates_of(replaced).until_ms;
 }
 
 /* Makes key and certificate before the first is written, so that the time with only one new file is short. */
@@ -475,19 +475,34 @@ int64_t secrets_revocations_number(const struct secrets *secrets)
 
 /* ---- Validity ---- */
 
-bool secrets_validity(const struct secrets *secrets, const char *reference, struct validity *validity)
+/* The name of a certificate's file, without ".crt". New string; NULL: the reference is not to a certificate. */
+static char *certificate_name(const char *reference)
 {
-    KEEP_OPENSSL_ERRORS;
     AUTO_FREE char *file = secrets_file_of(reference);
     char *suffix = file ? strstr(file, ".crt") : NULL;
     if (!suffix || strcmp(suffix, ".crt"))
-        return false;
+        return NULL;
     *suffix = '\0';
-    X509 *certificate = read_certificate(secrets, file);
+    return STEAL(file);
+}
+
+bool secrets_dates(const struct secrets *secrets, const char *reference, struct dates *dates)
+{
+    KEEP_OPENSSL_ERRORS;
+    AUTO_FREE char *name = certificate_name(reference);
+    BIO *file = name ? open_existing(secrets, name, "crt") : NULL;
+    bool is_read = file && dates_read(file, dates);
+    BIO_free(file);
+    return is_read;
+}
+
+bool secrets_validity(const struct secrets *secrets, const char *reference, struct validity *validity)
+{
+    KEEP_OPENSSL_ERRORS;
+    AUTO_FREE char *name = certificate_name(reference);
+    X509 *certificate = name ? read_certificate(secrets, name) : NULL;
     if (certificate)
-        *validity = (struct validity){ .from_ms = certificate_from_ms(certificate),
-                                       .until_ms = certificate_until_ms(certificate),
-                                       .first_until_ms = certificate_first_until_ms(certificate),
+        *validity = (struct validity){ .dates = dates_of(certificate),
                                        .is_client = X509_check_purpose(certificate, X509_PURPOSE_SSL_CLIENT, 0) == 1,
                                        .is_revoked = revocation_has(secrets->directory, certificate) };
     X509_free(certificate);

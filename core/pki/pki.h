@@ -13,6 +13,7 @@
 
 #include <memories/memories.h>
 
+#include "core/pki/dates.h"
 #include "core/pki/rotation.h"
 #include "core/pki/shipper.h"
 
@@ -61,12 +62,13 @@ const char *secrets_get(struct secrets *secrets, const char *reference, size_t *
  * NULL when they are not there. New reference. */
 json_object *secrets_client_files(const struct secrets *secrets);
 
-/* How long the certificate "secret:…/certificate" is valid, in ms since 1970. */
+/* How long the certificate "secret:…/certificate" is valid. false: there is none. */
+bool secrets_dates(const struct secrets *secrets, const char *reference, struct dates *dates);
+
+/* The same with what it is good for, which takes many times as long to find out. */
 struct validity {
-    int64_t from_ms;
-    int64_t until_ms;
-    int64_t first_until_ms; /* end of the first certificate that was replaced; 0: this is the first */
-    bool is_client;         /* nodes accept its holder as a client */
+    struct dates dates;
+    bool is_client; /* nodes accept its holder as a client */
     bool is_revoked;
 };
 /* false: there is none. */

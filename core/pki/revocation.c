@@ -16,6 +16,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/text.h"
+#include "core/pki/dates.h"
 
 static void free_list(X509_CRL **list)
 {
@@ -176,7 +177,7 @@ int revocation_prepare(const char *directory, const struct pair *authority, bool
 static bool add_entry(X509_CRL *list, X509 *certificate)
 {
     int64_t now_ms = clock_true_ms();
-    if (certificate_until_ms(certificate) <= now_ms || is_listed(list, certificate))
+    if (dates_of(certificate).until_ms <= now_ms || is_listed(list, certificate))
         return true;
     AUTO_TIME ASN1_TIME *now = ASN1_TIME_set(NULL, (time_t)(now_ms / 1000));
     X509_REVOKED *entry = X509_REVOKED_new();

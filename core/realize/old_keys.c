@@ -44,7 +44,7 @@ static bool leaves_valid_key(const struct session *session, const char *node, bo
     AUTO_FREE char *reference = text_format("secret:node/%s/certificate", node);
     struct validity validity;
     return reference && secrets_validity(session->secrets, reference, &validity) && !validity.is_revoked &&
-           validity.until_ms > clock_true_ms() && (!is_replaced || validity.is_client);
+           validity.dates.until_ms > clock_true_ms() && (!is_replaced || validity.is_client);
 }
 
 static void warn_of_valid_keys(struct session *session, json_object *left, json_object *replaced)

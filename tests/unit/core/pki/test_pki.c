@@ -219,13 +219,17 @@ END_TEST
 #define HOUR_MS INT64_C(3600000)
 #define DAY_MS (24 * HOUR_MS)
 
-static struct validity validity_of(const char *reference)
+/* The quick way to read them must give the same as OpenSSL's own. */
+static struct dates dates_at(const char *reference)
 {
     struct secrets *secrets = secrets_open(directory, "x", NULL);
     struct validity validity = { 0 };
+    struct dates dates = { 0 };
     ck_assert(secrets_validity(secrets, reference, &validity));
+    ck_assert(secrets_dates(secrets, reference, &dates));
+    ck_assert_mem_eq(&dates, &validity.dates, sizeof dates);
     secrets_free(secrets);
-    return validity;
+    return dates;
 }
 
 /* Days from now, to the nearest. */
@@ -243,7 +247,7 @@ static int64_t gateway_ends(int64_t day, const char *address)
     struct secrets *secrets = prepared("node1", "10.0.0.1");
     ck_assert_int_eq(gateway_prepare(secrets, addresses, RENEW_NOTHING, NULL), 0);
     secrets_free(secrets);
-    return days_until(validity_of("secret:" GATEWAY_HOLDER "/certificate").until_ms);
+    return days_until(dates_at("secret:" GATEWAY_HOLDER "/certificate").until_ms);
 }
 
 START_TEST(the_gateways_certificate_does_not_end_before_the_others)
@@ -261,19 +265,19 @@ START_TEST(in_its_last_third_a_certificate_is_renewed)
     static const char node[] = "secret:node/node1/certificate", client[] = "secret:client/certificate";
     secrets_free(prepared("node1", "10.0.0.1"));
     AUTO_FREE char *key = text_of("nodes/node1.key");
-    const struct validity first = validity_of(node);
+    const struct dates first = dates_at(node);
     ck_assert_int_eq(days_until(first.until_ms), 825);
     ck_assert_int_eq(first.first_until_ms, 0);
 
     clock_set_offset_ms(549 * DAY_MS);
     secrets_free(prepared("node1", "10.0.0.1"));
-    ck_assert_int_eq(validity_of(node).until_ms, first.until_ms);
+    ck_assert_int_eq(dates_at(node).until_ms, first.until_ms);
 
     clock_set_offset_ms(551 * DAY_MS);
     struct secrets *secrets = prepared("node1", "10.0.0.1");
-    ck_assert_int_eq(days_until(validity_of(node).until_ms), 551 + 825);
-    ck_assert_int_eq(days_until(validity_of(client).until_ms), 551 + 825);
-    ck_assert_int_eq(validity_of(node).first_until_ms, first.until_ms);
+    ck_assert_int_eq(days_until(dates_at(node).until_ms), 551 + 825);
+    ck_assert_int_eq(days_until(dates_at(client).until_ms), 551 + 825);
+    ck_assert_int_eq(dates_at(node).first_until_ms, first.until_ms);
     ck_assert_int_eq(verify(secrets, node, X509_PURPOSE_SSL_SERVER, "node1", NULL), X509_V_OK);
     AUTO_FREE char *key_after = text_of("nodes/node1.key");
     ck_assert_str_eq(key_after, key);
@@ -281,8 +285,8 @@ START_TEST(in_its_last_third_a_certificate_is_renewed)
 
     clock_set_offset_ms(1500 * DAY_MS); /* when the second one has ended */
     secrets_free(prepared("node1", "10.0.0.1"));
-    ck_assert_int_eq(days_until(validity_of(node).until_ms), 1500 + 825);
-    ck_assert_int_eq(validity_of(node).first_until_ms, first.until_ms);
+    ck_assert_int_eq(days_until(dates_at(node).until_ms), 1500 + 825);
+    ck_assert_int_eq(dates_at(node).first_until_ms, first.until_ms);
 }
 END_TEST
 
@@ -293,7 +297,7 @@ START_TEST(certificates_that_follow_at_once_end_later)
     int64_t before_ms = 0;
     for (size_t i = 0; i < ARRAY_COUNT(addresses); i++) {
         secrets_free(prepared("node1", addresses[i]));
-        int64_t until_ms = validity_of("secret:node/node1/certificate").until_ms;
+        int64_t until_ms = dates_at("secret:node/node1/certificate").until_ms;
         ck_assert_int_gt(until_ms, before_ms);
         before_ms = until_ms;
     }
@@ -308,12 +312,12 @@ START_TEST(the_authority_outlives_what_it_signs)
     AUTO_FREE char *old_ca = text_of("ca.crt"), *old_node = text_of("nodes/node1.crt");
     clock_set_offset_ms(2820 * DAY_MS);
     secrets_free(prepared("node1", "10.0.0.1"));
-    ck_assert_int_eq(days_until(validity_of(ca).until_ms), 3650);
-    ck_assert_int_le(validity_of(node).until_ms, validity_of(ca).until_ms);
+    ck_assert_int_eq(days_until(dates_at(ca).until_ms), 3650);
+    ck_assert_int_le(dates_at(node).until_ms, dates_at(ca).until_ms);
 
     clock_set_offset_ms(2830 * DAY_MS);
     struct secrets *secrets = prepared("node2", "10.0.0.2");
-    ck_assert_int_eq(days_until(validity_of(ca).until_ms), 2830 + 3650);
+    ck_assert_int_eq(days_until(dates_at(ca).until_ms), 2830 + 3650);
     AUTO_FREE char *path = text_format("%s/nodes/node1.crt", directory), *ca_path = text_format("%s/ca.crt", directory);
     ck_assert_int_eq(file_write(path, old_node, strlen(old_node), 0600, false, NULL), 0);
     ck_assert_int_eq(verify(secrets, node, X509_PURPOSE_SSL_SERVER, "node1", NULL), X509_V_OK);
@@ -347,8 +351,8 @@ START_TEST(what_is_not_valid_yet_is_made_again)
     secrets_free(prepared("node1", "10.0.0.1"));
     clock_set_offset_ms(-10 * DAY_MS);
     secrets_free(prepared("node1", "10.0.0.1"));
-    ck_assert_int_eq(days_until(validity_of("secret:ca/certificate").until_ms), 3640);
-    ck_assert_int_eq(days_until(validity_of("secret:node/node1/certificate").until_ms), 815);
+    ck_assert_int_eq(days_until(dates_at("secret:ca/certificate").until_ms), 3640);
+    ck_assert_int_eq(days_until(dates_at("secret:node/node1/certificate").until_ms), 815);
 }
 END_TEST
 
@@ -462,6 +466,7 @@ START_TEST(the_program_s_own_errors_of_openssl_stay)
     struct validity validity;
     ck_assert(secrets_validity(secrets, "secret:node/node1/certificate", &validity));
     ck_assert(!secrets_validity(secrets, "secret:node/node2/certificate", &validity));
+    ck_assert(!secrets_dates(secrets, "secret:node/node2/certificate", &validity.dates));
     secrets_free(secrets);
     ck_assert_uint_eq(ERR_get_error(), own);
     ck_assert_uint_eq(ERR_get_error(), 0);
@@ -602,7 +607,7 @@ START_TEST(an_authority_whose_key_is_lost_is_replaced_at_once)
     for (size_t i = 0; i < ARRAY_COUNT(references); i++) {
         struct validity validity;
         ck_assert(secrets_validity(secrets, references[i], &validity));
-        ck_assert_int_ne(validity.first_until_ms, 0);
+        ck_assert_int_ne(validity.dates.first_until_ms, 0);
     }
     ck_assert_int_eq(secrets_rotation_advance(secrets, NULL), 0);
     ck_assert_int_eq(secrets_rotation(secrets), ROTATION_NONE);
