@@ -28,7 +28,9 @@
  * have none either. */
 #define FORMAT_SEALED 4
 #define FORMAT_NEWEST 5
-/* If SQLite's log can't grow, it starts again from its beginning after this many pages. */
+/* SQLite's log starts again from its beginning after this many pages, which is half of the room that is kept for it
+ * (room.h); and sooner if it is known that it can't grow. */
+#define LOG_PAGES 128
 #define LENT_LOG_PAGES 64
 
 /* Each entry changes the database from the version that is the entry's position to the next one. Entries are never
@@ -292,8 +294,7 @@ static int open_database(struct store *store, const char *directory, memories_er
         return database_error(store, "open the store", error);
     sqlite3_extended_result_codes(store->database, 1);
     sqlite3_busy_timeout(store->database, BUSY_TIMEOUT_MS);
-    if (store->room_lent)
-        sqlite3_wal_autocheckpoint(store->database, LENT_LOG_PAGES);
+    sqlite3_wal_autocheckpoint(store->database, store->room_lent ? LENT_LOG_PAGES : LOG_PAGES);
     /* A node's row has some kilobytes. With larger pages several rows share one, and a commit writes fewer pages. */
     failed = execute(store,
                      "PRAGMA page_size = 16384; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;"
@@ -326,6 +327,11 @@ struct store *store_open(const char *directory, memories_error **error)
         return store;
     store_close(store);
     return NULL;
+}
+
+void store_stay_open(struct store *store)
+{
+    room_reserve(store->path);
 }
 
 void store_close(struct store *store)

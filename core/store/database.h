@@ -64,6 +64,10 @@ int deployment_insert(struct store *store, json_object *record, memories_error *
 /* To be called within a transaction: adds resources that exist and are not on record. */
 int resources_insert(struct store *store, const char *deployment, json_object *resources, memories_error **error);
 
+/* Conditions for a line of the journal: a request to create something that has got an answer, and one that has not. */
+#define JOURNAL_IS_ANSWERED "operation = 'create' AND state IN ('pending', 'done')"
+#define JOURNAL_IS_UNANSWERED "operation = 'create' AND state = 'intent'"
+
 /* Whether the owner of a lease may still be working: the lease has not ended, and the process is not known to be dead.
  */
 int lease_is_alive(const char *owner, int64_t expires_ms);

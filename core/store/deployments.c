@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/store/database.h"
+#include "core/store/history.h"
 
 /* The members of a record are the columns of the table. An encrypted document is in the column sealed_NAME (seal.h). */
 enum content { TEXT_OR_NUMBER, DOCUMENT, SEALED };
@@ -194,16 +195,24 @@ static void ambiguous(const char *id, json_object *candidates, memories_error **
     error_hint(error, "say more of it: %s", listed ? listed : "");
 }
 
+static json_object *select_by(struct store *store, const char *rest, const char *id, memories_error **error)
+{
+    AUTO_FREE char *sql = select_sql(false, rest);
+    AUTO_STATEMENT sqlite3_stmt *statement = sql ? database_prepare(store, sql, error) : NULL;
+    if (!statement)
+        return sql ? NULL : error_null(error);
+    bind_text(statement, 1, id);
+    return rows(store, statement, false, error);
+}
+
 /* The deployments that `id` may mean: one with exactly this id or name, or else all whose ids begin with it. */
 static json_object *candidates(struct store *store, const char *id, memories_error **error)
 {
-    AUTO_FREE char *sql = select_sql(false, "WHERE id = ?1 OR name = ?1 OR substr(id, 1, length(?1)) = ?1 "
-                                            "ORDER BY (id = ?1) DESC, (name IS ?1) DESC, created_at_ms, id LIMIT 9");
-    AUTO_STATEMENT sqlite3_stmt *statement = sql ? database_prepare(store, sql, error) : NULL;
-    if (!statement)
-        return NULL;
-    bind_text(statement, 1, id);
-    return rows(store, statement, false, error);
+    json_object *exact = select_by(store, "WHERE id = ?1 OR name = ?1 ORDER BY (id = ?1) DESC LIMIT 1", id, error);
+    if (!exact || json_count(exact))
+        return exact;
+    json_object_put(exact);
+    return select_by(store, "WHERE substr(id, 1, length(?1)) = ?1 ORDER BY created_at_ms, id LIMIT 9", id, error);
 }
 
 static json_object *none_found(const char *id, bool is_gone, memories_error **error)
@@ -324,5 +333,9 @@ static int remove_deployment(struct store *store, const char *id, int64_t fence,
 int store_deployment_delete(struct store *store, const char *id, int64_t fence, memories_error **error)
 {
     int failed = database_begin(store, error);
-    return failed ? failed : database_end(store, remove_deployment(store, id, fence, error), error);
+    if (!failed)
+        failed = database_end(store, remove_deployment(store, id, fence, error), error);
+    if (!failed)
+        history_trim_deleted(store);
+    return failed;
 }

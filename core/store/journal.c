@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
+#include "core/store/history.h"
 
 /* ---- Reading ---- */
 
@@ -153,9 +154,9 @@ json_object *store_doubt_list(struct store *store, const char *deployment, memor
 {
     return list_rows(store,
                      "SELECT key, token, max(coalesce(finished_at_ms, at_ms)) FROM journal"
-                     " WHERE deployment = ?1 AND operation = 'create' AND state = 'intent' AND token NOT IN"
-                     "  (SELECT token FROM journal WHERE deployment = ?1 AND operation = 'create'"
-                     "   AND state IN ('pending', 'done') AND token IS NOT NULL)"
+                     " WHERE deployment = ?1 AND " JOURNAL_IS_UNANSWERED " AND token NOT IN"
+                     "  (SELECT token FROM journal WHERE deployment = ?1 AND token IS NOT NULL"
+                     "   AND " JOURNAL_IS_ANSWERED ")"
                      " GROUP BY key, token ORDER BY min(sequence)",
                      deployment, doubt_row, error);
 }
@@ -532,5 +533,9 @@ int store_audit_add(struct store *store, const char *deployment, const char *eve
                     memories_error **error)
 {
     int failed = database_begin(store, error);
-    return failed ? failed : database_end(store, add_audit(store, deployment, event, detail, error), error);
+    if (!failed)
+        failed = database_end(store, add_audit(store, deployment, event, detail, error), error);
+    if (!failed)
+        history_trim_audit(store, deployment);
+    return failed;
 }

@@ -17,6 +17,7 @@
 #include "core/base/text.h"
 #include "core/base/user.h"
 #include "core/store/database.h"
+#include "core/store/history.h"
 
 /* One line of a small system file, without its end; "" when it can't be read. */
 static void read_line(const char *path, char *line, size_t size)
@@ -237,11 +238,14 @@ static int take_lease(struct store *store, const char *deployment, json_object *
     int failed = owner && taken && taken->deployment ? database_begin(store, error) : error_no_memory(error);
     if (!failed)
         failed = database_end(store, take(store, record, taken, purpose->revision, owner, ttl_ms, error), error);
-    if (!failed)
-        *lease = taken;
-    else if (taken)
-        lease_free(taken);
-    return failed;
+    if (failed) {
+        if (taken)
+            lease_free(taken);
+        return failed;
+    }
+    history_trim_journal(store, deployment);
+    *lease = taken;
+    return 0;
 }
 
 int store_lease_take(struct store *store, const char *deployment, int64_t ttl_ms, struct lease **lease,

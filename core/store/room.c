@@ -75,6 +75,15 @@ bool room_prepare(const char *path)
     return lent;
 }
 
+/* SQLite has no locks on its log, so closing the file here ends none. */
+void room_reserve(const char *path)
+{
+    AUTO_FREE char *name = text_format("%s%s", path, files[0].suffix);
+    AUTO_FD int fd = name ? open(name, O_RDWR | O_NOFOLLOW | O_CLOEXEC) : -1;
+    if (fd >= 0)
+        fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, files[0].bytes);
+}
+
 void room_release(const char *path)
 {
     for (size_t i = 0; i < ARRAY_COUNT(files) && is_short(path); i++) {

@@ -15,6 +15,10 @@
  */
 bool room_prepare(const char *path);
 
+/* For a store that stays open for months. SQLite's files then exist all the time, and ours can't take their place: so
+ * the log gets as much space in advance. */
+void room_reserve(const char *path);
+
 /* To be called before a write, if SQLite does not have the files: removes them if the disk is full. */
 void room_release(const char *path);
 

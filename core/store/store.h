@@ -22,6 +22,8 @@ struct store;
 /* Opens or creates DIRECTORY/memories.db, and memories.key, the key that encrypts what may be secret (seal.h). Refuses
  * a file that a newer memories has written. Several threads may use the store. */
 struct store *store_open(const char *directory, memories_error **error);
+/* Prepares it for being open for months, during which the disk may become full. */
+void store_stay_open(struct store *store);
 void store_close(struct store *store);
 
 /* ---- Deployments: a record is one JSON object ----
@@ -49,7 +51,7 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
 /* Changes the members that are in `changes`. */
 int store_deployment_update(struct store *store, const char *id, int64_t fence, json_object *changes,
                             memories_error **error);
-/* Removes the record, its resources and its journal. The audit trail stays. */
+/* Removes the record, its resources and its journal. The audit trail stays for a while. */
 int store_deployment_delete(struct store *store, const char *id, int64_t fence, memories_error **error);
 
 /* 16 hex digits by which two texts of a deployment's record can be compared. Without the store's key they tell nothing
@@ -206,6 +208,18 @@ char *store_audit_find_deleted(struct store *store, const char *name);
 int store_audit_knows_deleted(struct store *store, const char *id_or_name, bool *knows, memories_error **error);
 /* The entries after number *after (0: all). *after becomes the number of the last one. */
 json_object *store_audit_after(struct store *store, const char *deployment, int64_t *after, memories_error **error);
+
+/* ---- How much history is kept; the store removes the rest by itself (docs/store.md) ---- */
+
+/* The last entries of a deployment's audit trail, beside its first one. */
+#define STORE_AUDIT_KEPT 2000
+/* The last lines of its journal, beside those that generations and doubts follow from. */
+#define STORE_JOURNAL_KEPT 2000
+/* A line stays this long however many there are, so that whoever follows the events gets each. */
+#define STORE_JOURNAL_FRESH_MS (10 * 60 * 1000)
+/* Of the deployments that were deleted last: how many keep their audit trails, and how many the entry "deleted". */
+#define STORE_DELETED_TRAILS_KEPT 100
+#define STORE_DELETED_NAMES_KEPT 10000
 
 /* ---- Crash tests ----
  * Test builds (database.c compiled with -DMEMORIES_CRASH_POINTS, see tests/tests.mk) kill themselves with SIGKILL at the

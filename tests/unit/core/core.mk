@@ -102,7 +102,9 @@ check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize
 %C%_realize_test_static_ips_LDADD = $(api_test_libs)
 %C%_realize_test_strays_LDADD = $(api_test_libs)
 
-check_PROGRAMS += %D%/store/test_seal %D%/store/test_store
+check_PROGRAMS += %D%/store/test_history %D%/store/test_seal %D%/store/test_store
+%C%_store_test_history_CFLAGS = $(unit_cflags) $(SQLITE_CFLAGS)
+%C%_store_test_history_LDADD = $(unit_libs)
 %C%_store_test_seal_SOURCES = %D%/store/test_seal.c $(crash_points)
 %C%_store_test_seal_CPPFLAGS = $(crash_cppflags)
 %C%_store_test_seal_CFLAGS = $(unit_cflags) $(SQLITE_CFLAGS)

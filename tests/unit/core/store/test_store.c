@@ -219,6 +219,31 @@ START_TEST(a_disk_that_becomes_full_leaves_room_for_records)
 }
 END_TEST
 
+/* Whatever space is given up, a program takes again. */
+START_TEST(a_store_that_stays_open_leaves_room_again_and_again)
+{
+    AUTO_FREE char *path = text_format("%s/small", directory);
+    if (!mount_small_disk(path, "size=24m"))
+        return;
+    struct store *small = store_open(path, NULL);
+    ck_assert_int_eq(insert(small, ID, NULL, NULL), 0);
+    store_close(small);
+    struct store *lasting = store_open(path, NULL);
+    store_stay_open(lasting);
+    for (int round = 0; round < 200; round++) {
+        fill_disk(path);
+        memories_error *error = NULL;
+        struct lease *lease = NULL;
+        small = store_open(path, &error);
+        check(!small || store_lease_take(small, ID, LEASE_MS, &lease, &error), error);
+        store_lease_release(small, lease);
+        store_close(small);
+    }
+    store_close(lasting);
+    ck_assert_int_eq(umount(path), 0);
+}
+END_TEST
+
 START_TEST(a_full_disk_is_told)
 {
     AUTO_FREE char *path = text_format("%s/small", directory);
@@ -796,6 +821,7 @@ int main(void)
     tcase_add_test(tests, an_older_format_is_brought_up_to_date);
     tcase_add_test(tests, a_damaged_file_is_told);
     tcase_add_test(tests, a_disk_that_becomes_full_leaves_room_for_records);
+    tcase_add_test(tests, a_store_that_stays_open_leaves_room_again_and_again);
     tcase_add_test(tests, a_full_disk_is_told);
     tcase_add_test(tests, a_record_is_found_by_id_name_and_beginning);
     tcase_add_test(tests, a_name_and_an_id_are_never_the_same);
