@@ -49,6 +49,9 @@ static int32_t probe_http(struct probe *probe, const char *authority, const char
     struct memories_call *call = probe->call;
     struct memories_http_request request =
         http_node_request(plugin_format(call, "http://%s%s", authority, path), authority, NULL);
+    /* A connection that is kept would block a server that serves one at a time, and hide that it accepts no more. */
+    static const char *const headers[] = { "Connection: close", NULL };
+    request.headers = headers;
     const struct memories_http_response *response = NULL;
     int32_t code = http_send_all(call, &request, 1, &response);
     if (code)
