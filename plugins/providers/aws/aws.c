@@ -36,6 +36,7 @@ static int init_instance(struct cloud *cloud, json_object *request)
 {
     struct aws *aws = (struct aws *)cloud;
     int failed = aws_client_init(&aws->client, json_get_string(cloud->config, "profile"));
+    failed |= token_share(&aws->client.credentials, request, aws->client.profile, 0);
     failed |= launches_open(aws, json_get_string(request, "state_dir"));
     aws->started = json_object_new_object();
     aws->told = json_object_new_object();

@@ -27,7 +27,8 @@ static int init_instance(struct cloud *cloud, json_object *request)
 {
     struct azure *azure = (struct azure *)cloud;
     int failed = azure_client_init(&azure->client, json_get_string(cloud->config, "subscription_id"));
-    (void)request;
+    for (int service = 0; service < AZURE_SERVICE_COUNT; service++)
+        failed |= token_share(&azure->client.tokens[service], request, azure->client.common.given_account, service);
     azure->client.may_register = json_get_bool(cloud->config, "register_providers", false);
     cloud->client = &azure->client.common;
     return failed;

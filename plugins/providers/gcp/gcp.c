@@ -35,9 +35,9 @@ static const char *project_of(json_object *config)
 static int init_instance(struct cloud *cloud, json_object *request)
 {
     struct gcp *gcp = (struct gcp *)cloud;
-    (void)request;
     cloud->client = &gcp->client.common;
-    return gcp_client_init(&gcp->client, project_of(cloud->config));
+    int failed = gcp_client_init(&gcp->client, project_of(cloud->config));
+    return failed | token_share(&gcp->client.token, request, NULL, 0);
 }
 
 static void clear_instance(struct cloud *cloud)

@@ -1,28 +1,35 @@
 /* token.c - how a client keeps an access token between calls, see token.h */
 #include "plugins/common/cloud/credentials/token.h"
 
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "plugins/common/text.h"
 
-bool token_lasts(const struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused)
+static bool lasts(const struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused)
 {
     return kept->text && !plugin_text_equals(kept->text, refused) &&
            (!kept->expires_ms || kept->expires_ms - plugin_host->now_ms(call) > margin_ms);
 }
 
-int32_t token_keep(struct kept_token *kept, struct memories_call *call, const struct access_token *token)
+/* false: no memory, and no token is left. */
+static bool keep(struct kept_token *kept, const struct access_token *token)
 {
     token_forget(kept);
     kept->expires_ms = token->expires_ms;
     if (plugin_keep(&kept->text, token->text) && plugin_keep(&kept->source, token->source) &&
         plugin_keep(&kept->principal, token->principal) && plugin_keep(&kept->project, token->project) &&
         plugin_keep(&kept->quota_project, token->quota_project) && plugin_keep(&kept->object, token->object) &&
-        plugin_keep(&kept->tenant, token->tenant))
-        return MEMORIES_OK;
+        plugin_keep(&kept->tenant, token->tenant) && plugin_keep(&kept->secret, token->secret) &&
+        plugin_keep(&kept->session, token->session))
+        return true;
     token_forget(kept);
-    return plugin_no_memory(call);
+    return false;
 }
 
-int32_t token_copy(const struct kept_token *kept, struct memories_call *call, struct access_token *token)
+/* false: no memory. */
+static bool copy(const struct kept_token *kept, struct memories_call *call, struct access_token *token)
 {
     *token = (struct access_token){ .text = plugin_copy(call, kept->text),
                                     .expires_ms = kept->expires_ms,
@@ -31,8 +38,88 @@ int32_t token_copy(const struct kept_token *kept, struct memories_call *call, st
                                     .project = plugin_copy(call, kept->project),
                                     .quota_project = plugin_copy(call, kept->quota_project),
                                     .object = plugin_copy(call, kept->object),
-                                    .tenant = plugin_copy(call, kept->tenant) };
-    return token->text && token->source ? MEMORIES_OK : plugin_no_memory(call);
+                                    .tenant = plugin_copy(call, kept->tenant),
+                                    .secret = plugin_copy(call, kept->secret),
+                                    .session = plugin_copy(call, kept->session) };
+    return token->text && token->source && !token->secret == !kept->secret && !token->session == !kept->session;
+}
+
+/* ---- Tokens that the clients of a process share ---- */
+
+/* There is one for each account and service, until the process ends. */
+struct shared_token {
+    struct shared_token *next;
+    struct kept_token token;
+    int service;
+    char account[];
+};
+
+static pthread_mutex_t shared_lock = PTHREAD_MUTEX_INITIALIZER;
+static struct shared_token *shared_tokens;
+
+static struct shared_token *find_shared(const char *account, int service)
+{
+    for (struct shared_token *known = shared_tokens; known; known = known->next)
+        if (known->service == service && !strcmp(known->account, account))
+            return known;
+    size_t bytes = strlen(account) + 1;
+    struct shared_token *added = calloc(1, sizeof *added + bytes);
+    if (!added)
+        return NULL;
+    added->next = shared_tokens;
+    added->service = service;
+    memcpy(added->account, account, bytes);
+    shared_tokens = added;
+    return added;
+}
+
+int token_share(struct kept_token *kept, json_object *request, const char *account, int service)
+{
+    if (!json_get_bool(request, "may_keep_credentials", false))
+        return 0;
+    pthread_mutex_lock(&shared_lock);
+    struct shared_token *shared = find_shared(account ? account : "", service);
+    pthread_mutex_unlock(&shared_lock);
+    kept->shared = shared ? &shared->token : NULL;
+    return shared ? 0 : MEMORIES_NO_MEMORY;
+}
+
+static bool take_shared(struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused)
+{
+    struct access_token token;
+    pthread_mutex_lock(&shared_lock);
+    bool is_taken = lasts(kept->shared, call, margin_ms, refused) && copy(kept->shared, call, &token);
+    pthread_mutex_unlock(&shared_lock);
+    return is_taken && keep(kept, &token);
+}
+
+static void put_shared(struct kept_token *kept, const struct access_token *token)
+{
+    pthread_mutex_lock(&shared_lock);
+    if (token->expires_ms)
+        keep(kept->shared, token); /* without memory, the next client looks for its own */
+    else
+        token_forget(kept->shared);
+    pthread_mutex_unlock(&shared_lock);
+}
+
+/* ---- A client's token ---- */
+
+bool token_lasts(struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused)
+{
+    return lasts(kept, call, margin_ms, refused) || (kept->shared && take_shared(kept, call, margin_ms, refused));
+}
+
+int32_t token_keep(struct kept_token *kept, struct memories_call *call, const struct access_token *token)
+{
+    if (kept->shared)
+        put_shared(kept, token);
+    return keep(kept, token) ? MEMORIES_OK : plugin_no_memory(call);
+}
+
+int32_t token_copy(const struct kept_token *kept, struct memories_call *call, struct access_token *token)
+{
+    return copy(kept, call, token) ? MEMORIES_OK : plugin_no_memory(call);
 }
 
 void token_forget(struct kept_token *kept)
@@ -44,5 +131,7 @@ void token_forget(struct kept_token *kept)
     plugin_wipe(&kept->quota_project);
     plugin_wipe(&kept->object);
     plugin_wipe(&kept->tenant);
+    plugin_wipe(&kept->secret);
+    plugin_wipe(&kept->session);
     kept->expires_ms = 0;
 }

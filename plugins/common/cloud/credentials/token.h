@@ -2,6 +2,7 @@
 #ifndef PLUGINS_COMMON_CLOUD_TOKEN_H
 #define PLUGINS_COMMON_CLOUD_TOKEN_H
 
+#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 
 /* The texts are in the call's memory. Those after `source` are NULL where the credentials do not tell them. */
@@ -14,17 +15,26 @@ struct access_token {
     const char *quota_project; /* Google's: the one that requests count for */
     const char *object;        /* Azure's: the id by which roles are assigned to the principal */
     const char *tenant;        /* Azure's: the principal's directory */
+    const char *secret;        /* AWS's: the secret access key, whose id is `text` */
+    const char *session;       /* AWS's: the session token */
 };
 
 /* The same with texts of its own. It begins as {0}, and the client's lock guards it. */
 struct kept_token {
     char *text;
     int64_t expires_ms;
-    char *source, *principal, *project, *quota_project, *object, *tenant;
+    char *source, *principal, *project, *quota_project, *object, *tenant, *secret, *session;
+    struct kept_token *shared; /* see token_share; or NULL */
 };
 
+/* Lets a client share its tokens with the others of this process, also later ones, that give the same two keys: all
+ * that decides which token a client finds, apart from the process's environment and files. `account` may be NULL. It
+ * does nothing unless the request of `open` allows it. Only tokens whose end is known are shared, so that what is on
+ * disk counts again sooner or later. 0, or MEMORIES_NO_MEMORY. */
+int token_share(struct kept_token *kept, json_object *request, const char *account, int service);
+
 /* Whether there is a token that is valid for more than `margin_ms`, and is not `refused`, which may be NULL. */
-bool token_lasts(const struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused);
+bool token_lasts(struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused);
 
 /* Keeps a token in place of the earlier one. A failure is reported, and leaves none. */
 int32_t token_keep(struct kept_token *kept, struct memories_call *call, const struct access_token *token);

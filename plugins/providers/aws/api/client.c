@@ -23,18 +23,9 @@ int aws_client_init(struct aws_client *client, const char *profile)
     return profile && !client->profile ? MEMORIES_NO_MEMORY : 0;
 }
 
-static void forget_credentials(struct aws_client *client)
-{
-    plugin_wipe(&client->access_key_id);
-    plugin_wipe(&client->secret_access_key);
-    plugin_wipe(&client->session_token);
-    plugin_wipe(&client->source);
-    client->expires_ms = 0;
-}
-
 void aws_client_clear(struct aws_client *client)
 {
-    forget_credentials(client);
+    token_forget(&client->credentials);
     settings_clear(&client->settings);
     free(client->profile);
     pthread_mutex_destroy(&client->lock);
@@ -53,19 +44,6 @@ static int32_t load_settings(struct aws_client *client, struct memories_call *ca
     return code;
 }
 
-static int32_t keep_credentials(struct aws_client *client, struct memories_call *call, const struct credentials *found)
-{
-    const struct aws_identity *identity = &found->identity;
-    forget_credentials(client);
-    client->expires_ms = found->expires_ms;
-    if (plugin_keep(&client->access_key_id, identity->access_key_id) &&
-        plugin_keep(&client->secret_access_key, identity->secret_access_key) &&
-        plugin_keep(&client->session_token, identity->session_token) && plugin_keep(&client->source, found->source))
-        return MEMORIES_OK;
-    forget_credentials(client);
-    return plugin_no_memory(call);
-}
-
 static int32_t find_credentials(struct aws_client *client, struct memories_call *call, const char *region)
 {
     const struct aws_setting setting = { .settings = &client->settings,
@@ -78,15 +56,19 @@ static int32_t find_credentials(struct aws_client *client, struct memories_call 
     if (found.expires_ms && found.expires_ms <= plugin_host->now_ms(call))
         return plugin_fail(call, MEMORIES_DENIED, "AWS credentials", "get new ones where these came from",
                            "the AWS credentials have expired: %s", found.source);
-    return keep_credentials(client, call, &found);
+    const struct access_token token = { .text = found.identity.access_key_id,
+                                        .expires_ms = found.expires_ms,
+                                        .source = found.source,
+                                        .secret = found.identity.secret_access_key,
+                                        .session = found.identity.session_token };
+    return token_keep(&client->credentials, call, &token);
 }
 
 static int32_t have_credentials(struct aws_client *client, struct memories_call *call, const char *region)
 {
     int32_t code = load_settings(client, call);
-    bool lasts =
-        client->access_key_id && (!client->expires_ms || client->expires_ms - plugin_host->now_ms(call) > RENEW_MS);
-    return code || lasts ? code : find_credentials(client, call, region);
+    return code || token_lasts(&client->credentials, call, RENEW_MS, NULL) ? code
+                                                                           : find_credentials(client, call, region);
 }
 
 /* ---- What a call takes with it ---- */
@@ -102,13 +84,12 @@ static int32_t copy_signer(struct aws_client *client, struct memories_call *call
 {
     pthread_mutex_lock(&client->lock);
     int32_t code = have_credentials(client, call, region);
-    signer->identity =
-        (struct aws_identity){ plugin_copy(call, client->access_key_id), plugin_copy(call, client->secret_access_key),
-                               plugin_copy(call, client->session_token) };
+    struct access_token token = { 0 };
+    if (!code)
+        code = token_copy(&client->credentials, call, &token);
+    signer->identity = (struct aws_identity){ token.text, token.secret, token.session };
     signer->setting = (struct aws_setting){ &client->settings, region, client->clock_offset_ms, &signer->identity };
     pthread_mutex_unlock(&client->lock);
-    if (!code && (!signer->identity.access_key_id || !signer->identity.secret_access_key))
-        return plugin_no_memory(call);
     return code;
 }
 
@@ -124,7 +105,7 @@ const char *aws_client_source(struct aws_client *client, struct memories_call *c
 {
     pthread_mutex_lock(&client->lock);
     int32_t code = have_credentials(client, call, region);
-    const char *source = code ? NULL : plugin_copy(call, client->source);
+    const char *source = code ? NULL : plugin_copy(call, client->credentials.source);
     pthread_mutex_unlock(&client->lock);
     if (!code && !source)
         plugin_no_memory(call);
@@ -158,11 +139,11 @@ static int32_t renew_credentials(struct aws_client *client, struct memories_call
     if (!failure_is_credentials(reply->code))
         return MEMORIES_OK;
     pthread_mutex_lock(&client->lock);
-    bool same = client->access_key_id && !strcmp(client->access_key_id, signer->identity.access_key_id);
+    bool same = plugin_text_equals(client->credentials.text, signer->identity.access_key_id);
     int32_t code = MEMORIES_OK;
-    *renewed = !same || client->expires_ms;
-    if (same && client->expires_ms) {
-        forget_credentials(client);
+    *renewed = !same || client->credentials.expires_ms;
+    if (same && client->credentials.expires_ms) {
+        token_forget(&client->credentials);
         code = find_credentials(client, call, signer->setting.region);
     }
     pthread_mutex_unlock(&client->lock);

@@ -9,6 +9,7 @@
 
 #include <pthread.h>
 
+#include "plugins/common/cloud/credentials/token.h"
 #include "plugins/providers/aws/credentials/credentials.h"
 
 struct aws_client {
@@ -16,11 +17,7 @@ struct aws_client {
     char *profile;        /* that the configuration names, or NULL */
     bool loaded;
     struct settings settings;
-    char *access_key_id; /* NULL: not looked for yet */
-    char *secret_access_key;
-    char *session_token;
-    char *source;
-    int64_t expires_ms;
+    struct kept_token credentials;
     int64_t clock_offset_ms;
 };
 

@@ -9,7 +9,7 @@ check_PROGRAMS += %D%/test_block %D%/test_cloud_config %D%/test_plugin %D%/test_
 %C%_test_tar_LDADD = $(common_test_libs)
 
 check_PROGRAMS += %D%/cloud/test_aws_sign %D%/cloud/test_doubt %D%/cloud/test_follow %D%/cloud/test_input \
-	%D%/cloud/test_objects %D%/cloud/test_parts %D%/cloud/test_places %D%/cloud/test_series
+	%D%/cloud/test_objects %D%/cloud/test_parts %D%/cloud/test_places %D%/cloud/test_series %D%/cloud/test_token
 %C%_cloud_test_aws_sign_LDADD = $(cloud_test_libs)
 %C%_cloud_test_doubt_LDADD = $(cloud_test_libs)
 %C%_cloud_test_follow_LDADD = $(cloud_test_libs)
@@ -18,3 +18,4 @@ check_PROGRAMS += %D%/cloud/test_aws_sign %D%/cloud/test_doubt %D%/cloud/test_fo
 %C%_cloud_test_parts_LDADD = $(cloud_test_libs)
 %C%_cloud_test_places_LDADD = $(cloud_test_libs)
 %C%_cloud_test_series_LDADD = $(cloud_test_libs)
+%C%_cloud_test_token_LDADD = $(cloud_test_libs)
