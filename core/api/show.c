@@ -12,7 +12,9 @@
 #include "core/blueprint/certificates.h"
 #include "core/blueprint/given_secrets.h"
 #include "core/blueprint/secret_values.h"
+#include "core/context/keeper.h"
 #include "core/logs/service_tail.h"
+#include "core/record/unwell.h"
 #include "core/status/gateways.h"
 #include "core/status/inspect.h"
 #include "core/status/members.h"
@@ -64,18 +66,43 @@ static const char *shown_status(json_object *record, json_object *observed)
     return observed && is_settled(recorded) ? observed_status(recorded, observed) : recorded;
 }
 
+static bool is_cheap(const struct session *session)
+{
+    return json_get_bool(session->provider->description, "cheap_read", false);
+}
+
+/* inspect_status, whose result is noted for `list`. What members say while work goes on does not count. */
+static json_object *ask_members(struct session *session, json_object *resources, memories_error **error)
+{
+    json_object *status = inspect_status(session, resources, error);
+    const char *word = json_get_string(status, "status");
+    if (word && is_cheap(session) && !json_get_bool(session->record, "leased", false))
+        unwell_note(session->context->state_dir, session->id,
+                    strcmp(word, "running") != 0 && record_has_goal(session->record, "running"));
+    return status;
+}
+
 /* The status with a look at the programs: a node may be ready while its program hangs or keeps ending. The members are
  * asked only if reads cost nothing, which is true on this machine: there they answer at once, elsewhere they may not be
  * reachable. */
 static const char *judged_status(struct session *session, json_object *resources)
 {
     const char *shown = shown_status(session->record, resources);
-    if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status ||
-        !json_get_bool(session->provider->description, "cheap_read", false))
+    if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status || !is_cheap(session))
         return shown;
-    AUTO_JSON json_object *status = inspect_status(session, resources, NULL);
+    AUTO_JSON json_object *status = ask_members(session, resources, NULL);
     const char *judged = json_get_string(status, "status");
     return !judged || !strcmp(judged, "running") ? shown : !strcmp(judged, "starting") ? "starting" : "degraded";
+}
+
+/* Whether `list` can do without asking the members, which takes a TLS handshake with each. It can if they were well
+ * when they were asked last, the provider finds all programs running, and either the topology says that this is enough
+ * or another process keeps asking them. */
+static bool seems_well(struct session *session, json_object *resources)
+{
+    return (json_get_bool(session->topology->description, "programs_tell_health", false) ||
+            keeper_runs(session->context)) &&
+           !unwell_is_noted(session->context->state_dir, session->id) && programs_all_run(session, resources);
 }
 
 memories_deployment *show_deployment(struct session *session, memories_error **error)
@@ -106,7 +133,8 @@ static json_object *list_entry(memories_context *context, json_object *record)
         session = session_find(context, json_get_string(record, "id"), NULL);
         AUTO_JSON json_object *observed = session ? session_refresh(session, NULL) : NULL;
         if (observed)
-            shown = judged_status(session, observed);
+            shown = seems_well(session, observed) ? shown_status(session->record, observed)
+                                                  : judged_status(session, observed);
     }
     json_object *summary = outcome_summary(record, shown ? shown : shown_status(record, NULL));
     session_free(session);
@@ -136,7 +164,7 @@ memories_cluster_status *memories_status(memories_context *context, const char *
     if (!session)
         return NULL;
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *status = resources ? inspect_status(session, resources, error) : NULL;
+    AUTO_JSON json_object *status = resources ? ask_members(session, resources, error) : NULL;
     int failed = !status || programs_judge_units(session, resources, status, error) ||
                  gateways_report(session, resources, status, error) || service_tail_report(session, status, error) ||
                  given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||

@@ -15,6 +15,7 @@
 #include "core/base/text.h"
 #include "core/base/user.h"
 #include "core/config/config.h"
+#include "core/context/keeper.h"
 
 const char *memories_version(void)
 {
@@ -151,7 +152,7 @@ void memories_context_free(memories_context *context)
         store_close(context->store);
         pthread_mutex_destroy(&context->event_lock);
     }
-    cleanup_fd(&context->keeper_fd);
+    keeper_end(context);
     json_object_put(context->purpose.remark);
     free(context->state_dir);
     free(context->plugin_path);

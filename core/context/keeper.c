@@ -3,11 +3,15 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdatomic.h>
 #include <string.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/text.h"
+
+/* How many contexts of this process have the lock of a state directory. */
+static atomic_int keeper_count;
 
 static char *lock_path(const memories_context *context)
 {
@@ -26,6 +30,18 @@ bool keeper_runs(const memories_context *context)
     AUTO_FD int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
     struct flock lock = whole_file();
     return fd >= 0 && fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+}
+
+bool keeper_is_this_process(void)
+{
+    return keeper_count > 0;
+}
+
+void keeper_end(memories_context *context)
+{
+    if (context->keeper_fd >= 0)
+        keeper_count--;
+    cleanup_fd(&context->keeper_fd);
 }
 
 static int refuse(const memories_context *context, const char *path, int reason, memories_error **error)
@@ -59,5 +75,7 @@ int memories_care_begin(memories_context *context, memories_error **error)
         return refuse(context, path, errno, error);
     context->keeper_fd = fd;
     fd = -1;
+    keeper_count++;
+    store_stay_open(context->store);
     return 0;
 }

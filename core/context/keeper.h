@@ -10,4 +10,9 @@
 
 bool keeper_runs(const memories_context *context);
 
+/* Whether a context of this process has called memories_care_begin: then its calls are repeated for months. */
+bool keeper_is_this_process(void);
+/* Ends what memories_care_begin has begun with this context, if anything. */
+void keeper_end(memories_context *context);
+
 #endif

@@ -10,6 +10,7 @@
 #include "core/converge/run.h"
 #include "core/realize/power.h"
 #include "core/realize/strays.h"
+#include "core/record/unwell.h"
 
 #define KEYS_NAMED_MAX 20
 
@@ -69,6 +70,7 @@ int deletion_remove_record(struct session *session, memories_error **error)
     if (failed)
         return failed;
     restore_forget(session);
+    unwell_note(session->context->state_dir, session->id, false);
     audit_deletion(session);
     failed = store_deployment_delete(session->store, session->id, session->lease->fence, error);
     if (failed)

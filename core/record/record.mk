@@ -3,4 +3,5 @@ core_sources += \
 	core/record/names.c core/record/names.h \
 	core/record/pending.c core/record/pending.h \
 	core/record/reason.c core/record/reason.h \
-	core/record/record.c core/record/record.h
+	core/record/record.c core/record/record.h \
+	core/record/unwell.c core/record/unwell.h

@@ -12,6 +12,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/blueprint/joins.h"
+#include "core/context/keeper.h"
 #include "core/context/packing.h"
 #include "core/context/sources.h"
 #include "core/engine/adopt.h"
@@ -143,6 +144,7 @@ static int open_instance(struct session *session, json_object *config, memories_
         json_set_string(request, "name", session->name) ||
         json_set_string(request, "state_dir", session->context->state_dir) ||
         json_set_int(request, "consistent_after_s", session_consistent_after_ms(session) / 1000) ||
+        (keeper_is_this_process() && json_set_bool(request, "may_keep_credentials", true)) ||
         json_set(request, "config", config ? json_ref(config) : json_object_new_object()))
         return error_no_memory(error);
     return call_open(session->provider, &session->environment, request, &session->instance, error);

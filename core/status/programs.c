@@ -7,6 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/context/keeper.h"
 #include "core/node/units.h"
 #include "core/session/topology_request.h"
 #include "core/status/due_restarts.h"
@@ -47,6 +48,23 @@ bool program_is_in_trouble(json_object *program)
     if (is_in_state(program, "running"))
         return json_get_int(program, "short_runs", 0) > 1;
     return is_in_state(program, "failed") || is_in_state(program, "halted");
+}
+
+bool programs_all_run(struct session *session, json_object *resources)
+{
+    AUTO_JSON json_object *programs = programs_ask(session, resources, 0, NULL);
+    AUTO_JSON json_object *by_node = json_index(programs, "node");
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        if (program_is_in_trouble(program) || !is_in_state(program, "running"))
+            return false;
+    }
+    for (size_t i = 0; i < json_count(resources); i++) {
+        const char *node = json_get_string(json_object_array_get_idx(resources, i), "node");
+        if (node && !json_get(by_node, node))
+            return false;
+    }
+    return json_count(programs) > 0;
 }
 
 bool program_is_finished(json_object *program)
@@ -180,7 +198,9 @@ int programs_judge_units(struct session *session, json_object *resources, json_o
     if (!units_are_used(session))
         return 0;
     AUTO_JSON json_object *asked = json_object_new_array();
-    AUTO_JSON json_object *programs = asked ? units_ask(session, resources, status, LINES_SHOWN, asked) : NULL;
+    /* Healthy members only tell whether a restart is due. That is for a person, and not worth logins each minute. */
+    json_object *others = keeper_is_this_process() ? NULL : asked;
+    AUTO_JSON json_object *programs = asked ? units_ask(session, resources, status, LINES_SHOWN, others) : NULL;
     if (!programs || json_add_all(asked, programs) || due_restarts_warn(status, session->id, asked))
         return error_no_memory(error);
     return programs_judge_status(session, resources, programs, status, error);

@@ -14,6 +14,9 @@
  * New reference; NULL without memory. */
 json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **alerts);
 
+/* Whether the provider tells of programs on every node, and each of them runs and is not in trouble. */
+bool programs_all_run(struct session *session, json_object *resources);
+
 /* Whether it has ended with an error, is waiting to be started again, has ended several times soon after its start, or
  * is halted. */
 bool program_is_in_trouble(json_object *program);

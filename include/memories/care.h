@@ -17,8 +17,10 @@ extern "C" {
 MEMORIES_API const char *memories_context_state_dir(const memories_context *context);
 
 /* Declares that this process looks after the deployments of the state directory, until the context is freed or the
- * process ends. Meanwhile memories_status does not warn that nobody does. MEMORIES_BUSY: another one has declared it.
- */
+ * process ends; it then has to call memories_status for each about once a minute. Meanwhile that does not warn that
+ * nobody does, and memories_list relies on what it has found. In this process, providers keep temporary credentials
+ * between calls, and memories_status does not log in to a cluster's healthy members to ask whether a restart is due.
+ * MEMORIES_BUSY: another process has declared it. */
 MEMORIES_API int memories_care_begin(memories_context *context, memories_error **error);
 
 /* All deployments as they are on record, the oldest first. Asks no provider and no node. Each entry has the members of

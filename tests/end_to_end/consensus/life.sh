@@ -140,6 +140,17 @@ $directory it's"
     contains "$(ask node2 /v3/kv/range "{\"key\":\"$(b64 colour)\"}")" "$(b64 green)"
     equal "$(member_ids "$(status "$id")")" "$ids"
 
+    # `list` does not ask the members, unless the supervisors or the last who asked them have found something wrong
+    expect 0 memories list --trace-plugin consensus
+    contains "$out" running
+    case $err in *'"slot":"status"'*) fail "the members were asked: $err" ;; esac
+    member=$(pgrep -f "^[^ ]*etcd .*--name[= ]node3 .*$id") || fail "no etcd of node3"
+    kill -STOP "$member"
+    expect 0 memories list
+    kill -CONT "$member"
+    contains "$out" degraded
+    wait_until 60 is_running "$id"
+
     # a killed supervisor is a stopped node, not a running one
     supervisor=$(pgrep -f "memories-node .*$test_dir.*$id/nodes/node1") || fail "no supervisor of node1"
     kill -9 "$supervisor"
