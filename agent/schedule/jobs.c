@@ -58,7 +58,7 @@ static void *run(void *argument)
                            .is_ending = &job->jobs->is_ending,
                            .id = job->id,
                            .record = job->record };
-    job->pause_ms = lane_visit(job->lane, &visit, &job->memory);
+    job->pause_ms = lane_visit(job->lane, &visit, &job->memory, job->deployment_count);
     if (visit.has_acted)
         malloc_trim(0); /* a change needs many times the memory of the agent at rest */
     job->has_ended = true;

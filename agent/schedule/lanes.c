@@ -9,6 +9,8 @@
 /* Between two visits that ask for the status: if that costs nothing, and at least if it costs something. */
 #define CHEAP_PAUSE_MS (30 * SECOND_MS)
 #define COSTLY_PAUSE_MS MINUTE_MS
+/* Even a cheap visit takes a millisecond or two. So the pause is this much for each deployment, up to a costly one. */
+#define PAUSE_FOR_EACH_MS 600
 /* Between other visits, unless a duty asks for less. */
 #define IDLE_PAUSE_MS HOUR_MS
 #define SHORTEST_PAUSE_MS SECOND_MS
@@ -109,12 +111,18 @@ static bool is_worked_on(const struct visit *visit)
     return json_get(visit->record, "holder") || json_get(visit->status, "holder");
 }
 
-int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory)
+static int64_t health_pause_ms(size_t deployment_count)
+{
+    int64_t ms = (int64_t)deployment_count * PAUSE_FOR_EACH_MS;
+    return ms < CHEAP_PAUSE_MS ? CHEAP_PAUSE_MS : ms > COSTLY_PAUSE_MS ? COSTLY_PAUSE_MS : ms;
+}
+
+int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count)
 {
     if (is_worked_on(visit) || !saved_open(&memory->saved, visit->settings, visit->id, lanes[lane].name))
         return SOON_MS;
     visit->saved = &memory->saved;
-    visit->pause_ms = lane == LANE_HEALTH ? CHEAP_PAUSE_MS : IDLE_PAUSE_MS;
+    visit->pause_ms = lane == LANE_HEALTH ? health_pause_ms(deployment_count) : IDLE_PAUSE_MS;
     read_care(visit, memory);
     if (lane == LANE_HEALTH)
         read_status(visit, memory);

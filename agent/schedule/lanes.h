@@ -28,7 +28,7 @@ struct lane_memory {
 void lane_memory_clear(struct lane_memory *memory);
 
 /* Makes a visit of which the settings, the context, `is_ending`, the id and the record are filled in. Returns the time
- * until the next one, from the beginning of this one. */
-int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory);
+ * until the next one, from the beginning of this one; at rest that depends on how many deployments there are. */
+int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count);
 
 #endif

@@ -35,6 +35,7 @@ struct schedule {
     struct jobs *jobs;
     char *records; /* as they were read last */
     struct deployment *deployments;
+    size_t count;
     /* Where the search for a due visit goes on. It goes round, so that each has its turn while rounds overlap. */
     struct deployment *cursor;
     size_t due_count;
@@ -89,6 +90,7 @@ static json_object *index_records(const char *text)
 /* Gives each deployment its record, and adds those that are new. Takes them out of `by_id`. false: no memory. */
 static bool use_records(struct schedule *schedule, json_object *by_id)
 {
+    schedule->count = (size_t)json_object_object_length(by_id);
     struct deployment **link = &schedule->deployments;
     for (; *link; link = &(*link)->next) {
         json_object_put((*link)->record);
@@ -208,6 +210,7 @@ static void begin_next_visit(struct schedule *schedule)
             deployment->is_due[lane] = false;
             schedule->due_count--;
             deployment->visited_revision[lane] = json_get_int(deployment->record, "revision", 0);
+            deployment->jobs[lane].deployment_count = schedule->count;
             jobs_begin(schedule->jobs, &deployment->jobs[lane], deployment->record);
             if (lane == LANE_COUNT - 1 || !deployment->is_due[lane + 1])
                 schedule->cursor = deployment->next;
