@@ -13,7 +13,8 @@
  * fake_static_ips all nodes ask for static addresses. The revision that plan was asked for is fake_revision.
  * With fake_progress, converge tells of progress each second while it says "not yet". With fake_revocations the nodes
  * read the revocation list. fake_max_joining (the rollout's) and fake_max_config (of the group "member") stand in the
- * spec unchecked. fake_directory and fake_files name bundles, with which it does nothing.
+ * spec unchecked. fake_directory and fake_files name bundles, with which it does nothing. With fake_subnet
+ * the nodes are in a public subnet, as a cloud needs it.
  *
  * It lets nodes go after fake_release_ms, all at once or, with fake_release_one, one in each call; its messages tell
  * what it was asked. It refuses a check when fake_release_refused is set, and with fake_release_reunites the first one;
@@ -57,6 +58,7 @@ static const char description[] =
     "  \"fake_files\": {\"type\": \"array\", \"items\": {\"type\": \"string\", \"format\": \"file-bundle\"}},"
     "  \"fake_machine\": {\"type\": \"string\"},"
     "  \"fake_replace\": {\"type\": \"boolean\"},"
+    "  \"fake_subnet\": {\"type\": \"boolean\"},"
     "  \"fake_data\": {\"type\": \"boolean\"},"
     "  \"fake_static_ips\": {\"type\": \"boolean\"},"
     "  \"fake_certificates\": {\"type\": \"boolean\"},"
@@ -130,6 +132,18 @@ static int add_nodes(struct memories_call *call, json_object *spec, json_object 
     return failed;
 }
 
+static int add_subnet(json_object *spec)
+{
+    json_object *subnet = json_add_new_object(json_set_new_array(json_get(spec, "network"), "subnets"));
+    json_object *nodes = json_get(spec, "nodes");
+    int failed = json_set_string(subnet, "name", "main") || json_set_string(subnet, "cidr", "10.99.0.0/20") ||
+                 json_set_bool(subnet, "public", true);
+    for (size_t i = 0; !failed && i < json_count(nodes); i++)
+        failed =
+            json_set_string(json_at(nodes, i), "subnet", "main") || json_set_bool(json_at(nodes, i), "public_ip", true);
+    return failed;
+}
+
 static int copy_members(json_object *from, json_object *to, const char *const *keys, size_t count)
 {
     for (size_t i = 0; i < count; i++)
@@ -190,7 +204,8 @@ static int32_t fake_plan(struct memories_call *call, const char *request)
                  json_set_int(rollout, "max_unavailable", json_get_int(config, "fake_max_unavailable", 0)) ||
                  json_set_bool(rollout, "replace", json_get_bool(config, "fake_replace", true)) ||
                  pass_on(config, "fake_max_joining", rollout, "max_joining") || add_nodes(call, spec, config) ||
-                 add_scaling(spec, config) || (founders && json_set(spec, "fake_founders", json_ref(founders))) ||
+                 (json_get_bool(config, "fake_subnet", false) && add_subnet(spec)) || add_scaling(spec, config) ||
+                 (founders && json_set(spec, "fake_founders", json_ref(founders))) ||
                  (joined && json_set(spec, "fake_joined", json_ref(joined))) ||
                  (revision && json_set(spec, "fake_revision", json_ref(revision))) ||
                  copy_members(config, spec, keys, ARRAY_COUNT(keys));

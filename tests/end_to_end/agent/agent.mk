@@ -26,3 +26,4 @@ system_tests += %D%/page.sh
 EXTRA_DIST += %D%/page.py %D%/served.py %D%/web.py
 
 # Cost
+sanitized_tests += %D%/at_rest.sh %D%/cloud_looks.sh

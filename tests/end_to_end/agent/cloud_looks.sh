@@ -1,0 +1,33 @@
+#!/bin/sh
+# cloud_looks.sh - on each cloud the agent looks once a minute at most, gets its credentials once, and does not log in to healthy members
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/cloud.sh"
+cloud_alone
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/looks.sh"
+set -e
+speed=120
+
+for cloud in aws gcp azure; do
+    looks_start $cloud
+    looks_config cluster fake 'fake_subnet: true, fake_nodes: 3'
+    expect 0 memories deploy "$test_dir/cluster.yaml" --name cluster
+
+    # A person's command needs its own credentials, and asks whether a restart is due.
+    looks_forget
+    expect 0 memories status cluster
+    contains "$out" "Status: running"
+    look=$(looks_calls)
+    equal "$(looks_credentials) $(looks_logins)" "1 1"
+
+    looks_forget
+    began_ms=$(date +%s%3N)
+    agent_clock $speed
+    agent_start
+    wait_until 60 looks_reach $((5 * look))
+    agent_stop
+    minutes=$((($(date +%s%3N) - began_ms) * speed / 60000))
+    [ "$(looks_calls)" -le $(((minutes + 1) * look)) ] || fail "$cloud: $(looks_calls) calls in $minutes minutes, with $look for a look"
+    equal "$(looks_credentials) $(looks_logins)" "1 0"
+    gone cluster
+done
