@@ -77,7 +77,8 @@ void act_fail(struct visit *visit, const char *format, ...)
     va_end(arguments);
     log_line(LOG_ERR, visit->id, "%s; the next attempt is in %s", why ? why : "out of memory",
              clock_duration_text(pause_ms(act_attempts(visit))).text);
-    incident_begin(visit_subject(visit), visit->duty, "%s has failed: %s", visit->reason, why ? why : "out of memory");
+    incident_begin(visit_subject(visit), visit->duty, "the agent has failed in %s: %s", visit->reason,
+                   why ? why : "out of memory");
     finish(visit, ACT_FAILED);
 }
 
