@@ -113,6 +113,19 @@ START_TEST(who_is_not_named_is_not_let_go)
 }
 END_TEST
 
+START_TEST(a_node_that_can_not_be_switched_on_is_replaced)
+{
+    api_deploy("{fake_nodes: 3, fake: {fail: [{operation: power, key: node/node2, code: denied}]}}");
+    AUTO_FREE char *second = strdup(api_instance("node2"));
+    api_switch_off("node2");
+    api_switch_off("node3");
+    expect_healed((const char *const[]){ "node2", NULL }, NULL);
+    ck_assert_ptr_null(strstr(api_events(), "start node/node2"));
+    ck_assert_str_eq(api_nodes(), "node1 node2 node3");
+    ck_assert_str_ne(api_instance("node2"), second);
+}
+END_TEST
+
 START_TEST(a_node_that_is_not_there_is_not_healed)
 {
     static const char *const names[] = { "node1", "node7", NULL };
@@ -309,6 +322,7 @@ int main(void)
     tcase_add_loop_test(test_case, who_is_made_anew_gets_a_new_key, 0, 2);
     tcase_add_test(test_case, who_is_named_is_made_anew);
     tcase_add_test(test_case, who_is_not_named_is_not_let_go);
+    tcase_add_test(test_case, a_node_that_can_not_be_switched_on_is_replaced);
     tcase_add_test(test_case, a_node_that_is_not_there_is_not_healed);
     tcase_add_test(test_case, a_new_cluster_is_forced_by_name);
     tcase_add_test(test_case, what_is_off_is_switched_on);
