@@ -3,6 +3,7 @@ agent_sources =
 include agent/backups/backups.mk
 include agent/base/base.mk
 include agent/duties/duties.mk
+include agent/healing/healing.mk
 include agent/notices/notices.mk
 include agent/schedule/schedule.mk
 include agent/systemd/systemd.mk

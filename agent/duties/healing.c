@@ -1,19 +1,22 @@
 /*
  * healing.c - the duty that starts, restarts and replaces nodes, and tells what it leaves to a person
  *
- * healing_rules.h decides. Starts and restarts only switch machines, so they are over soon whatever else is wrong, and
+ * agent/healing decides. Starts and restarts only switch machines, so they are over soon whatever else is wrong, and
  * the next visits show whether they have helped. What a deployment needs beyond that is left to memories_resume: beside
  * the history, the state has "resumes_left" until that has succeeded, and "is_replacing" if a replacement is not
  * finished.
  */
 #include <string.h>
 
+#include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
-#include "agent/duties/healing_words.h"
+#include "agent/healing/words.h"
 #include "agent/visit/act.h"
 
 /* How often a replacement that has failed is resumed although all members are well: then something else is wrong. */
 #define REPLACEMENT_RESUMES 3
+/* The member of the state for what is off and is not a node. */
+#define OTHERS_OFF "others_off"
 
 static bool has_status(json_object *document, const char *status)
 {
@@ -23,7 +26,7 @@ static bool has_status(json_object *document, const char *status)
 
 static bool gets_remedy(const struct patient *patient)
 {
-    return patient->verdict != VERDICT_WAIT && patient->verdict < VERDICT_FIRST_REFUSAL;
+    return patient->decision != DECISION_WAIT && patient->decision < DECISION_FIRST_REFUSAL;
 }
 
 static void forget_unfinished(struct visit *visit)
@@ -54,11 +57,11 @@ static void tell_refusals(struct visit *visit, const struct triage *triage)
 {
     for (size_t i = 0; i < triage->count; i++) {
         const struct patient *patient = &triage->patients[i];
-        if (patient->verdict >= VERDICT_FIRST_REFUSAL)
-            json_set_string(patient->history, "told", refusal_key(patient->verdict));
+        if (patient->decision >= DECISION_FIRST_REFUSAL)
+            json_set_string(patient->history, "told", refusal_key(patient->decision));
     }
-    for (enum verdict refusal = VERDICT_FIRST_REFUSAL; refusal < VERDICT_COUNT; refusal++) {
-        AUTO_FREE char *text = triage->verdicts[refusal] ? refusal_text(triage, refusal, visit->id) : NULL;
+    for (enum decision refusal = DECISION_FIRST_REFUSAL; refusal < DECISION_COUNT; refusal++) {
+        AUTO_FREE char *text = triage->decisions[refusal] ? refusal_text(triage, refusal, visit->id) : NULL;
         if (text) {
             visit_save(visit);
             incident_begin(visit_subject(visit), refusal_key(refusal), "%s", text);
@@ -86,10 +89,10 @@ static bool begin_remedies(struct visit *visit, const struct triage *triage)
     return reason && act_begin(visit, "%s", reason);
 }
 
-static void count_remedies(const struct triage *triage, enum verdict remedy, int count)
+static void count_remedies(const struct triage *triage, enum decision remedy, int count)
 {
     for (size_t i = 0; i < triage->count; i++)
-        if (triage->patients[i].verdict == remedy)
+        if (triage->patients[i].decision == remedy)
             history_count_remedy(&triage->patients[i], count);
 }
 
@@ -110,9 +113,9 @@ static void switch_nodes(struct visit *visit, const struct triage *triage, const
     memories_error *error = NULL;
     memories_deployment_free(memories_restart(visit->context, visit->id, &options, 0, &error));
     if (!error || memories_error_code(error) == MEMORIES_CAPACITY)
-        count_remedies(triage, VERDICT_START, 1);
+        count_remedies(triage, DECISION_START, 1);
     if (!error)
-        count_remedies(triage, VERDICT_RESTART, 1);
+        count_remedies(triage, DECISION_RESTART, 1);
     act_end(visit, error);
 }
 
@@ -132,7 +135,7 @@ static bool note_losses(const struct visit *visit, const struct triage *triage, 
 /* A replacement is counted before it begins, since another duty finishes one that is interrupted. */
 static void replace_now(struct visit *visit, const struct triage *triage, const struct memories_heal_options *options)
 {
-    count_remedies(triage, VERDICT_REPLACE, 1);
+    count_remedies(triage, DECISION_REPLACE, 1);
     json_set_int(visit->state, "resumes_left", REPLACEMENT_RESUMES);
     json_set_bool(visit->state, "is_replacing", true);
     visit_save(visit);
@@ -140,7 +143,7 @@ static void replace_now(struct visit *visit, const struct triage *triage, const 
     memories_deployment_free(memories_heal(visit->context, visit->id, options, 0, &error));
     bool is_unfinished = memories_error_deployment_id(error);
     if (error && !is_unfinished)
-        count_remedies(triage, VERDICT_REPLACE, -1);
+        count_remedies(triage, DECISION_REPLACE, -1);
     if (!is_unfinished)
         forget_unfinished(visit);
     act_end(visit, error);
@@ -167,14 +170,32 @@ static void replace_nodes(struct visit *visit, const struct triage *triage, cons
 /* Returns whether one is due. */
 static bool give_remedies(struct visit *visit, const struct triage *triage)
 {
-    bool switches = triage->verdicts[VERDICT_START] || triage->verdicts[VERDICT_RESTART];
-    if (!switches && !triage->verdicts[VERDICT_REPLACE])
+    bool switches = triage->decisions[DECISION_START] || triage->decisions[DECISION_RESTART];
+    if (!switches && !triage->decisions[DECISION_REPLACE])
         return false;
     AUTO_FREE const char **names = list_names(triage);
     if (names && switches)
         switch_nodes(visit, triage, names);
     else if (names)
         replace_nodes(visit, triage, names);
+    return true;
+}
+
+/* What is off and is not a node, such as the load balancer of `local`. Starting it waits for the nodes, so they have to
+ * be well. Returns whether something is off. */
+static bool start_others(struct visit *visit, const struct triage *triage, int64_t after_ms)
+{
+    const struct condition off = { OTHERS_OFF, after_ms, 0 };
+    json_object *keys = triage->count ? NULL : json_get_array(visit->status, "stopped_resources");
+    bool is_off = json_count(keys) && !triage->census.is_untried && !has_status(visit->record, "failed");
+    if (condition_judge(&off, visit->state, is_off, visit->now_ms) != VERDICT_TROUBLE ||
+        !act_begin(visit, "starting %s, which has been off for %s",
+                   json_object_get_string(json_object_array_get_idx(keys, 0)),
+                   clock_duration_text(visit->now_ms - condition_since_ms(&off, visit->state)).text))
+        return is_off;
+    memories_error *error = NULL;
+    memories_deployment_free(memories_start(visit->context, visit->id, 0, &error));
+    act_end(visit, error);
     return true;
 }
 
@@ -185,15 +206,21 @@ static bool can_resume(const struct visit *visit, const struct triage *triage)
 {
     if (!json_get_bool(visit->state, "is_replacing", false))
         return !triage->count;
-    return !triage->gone && !triage->verdicts[VERDICT_NO_HELP] && !census_lacks_majority(&triage->census);
+    return !triage->gone && !triage->decisions[DECISION_NO_HELP] && !census_lacks_majority(&triage->census);
+}
+
+/* Somebody may have finished the replacement, or have begun something else that has failed. */
+static bool is_left_to_healing(const struct visit *visit, bool is_replacing)
+{
+    bool has_failed = has_status(visit->record, "failed");
+    return is_replacing ? has_failed && visit_follows_own_work(visit) : !has_failed;
 }
 
 static void resume(struct visit *visit, const struct triage *triage)
 {
     bool is_replacing = json_get_bool(visit->state, "is_replacing", false);
     int64_t left = json_get_int(visit->state, "resumes_left", 0);
-    /* Somebody has finished it, or has begun something else that has failed. */
-    if (left <= 0 || is_replacing != has_status(visit->record, "failed") || triage->census.is_untried) {
+    if (left <= 0 || !is_left_to_healing(visit, is_replacing) || triage->census.is_untried) {
         forget_unfinished(visit);
         return;
     }
@@ -223,12 +250,13 @@ static void rest(struct visit *visit, const struct triage *triage)
 
 /* ---- The turn ---- */
 
-static void forget_all(struct visit *visit)
+static void forget_all(struct visit *visit, const char *why)
 {
+    json_object_object_del(visit->state, OTHERS_OFF);
     json_object_object_del(visit->state, "nodes");
     json_object_object_del(visit->state, "looked_ms");
     forget_unfinished(visit);
-    tell_refusals(visit, &(struct triage){ 0 });
+    incidents_dismiss(visit_subject(visit), visit->duty, NULL, why);
     act_forget(visit);
 }
 
@@ -243,10 +271,11 @@ void healing_run(struct visit *visit)
 {
     json_object *healing = json_get(visit->care, "healing");
     if (!visit_has_goal(visit, "running") || (visit->care && !healing)) {
-        forget_all(visit);
+        forget_all(visit, healing ? "the deployment is no longer meant to run" : "healing is switched off");
         return;
     }
     if (!healing || !can_judge(visit)) {
+        json_object_object_del(visit->state, OTHERS_OFF);
         history_interrupt(visit->state);
         return;
     }
@@ -255,7 +284,7 @@ void healing_run(struct visit *visit)
     if (triage_make(&triage, visit->state, visit->status, visit->now_ms, after_ms)) {
         visit_again_within(visit, triage.due_in_ms);
         tell_refusals(visit, &triage);
-        if (!give_remedies(visit, &triage)) {
+        if (!give_remedies(visit, &triage) && !start_others(visit, &triage, after_ms)) {
             resume(visit, &triage);
             rest(visit, &triage);
         }

@@ -113,7 +113,10 @@ int members_add_states(const struct session *session, json_object *resources, js
         json_object *resource = json_object_array_get_idx(resources, i);
         const char *name = json_get_string(resource, "node");
         json_object *member = name && session_type_is(session, resource, "is_node") ? json_get(by_name, name) : NULL;
-        failed = member ? add_state(session, member, resource) : 0;
+        if (member)
+            failed = add_state(session, member, resource);
+        else if (!name && has(resource, "state", "stopped"))
+            failed = json_add_string(json_ensure_array(status, "stopped_resources"), json_get_string(resource, "key"));
     }
     for (size_t i = 0; !failed && i < json_count(gateways); i++) {
         json_object *gateway = json_object_array_get_idx(gateways, i);

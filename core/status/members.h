@@ -13,7 +13,7 @@
 int members_add_programs(json_object *status, json_object *programs);
 
 /* For a status that is complete otherwise: each member's "state", and what provider and load balancer know of those
- * that are not healthy. */
+ * that are not healthy. The keys of what is off and belongs to no node go to "stopped_resources". */
 int members_add_states(const struct session *session, json_object *resources, json_object *status);
 
 #endif

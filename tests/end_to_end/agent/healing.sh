@@ -5,7 +5,9 @@
 . "$srcdir/tests/end_to_end/lib/healing.sh"
 
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
-command -v etcdctl >/dev/null || skip "etcdctl is not installed (apt-get install etcd-client)"
+for program in curl haproxy python3; do
+    PATH=$PATH:/usr/sbin:/sbin command -v $program >/dev/null || skip "$program is not installed"
+done
 
 # Each of these takes a deployment's id and a node.
 directory() { echo "$MEMORIES_STATE_DIR/local/$1/nodes/$2"; }
@@ -32,6 +34,32 @@ deploy() {
 agent_clock 120
 
 # ---- Nodes that are alone ----
+
+# When it finds a file `hang`, it answers no more.
+cat >"$test_dir/served.yaml" <<'END'
+topology: standalone
+provider: local
+config:
+  isolation: process
+  network: {load_balancer: true}
+  workload:
+    ports: [8000]
+    health: {path: /}
+    command: [sh, -c, 'exec python3 -S -c "$SERVER" %a %d/hang']
+    environment:
+      SERVER: |
+        import http.server, os, sys, time
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                if os.path.exists(sys.argv[2]):
+                    os.remove(sys.argv[2])
+                    time.sleep(86400)
+                self.send_response(200)
+                self.end_headers()
+        http.server.HTTPServer((sys.argv[1], 8000), Handler).serve_forever()
+END
+expect 0 memories deploy --name served "$test_dir/served.yaml"
+served=$(id_of served)
 
 # It notes each of its starts, and ends at once while there is a file `crash`.
 workload='command: [sh, -c, "echo >>%d/starts; test -e %d/crash || exec sleep infinity; exit 3"]'
@@ -72,11 +100,19 @@ expect 0 memories heal "$lost" --node node1
 await_no_history "$lost"
 for one in halted unwanted crashing ended lost; do expect 0 memories delete $one; done
 
+touch "$(directory "$served" node1)/data/hang"
+await_remark served "restarting node1, which has been unhealthy for"
+await_healed served
+kill -KILL "$(cut -d' ' -f1 "$MEMORIES_STATE_DIR/local/$served/balancer/lock")"
+await_remark served "starting balancer, which has been off for"
+await_done "$served" "starting balancer"
+wait_until 30 status_has "Status: running" 1 served
+expect 0 memories delete served
+
 # ---- A cluster ----
 
 deploy three consensus "consensus: {min_nodes: 3}"
-meet_etcd three
-expect 0 ctl put colour green
+write_key three
 
 switch_off "$id" node1
 await_remark three "starting node1, which has been off for"
@@ -94,7 +130,7 @@ await_done "$id" replacing
 await_healthy 3 three
 [ "$(member_id three node3)" != "$before" ] || fail "node3 is the same member as before"
 equal "$(count_events three heal)" 1
-equal "$(ctl get colour --print-value-only)" green
+wait_until 30 has_key three
 
 agent_stop
 lose "$id" node2

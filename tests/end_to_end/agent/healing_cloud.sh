@@ -9,7 +9,6 @@ cloud=${1:-aws}
 . "$srcdir/tests/end_to_end/lib/healing.sh"
 
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
-command -v etcdctl >/dev/null || skip "etcdctl is not installed (apt-get install etcd-client)"
 cloud_machines "$cloud"
 "start_$cloud"
 
@@ -39,12 +38,12 @@ azure) creation=virtualMachines.createOrUpdate ;;
 esac
 acts() { echo "$(count_events "$id" restart) restarts, $(count_events "$id" heal) replacements"; }
 
+# shellcheck disable=SC2154 # start_CLOUD has set them
 echo "{topology: consensus, provider: $cloud_name, config: {region: $cloud_region, consensus: {min_nodes: 3}}}" \
     >"$test_dir/three.yaml"
 expect 0 memories deploy --name three "$test_dir/three.yaml"
 id=$(id_of three)
-meet_etcd three
-expect 0 ctl put colour green
+write_key three
 second=$(output node2 private_address)
 agent_clock 60
 agent_start
@@ -82,8 +81,7 @@ cloud_steer faults '[]'
 await_done "$id" "going on with a replacement"
 await_healthy 3 three
 equal "$(count_events three heal)" 2
-meet_etcd three
-equal "$(ctl get colour --print-value-only)" green
+wait_until 30 has_key three
 
 agent_stop
 gone three

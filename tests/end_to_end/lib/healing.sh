@@ -27,10 +27,13 @@ has_no_history() { ! grep -qs '"nodes"' "$MEMORIES_STATE_DIR/agent/deployments/$
 member() { memories status "$1" --json | grep -o "{\"name\":\"$2\",\"role\"[^}]*}"; }
 member_id() { member "$@" | grep -o '"member_id":"[^"]*"'; }
 
-# meet_etcd ID - `ctl` is etcd's own client for it from now on
-meet_etcd() { memories env "$1" >"$test_dir/etcd.env"; }
-ctl() (
-    # shellcheck disable=SC1091 # written above
-    . "$test_dir/etcd.env"
-    exec etcdctl --dial-timeout 60s --command-timeout 60s "$@"
+# ask_etcd ID PATH BODY - its first member, whose certificate may lack the address
+ask_etcd() (
+    eval "$(memories env "$1" 2>/dev/null)"
+    address=$(member "$1" node1 | sed 's|.*"address":"https://\([^"]*\)".*|\1|')
+    curl -sS --fail --noproxy '*' --max-time 60 --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" \
+        --connect-to "node1:2379:$address" --data "$3" "https://node1:2379$2"
 )
+# write_key ID, has_key ID
+write_key() { expect 0 ask_etcd "$1" /v3/kv/put '{"key": "a2V5", "value": "a2VwdA=="}'; }
+has_key() { ask_etcd "$1" /v3/kv/range '{"key": "a2V5"}' | grep -q '"value":"a2VwdA=="'; }

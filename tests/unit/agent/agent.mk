@@ -1,10 +1,10 @@
 # The schedule
 
 # Repairs
-check_PROGRAMS += %D%/duties/test_healing_rules
-%C%_duties_test_healing_rules_LDADD = $(agent_libs) $(CHECK_LIBS)
 check_PROGRAMS += %D%/duties/test_resume_rules
 %C%_duties_test_resume_rules_LDADD = $(agent_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/healing/test_rules
+%C%_healing_test_rules_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Upkeep
 check_PROGRAMS += %D%/duties/test_defragment

@@ -1,5 +1,5 @@
-/* healing_words.c - how the verdicts of healing are put to people, see healing_words.h */
-#include "agent/duties/healing_words.h"
+/* words.c - how the decisions of healing are put to people, see words.h */
+#include "agent/healing/words.h"
 
 #include <stdio.h>
 
@@ -8,7 +8,7 @@
 #include "common/cleanup.h"
 #include "common/json.h"
 
-/* Of the nodes with one verdict, so many are named. */
+/* Of the nodes with one decision, so many are named. */
 #define NAMED_MAX 3
 
 static const struct {
@@ -17,30 +17,30 @@ static const struct {
     const char *advice; /* it is followed by the command, and that by the deployment's id */
     const char *command;
     bool names_node; /* the command has --node */
-} refusals[VERDICT_COUNT] = {
-    [VERDICT_UNREACHED] = { "healing/unreached",
-                            "the provider calls the machines well, so it may be this machine that is cut off",
-                            "see why with `memories status`, and if this machine has a new address, let it in with",
-                            "update", false },
-    [VERDICT_SEEN_BY_PEERS] = { "healing/seen-by-peers",
-                                "the other members have no complaint, so the fault may lie on the way from this "
-                                "machine",
-                                "if the way is free, restart it with", "restart", true },
-    [VERDICT_NO_MAJORITY] = { "healing/no-majority", "no majority of the members works, or can be reached from here",
-                              "see what can be done with", "status", false },
-    [VERDICT_NEEDED] = { "healing/needed", "the cluster would lose its majority meanwhile",
-                         "if it may pause, restart it with", "restart", true },
-    [VERDICT_ONLY_COPY] = { "healing/only-copy", "a new node would lack data of which no other one has a copy",
-                            "to restore them from a backup, or to give them up, replace it with", "heal", true },
-    [VERDICT_NO_HELP] = { "healing/no-help", "what the agent may do has not helped", "look for the cause with", "logs",
-                          true },
-    [VERDICT_ENDED] = { "healing/ended", "a program has ended that is not to be started again",
-                        "see why with `memories logs`, and run it again with", "restart", true },
-    [VERDICT_UNTRIED] = { "healing/untried", "the last update has not worked yet, and may be the cause",
-                          "correct it, or go back with", "update --rollback", false },
+} refusals[DECISION_COUNT] = {
+    [DECISION_UNREACHED] = { "healing/unreached",
+                             "the provider calls the machines well, so it may be this machine that is cut off",
+                             "see why with `memories status`, and if this machine has a new address, let it in with",
+                             "update", false },
+    [DECISION_SEEN_BY_PEERS] = { "healing/seen-by-peers",
+                                 "the other members have no complaint, so the fault may lie on the way from this "
+                                 "machine",
+                                 "if the way is free, restart it with", "restart", true },
+    [DECISION_NO_MAJORITY] = { "healing/no-majority", "no majority of the members works, or can be reached from here",
+                               "see what can be done with", "status", false },
+    [DECISION_NEEDED] = { "healing/needed", "the cluster would lose its majority meanwhile",
+                          "if it may pause, restart it with", "restart", true },
+    [DECISION_ONLY_COPY] = { "healing/only-copy", "a new node would lack data of which no other one has a copy",
+                             "to restore them from a backup, or to give them up, replace it with", "heal", true },
+    [DECISION_NO_HELP] = { "healing/no-help", "what the agent may do has not helped", "look for the cause with", "logs",
+                           true },
+    [DECISION_ENDED] = { "healing/ended", "a program has ended that is not to be started again",
+                         "see why with `memories logs`, and run it again with", "restart", true },
+    [DECISION_UNTRIED] = { "healing/untried", "the last update has not worked yet, and may be the cause",
+                           "correct it, or go back with", "update --rollback", false },
 };
 
-const char *refusal_key(enum verdict refusal)
+const char *refusal_key(enum decision refusal)
 {
     return refusals[refusal].key;
 }
@@ -58,20 +58,20 @@ static const char *in_spite_of(const struct patient *patient)
 }
 
 /* "node1, which has been lost for 2m, and node2, which …". Returns the first of them. */
-static const struct patient *print_patients(FILE *text, const struct triage *triage, enum verdict verdict)
+static const struct patient *print_patients(FILE *text, const struct triage *triage, enum decision decision)
 {
     const struct patient *first = NULL;
     size_t named = 0;
     for (size_t i = 0; i < triage->count && named < NAMED_MAX; i++) {
         const struct patient *patient = &triage->patients[i];
-        if (patient->verdict != verdict)
+        if (patient->decision != decision)
             continue;
         fprintf(text, "%s%s, which has been %s for %s%s", named++ ? ", and " : "", patient->name,
                 finding_words(patient->finding), clock_duration_text(patient->for_ms).text, in_spite_of(patient));
         first = first ? first : patient;
     }
-    if (triage->verdicts[verdict] > named)
-        fprintf(text, ", and %zu more", triage->verdicts[verdict] - named);
+    if (triage->decisions[decision] > named)
+        fprintf(text, ", and %zu more", triage->decisions[decision] - named);
     return first;
 }
 
@@ -85,17 +85,17 @@ static char *take_text(FILE *text, char **buffer)
 char *remedies_text(const struct triage *triage)
 {
     static const char *const verbs[] = {
-        [VERDICT_START] = "starting",
-        [VERDICT_RESTART] = "restarting",
-        [VERDICT_REPLACE] = "replacing",
+        [DECISION_START] = "starting",
+        [DECISION_RESTART] = "restarting",
+        [DECISION_REPLACE] = "replacing",
     };
     AUTO_FREE char *buffer = NULL;
     size_t bytes;
     FILE *text = open_memstream(&buffer, &bytes);
     if (!text)
         return NULL;
-    for (enum verdict remedy = VERDICT_START; remedy <= VERDICT_REPLACE; remedy++) {
-        if (!triage->verdicts[remedy])
+    for (enum decision remedy = DECISION_START; remedy <= DECISION_REPLACE; remedy++) {
+        if (!triage->decisions[remedy])
             continue;
         fprintf(text, "%s%s ", ftell(text) ? "; " : "", verbs[remedy]);
         print_patients(text, triage, remedy);
@@ -103,7 +103,7 @@ char *remedies_text(const struct triage *triage)
     return take_text(text, &buffer);
 }
 
-char *refusal_text(const struct triage *triage, enum verdict refusal, const char *id)
+char *refusal_text(const struct triage *triage, enum decision refusal, const char *id)
 {
     AUTO_FREE char *buffer = NULL;
     size_t bytes;

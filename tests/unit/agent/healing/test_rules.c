@@ -1,5 +1,5 @@
 /*
- * test_healing_rules.c - what healing decides by a series of statuses
+ * test_rules.c - what healing decides by a series of statuses
  *
  * A cluster is written as a word for each member, whose name is "n" and its number. A word that begins with "w:" is a
  * member without a vote.
@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "agent/base/clock.h"
-#include "agent/duties/healing_words.h"
+#include "agent/healing/words.h"
 #include "common/cleanup.h"
 #include "common/json.h"
 
@@ -80,16 +80,16 @@ static json_object *member_new(const char *word, size_t number)
     return member;
 }
 
-/* The verdicts of those that are not well; valid until the next call. */
-static const char *verdicts(void)
+/* The decisions of those that are not well; valid until the next call. */
+static const char *decisions(void)
 {
     static const char *const words[] = { "wait", "start", "restart", "replace" };
     static char text[256];
     size_t length = 0;
     text[0] = '\0';
     for (size_t i = 0; i < triage.count && length < sizeof text; i++) {
-        enum verdict verdict = triage.patients[i].verdict;
-        const char *word = verdict < VERDICT_FIRST_REFUSAL ? words[verdict] : strchr(refusal_key(verdict), '/') + 1;
+        enum decision decision = triage.patients[i].decision;
+        const char *word = decision < DECISION_FIRST_REFUSAL ? words[decision] : strchr(refusal_key(decision), '/') + 1;
         length += (size_t)snprintf(text + length, sizeof text - length, "%s%s", i ? " " : "", word);
     }
     return text;
@@ -108,7 +108,7 @@ static const char *look_after(int64_t ms, const char *cluster)
     for (char *rest = words; rest;)
         json_add(members, member_new(strsep(&rest, " "), json_count(members) + 1));
     ck_assert(triage_make(&triage, state, status, now_ms += ms, AFTER_MS));
-    return verdicts();
+    return decisions();
 }
 
 /* Looks for so long, and gives no remedy. */
@@ -116,13 +116,13 @@ static const char *watch(int minutes, const char *cluster)
 {
     for (int i = 0; i <= 2 * minutes; i++)
         look_after(LOOK_MS, cluster);
-    return verdicts();
+    return decisions();
 }
 
 static void treat(void)
 {
     for (size_t i = 0; i < triage.count; i++)
-        if (triage.patients[i].verdict != VERDICT_WAIT && triage.patients[i].verdict < VERDICT_FIRST_REFUSAL)
+        if (triage.patients[i].decision != DECISION_WAIT && triage.patients[i].decision < DECISION_FIRST_REFUSAL)
             history_count_remedy(&triage.patients[i], 1);
 }
 
@@ -134,8 +134,8 @@ static void treat(void)
     } while (0)
 
 static const struct {
-    const char *cluster, *verdicts;
-} first_verdicts[] = {
+    const char *cluster, *decisions;
+} first_decisions[] = {
     { "ok ok ok", "" },
     { "ok ok off", "start" },
     { "ok ok lost", "replace" },
@@ -180,14 +180,14 @@ static const struct {
     { "w:lost", "replace" }, /* whose plan tells of its data */
 };
 
-START_TEST(each_fault_has_its_first_verdict)
+START_TEST(each_fault_has_its_first_decision)
 {
-    const char *cluster = first_verdicts[_i].cluster;
+    const char *cluster = first_decisions[_i].cluster;
     for (int64_t ms = 0; ms < AFTER_MS; ms += LOOK_MS) {
         look_after(LOOK_MS, cluster);
-        ck_assert_uint_eq(triage.verdicts[VERDICT_WAIT], triage.count);
+        ck_assert_uint_eq(triage.decisions[DECISION_WAIT], triage.count);
     }
-    ck_assert_msg(!strcmp(look_after(LOOK_MS, cluster), first_verdicts[_i].verdicts), "%s: %s", cluster, verdicts());
+    ck_assert_msg(!strcmp(look_after(LOOK_MS, cluster), first_decisions[_i].decisions), "%s: %s", cluster, decisions());
 }
 END_TEST
 
@@ -259,7 +259,7 @@ START_TEST(remedies_get_stronger_and_end)
 END_TEST
 
 static const struct {
-    const char *cluster, *verdicts;
+    const char *cluster, *decisions;
 } after_restarts[] = {
     { "ok ok cut", "replace" },
     { "ok w:cut", "replace" },
@@ -275,9 +275,9 @@ static const struct {
 START_TEST(a_node_that_runs_is_replaced_only_among_many_that_are_well)
 {
     watch(2, after_restarts[_i].cluster);
-    ck_assert_uint_gt(triage.verdicts[VERDICT_RESTART], 0);
+    ck_assert_uint_gt(triage.decisions[DECISION_RESTART], 0);
     treat();
-    EXPECT(5, after_restarts[_i].cluster, after_restarts[_i].verdicts);
+    EXPECT(5, after_restarts[_i].cluster, after_restarts[_i].decisions);
 }
 END_TEST
 
@@ -339,7 +339,7 @@ END_TEST
 START_TEST(texts_name_nodes_reasons_and_commands)
 {
     EXPECT(2, "ok ok ok off w:halted w:seen", "start restart seen-by-peers");
-    AUTO_FREE char *reason = remedies_text(&triage), *refusal = refusal_text(&triage, VERDICT_SEEN_BY_PEERS, "x");
+    AUTO_FREE char *reason = remedies_text(&triage), *refusal = refusal_text(&triage, DECISION_SEEN_BY_PEERS, "x");
     ck_assert_str_eq(reason, "starting n4, which has been off for 2m; restarting n5, which has been halted for 2m");
     ck_assert_str_eq(refusal,
                      "the agent does not heal n6, which has been out of reach for 2m: the other members have no "
@@ -369,7 +369,7 @@ int main(void)
     TCase *test_case = tcase_create("rules");
     tcase_add_checked_fixture(test_case, set_up, tear_down);
     tcase_set_timeout(test_case, 60);
-    tcase_add_loop_test(test_case, each_fault_has_its_first_verdict, 0, ARRAY_COUNT(first_verdicts));
+    tcase_add_loop_test(test_case, each_fault_has_its_first_decision, 0, ARRAY_COUNT(first_decisions));
     tcase_add_test(test_case, nothing_is_kept_of_nodes_that_are_well);
     tcase_add_loop_test(test_case, evidence_is_consecutive, 0, 5);
     tcase_add_test(test_case, a_program_that_fails_in_several_ways_adds_up);

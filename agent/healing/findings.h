@@ -1,6 +1,6 @@
-/* healing_findings.h - what one status says of each node, and how far that can be believed */
-#ifndef AGENT_DUTIES_HEALING_FINDINGS_H
-#define AGENT_DUTIES_HEALING_FINDINGS_H
+/* findings.h - what one status says of each node, and how far that can be believed */
+#ifndef AGENT_HEALING_FINDINGS_H
+#define AGENT_HEALING_FINDINGS_H
 
 #include <json-c/json.h>
 #include <stdbool.h>
@@ -30,14 +30,7 @@ enum finding {
 };
 
 /* The groups above. Evidence adds up as long as the findings stay in one of them. */
-enum condition {
-    CONDITION_WELL,
-    CONDITION_UNCLEAR,
-    CONDITION_OFF,
-    CONDITION_GONE,
-    CONDITION_FAILING,
-    CONDITION_DOUBTFUL
-};
+enum finding_group { GROUP_WELL, GROUP_UNCLEAR, GROUP_OFF, GROUP_GONE, GROUP_FAILING, GROUP_DOUBTFUL };
 
 /* The members of a status, counted. */
 struct census {
@@ -55,9 +48,9 @@ bool census_lacks_majority(const struct census *census);
 size_t census_spare(const struct census *census);
 
 enum finding finding_of(json_object *member, const struct census *census);
-enum condition finding_condition(enum finding finding);
+enum finding_group group_of(enum finding finding);
 /* What follows "node1, which has been": "lost". */
 const char *finding_words(enum finding finding);
-const char *condition_name(enum condition condition);
+const char *group_name(enum finding_group group);
 
 #endif

@@ -1,42 +1,42 @@
 /*
- * healing_rules.h - what is to be done about the nodes of a deployment; it calls nothing
+ * rules.h - what is to be done about the nodes of a deployment; it calls nothing
  *
  * The rules keep a history in the duty's state, for as long as a node is not well, or has not been well for long after
  * a remedy: {"looked_ms", "nodes": {name: history}}. A history has these members, if they are not 0:
  *
- *     "condition", "for_ms"  the evidence: how the node was found, and for how long without exception
+ *     "group", "for_ms"      the evidence: the group of its findings, and for how long there has been no other
  *     "starts", "restarts"   since it was last seen well
  *     "replacements"         since it was last well for long
  *     "is_treated"           it has not been seen well since the last of these
  *     "only_copy_ms"         when it was found to have data that no other node has
  *     "told"                 the key of the incident that says why it is left alone
  */
-#ifndef AGENT_DUTIES_HEALING_RULES_H
-#define AGENT_DUTIES_HEALING_RULES_H
+#ifndef AGENT_HEALING_RULES_H
+#define AGENT_HEALING_RULES_H
 
 #include <stdint.h>
 
-#include "agent/duties/healing_findings.h"
+#include "agent/healing/findings.h"
 
-enum verdict {
-    VERDICT_WAIT, /* for more evidence, or for another node */
+enum decision {
+    DECISION_WAIT, /* for more evidence, or for another node */
 
-    VERDICT_START,
-    VERDICT_RESTART,
-    VERDICT_REPLACE,
+    DECISION_START,
+    DECISION_RESTART,
+    DECISION_REPLACE,
 
     /* It takes a person. */
-    VERDICT_UNREACHED,
-    VERDICT_SEEN_BY_PEERS,
-    VERDICT_NO_MAJORITY,
-    VERDICT_NEEDED, /* for the majority */
-    VERDICT_ONLY_COPY,
-    VERDICT_NO_HELP,
-    VERDICT_ENDED,
-    VERDICT_UNTRIED,
-    VERDICT_COUNT
+    DECISION_UNREACHED,
+    DECISION_SEEN_BY_PEERS,
+    DECISION_NO_MAJORITY,
+    DECISION_NEEDED, /* for the majority */
+    DECISION_ONLY_COPY,
+    DECISION_NO_HELP,
+    DECISION_ENDED,
+    DECISION_UNTRIED,
+    DECISION_COUNT
 };
-#define VERDICT_FIRST_REFUSAL VERDICT_UNREACHED
+#define DECISION_FIRST_REFUSAL DECISION_UNREACHED
 
 /* A node that is not well. Its pointers are borrowed from the status and the state. */
 struct patient {
@@ -45,7 +45,7 @@ struct patient {
     enum finding finding;
     int64_t for_ms;
     bool is_voting;
-    enum verdict verdict;
+    enum decision decision;
 };
 
 /* Starts and restarts come together. Replacements come together too, but only when none of those is due. */
@@ -53,9 +53,9 @@ struct triage {
     struct census census;
     struct patient *patients; /* to be freed */
     size_t count;
-    size_t verdicts[VERDICT_COUNT]; /* how many patients have each */
-    size_t gone;                    /* how many are lost or broken */
-    int64_t due_in_ms;              /* until the evidence for the next one may be complete; INT64_MAX: none waits */
+    size_t decisions[DECISION_COUNT]; /* how many patients have each */
+    size_t gone;                      /* how many are lost or broken */
+    int64_t due_in_ms;                /* until the evidence for the next one may be complete; INT64_MAX: none waits */
 };
 
 /* Adds a status to the history, and decides. after_ms: `healing.after`. false: no memory. */
@@ -63,7 +63,7 @@ bool triage_make(struct triage *triage, json_object *state, json_object *status,
 
 /* The status is not known: all evidence begins again. */
 void history_interrupt(json_object *state);
-/* The node has got the remedy that its verdict names. count: 1, or -1 to take that back. */
+/* The node has got the remedy that its decision names. count: 1, or -1 to take that back. */
 void history_count_remedy(const struct patient *patient, int count);
 void history_note_only_copy(const struct patient *patient, int64_t now_ms);
 

@@ -1,33 +1,33 @@
-/* healing_findings.c - what one status says of each node, see healing_findings.h */
-#include "agent/duties/healing_findings.h"
+/* findings.c - what one status says of each node, see findings.h */
+#include "agent/healing/findings.h"
 
 #include <string.h>
 
 #include "common/json.h"
 
 static const struct {
-    enum condition condition;
+    enum finding_group group;
     const char *words;
 } findings[] = {
-    [FOUND_WELL] = { CONDITION_WELL, "well" },
-    [FOUND_UNCLEAR] = { CONDITION_UNCLEAR, "in an unknown state" },
-    [FOUND_OFF] = { CONDITION_OFF, "off" },
-    [FOUND_LOST] = { CONDITION_GONE, "lost" },
-    [FOUND_BROKEN] = { CONDITION_GONE, "broken" },
-    [FOUND_HALTED] = { CONDITION_FAILING, "halted" },
-    [FOUND_CRASHING] = { CONDITION_FAILING, "crashing" },
-    [FOUND_HUNG] = { CONDITION_FAILING, "unhealthy" },
-    [FOUND_CUT_OFF] = { CONDITION_FAILING, "silent" },
-    [FOUND_ENDED] = { CONDITION_DOUBTFUL, "without its program" },
-    [FOUND_UNTRIED] = { CONDITION_DOUBTFUL, "unhealthy" },
-    [FOUND_SEEN_BY_PEERS] = { CONDITION_DOUBTFUL, "out of reach" },
-    [FOUND_WITHOUT_MAJORITY] = { CONDITION_DOUBTFUL, "unhealthy" },
-    [FOUND_UNREACHED] = { CONDITION_DOUBTFUL, "out of reach" },
+    [FOUND_WELL] = { GROUP_WELL, "well" },
+    [FOUND_UNCLEAR] = { GROUP_UNCLEAR, "in an unknown state" },
+    [FOUND_OFF] = { GROUP_OFF, "off" },
+    [FOUND_LOST] = { GROUP_GONE, "lost" },
+    [FOUND_BROKEN] = { GROUP_GONE, "broken" },
+    [FOUND_HALTED] = { GROUP_FAILING, "halted" },
+    [FOUND_CRASHING] = { GROUP_FAILING, "crashing" },
+    [FOUND_HUNG] = { GROUP_FAILING, "unhealthy" },
+    [FOUND_CUT_OFF] = { GROUP_FAILING, "silent" },
+    [FOUND_ENDED] = { GROUP_DOUBTFUL, "without its program" },
+    [FOUND_UNTRIED] = { GROUP_DOUBTFUL, "unhealthy" },
+    [FOUND_SEEN_BY_PEERS] = { GROUP_DOUBTFUL, "out of reach" },
+    [FOUND_WITHOUT_MAJORITY] = { GROUP_DOUBTFUL, "unhealthy" },
+    [FOUND_UNREACHED] = { GROUP_DOUBTFUL, "out of reach" },
 };
 
-enum condition finding_condition(enum finding finding)
+enum finding_group group_of(enum finding finding)
 {
-    return findings[finding].condition;
+    return findings[finding].group;
 }
 
 const char *finding_words(enum finding finding)
@@ -35,13 +35,13 @@ const char *finding_words(enum finding finding)
     return findings[finding].words;
 }
 
-const char *condition_name(enum condition condition)
+const char *group_name(enum finding_group group)
 {
     static const char *const names[] = {
-        [CONDITION_WELL] = "well", [CONDITION_UNCLEAR] = "unclear", [CONDITION_OFF] = "off",
-        [CONDITION_GONE] = "gone", [CONDITION_FAILING] = "failing", [CONDITION_DOUBTFUL] = "doubtful",
+        [GROUP_WELL] = "well", [GROUP_UNCLEAR] = "unclear", [GROUP_OFF] = "off",
+        [GROUP_GONE] = "gone", [GROUP_FAILING] = "failing", [GROUP_DOUBTFUL] = "doubtful",
     };
-    return names[condition];
+    return names[group];
 }
 
 /* ---- The whole ---- */

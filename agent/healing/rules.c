@@ -1,5 +1,5 @@
-/* healing_rules.c - what is to be done about the nodes of a deployment, see healing_rules.h */
-#include "agent/duties/healing_rules.h"
+/* rules.c - what is to be done about the nodes of a deployment, see rules.h */
+#include "agent/healing/rules.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -45,17 +45,16 @@ void history_interrupt(json_object *state)
 void history_count_remedy(const struct patient *patient, int count)
 {
     static const char *const keys[] = {
-        [VERDICT_START] = "starts",
-        [VERDICT_RESTART] = "restarts",
-        [VERDICT_REPLACE] = "replacements",
+        [DECISION_START] = "starts",
+        [DECISION_RESTART] = "restarts",
+        [DECISION_REPLACE] = "replacements",
     };
-    const char *key = keys[patient->verdict];
+    const char *key = keys[patient->decision];
     json_set_int(patient->history, key, count_of(patient, key) + count);
     json_set_bool(patient->history, "is_treated", true);
     json_object_object_del(patient->history, "told");
     json_set_int(patient->history, "for_ms", count > 0 ? 0 : patient->for_ms);
-    json_set_string(patient->history, "condition",
-                    condition_name(count > 0 ? CONDITION_UNCLEAR : finding_condition(patient->finding)));
+    json_set_string(patient->history, "group", group_name(count > 0 ? GROUP_UNCLEAR : group_of(patient->finding)));
 }
 
 void history_note_only_copy(const struct patient *patient, int64_t now_ms)
@@ -63,14 +62,14 @@ void history_note_only_copy(const struct patient *patient, int64_t now_ms)
     json_set_int(patient->history, "only_copy_ms", now_ms);
 }
 
-/* Returns for how long the node has been in this condition. What is unclear neither adds evidence nor breaks it. */
-static int64_t add_evidence(json_object *history, enum condition condition, int64_t look_ms)
+/* Returns for how long the findings have been in this group. What is unclear neither adds evidence nor breaks it. */
+static int64_t add_evidence(json_object *history, enum finding_group group, int64_t look_ms)
 {
-    const char *former = json_get_string(history, "condition"), *name = condition_name(condition);
-    if (condition == CONDITION_UNCLEAR)
+    const char *former = json_get_string(history, "group"), *name = group_name(group);
+    if (group == GROUP_UNCLEAR)
         return 0;
     int64_t for_ms = former && strcmp(former, name) == 0 ? json_get_int(history, "for_ms", 0) + look_ms : 0;
-    json_set_string(history, "condition", name);
+    json_set_string(history, "group", name);
     json_set_int(history, "for_ms", for_ms);
     return for_ms;
 }
@@ -79,13 +78,13 @@ static int64_t add_evidence(json_object *history, enum condition condition, int6
 static bool note_well(json_object *history, int64_t look_ms)
 {
     static const char *const over[] = { "starts", "restarts", "is_treated", "only_copy_ms", "told" };
-    const char *former = json_get_string(history, "condition");
+    const char *former = json_get_string(history, "group");
     if (!json_get(history, "is_treated") && !json_get(history, "replacements") &&
-        !(former && strcmp(former, condition_name(CONDITION_WELL)) == 0))
+        !(former && strcmp(former, group_name(GROUP_WELL)) == 0))
         return false;
     for (size_t i = 0; i < ARRAY_COUNT(over); i++)
         json_object_object_del(history, over[i]);
-    return add_evidence(history, CONDITION_WELL, look_ms) < STEADY_MS;
+    return add_evidence(history, GROUP_WELL, look_ms) < STEADY_MS;
 }
 
 /* former, nodes: {name: history} before this look, and after it. */
@@ -100,12 +99,12 @@ static bool examine(struct triage *triage, json_object *member, json_object *for
     history = history ? json_ref(history) : json_object_new_object();
     if (json_set_new(nodes, name, history))
         return false;
-    triage->gone += finding_condition(finding) == CONDITION_GONE;
+    triage->gone += group_of(finding) == GROUP_GONE;
     triage->patients[triage->count++] = (struct patient){
         .name = name,
         .history = history,
         .finding = finding,
-        .for_ms = add_evidence(history, finding_condition(finding), look_ms),
+        .for_ms = add_evidence(history, group_of(finding), look_ms),
         .is_voting = json_get_bool(member, "voting", false),
     };
     return true;
@@ -139,54 +138,53 @@ struct judging {
 
 static int64_t evidence_needed_ms(const struct judging *judging, const struct patient *patient)
 {
-    enum condition condition = finding_condition(patient->finding);
-    bool recovers =
-        json_get(patient->history, "is_treated") && condition != CONDITION_OFF && condition != CONDITION_GONE;
+    enum finding_group group = group_of(patient->finding);
+    bool recovers = json_get(patient->history, "is_treated") && group != GROUP_OFF && group != GROUP_GONE;
     return recovers ? MAX(judging->after_ms, RECOVERY_MS) : judging->after_ms;
 }
 
 /* A member may vote while another of its programs fails. A cluster of one has no majority to lose. */
-static enum verdict if_spared(struct judging *judging, const struct patient *patient, enum verdict remedy)
+static enum decision if_spared(struct judging *judging, const struct patient *patient, enum decision remedy)
 {
-    if (!patient->is_voting || (remedy == VERDICT_RESTART && judging->triage->census.voters == 1))
+    if (!patient->is_voting || (remedy == DECISION_RESTART && judging->triage->census.voters == 1))
         return remedy;
     if (!judging->spare)
-        return VERDICT_NEEDED;
+        return DECISION_NEEDED;
     judging->spare--;
     return remedy;
 }
 
-static enum verdict judge_replacement(struct judging *judging, const struct patient *patient)
+static enum decision judge_replacement(struct judging *judging, const struct patient *patient)
 {
     int64_t only_copy_ms = count_of(patient, "only_copy_ms");
     if (census_lacks_majority(&judging->triage->census))
-        return VERDICT_NO_MAJORITY;
+        return DECISION_NO_MAJORITY;
     if (only_copy_ms && !clock_has_passed(only_copy_ms, judging->now_ms, ONLY_COPY_MS))
-        return VERDICT_ONLY_COPY;
-    return if_spared(judging, patient, VERDICT_REPLACE);
+        return DECISION_ONLY_COPY;
+    return if_spared(judging, patient, DECISION_REPLACE);
 }
 
 /* A machine that still exists is given up once, and only if most nodes are well: what most of them have is no fault of
  * their machines. */
-static enum verdict judge_last_resort(struct judging *judging, const struct patient *patient)
+static enum decision judge_last_resort(struct judging *judging, const struct patient *patient)
 {
     const struct census *census = &judging->triage->census;
     if (census->voters > 1 && census_lacks_majority(census))
-        return VERDICT_NO_MAJORITY;
+        return DECISION_NO_MAJORITY;
     if (count_of(patient, "replacements") || !census->voters || census->healthy * 2 < census->members)
-        return VERDICT_NO_HELP;
+        return DECISION_NO_HELP;
     return judge_replacement(judging, patient);
 }
 
 /* To start a node harms nothing, so that goes on where nothing else can be done. */
-static enum verdict judge_off(struct judging *judging, const struct patient *patient)
+static enum decision judge_off(struct judging *judging, const struct patient *patient)
 {
     bool is_given_up = count_of(patient, "starts") >= STARTS_MAX && !judging->triage->gone &&
-                       judge_last_resort(judging, patient) == VERDICT_REPLACE;
-    return is_given_up ? VERDICT_REPLACE : VERDICT_START;
+                       judge_last_resort(judging, patient) == DECISION_REPLACE;
+    return is_given_up ? DECISION_REPLACE : DECISION_START;
 }
 
-static enum verdict judge(struct judging *judging, const struct patient *patient)
+static enum decision judge(struct judging *judging, const struct patient *patient)
 {
     switch (patient->finding) {
     case FOUND_WELL:
@@ -198,25 +196,25 @@ static enum verdict judge(struct judging *judging, const struct patient *patient
         return judge_replacement(judging, patient);
     case FOUND_BROKEN:
         return count_of(patient, "replacements") < BROKEN_REPLACEMENTS_MAX ? judge_replacement(judging, patient)
-                                                                           : VERDICT_NO_HELP;
+                                                                           : DECISION_NO_HELP;
     case FOUND_HALTED:
     case FOUND_CRASHING:
     case FOUND_HUNG:
     case FOUND_CUT_OFF:
         return count_of(patient, "restarts") ? judge_last_resort(judging, patient)
-                                             : if_spared(judging, patient, VERDICT_RESTART);
+                                             : if_spared(judging, patient, DECISION_RESTART);
     case FOUND_ENDED:
-        return VERDICT_ENDED;
+        return DECISION_ENDED;
     case FOUND_UNTRIED:
-        return VERDICT_UNTRIED;
+        return DECISION_UNTRIED;
     case FOUND_SEEN_BY_PEERS:
-        return VERDICT_SEEN_BY_PEERS;
+        return DECISION_SEEN_BY_PEERS;
     case FOUND_WITHOUT_MAJORITY:
-        return VERDICT_NO_MAJORITY;
+        return DECISION_NO_MAJORITY;
     case FOUND_UNREACHED:
-        return VERDICT_UNREACHED;
+        return DECISION_UNREACHED;
     }
-    return VERDICT_WAIT;
+    return DECISION_WAIT;
 }
 
 /* ---- All together ---- */
@@ -227,20 +225,20 @@ static void judge_each(struct judging *judging)
     for (size_t i = 0; i < triage->count; i++) {
         struct patient *patient = &triage->patients[i];
         int64_t left_ms = evidence_needed_ms(judging, patient) - patient->for_ms;
-        patient->verdict = left_ms > 0 ? VERDICT_WAIT : judge(judging, patient);
-        triage->verdicts[patient->verdict]++;
+        patient->decision = left_ms > 0 ? DECISION_WAIT : judge(judging, patient);
+        triage->decisions[patient->decision]++;
         if (left_ms > 0 && patient->finding != FOUND_UNCLEAR)
             triage->due_in_ms = MIN(triage->due_in_ms, left_ms);
     }
 }
 
-static void postpone(struct triage *triage, enum verdict verdict)
+static void postpone(struct triage *triage, enum decision decision)
 {
     for (size_t i = 0; i < triage->count; i++)
-        if (triage->patients[i].verdict == verdict)
-            triage->patients[i].verdict = VERDICT_WAIT;
-    triage->verdicts[VERDICT_WAIT] += triage->verdicts[verdict];
-    triage->verdicts[verdict] = 0;
+        if (triage->patients[i].decision == decision)
+            triage->patients[i].decision = DECISION_WAIT;
+    triage->decisions[DECISION_WAIT] += triage->decisions[decision];
+    triage->decisions[decision] = 0;
 }
 
 /* A replacement ends when the whole works. It can't while a node is gone and is not replaced with the others. And it
@@ -251,14 +249,14 @@ static bool can_replace_now(const struct judging *judging)
     bool is_overdue = false;
     for (size_t i = 0; i < triage->count; i++) {
         const struct patient *patient = &triage->patients[i];
-        if (patient->verdict != VERDICT_REPLACE && finding_condition(patient->finding) == CONDITION_GONE)
+        if (patient->decision != DECISION_REPLACE && group_of(patient->finding) == GROUP_GONE)
             return false;
-        is_overdue |= patient->verdict == VERDICT_REPLACE &&
+        is_overdue |= patient->decision == DECISION_REPLACE &&
                       patient->for_ms >= evidence_needed_ms(judging, patient) + judging->after_ms + RECOVERY_MS;
     }
     bool has_others =
-        triage->verdicts[VERDICT_WAIT] || triage->verdicts[VERDICT_START] || triage->verdicts[VERDICT_RESTART];
-    return !has_others || (is_overdue && !triage->verdicts[VERDICT_RESTART]);
+        triage->decisions[DECISION_WAIT] || triage->decisions[DECISION_START] || triage->decisions[DECISION_RESTART];
+    return !has_others || (is_overdue && !triage->decisions[DECISION_RESTART]);
 }
 
 bool triage_make(struct triage *triage, json_object *state, json_object *status, int64_t now_ms, int64_t after_ms)
@@ -269,15 +267,15 @@ bool triage_make(struct triage *triage, json_object *state, json_object *status,
     struct judging judging = { triage, now_ms, after_ms, .spare = census_spare(&triage->census) };
     judge_each(&judging);
     /* The majority may come back with the nodes that are still being looked after. */
-    bool has_hope = triage->verdicts[VERDICT_WAIT] || triage->verdicts[VERDICT_START] ||
-                    triage->verdicts[VERDICT_RESTART] || triage->verdicts[VERDICT_REPLACE];
-    if (triage->verdicts[VERDICT_REPLACE] && can_replace_now(&judging))
-        postpone(triage, VERDICT_START); /* a replacement switches them on too */
+    bool has_hope = triage->decisions[DECISION_WAIT] || triage->decisions[DECISION_START] ||
+                    triage->decisions[DECISION_RESTART] || triage->decisions[DECISION_REPLACE];
+    if (triage->decisions[DECISION_REPLACE] && can_replace_now(&judging))
+        postpone(triage, DECISION_START); /* a replacement switches them on too */
     else
-        postpone(triage, VERDICT_REPLACE);
+        postpone(triage, DECISION_REPLACE);
     if (has_hope) {
-        postpone(triage, VERDICT_NO_MAJORITY);
-        postpone(triage, VERDICT_NEEDED);
+        postpone(triage, DECISION_NO_MAJORITY);
+        postpone(triage, DECISION_NEEDED);
     }
     return true;
 }
