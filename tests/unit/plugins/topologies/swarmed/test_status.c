@@ -203,6 +203,42 @@ START_TEST(status_tells_what_is_there)
 }
 END_TEST
 
+static void worker_is_given_up(void)
+{
+    worker_dies();
+    for (int i = 0; i < 3; i++)
+        fake_swarm_pass();
+}
+
+static void worker_is_out_of_reach(void)
+{
+    fake_engine("worker-2")->silence = "no connection within 2000 ms";
+}
+
+static const struct {
+    void (*happen)(void);
+    size_t member;
+    const char *told; /* its voting, reached and seen_by_peers */
+} standings[] = {
+    { worker_is_out_of_reach, 4, "null null true" }, { worker_is_given_up, 4, "null null false" },
+    { worker_is_down, 4, "null null null" },         { worker_is_down, 0, "true null null" },
+    { engine_hangs, 3, "null true null" },           { majority_is_lost, 0, "false" },
+    { majority_is_lost, 1, "false null null" },
+};
+
+START_TEST(a_member_tells_who_has_seen_it_fail)
+{
+    swarmed_open_formed(3, 2, WEB);
+    standings[_i].happen();
+    json_object *member = json_at(json_get(swarmed_call(swarmed->status), "members"), standings[_i].member);
+    char told[32];
+    snprintf(told, sizeof told, "%s %s %s", json_object_to_json_string(json_get(member, "voting")),
+             json_object_to_json_string(json_get(member, "reached")),
+             json_object_to_json_string(json_get(member, "seen_by_peers")));
+    ck_assert_msg(!strncmp(told, standings[_i].told, strlen(standings[_i].told)), "%s", told);
+}
+END_TEST
+
 START_TEST(a_member_tells_all_it_knows)
 {
     swarmed_open_formed(3, 2, WEB);
@@ -467,6 +503,7 @@ int main(void)
     tcase_add_checked_fixture(test_case, swarmed_set_up, swarmed_tear_down);
     tcase_set_timeout(test_case, 60);
     tcase_add_loop_test(test_case, status_tells_what_is_there, 0, (int)ARRAY_COUNT(cases));
+    tcase_add_loop_test(test_case, a_member_tells_who_has_seen_it_fail, 0, ARRAY_COUNT(standings));
     tcase_add_test(test_case, a_member_tells_all_it_knows);
     tcase_add_test(test_case, engines_of_different_versions_are_a_warning);
     tcase_add_test(test_case, services_tell_where_they_answer);
