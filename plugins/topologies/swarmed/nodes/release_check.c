@@ -13,6 +13,11 @@ struct check {
     json_object *losses; /* [{"node", "reason"}] */
 };
 
+static bool has_lists(const struct swarm *swarm)
+{
+    return swarm->manager && !swarm->problem;
+}
+
 static int64_t reserved(json_object *service, const char *key, int64_t unit)
 {
     json_object *amount = json_get_object(json_get_object(service, "resources"), "reservations");
@@ -154,8 +159,9 @@ static int32_t check_tasks(const struct check *check, bool *named)
     return code;
 }
 
-/* Docker forgets such tasks in time. A service that can't move has its data on the node all the same. */
-static int32_t check_bound_service(const struct check *check, bool *named, json_object *service)
+/* Docker forgets such tasks in time. A service that can't move has its data on the node all the same. While no manager
+ * lists the tasks, they may be on any node that the service can run on. */
+static int32_t check_placement(const struct check *check, bool *named, json_object *service)
 {
     struct swarm *swarm = check->swarm;
     const char *volume = json_get_string(json_at(json_get_array(service, "volumes"), 0), "name");
@@ -163,9 +169,10 @@ static int32_t check_bound_service(const struct check *check, bool *named, json_
         return MEMORIES_OK;
     AUTO_JSON json_object *nodes = placement_nodes(swarm->spec, service, NULL);
     int32_t code = nodes ? MEMORIES_OK : plugin_no_memory(swarm->call);
-    for (size_t i = 0; !code && !placement_is_loose(service, nodes) && i < swarm->count; i++) {
+    for (size_t i = 0; !code && i < swarm->count; i++) {
         const struct swarm_node *node = &swarm->nodes[i];
-        if (swarm_node_is_gone(node) && json_get_bool(nodes, node->name, false))
+        bool is_bound = !placement_is_loose(service, nodes) && json_get_bool(nodes, node->name, false);
+        if (has_lists(swarm) ? is_bound && swarm_node_is_gone(node) : json_get(nodes, node->name) != NULL)
             code = lose_first_volume(check, named, node, volume);
     }
     return code;
@@ -177,11 +184,13 @@ static int32_t check_volumes(const struct check *check)
     struct swarm *swarm = check->swarm;
     json_object *services = json_get_array(swarm->spec, "services");
     bool *named = plugin_host->allocate(swarm->call, swarm->count);
-    int32_t code = named ? check_notes(check, named) : plugin_no_memory(swarm->call);
+    if (!named)
+        return plugin_no_memory(swarm->call);
+    int32_t code = has_lists(swarm) ? check_notes(check, named) : MEMORIES_OK;
     if (!code)
         code = check_tasks(check, named);
     for (size_t i = 0; !code && i < json_count(services); i++)
-        code = check_bound_service(check, named, json_at(services, i));
+        code = check_placement(check, named, json_at(services, i));
     return code;
 }
 
@@ -190,12 +199,11 @@ int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **lo
     const struct check check = { swarm, leaving, *losses = json_object_new_array() };
     if (!check.losses)
         return plugin_no_memory(swarm->call);
-    if (!swarm->manager || swarm->problem)
-        return check_managers(&check);
-    int32_t code = check_majority(&check);
+    int32_t code = has_lists(swarm) ? check_majority(&check) : check_managers(&check);
     if (!code)
         code = check_volumes(&check);
-    if (!code)
-        code = check_reservations(&check, "cpus", "NanoCPUs", 1000000000, "processors");
+    if (code || !has_lists(swarm))
+        return code;
+    code = check_reservations(&check, "cpus", "NanoCPUs", 1000000000, "processors");
     return code ? code : check_reservations(&check, "memory_mb", "MemoryBytes", 1000000, "MB of memory");
 }

@@ -526,6 +526,20 @@ START_TEST(a_volume_is_named_while_its_node_is_down)
 }
 END_TEST
 
+START_TEST(during_an_election_a_volume_may_be_wherever_its_service_can_run)
+{
+    swarmed_open_formed(3, 2,
+                        "'services':[{'name':'db','image':'db:1','replicas':1,'volumes':[{'name':'state','path':'/s'}],"
+                        "'placement':{'role':'worker'}}]");
+    fake_engine_die("manager-1");
+    fake_swarm.electing = 9;
+    swarmed_set_request("{'leaving':['manager-1','worker-2'],'check':true,'keep_data':false}");
+    json_object *losses = json_get(swarmed_call(swarmed->release), "data_loss");
+    ck_assert_uint_eq(json_count(losses), 1);
+    ck_assert_str_eq(json_get_string(json_at(losses, 0), "node"), "worker-2");
+}
+END_TEST
+
 START_TEST(the_notes_are_named_while_their_node_is_down)
 {
     swarmed_open_formed(1, 3, "");
@@ -720,6 +734,7 @@ int main(void)
     tcase_add_test(test_case, managers_that_stay_need_a_majority);
     tcase_add_test(test_case, a_volume_does_not_go_unasked);
     tcase_add_loop_test(test_case, a_volume_is_named_while_its_node_is_down, 0, 2);
+    tcase_add_test(test_case, during_an_election_a_volume_may_be_wherever_its_service_can_run);
     tcase_add_test(test_case, the_notes_are_named_while_their_node_is_down);
     tcase_add_loop_test(test_case, reservations_need_room_on_the_nodes_that_stay, 0, 4);
     tcase_add_loop_test(test_case, without_a_majority_nobody_can_let_nodes_go, 0, 2);
