@@ -54,7 +54,7 @@ print(*(r["outputs"]["address"] for r in json.load(sys.stdin)["resources"] if r.
 }
 
 # What this machine can't give, or this isolation doesn't, is said with the place of its key, and no more.
-notes() { grep -o 'note: [^:]*' "$test_dir/$1.err" | sed 's/note: config\.//' | LC_ALL=C sort | paste -sd' '; }
+notes() { grep -o 'note: config[^:]*' "$test_dir/$1.err" | sed 's/note: config\.//' | LC_ALL=C sort | paste -sd' '; }
 
 walk process
 hardware="hardware.gpu hardware.memory.ram hardware.memory.swap hardware.storage instance_type region"
@@ -63,6 +63,7 @@ if [ "$nproc" -lt 4 ] || [ "$(id -u)" -ne 0 ]; then hardware="hardware.cpu.vcpus
 [ "$(uname -m)" = x86_64 ] || hardware="hardware.cpu.architecture $hardware"
 equal "$(notes custom-hardware)" "$hardware"
 equal "$(notes monitoring)" "instance_type logging.cloudwatch logging.retention_days region"
+contains "$(cat "$test_dir/monitoring.err")" 'note: no agent runs to act on `monitoring.alerts`'
 machines="node_specs[*].machine_type node_specs[*].zone"
 equal "$(notes consensus)" "$machines"
 placed="network.project_id network.region network.subnets.private.region network.subnets.public.region"
