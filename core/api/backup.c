@@ -93,6 +93,8 @@ static char *back_up(struct session *session, const char *file, const struct mem
     if (backup_output_open(&output, session, file, options, error))
         return NULL;
     bool at_rest = restore_has_files(session->topology) || restore_is_live(session->topology);
+    if (!at_rest && session->context->purpose.remark) /* it takes no lease, which would tell the reason */
+        session_audit(session, "remark", json_ref(session->context->purpose.remark));
     int failed = at_rest ? write_at_rest(session, &output, &problem) : backup_data_read(session, &output, &problem);
     AUTO_FREE char *text = output.is_complete ? backup_output_deliver(&output, error) : NULL;
     if (!failed)

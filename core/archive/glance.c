@@ -9,10 +9,18 @@
 #include "core/archive/stream.h"
 #include "core/base/text.h"
 
+void glance_at_data(struct glance *glance, const char *bytes, size_t count, json_object *ignored)
+{
+    unsigned char digest[SHA256_DIGEST_LENGTH];
+    if (!SHA256((const unsigned char *)bytes, count, digest))
+        return;
+    hex_write(digest, sizeof digest, glance->digest);
+    glance->has_no_files = archive_has_no_files(bytes, count, ignored);
+}
+
 static void judge_data(struct glance *glance, struct backup_stream *stream, json_object *ignored)
 {
     struct text data = TEXT_INIT;
-    unsigned char digest[SHA256_DIGEST_LENGTH];
     const char *bytes;
     size_t count = 1;
     int failed = 0;
@@ -20,10 +28,8 @@ static void judge_data(struct glance *glance, struct backup_stream *stream, json
         failed = backup_stream_next(stream, &bytes, &count, NULL) || data.failed;
         text_append_bytes(&data, bytes, count);
     }
-    if (!failed && !count && SHA256((const unsigned char *)data.bytes, data.length, digest)) {
-        hex_write(digest, sizeof digest, glance->digest);
-        glance->has_no_files = archive_has_no_files(data.bytes, data.length, ignored);
-    }
+    if (!failed && !count)
+        glance_at_data(glance, data.bytes, data.length, ignored);
     text_clear(&data);
 }
 

@@ -20,6 +20,8 @@ struct glance {
 /* fd: a regular file. passphrase: may be NULL. ignored: as for archive_has_no_files. The caller has to call
  * glance_close. */
 void glance_take(struct glance *glance, int fd, const char *passphrase, json_object *ignored);
+/* Fills in what follows from these data, which are all that a backup has. */
+void glance_at_data(struct glance *glance, const char *bytes, size_t count, json_object *ignored);
 void glance_close(struct glance *glance);
 #define AUTO_GLANCE __attribute__((cleanup(glance_close)))
 

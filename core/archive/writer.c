@@ -8,6 +8,7 @@
 
 #include "common/write.h"
 #include "core/archive/format.h"
+#include "core/archive/glance.h"
 #include "core/archive/sealing.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -18,6 +19,7 @@ struct backup_writer {
     int number; /* errno of the write that failed */
     char format;
     uint64_t added_bytes, bundle_bytes;
+    struct text short_data;  /* as long as there are no more than GLANCE_BYTES */
     EVP_MD_CTX *digest;      /* of a plain file */
     struct sealing *sealing; /* of a sealed one */
     size_t filled;           /* how much of its next chunk is there */
@@ -106,9 +108,20 @@ struct backup_writer *backup_writer_new(int fd, const char *name, json_object *h
     return NULL;
 }
 
+static bool has_short_data(const struct backup_writer *writer)
+{
+    return writer->added_bytes <= writer->bundle_bytes + GLANCE_BYTES;
+}
+
 int backup_writer_add(struct backup_writer *writer, const char *bytes, size_t count)
 {
     writer->added_bytes += count;
+    if (!writer->number && writer->added_bytes > writer->bundle_bytes && has_short_data(writer)) {
+        size_t fresh = (size_t)(writer->added_bytes - writer->bundle_bytes) - writer->short_data.length;
+        text_append_bytes(&writer->short_data, bytes + count - fresh, fresh);
+        if (writer->short_data.failed)
+            writer->number = ENOMEM;
+    }
     return add(writer, bytes, count);
 }
 
@@ -138,10 +151,16 @@ int backup_writer_finish(struct backup_writer *writer, uint64_t *data_bytes, mem
     return backup_writer_check(writer, error);
 }
 
+const struct text *backup_writer_short_data(const struct backup_writer *writer)
+{
+    return has_short_data(writer) ? &writer->short_data : NULL;
+}
+
 void backup_writer_free(struct backup_writer *writer)
 {
     if (!writer)
         return;
+    text_clear(&writer->short_data);
     EVP_MD_CTX_free(writer->digest);
     sealing_free(writer->sealing);
     free(writer);

@@ -8,6 +8,8 @@
 
 #include <memories/memories.h>
 
+#include "core/base/text.h"
+
 struct backup_writer;
 
 /* Begins a backup with this header. fd: an empty regular file; it and `name`, which is for errors, are borrowed.
@@ -21,6 +23,8 @@ int backup_writer_add(struct backup_writer *writer, const char *bytes, size_t co
 int backup_writer_check(struct backup_writer *writer, memories_error **error);
 /* Completes the file. *data_bytes: how many were added after the bundles. */
 int backup_writer_finish(struct backup_writer *writer, uint64_t *data_bytes, memories_error **error);
+/* Those data, so that nobody has to read and decrypt the file for a glance; NULL if they are too long for one. */
+const struct text *backup_writer_short_data(const struct backup_writer *writer);
 void backup_writer_free(struct backup_writer *writer);
 
 #endif

@@ -127,15 +127,10 @@ static json_object *list_configured(const struct session *session)
     return STEAL(names);
 }
 
-/* Whether the new backup has no data, and the former one may have some. */
-static bool loses_data(const struct backup_output *output, uint64_t data_bytes, const struct glance *former,
-                       json_object *configured)
+/* Whether the former backup may have data that the new, empty one lacks. */
+static bool has_more(const struct glance *former, const struct glance *own)
 {
-    AUTO_GLANCE struct glance own = { 0 };
-    if (data_bytes <= GLANCE_BYTES)
-        glance_take(&own, output->target.fd, output->options->passphrase, configured);
-    bool is_empty = own.has_no_files || json_get_bool(output->told, "empty", false);
-    return is_empty && !former->has_no_files && !(*own.digest && !strcmp(own.digest, former->digest));
+    return !former->has_no_files && !(*own->digest && !strcmp(own->digest, former->digest));
 }
 
 static int refuse_empty(const struct backup_output *output, memories_error **error)
@@ -151,14 +146,12 @@ static int refuse_empty(const struct backup_output *output, memories_error **err
     return MEMORIES_CONFLICT;
 }
 
-static int judge_former(struct backup_output *output, uint64_t data_bytes, memories_error **error)
+static int judge_former(struct backup_output *output, const struct glance *own, json_object *configured,
+                        memories_error **error)
 {
-    AUTO_JSON json_object *configured = list_configured(output->session);
-    if (!configured)
-        return error_no_memory(error);
     AUTO_GLANCE struct glance former;
     glance_take(&former, output->target.former, output->options->passphrase, configured);
-    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && loses_data(output, data_bytes, &former, configured))
+    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && output->is_empty && has_more(&former, own))
         return refuse_empty(output, error);
     const char *id = json_get_string(former.header, "deployment_id");
     if (id && strcmp(id, output->session->id) != 0)
@@ -169,12 +162,25 @@ static int judge_former(struct backup_output *output, uint64_t data_bytes, memor
     return 0;
 }
 
+static int judge(struct backup_output *output, memories_error **error)
+{
+    AUTO_JSON json_object *configured = list_configured(output->session);
+    if (!configured)
+        return error_no_memory(error);
+    AUTO_GLANCE struct glance own = { 0 };
+    const struct text *data = backup_writer_short_data(output->writer);
+    if (data)
+        glance_at_data(&own, data->bytes, data->length, configured);
+    output->is_empty = own.has_no_files || json_get_bool(output->told, "empty", false);
+    return output->target.former < 0 ? 0 : judge_former(output, &own, configured, error);
+}
+
 int backup_output_complete(struct backup_output *output, memories_error **error)
 {
     uint64_t data_bytes;
     int failed = backup_writer_finish(output->writer, &data_bytes, error);
-    if (!failed && output->target.former >= 0)
-        failed = judge_former(output, data_bytes, error);
+    if (!failed)
+        failed = judge(output, error);
     if (!failed && output->target.path)
         failed = backup_target_commit(&output->target, error);
     output->is_complete = !failed;
@@ -206,7 +212,8 @@ static json_object *describe(const struct backup_output *output, int64_t bytes)
                  json_set_string(result, "file", output->file) || json_set_int(result, "bytes", bytes) ||
                  json_set_bool(result, "sealed", output->options->passphrase != NULL) ||
                  json_set_new(result, "keep", list_kept(output)) ||
-                 json_set(result, "warnings", json_ref(output->warnings));
+                 json_set(result, "warnings", json_ref(output->warnings)) ||
+                 (output->is_empty && json_set_bool(result, "empty", true));
     if (output->told) {
         json_each_member(output->told, name, value) {
             failed =

@@ -16,6 +16,7 @@ struct backup_output {
     json_object *told;            /* the result of the topology's slot `backup`; or NULL */
     json_object *warnings;
     bool needs_key;   /* the header has secrets that only the store's key opens */
+    bool is_empty;    /* the deployment has no data */
     bool is_complete; /* the file is on disk under its name, or ready to be sent */
 };
 

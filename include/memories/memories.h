@@ -561,9 +561,10 @@ static inline struct memories_backup_options memories_backup_options_init(void)
  * An existing file is replaced when the new one is on disk. MEMORIES_CONFLICT: that file is not a backup, or it has
  * data and the deployment has none. If the data were read and the deployment does not start again, the call fails, but
  * the file is written. options may be NULL.
- * Returns {"deployment_id", "file", "bytes", "sealed", "keep": [{"path", "why"}], "warnings": [text]}, and what the
- * topology says about the data, such as etcd's "revision". "keep" has the other files that a restoration needs. The
- * caller frees it with memories_free. MEMORIES_UNSUPPORTED: this topology has no backups. Since 1.2. */
+ * Returns {"deployment_id", "file", "bytes", "sealed", "keep": [{"path", "why"}], "warnings": [text]}, with "empty":
+ * true if the deployment has no data, and what the topology says about the data, such as etcd's "revision". "keep" has
+ * the other files that a restoration needs. The caller frees it with memories_free. MEMORIES_UNSUPPORTED: this topology
+ * has no backups. Since 1.2. */
 MEMORIES_API char *memories_backup(memories_context *context, const char *id, const char *file,
                                    const struct memories_backup_options *options, memories_error **error);
 
