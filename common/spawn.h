@@ -24,6 +24,7 @@ struct spawn {
     /* POSIX_SPAWN_SETPGROUP or POSIX_SPAWN_SETSID: a process group or a session of its own, so that an interrupt from
      * the terminal does not reach it. 0: neither */
     short apart;
+    pid_t group; /* with POSIX_SPAWN_SETPGROUP: the process group that it joins; 0: a new one */
 };
 
 struct spawn_environment {
@@ -84,6 +85,7 @@ static inline int spawn_start(const struct spawn *spawn, pid_t *pid)
     }
     posix_spawnattr_setsigmask(&attributes, &none);
     posix_spawnattr_setsigdefault(&attributes, &all);
+    posix_spawnattr_setpgroup(&attributes, spawn->group);
     posix_spawnattr_setflags(&attributes, (short)(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | spawn->apart));
     failed = spawn_set_files(spawn, &files);
     if (!failed)

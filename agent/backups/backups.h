@@ -1,7 +1,55 @@
-/* backups.h - the duties that make, thin out, copy and prove backups; agent/schedule/lanes.c has their order */
+/*
+ * backups.h - the duties that make, thin out, copy and prove backups; agent/schedule/lanes.c has their order
+ *
+ * What they have achieved is in the state of the duty "backup". Times are those of clock_ms, and numbers those of
+ * series.h:
+ *
+ *     "directory"                                  where the last backup went
+ *     "last_ms", "last_file", "last_bytes"         that backup: when it began, its path, and its size
+ *     "last_number", "last_is_empty"
+ *     "copied_ms", "copied_number"                 when a copy has last ended well, and of which backup
+ *     "proven_ms", "proven_number", "proven_of_ms" the same for a proof, and when its backup began
+ */
 #ifndef AGENT_BACKUPS_BACKUPS_H
 #define AGENT_BACKUPS_BACKUPS_H
 
 #include "agent/visit/visit.h"
+
+#define BACKUP_DUTY "backup"
+
+/* Until a duty that has to wait looks again. */
+#define BACKUPS_RETRY_MS (15 * SECOND_MS)
+
+void backup_run(struct visit *visit);
+void copy_run(struct visit *visit);
+void proof_run(struct visit *visit);
+
+/* What the configuration asks for; NULL: no backups. */
+static inline json_object *backups_wish(const struct visit *visit)
+{
+    return json_get_object(visit->care, "backup");
+}
+
+/* The state that is described above. */
+static inline json_object *backups_done(const struct visit *visit)
+{
+    return json_get_object(visit->saved->document, BACKUP_DUTY);
+}
+
+/* ---- The decisions ---- */
+
+/* How long it is until the next backup; 0: it is due. */
+int64_t backup_due_in_ms(json_object *wish, json_object *done, int64_t now_ms);
+
+enum readiness { BACKUP_NOW, BACKUP_LATER, BACKUP_IMPOSSIBLE };
+/* recorded: the status on record. seen: the present one; NULL: it is not known. has_waited: the deployment has had its
+ * time to get well. */
+enum readiness backup_readiness(const char *recorded, const char *seen, bool has_waited);
+
+/* A word of `backup.copy` with the path for %f, and a per cent sign for %%. New string; NULL: no memory. */
+char *copy_expand(const char *word, const char *path);
+
+/* Whether the last backup is one to prove. */
+bool proof_is_due(json_object *wish, json_object *done);
 
 #endif

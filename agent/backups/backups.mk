@@ -1,1 +1,12 @@
-agent_sources += %D%/backups.h
+agent_sources += \
+	%D%/backup.c %D%/backups.h \
+	%D%/command.c %D%/command.h \
+	%D%/copy.c \
+	%D%/directory.c %D%/directory.h \
+	%D%/proof.c \
+	%D%/replica.c %D%/replica.h \
+	%D%/report.c %D%/report.h \
+	%D%/sandbox.c %D%/sandbox.h \
+	%D%/series.c %D%/series.h \
+	%D%/slots.c %D%/slots.h \
+	%D%/thinning.c %D%/thinning.h

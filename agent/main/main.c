@@ -6,6 +6,7 @@
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 
+#include "agent/backups/sandbox.h"
 #include "agent/main/options.h"
 #include "agent/notices/post.h"
 #include "agent/schedule/board.h"
@@ -50,8 +51,10 @@ static int look_after(const struct settings *settings, const struct options *opt
     }
     log_line(LOG_INFO, NULL, "looking after the deployments of %s", settings->state_dir);
     readiness_tell(readiness_fd);
+    sandbox_start(settings);
     bool has_run = schedule_run(settings, context, end_fd);
     web_stop();
+    sandbox_stop();
     post_stop();
     board_clear();
     log_line(LOG_INFO, NULL, "ended");
@@ -76,7 +79,9 @@ int main(int count, char **arguments)
         log_line(LOG_ERR, NULL, "MEMORIES_AGENT_CLOCK is not ORIGIN:SPEED; it is only meant for tests, so unset it");
         return EXIT_USAGE;
     }
-    mallopt(M_ARENA_MAX, 1); /* threads come and go, and each arena would keep what its last one has needed */
+    unsetenv("MEMORIES_PROVIDER");   /* it would send the proofs of backups to that provider */
+    unsetenv("MEMORIES_PASSPHRASE"); /* it is for a person's commands, and not for programs that the agent starts */
+    mallopt(M_ARENA_MAX, 1);         /* threads come and go, and each arena would keep what its last one has needed */
 
     struct settings settings = { .state_dir = options.state_dir, .plugin_path = options.plugin_path };
     AUTO_FREE char *webhook = options.webhook;

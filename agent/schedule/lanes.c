@@ -34,7 +34,11 @@ static const struct duty health_duties[] = {
     { NULL, NULL },
 };
 
+/* All have their turn in each visit, since copies and proofs rest on files and not on the record. */
 static const struct duty backup_duties[] = {
+    { BACKUP_DUTY, backup_run },
+    { "copy", copy_run },
+    { "proof", proof_run },
     { NULL, NULL },
 };
 
@@ -88,16 +92,17 @@ static void read_status(struct visit *visit, struct lane_memory *memory)
     memory->status_ms = clock_ms();
 }
 
-static bool is_over(const struct visit *visit)
+static bool is_over(enum lane lane, const struct visit *visit)
 {
-    return visit->has_acted || visit->is_claimed || *visit->is_ending;
+    return (lane == LANE_HEALTH && visit->has_acted) || visit->is_claimed || *visit->is_ending;
 }
 
-static void give_turns(const struct duty *duties, struct visit *visit)
+static void give_turns(enum lane lane, struct visit *visit)
 {
     visit->now_ms = clock_ms();
-    for (const struct duty *duty = duties; duty->name && !is_over(visit); duty++) {
+    for (const struct duty *duty = lanes[lane].duties; duty->name && !is_over(lane, visit); duty++) {
         visit->duty = duty->name;
+        visit->longest_act_pause_ms = 0;
         visit->state = json_ensure_object(visit->saved->document, duty->name);
         if (visit->state)
             duty->run(visit);
@@ -128,7 +133,7 @@ int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memo
         read_status(visit, memory);
     bool waits = is_worked_on(visit) || (lane != LANE_HEALTH && visit->error);
     if (!waits)
-        give_turns(lanes[lane].duties, visit);
+        give_turns(lane, visit);
     if (waits || visit->has_acted)
         visit_again_within(visit, SOON_MS);
     memory->is_costly = lane == LANE_HEALTH && !json_get_bool(visit->care, "is_cheap", false);

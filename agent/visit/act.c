@@ -9,18 +9,20 @@ int64_t act_attempts(const struct visit *visit)
     return json_get_int(visit->state, "attempts", 0);
 }
 
-static int64_t pause_ms(int64_t attempts)
+static int64_t pause_ms(const struct visit *visit)
 {
+    int64_t longest_ms =
+        visit->longest_act_pause_ms > LONGEST_PAUSE_MS ? visit->longest_act_pause_ms : LONGEST_PAUSE_MS;
     int64_t ms = FIRST_PAUSE_MS;
-    while (--attempts > 0 && ms < LONGEST_PAUSE_MS)
+    for (int64_t attempts = act_attempts(visit); attempts > 1 && ms < longest_ms; attempts--)
         ms *= 2;
-    return ms < LONGEST_PAUSE_MS ? ms : LONGEST_PAUSE_MS;
+    return ms < longest_ms ? ms : longest_ms;
 }
 
 bool act_is_paused(const struct visit *visit)
 {
     int64_t attempted_ms = json_get_int(visit->state, "attempted_ms", 0);
-    return attempted_ms && !clock_has_passed(attempted_ms, clock_ms(), pause_ms(act_attempts(visit)));
+    return attempted_ms && !clock_has_passed(attempted_ms, clock_ms(), pause_ms(visit));
 }
 
 /* attempted_ms: when the pause begins; 0: there is none. */
@@ -33,6 +35,11 @@ static void save_attempts(struct visit *visit, int64_t attempts, int64_t attempt
     if (attempted_ms)
         json_set_int(visit->state, "attempted_ms", attempted_ms);
     visit_save(visit);
+}
+
+void act_end_pause(struct visit *visit)
+{
+    save_attempts(visit, act_attempts(visit), 0);
 }
 
 bool act_begin(struct visit *visit, const char *format, ...)
@@ -76,10 +83,16 @@ void act_fail(struct visit *visit, const char *format, ...)
     AUTO_FREE char *why = text_vformat(format, arguments);
     va_end(arguments);
     log_line(LOG_ERR, visit->id, "%s; the next attempt is in %s", why ? why : "out of memory",
-             clock_duration_text(pause_ms(act_attempts(visit))).text);
+             clock_duration_text(pause_ms(visit)).text);
     incident_begin(visit_subject(visit), visit->duty, "the agent has failed in %s: %s", visit->reason,
                    why ? why : "out of memory");
     finish(visit, ACT_FAILED);
+}
+
+void act_postpone(struct visit *visit, const char *why)
+{
+    log_line(LOG_INFO, visit->id, "postponed: %s", why);
+    finish(visit, ACT_POSTPONED);
 }
 
 enum act_outcome act_end(struct visit *visit, memories_error *error)
@@ -91,18 +104,20 @@ enum act_outcome act_end(struct visit *visit, memories_error *error)
         act_fail(visit, "%s", why ? why : memories_error_message(error));
         return ACT_FAILED;
     }
-    enum act_outcome outcome = code ? ACT_POSTPONED : ACT_DONE;
-    log_line(LOG_INFO, visit->id, "%s%s",
-             code ? "postponed: " : "done: ", code ? memories_error_message(error) : visit->reason);
-    finish(visit, outcome);
-    return outcome;
+    if (code) {
+        act_postpone(visit, memories_error_message(error));
+        return ACT_POSTPONED;
+    }
+    log_line(LOG_INFO, visit->id, "done: %s", visit->reason);
+    finish(visit, ACT_DONE);
+    return ACT_DONE;
 }
 
 void act_refused(struct visit *visit, memories_error *error)
 {
     AUTO_ERROR memories_error *owned = error;
     visit_remark(visit, "refused: %s; the next attempt is in %s", memories_error_message(error),
-                 clock_duration_text(pause_ms(act_attempts(visit))).text);
+                 clock_duration_text(pause_ms(visit)).text);
     finish(visit, ACT_FAILED);
 }
 

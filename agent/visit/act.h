@@ -28,6 +28,8 @@ bool act_begin(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 enum act_outcome act_end(struct visit *visit, memories_error *error);
 /* Ends an act that has failed outside of the library. */
 void act_fail(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Ends one that was broken off there; see ACT_POSTPONED. */
+void act_postpone(struct visit *visit, const char *why);
 /* Ends an act that the library has refused for a reason that needs nobody's help: it counts, but is no incident. */
 void act_refused(struct visit *visit, memories_error *error);
 
@@ -40,5 +42,7 @@ void act_start_over(struct visit *visit);
 int64_t act_attempts(const struct visit *visit);
 /* Whether the pause after the last one still lasts. */
 bool act_is_paused(const struct visit *visit);
+/* Something has changed that may let the next one succeed. */
+void act_end_pause(struct visit *visit);
 
 #endif

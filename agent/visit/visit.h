@@ -33,9 +33,11 @@ struct visit {
     json_object *state; /* its own object, which is saved after its turn, and shown on the page: no secrets */
     struct saved *saved;
     char *reason;     /* of the act that has begun */
-    bool has_acted;   /* so the record and the status are out of date, and the other duties wait for the next visit */
+    bool has_acted;   /* so the record and the status are out of date, and duties that need them wait a visit */
     bool is_claimed;  /* by a duty that will act later: the others would get ahead of it, so they wait too */
     int64_t pause_ms; /* until the next visit */
+    /* A duty whose attempts are costly may let the pauses between them grow to this, for its turn (act.h). */
+    int64_t longest_act_pause_ms;
 };
 
 struct duty {

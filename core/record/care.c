@@ -15,6 +15,7 @@
 #define BACKUPS_KEPT 24
 #define PROVE_EVERY_S 86400
 #define ALERT_DURATION_S 300
+#define COPY_TIMEOUT_S 3600
 
 /* A `duration` of the schema: a number of seconds, or a number with a unit. */
 static int64_t seconds_of(json_object *object, const char *key, int64_t otherwise)
@@ -55,10 +56,13 @@ static int put_revealed(json_object *target, json_object *wish, const char *key,
 }
 
 /* A per cent sign in the program's path or in a secret means nothing, so it is doubled. */
-static int put_copy(json_object *backup, json_object *words, json_object *secrets)
+static int put_copy(json_object *backup, json_object *wish, json_object *secrets)
 {
-    json_object *copy = words ? json_set_new_array(backup, "copy") : NULL;
-    int failed = 0;
+    json_object *words = json_get_array(wish, "copy");
+    if (!words)
+        return 0;
+    json_object *copy = json_set_new_array(backup, "copy");
+    int failed = json_set_int(backup, "copy_timeout_s", seconds_of(wish, "copy_timeout", COPY_TIMEOUT_S));
     for (size_t i = 0; !failed && i < json_count(words); i++) {
         const char *word = json_object_get_string(json_object_array_get_idx(words, i));
         const char *literal = i ? secret_behind(word, secrets) : word;
@@ -70,6 +74,7 @@ static int put_copy(json_object *backup, json_object *words, json_object *secret
 
 static int put_backup(json_object *care, json_object *wish, json_object *secrets)
 {
+    static const char *const copied[] = { "to", "prove_isolation", NULL };
     if (!wish)
         return 0;
     json_object *backup = json_set_new_object(care, "backup");
@@ -77,8 +82,8 @@ static int put_backup(json_object *care, json_object *wish, json_object *secrets
            json_set_int(backup, "keep", json_get_int(wish, "keep", BACKUPS_KEPT)) ||
            (json_get_bool(wish, "prove_every", true) &&
             json_set_int(backup, "prove_every_s", seconds_of(wish, "prove_every", PROVE_EVERY_S))) ||
-           json_set_string(backup, "to", json_get_string(wish, "to")) ||
-           put_copy(backup, json_get_array(wish, "copy"), secrets) || put_revealed(backup, wish, "passphrase", secrets);
+           json_take_members(backup, wish, copied) || put_copy(backup, wish, secrets) ||
+           put_revealed(backup, wish, "passphrase", secrets);
 }
 
 static int put_notify(json_object *care, json_object *wish, json_object *secrets)

@@ -36,7 +36,8 @@ MEMORIES_API char *memories_records(memories_context *context, memories_error **
  *     "is_cheap"  whether asking for the status costs nothing
  *     "healing"   {"after_s"}
  *     "scaling"   true: the number of nodes is to follow the load (memories_autoscale)
- *     "backup"    {"every_s", "keep", "to", "prove_every_s", "copy": [program and arguments], "passphrase"}
+ *     "backup"    {"every_s", "keep", "to", "prove_every_s", "prove_isolation", "passphrase", "copy_timeout_s",
+ *                 "copy": [program and arguments]}
  *     "notify"    {"webhook", "mail": [addresses]}
  *     "alerts"    those of `monitoring.alerts` of which the provider tells nobody: [{"type", "threshold",
  *                 "duration_s", "notify": [addresses]}]. memories_status has those that are raised, unless

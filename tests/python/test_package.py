@@ -420,7 +420,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(
             caretaker.get_care(made)["backup"],
             {"every_s": 7200, "keep": 24, "prove_every_s": 86400, "to": os.path.realpath("backups"),
-             "passphrase": "val%fue", "copy": ["cp", "val%%fue"]},
+             "passphrase": "val%fue", "copy": ["cp", "val%%fue"], "copy_timeout_s": 3600},
         )
         with caretaker.looking_after():
             self.assertNotIn("warnings", caretaker.get_cluster_status(made))

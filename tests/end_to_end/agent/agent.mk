@@ -16,6 +16,8 @@ sanitized_tests += %D%/resume.sh %D%/start.sh
 sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh
 
 # Backups
+sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh
+plain_tests += %D%/backup_cloud.sh
 
 # Notices
 sanitized_tests += %D%/notices.sh

@@ -11,6 +11,8 @@ check_PROGRAMS += %D%/duties/test_defragment
 %C%_duties_test_defragment_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Backups
+check_PROGRAMS += %D%/backups/test_backups
+%C%_backups_test_backups_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Notices
 

@@ -1,0 +1,260 @@
+/*
+ * backup.c - the duty that makes a backup whenever one is due
+ *
+ * Beside what backups.h tells, its state has "writing" (the file, while it is made), "unwell_ms" (since when a backup
+ * waits for the deployment), "asked_ms" (when a cloud has last said so), and "keep_too" (what people were told to
+ * keep).
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "agent/backups/backups.h"
+#include "agent/backups/directory.h"
+#include "agent/backups/slots.h"
+#include "agent/backups/thinning.h"
+#include "agent/base/files.h"
+#include "agent/visit/act.h"
+
+/* How long a backup waits for a deployment that is not well: starting and healing go first. */
+#define GRACE_MS (10 * MINUTE_MS)
+/* Between two visits at most. Their pauses don't count the time that the machine sleeps, or by which its clock is set.
+ */
+#define LONGEST_PAUSE_MS (5 * MINUTE_MS)
+
+static struct slots slots = SLOTS_INIT;
+
+/* A backup that is about to be made. */
+struct draft {
+    const char *directory;
+    char *path;
+    int64_t number;
+    int64_t began_ms;
+};
+
+static bool has_text(json_object *object, const char *key, const char *wanted)
+{
+    const char *text = json_get_string(object, key);
+    return text && wanted && strcmp(text, wanted) == 0;
+}
+
+/* ---- Whether ---- */
+
+static bool is_same_directory(json_object *wish, json_object *done)
+{
+    return has_text(done, "directory", json_get_string(wish, "to"));
+}
+
+int64_t backup_due_in_ms(json_object *wish, json_object *done, int64_t now_ms)
+{
+    int64_t last_ms = json_get_int(done, "last_ms", 0), every_ms = json_get_int(wish, "every_s", 0) * SECOND_MS;
+    if (!is_same_directory(wish, done) || clock_has_passed(last_ms, now_ms, every_ms))
+        return 0;
+    return last_ms + every_ms - now_ms;
+}
+
+/* A backup that stops services starts them again by the record. So it would switch on what is off, and go on with a
+ * change that has failed or was interrupted: that is for other duties to decide. */
+enum readiness backup_readiness(const char *recorded, const char *seen, bool has_waited)
+{
+    bool is_settled = strcmp(recorded, "running") == 0;
+    if (is_settled && seen && strcmp(seen, "running") == 0)
+        return BACKUP_NOW;
+    if (!has_waited)
+        return BACKUP_LATER;
+    return is_settled && !(seen && strcmp(seen, "stopped") == 0) ? BACKUP_NOW : BACKUP_IMPOSSIBLE;
+}
+
+static json_object *ask_status(const struct visit *visit)
+{
+    memories_cluster_status *status = memories_status(visit->context, visit->id, NULL);
+    json_object *document = status ? json_tokener_parse(memories_cluster_status_json(status)) : NULL;
+    memories_cluster_status_free(status);
+    return document;
+}
+
+static bool is_ready(struct visit *visit)
+{
+    int64_t unwell_ms = json_get_int(visit->state, "unwell_ms", visit->now_ms);
+    if (!clock_has_passed(json_get_int(visit->state, "asked_ms", 0), visit->now_ms, GRACE_MS))
+        return false;
+    AUTO_JSON json_object *status = ask_status(visit);
+    if (json_get(status, "holder") || *visit->is_ending)
+        return false;
+    const char *recorded = json_get_string(visit->record, "status"), *seen = json_get_string(status, "status");
+    enum readiness readiness = backup_readiness(recorded, seen, clock_has_passed(unwell_ms, visit->now_ms, GRACE_MS));
+    if (readiness == BACKUP_NOW) {
+        if (backup_readiness(recorded, seen, false) == BACKUP_NOW)
+            json_object_object_del(visit->state, "unwell_ms");
+        json_object_object_del(visit->state, "asked_ms");
+        return true;
+    }
+    json_set_int(visit->state, "unwell_ms", unwell_ms);
+    if (!json_get_bool(visit->care, "is_cheap", false))
+        json_set_int(visit->state, "asked_ms", visit->now_ms);
+    bool is_off = strcmp(recorded, "running") == 0;
+    if (readiness == BACKUP_IMPOSSIBLE)
+        incident_begin(visit_subject(visit), visit->duty,
+                       "no backup is made while the status is %s (they go on after: memories %s %s)",
+                       is_off ? "stopped" : recorded, is_off ? "start" : "resume", visit->id);
+    return false;
+}
+
+/* Before anything stops. No older backup is removed to make room: the new one may fail. */
+static bool can_take_backup(const struct visit *visit, const char *directory, char **why)
+{
+    bool is_known = is_same_directory(backups_wish(visit), visit->state);
+    if (!(is_known ? directory_is_marked(directory, why) : directory_claim(directory, why)))
+        return false;
+    const char *interrupted = json_get_string(visit->state, "writing");
+    if (interrupted)
+        directory_remove_drafts(interrupted);
+    json_object_object_del(visit->state, "writing");
+    return directory_has_room(directory, json_get_int(visit->state, "last_bytes", 0), why);
+}
+
+/* The numbers go on in a directory that was emptied, and also if the state was lost. */
+static bool choose_name(const struct visit *visit, struct draft *draft, char **why)
+{
+    AUTO_SERIES struct series series;
+    int failed = series_read(&series, draft->directory, visit->record);
+    if (failed) {
+        *why = text_format("can't read %s: %s", draft->directory, strerror(failed));
+        return false;
+    }
+    int64_t found = series.count ? series.files[series.count - 1].number : 0;
+    int64_t remembered = json_get_int(visit->state, "last_number", 0);
+    draft->number = 1 + (found > remembered ? found : remembered);
+    draft->path = series_path(draft->directory, visit->record, draft->number, draft->began_ms, false);
+    return draft->path != NULL;
+}
+
+/* ---- Making one ---- */
+
+static void name_as_empty(const struct visit *visit, struct draft *draft)
+{
+    AUTO_FREE char *path = series_path(draft->directory, visit->record, draft->number, draft->began_ms, true);
+    if (!path || rename(draft->path, path) != 0) {
+        log_line(LOG_WARNING, visit->id, "can't rename %s, which has no data: %s", draft->path, strerror(errno));
+        return;
+    }
+    file_sync_name(path);
+    free(draft->path);
+    draft->path = STEAL(path);
+}
+
+static void note_made(struct visit *visit, const struct draft *draft, int64_t bytes, bool is_empty)
+{
+    if (!is_same_directory(backups_wish(visit), visit->state)) /* the new one is to have a proven backup too */
+        json_object_object_del(visit->state, "proven_of_ms");
+    json_set_string(visit->state, "directory", draft->directory);
+    json_set_int(visit->state, "last_ms", draft->began_ms);
+    json_set_string(visit->state, "last_file", draft->path);
+    json_set_int(visit->state, "last_bytes", bytes);
+    json_set_int(visit->state, "last_number", draft->number);
+    json_set_bool(visit->state, "last_is_empty", is_empty);
+}
+
+/* Tells what `memories backup` prints as "Keep Too", when it is news. */
+static void tell_what_to_keep(struct visit *visit, json_object *files)
+{
+    if (json_object_equal(files, json_get(visit->state, "keep_too")))
+        return;
+    for (size_t i = 0; i < json_count(files); i++) {
+        json_object *file = json_object_array_get_idx(files, i);
+        visit_remark(visit, "keep a copy of %s too: %s", json_get_string(file, "path"), json_get_string(file, "why"));
+    }
+    json_set(visit->state, "keep_too", json_ref(files));
+}
+
+/* A backup for which nothing stops takes no lease. It fails if somebody stops or changes the nodes meanwhile. */
+static bool was_disturbed(const struct visit *visit)
+{
+    AUTO_JSON json_object *records = document_take(memories_records(visit->context, NULL));
+    for (size_t i = 0; i < json_count(records); i++) {
+        json_object *record = json_object_array_get_idx(records, i);
+        if (has_text(record, "id", visit->id))
+            return json_get(record, "holder") || !has_text(record, "goal", "running");
+    }
+    return records != NULL;
+}
+
+static void write_backup(struct visit *visit, struct draft *draft)
+{
+    json_object *wish = backups_wish(visit);
+    struct memories_backup_options options = MEMORIES_BACKUP_OPTIONS_INIT;
+    options.passphrase = json_get_string(wish, "passphrase");
+    json_set_string(visit->state, "writing", draft->path);
+    if (!act_begin(visit, "making the backup that is due every %s",
+                   clock_duration_text(json_get_int(wish, "every_s", 0) * SECOND_MS).text))
+        return;
+    AUTO_ERROR memories_error *error = NULL;
+    AUTO_JSON json_object *result =
+        document_take(memories_backup(visit->context, visit->id, draft->path, &options, &error));
+    json_object_object_del(visit->state, "writing");
+
+    /* The file is whole if it exists, also if the services did not start again. */
+    struct stat info;
+    bool exists = stat(draft->path, &info) == 0, is_empty = json_get_bool(result, "empty", false);
+    if (exists && is_empty)
+        name_as_empty(visit, draft);
+    if (exists)
+        note_made(visit, draft, info.st_size, is_empty);
+    if (!error && !exists) {
+        act_fail(visit, "%s is gone as soon as it was written", draft->path);
+    } else if (!exists && was_disturbed(visit)) {
+        act_postpone(visit, "somebody else works on the deployment");
+    } else if (act_end(visit, STEAL(error)) == ACT_DONE && result) {
+        act_forget(visit);
+        tell_what_to_keep(visit, json_get_array(result, "keep"));
+        thinning_run(visit);
+    }
+}
+
+/* Trouble with the directory is no attempt: it costs nothing to look, and the backup follows as soon as it is over. */
+static void back_up(struct visit *visit)
+{
+    struct draft draft = { .directory = json_get_string(backups_wish(visit), "to"), .began_ms = visit->now_ms };
+    AUTO_FREE char *why = NULL;
+    if (!can_take_backup(visit, draft.directory, &why) || !choose_name(visit, &draft, &why))
+        incident_begin(visit_subject(visit), visit->duty, "no backup can be made: %s", why ? why : "out of memory");
+    else if (is_ready(visit))
+        write_backup(visit, &draft);
+    free(draft.path);
+}
+
+/* ---- The duty ---- */
+
+/* The files stay. */
+static void forget_backups(struct visit *visit)
+{
+    act_forget(visit);
+    thinning_forget(visit);
+    json_object_object_foreach(visit->state, key, value) {
+        (void)value;
+        json_object_object_del(visit->state, key);
+    }
+}
+
+void backup_run(struct visit *visit)
+{
+    if (!backups_wish(visit)) {
+        forget_backups(visit);
+        return;
+    }
+    if (!visit_has_goal(visit, "running")) {
+        json_object_object_del(visit->state, "unwell_ms");
+        json_object_object_del(visit->state, "asked_ms");
+        act_forget(visit);
+        return;
+    }
+    int64_t due_in_ms = backup_due_in_ms(backups_wish(visit), visit->state, visit->now_ms);
+    visit_again_within(visit, !due_in_ms                     ? BACKUPS_RETRY_MS
+                              : due_in_ms < LONGEST_PAUSE_MS ? due_in_ms
+                                                             : LONGEST_PAUSE_MS);
+    if (due_in_ms || act_is_paused(visit) || !slots_take(&slots, visit))
+        return;
+    back_up(visit);
+    slots_give_back(&slots);
+}

@@ -1,0 +1,142 @@
+/*
+ * copy.c - the duty that hands each backup to the command of `backup.copy`, the oldest first
+ *
+ * A backup counts as copied when the command has ended well, so after a kill it may get the same one again. The state
+ * has "revision": the deployment's at the last attempt.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/backups/backups.h"
+#include "agent/backups/command.h"
+#include "agent/backups/directory.h"
+#include "agent/backups/report.h"
+#include "agent/backups/series.h"
+#include "agent/backups/slots.h"
+#include "agent/visit/act.h"
+
+static struct slots slots = SLOTS_INIT;
+
+/* ---- The command ---- */
+
+char *copy_expand(const char *word, const char *path)
+{
+    char *text = NULL;
+    size_t bytes;
+    FILE *stream = open_memstream(&text, &bytes);
+    if (!stream)
+        return NULL;
+    for (const char *at = word; *at; at++) {
+        bool is_placeholder = at[0] == '%' && (at[1] == 'f' || at[1] == '%');
+        if (is_placeholder && *++at == 'f')
+            fputs(path, stream);
+        else
+            fputc(*at, stream);
+    }
+    bool has_failed = ferror(stream);
+    if (fclose(stream) != 0 || has_failed)
+        free(STEAL(text));
+    return text;
+}
+
+static void cleanup_words(char ***words)
+{
+    for (char **word = *words; word && *word; word++)
+        free(*word);
+    free(*words);
+}
+#define AUTO_WORDS __attribute__((cleanup(cleanup_words)))
+
+static char **expand_all(json_object *command, const char *path)
+{
+    AUTO_WORDS char **words = calloc(json_count(command) + 1, sizeof *words);
+    for (size_t i = 0; words && i < json_count(command); i++)
+        if (!(words[i] = copy_expand(json_object_get_string(json_object_array_get_idx(command, i)), path)))
+            return NULL;
+    return STEAL(words);
+}
+
+/* It names no argument: they may be secrets. */
+static char *explain(const char *program, const struct command_result *result, int64_t limit_ms)
+{
+    switch (result->end) {
+    case COMMAND_NOT_STARTED:
+        return text_format("can't run %s: %s (install it in the agent's PATH, or give backup.copy its absolute path)",
+                           program, strerror(result->number));
+    case COMMAND_LATE:
+        return text_format("%s was ended after %s (if it needs longer, raise backup.copy_timeout)", program,
+                           clock_duration_text(limit_ms).text);
+    case COMMAND_SIGNALLED:
+        return text_format("%s was ended by signal %d", program, result->number);
+    default:
+        return text_format("%s has exited with %d", program, result->number);
+    }
+}
+
+static void copy_file(struct visit *visit, const struct series_file *file)
+{
+    json_object *wish = backups_wish(visit);
+    AUTO_WORDS char **words = expand_all(json_get_array(wish, "copy"), file->path);
+    if (!words || !act_begin(visit, "copying %s", file->path))
+        return;
+    int64_t limit_ms = json_get_int(wish, "copy_timeout_s", 0) * SECOND_MS;
+    struct command_result result;
+    command_run((const char *const *)words, limit_ms, visit->is_ending, &result);
+    if (result.end == COMMAND_CANCELLED) {
+        act_postpone(visit, "the agent ends");
+    } else if (result.end == COMMAND_EXITED && result.number == 0) {
+        json_set_int(backups_done(visit), "copied_ms", clock_ms());
+        json_set_int(backups_done(visit), "copied_number", file->number);
+        act_end(visit, NULL);
+        visit_remark(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
+        report_forget(visit);
+    } else {
+        AUTO_FREE char *why = explain(words[0], &result, limit_ms);
+        report_failure(visit, why, result.output);
+    }
+}
+
+/* ---- The duty ---- */
+
+static void copy_next(struct visit *visit, json_object *done, const char *directory)
+{
+    AUTO_FREE char *why = NULL;
+    AUTO_SERIES struct series series = { 0 };
+    int failed = 0;
+    if (!directory_is_marked(directory, &why) || (failed = series_read(&series, directory, visit->record))) {
+        incident_begin(visit_subject(visit), visit->duty, "the backups in %s can't be copied: %s", directory,
+                       why ? why : strerror(failed));
+        return;
+    }
+    int64_t copied = json_get_int(done, "copied_number", 0), last = json_get_int(done, "last_number", 0);
+    for (size_t i = 0; i < series.count && series.files[i].number <= last; i++) {
+        if (series.files[i].number > copied) {
+            copy_file(visit, &series.files[i]);
+            return;
+        }
+    }
+    visit_remark(visit, "%s is not copied, because it is gone", json_get_string(done, "last_file"));
+    json_set_int(done, "copied_number", last);
+}
+
+void copy_run(struct visit *visit)
+{
+    json_object *done = backups_done(visit);
+    const char *directory = json_get_string(done, "directory");
+    if (!json_count(json_get(backups_wish(visit), "copy")) || visit_has_goal(visit, "deleted")) {
+        json_object_object_del(visit->state, "revision");
+        report_forget(visit);
+        return;
+    }
+    if (!directory || json_get_int(done, "copied_number", 0) >= json_get_int(done, "last_number", 0))
+        return;
+    visit_again_within(visit, BACKUPS_RETRY_MS);
+    int64_t revision = json_get_int(visit->record, "revision", 0);
+    if (revision != json_get_int(visit->state, "revision", 0)) /* the command may have been corrected */
+        act_end_pause(visit);
+    json_set_int(visit->state, "revision", revision);
+    if (act_is_paused(visit) || !slots_take(&slots, visit))
+        return;
+    copy_next(visit, done, directory);
+    slots_give_back(&slots);
+}

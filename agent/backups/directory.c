@@ -1,0 +1,84 @@
+/* directory.c - whether a directory can take backups, see directory.h */
+#include "agent/backups/directory.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/statvfs.h>
+
+#include "agent/base/files.h"
+#include "agent/base/text.h"
+#include "common/cleanup.h"
+
+#define MARKER ".memories-backups"
+#define MIB_BYTES (INT64_C(1) << 20)
+
+/* Returns 0 or an errno. */
+static int mark(const char *directory)
+{
+    AUTO_FREE char *marker = text_format("%s/" MARKER, directory);
+    if (!marker)
+        return ENOMEM;
+    AUTO_FD int fd = open(marker, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    return fd >= 0 ? file_sync_name(marker) : errno == EEXIST ? 0 : errno;
+}
+
+bool directory_claim(const char *directory, char **why)
+{
+    int failed = directory_make(directory);
+    if (!failed)
+        failed = mark(directory);
+    if (failed)
+        *why = text_format("can't write into %s: %s (let the agent's user do that, or change backup.to)", directory,
+                           strerror(failed));
+    return !failed;
+}
+
+bool directory_is_marked(const char *directory, char **why)
+{
+    AUTO_FREE char *marker = text_format("%s/" MARKER, directory);
+    if (!marker)
+        return false;
+    if (access(marker, F_OK) == 0)
+        return true;
+    if (errno == ENOENT)
+        *why = text_format("%s is not the directory that has got the earlier backups (mount its disk; if it is meant "
+                           "to be a new one, create the empty file %s)",
+                           directory, marker);
+    else
+        *why = text_format("can't look into %s: %s", directory, strerror(errno));
+    return false;
+}
+
+bool directory_has_room(const char *directory, int64_t bytes, char **why)
+{
+    struct statvfs disk;
+    if (statvfs(directory, &disk) != 0 || !disk.f_blocks) /* some file systems in user space tell no size */
+        return true;
+    uint64_t free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
+    if (free_bytes >= (uint64_t)bytes)
+        return true;
+    *why =
+        text_format("the disk of %s has %" PRIu64 " MiB free, and about %" PRId64 " MiB are needed (make room there)",
+                    directory, free_bytes / MIB_BYTES, (bytes + MIB_BYTES - 1) / MIB_BYTES);
+    return false;
+}
+
+/* Their names are that of the backup with a dot and more. If the backup exists, such a file is somebody else's. */
+void directory_remove_drafts(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    if (!slash || access(path, F_OK) == 0)
+        return;
+    AUTO_FREE char *directory = strndup(path, (size_t)(slash - path) + 1);
+    DIR *entries = directory ? opendir(directory) : NULL;
+    if (!entries)
+        return;
+    size_t length = strlen(slash + 1);
+    for (const struct dirent *entry; (entry = readdir(entries));)
+        if (strncmp(entry->d_name, slash + 1, length) == 0 && entry->d_name[length] == '.')
+            unlinkat(dirfd(entries), entry->d_name, 0);
+    closedir(entries);
+}

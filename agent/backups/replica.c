@@ -1,0 +1,156 @@
+/* replica.c - deploys a backup on this machine, see replica.h */
+#include "agent/backups/replica.h"
+
+#include <string.h>
+
+#include "agent/visit/visit.h"
+
+#define PROVIDER "local"
+/* More would crowd this machine, on which deployments of the user's may run. */
+#define NODES_MAX 12
+
+/* Keys that lead to others, or that would keep this machine from checking the nodes. */
+static const char *const left_out[] = {
+    "backup", "notify", "network.join", "network.load_balancer", "network.operators", "network.security",
+};
+
+static void cleanup_config(memories_config **config)
+{
+    memories_config_free(*config);
+}
+#define AUTO_CONFIG __attribute__((cleanup(cleanup_config)))
+
+/* ---- Its configuration ---- */
+
+static bool is_text(const char *text, const char *wanted)
+{
+    return text && strcmp(text, wanted) == 0;
+}
+
+/* A workload's programs can do anything, so they get no way out of their network. If it was written for a machine of
+ * its own, its commands must not reach the files of this one either. Other programs are the topology's own, or are in
+ * containers, whose nodes always have namespaces. */
+const char *replica_isolation(json_object *original)
+{
+    json_object *config = json_get(original, "config");
+    if (!json_get(config, "workload"))
+        return NULL;
+    bool shares_files = is_text(json_get_string(original, "provider"), PROVIDER) &&
+                        !is_text(json_get_string(config, "isolation"), "machine");
+    return shares_files ? "namespace" : "machine";
+}
+
+/* The functions up to load_config return false after a failure, which has no error if memory has run out. */
+
+static bool set_key(memories_config *config, const char *path, const char *value, memories_error **error)
+{
+    AUTO_FREE char *assignment = text_format("%s=%s", path, value);
+    return assignment && memories_config_set(config, assignment, error) == 0;
+}
+
+/* Those of the original's provider: its images, keys and subnets. */
+static bool drop_unknown_keys(memories_context *context, memories_config *config, json_object *original,
+                              memories_error **error)
+{
+    AUTO_JSON json_object *schema =
+        document_take(memories_schema(context, memories_config_topology(config), PROVIDER, error));
+    json_object *known = json_get(json_get(json_get(schema, "properties"), "config"), "properties");
+    json_object *keys = json_get_object(original, "config");
+    if (!known || !keys)
+        return false;
+    json_object_object_foreach(keys, key, value) {
+        (void)value;
+        if (!json_get(known, key) && !set_key(config, key, "null", error))
+            return false;
+    }
+    return true;
+}
+
+static bool adapt(const struct replica *replica, memories_context *context, memories_config *config,
+                  memories_error **error)
+{
+    AUTO_JSON json_object *original = document_take(memories_config_json(config));
+    if (!original || memories_config_set_provider(config, PROVIDER, error) ||
+        !drop_unknown_keys(context, config, original, error))
+        return false;
+    for (size_t i = 0; i < ARRAY_COUNT(left_out); i++)
+        if (!set_key(config, left_out[i], "null", error))
+            return false;
+    const char *isolation = replica->isolation ? replica->isolation : replica_isolation(original);
+    return !isolation || set_key(config, "isolation", isolation, error);
+}
+
+static memories_config *load_config(const struct replica *replica, memories_context *context, memories_error **error)
+{
+    memories_backup_file *file = memories_backup_file_open(context, replica->path, error);
+    bool is_open =
+        file && !(replica->passphrase && memories_backup_file_unseal(context, file, replica->passphrase, error));
+    AUTO_CONFIG memories_config *config = is_open ? memories_config_load_backup_file(context, file, error) : NULL;
+    memories_backup_file_free(file);
+    return config && adapt(replica, context, config, error) ? STEAL(config) : NULL;
+}
+
+/* ---- Deploying it ---- */
+
+/* Without the hint, which is about a deployment that will be gone. */
+static char *reason_of(const memories_error *error)
+{
+    const char *cause = memories_error_cause(error);
+    return text_format("%s%s%s", memories_error_message(error), cause && *cause ? ": " : "", cause ? cause : "");
+}
+
+static void explain_unplanned(struct replica *replica, const memories_error *error)
+{
+    if (!is_text(memories_error_where(error), "config.isolation")) {
+        replica->why = text_of_error(error);
+        return;
+    }
+    AUTO_FREE char *reason = reason_of(error);
+    if (reason)
+        replica->why = text_format("the file is whole, but this machine can't isolate a second copy of its programs: "
+                                   "%s (correct that; or choose a weaker backup.prove_isolation, if such a copy does "
+                                   "no harm; or set backup.prove_every to false)",
+                                   reason);
+}
+
+/* The plan reads the whole file, so a damaged one is told as that even if it could not run here. */
+static bool can_run_here(struct replica *replica, memories_context *context, const memories_config *config)
+{
+    AUTO_ERROR memories_error *error = NULL;
+    AUTO_JSON json_object *plan = document_take(memories_plan(context, config, &error));
+    size_t count = json_count(json_get(json_get(plan, "spec"), "nodes"));
+    if (error)
+        explain_unplanned(replica, error);
+    if (count > NODES_MAX)
+        replica->why = text_format("the file is whole, but it has %zu nodes, and a proof starts at most %d (restore it "
+                                   "now and then yourself, and set backup.prove_every to false)",
+                                   count, NODES_MAX);
+    return plan && count <= NODES_MAX;
+}
+
+bool replica_deploy(struct replica *replica, memories_context *context)
+{
+    AUTO_ERROR memories_error *error = NULL;
+    AUTO_CONFIG memories_config *config = load_config(replica, context, &error);
+    if (error)
+        replica->why = text_of_error(error);
+    if (!config || !can_run_here(replica, context, config))
+        return false;
+    memories_deployment_free(memories_deploy(context, config, MEMORIES_KEEP_ON_FAILURE, &error));
+    if (!error)
+        return true;
+    AUTO_FREE char *reason = reason_of(error);
+    if (reason)
+        replica->why = text_format("it does not work on this machine: %s (\"Proofs\" in backup.md of the documentation "
+                                   "says how to look into it)",
+                                   reason);
+    const char *output = memories_error_output(error);
+    replica->output = output ? strdup(output) : NULL;
+    return false;
+}
+
+void replica_clear(struct replica *replica)
+{
+    free(STEAL(replica->why));
+    free(STEAL(replica->output));
+}

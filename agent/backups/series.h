@@ -1,0 +1,36 @@
+/*
+ * series.h - the backups of one deployment in one directory, as their names tell them
+ *
+ *     NAME.ID.000042.20260225T123456Z.backup
+ *     NAME.ID.000043.20260225T133456Z.empty.backup     the deployment had no data
+ *
+ * The numbers give the order, because the clock may have been set.
+ */
+#ifndef AGENT_BACKUPS_SERIES_H
+#define AGENT_BACKUPS_SERIES_H
+
+#include <json-c/json.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct series_file {
+    char *path;
+    int64_t number;
+    bool is_empty;
+};
+
+struct series {
+    struct series_file *files; /* the oldest first */
+    size_t count;
+};
+
+/* record: the deployment's entry of memories_records. Returns 0 or an errno. */
+int series_read(struct series *series, const char *directory, json_object *record);
+void series_clear(struct series *series);
+#define AUTO_SERIES __attribute__((cleanup(series_clear)))
+
+/* New string; NULL: no memory. */
+char *series_path(const char *directory, json_object *record, int64_t number, int64_t time_ms, bool is_empty);
+
+#endif

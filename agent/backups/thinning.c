@@ -1,0 +1,118 @@
+/* thinning.c - removes the backups that a new one has made superfluous, see thinning.h */
+#include "agent/backups/thinning.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "agent/backups/backups.h"
+
+#define REMOVAL_INCIDENT BACKUP_DUTY "/removal"
+#define EMPTY_INCIDENT BACKUP_DUTY "/empty"
+
+/* Empty backups take no place of those with data, and only the newest is worth anything. */
+void thinning_choose(const struct series *series, int64_t keep, int64_t proven_number, bool *is_kept)
+{
+    int64_t newer_with_data = 0;
+    for (size_t i = series->count; i-- > 0;) {
+        const struct series_file *file = &series->files[i];
+        if (file->is_empty)
+            is_kept[i] = i == series->count - 1;
+        else
+            is_kept[i] =
+                newer_with_data++ < keep || file->number == proven_number || series->files[series->count - 1].is_empty;
+    }
+}
+
+/* A name proves nothing. Of a sealed backup only its form can be checked. */
+static bool is_own_backup(const struct visit *visit, const char *path)
+{
+    struct stat info;
+    if (lstat(path, &info) != 0 || !S_ISREG(info.st_mode))
+        return false;
+    memories_backup_file *file = memories_backup_file_open(visit->context, path, NULL);
+    const char *text = memories_backup_file_json(file);
+    AUTO_JSON json_object *header = text ? json_tokener_parse(text) : NULL;
+    const char *id = json_get_string(header, "deployment_id");
+    bool is_own = text ? id && strcmp(id, visit->id) == 0 : file != NULL;
+    memories_backup_file_free(file);
+    return is_own;
+}
+
+/* Leaves the files that may be counted and removed. Returns whether the new backup is the last of them. */
+static bool drop_strangers(const struct visit *visit, struct series *series)
+{
+    int64_t last_number = json_get_int(backups_done(visit), "last_number", 0);
+    size_t count = 0;
+    for (size_t i = 0; i < series->count; i++) {
+        if (series->files[i].number <= last_number && is_own_backup(visit, series->files[i].path))
+            series->files[count++] = series->files[i];
+        else
+            free(series->files[i].path);
+    }
+    series->count = count;
+    return count && series->files[count - 1].number == last_number;
+}
+
+static void tell_of_lost_data(const struct visit *visit, const struct series *series)
+{
+    size_t end = series->count;
+    while (end && series->files[end - 1].is_empty)
+        end--;
+    if (!end || end == series->count)
+        incident_end(visit_subject(visit), EMPTY_INCIDENT);
+    else
+        incident_begin(visit_subject(visit), EMPTY_INCIDENT,
+                       "the new backup has no data, unlike earlier ones, which are kept (if the data are lost, bring "
+                       "them back with: memories restore %s %s)",
+                       visit->id, series->files[end - 1].path);
+}
+
+static void remove_files(const struct visit *visit, const struct series *series, const bool *is_kept)
+{
+    size_t removed = 0;
+    bool has_failed = false;
+    for (size_t i = 0; i < series->count; i++) {
+        if (is_kept[i])
+            continue;
+        if (unlink(series->files[i].path) == 0 || errno == ENOENT) {
+            removed++;
+            continue;
+        }
+        has_failed = true;
+        incident_begin(visit_subject(visit), REMOVAL_INCIDENT,
+                       "can't remove the old backup %s: %s (remove it, or let the agent's user do that)",
+                       series->files[i].path, strerror(errno));
+    }
+    if (!has_failed)
+        incident_end(visit_subject(visit), REMOVAL_INCIDENT);
+    if (removed)
+        visit_remark(visit, "removed %zu old backup%s, since a new one is whole; %zu left", removed,
+                     removed == 1 ? "" : "s", series->count - removed);
+}
+
+void thinning_run(struct visit *visit)
+{
+    json_object *done = backups_done(visit);
+    const char *directory = json_get_string(done, "directory");
+    AUTO_SERIES struct series series = { 0 };
+    int failed = directory ? series_read(&series, directory, visit->record) : 0;
+    if (failed)
+        incident_begin(visit_subject(visit), REMOVAL_INCIDENT, "can't look for old backups in %s: %s", directory,
+                       strerror(failed));
+    if (failed || !drop_strangers(visit, &series))
+        return;
+    tell_of_lost_data(visit, &series);
+    AUTO_FREE bool *is_kept = calloc(series.count, sizeof *is_kept);
+    if (!is_kept)
+        return;
+    thinning_choose(&series, json_get_int(backups_wish(visit), "keep", INT64_MAX),
+                    json_get_int(done, "proven_number", 0), is_kept);
+    remove_files(visit, &series, is_kept);
+}
+
+void thinning_forget(struct visit *visit)
+{
+    incident_end(visit_subject(visit), REMOVAL_INCIDENT);
+    incident_end(visit_subject(visit), EMPTY_INCIDENT);
+}

@@ -1,0 +1,97 @@
+#!/bin/sh
+# backup_proofs.sh - a backup is restored apart from everything else, and nothing is left of that
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/cloud.sh"
+cloud_alone
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/agent_backups.sh"
+
+sandbox=$MEMORIES_STATE_DIR/agent/proof
+await_proof() { wait_until 60 state_is .backup.proven_number "$1"; }
+has_ended() { ! grep -qs '^State:.[^Z]' "/proc/$(cat "$test_dir/pid")/status"; }
+is_cleared() { [ ! -e "$sandbox" ] && has_ended; }
+
+# The original starts without data. A replica writes down what it has got, and does what these data say.
+cat >"$test_dir/workload" <<END
+[ -e colour ] || exec sleep infinity
+echo \$\$ >$test_dir/pid
+echo "\$(cat colour) \$PASSWORD" >$test_dir/seen
+[ "\$(cat colour)" != red ] || { echo "can't use \$PASSWORD"; exit 3; }
+exec sleep infinity
+END
+echo hunter2 >"$test_dir/password"
+
+echo "the replica has the data and the secrets, and is gone afterwards"
+deploy_one "exec sh $test_dir/workload" "keep: 1, prove_every: 2d, prove_isolation: process" --secret password="$test_dir/password"
+on_day 0
+await_proof 1
+equal "$(cat "$test_dir/seen")" "green hunter2"
+is_cleared || fail "the replica is left"
+await_event "proved $(file_of 1)"
+state_is '.backup.proven_ms >= .backup.last_ms' true || fail "the time of the proof is not known"
+
+echo "the proven backup is kept beside the newest"
+on_day 1
+await_backup 2
+
+echo "data that do not work are told, without what the program has written"
+echo red >"$data/colour"
+on_day 2
+await_event "it does not work on this machine"
+equal "$(numbers)" "1 3"
+contains "$(cat "$MEMORIES_STATE_DIR/agent/deployments/$id/proof.log")" "can't use"
+agent_stop
+is_cleared || fail "the replica is left"
+case $(memories events one; cat "$agent_log"; state .) in *hunter2*) fail "a secret is told" ;; esac
+
+echo "a damaged file is told"
+printf X | dd of="$(file_of 3)" bs=1 seek=$(($(stat -c %s "$(file_of 3)") - 1)) conv=notrunc 2>/dev/null
+expect 0 memories update one --set backup.every=9d
+on_day 3
+wait_until 30 agent_has_logged "is damaged: it does not match its digest"
+agent_stop
+
+echo "a sealed backup is opened with its passphrase"
+echo blue >"$data/colour"
+expect 0 memories update one --set backup.every=1d --set backup.passphrase=secret:seal --secret seal="$test_dir/password"
+on_day 4
+await_proof 4
+equal "$(head -c 24 "$(file_of 4)")" "memories-backup 2 scrypt"
+equal "$(cat "$test_dir/seen")" "blue hunter2"
+agent_stop
+
+echo "an agent that ends removes its replica, and one that was killed has it removed by the next"
+# The original answers the health check, and a replica never does.
+cat >"$test_dir/workload" <<END
+[ ! -e colour ] || { echo \$\$ >$test_dir/pid.new; mv $test_dir/pid.new $test_dir/pid; exec sleep infinity; }
+exec python3 -S -m http.server --bind "\$1" 8080
+END
+expect 0 memories delete one
+deploy_one "exec sh $test_dir/workload %a" "prove_isolation: process" --set 'workload.ports=[8080]' --set workload.health.path=/
+for end in agent_stop agent_kill; do
+    rm "$test_dir/pid"
+    on_day 0
+    wait_until 60 test -e "$test_dir/pid"
+    equal "$(memories list --json | jq -r '.[] | "\(.id) \(.holder)"')" "$id null"
+    $end
+    [ $end = agent_kill ] || is_cleared || fail "the replica is left"
+done
+if has_ended; then fail "the replica has ended by itself"; fi
+expect 0 memories delete one
+on_day 0
+wait_until 60 is_cleared
+agent_stop
+[ -s "$MEMORIES_STATE_DIR/memories.key" ] || fail "the key is gone"
+
+[ "$(cat /proc/self/setgroups)" = allow ] && command -v nft >/dev/null || exit 0
+echo "unless it is told otherwise, a workload's replica has a network of its own, and joins nobody"
+cat >"$test_dir/workload" <<END
+[ ! -e colour ] || readlink /proc/self/ns/net >$test_dir/network
+exec sleep infinity
+END
+expect 0 memories deploy "$test_dir/one.yaml" --name cache --set backup=null --set workload.health=null
+deploy_one "exec sh $test_dir/workload" "keep: 1" --set 'network.join=[cache]'
+on_day 0
+await_proof 1
+[ "$(cat "$test_dir/network")" != "$(readlink /proc/self/ns/net)" ] || fail "the replica was in this machine's network"
+agent_stop
