@@ -47,6 +47,14 @@ void board_clear(void)
     json_object_put(STEAL(visits));
 }
 
+bool board_has_records(void)
+{
+    pthread_mutex_lock(&lock);
+    bool has_records = all_records != NULL;
+    pthread_mutex_unlock(&lock);
+    return has_records;
+}
+
 static json_object *parse_member(json_object *object, const char *key)
 {
     const char *text = json_get_string(object, key);

@@ -236,8 +236,11 @@ void metrics_write(struct buffer *text, json_object *entries, json_object *incid
 
 static int answer_metrics(struct request *request)
 {
-    AUTO_JSON json_object *entries = overview_read(NULL), *incidents = incidents_list();
-    if (!entries || !incidents)
+    AUTO_JSON json_object *entries = overview_read(NULL, &request->problem);
+    if (!entries)
+        return request->problem.status;
+    AUTO_JSON json_object *incidents = incidents_list();
+    if (!incidents)
         return problem_no_memory(&request->problem);
     request->content_type = "text/plain; version=0.0.4; charset=utf-8";
     metrics_write(&request->answer, entries, incidents);

@@ -39,26 +39,31 @@ int overview_judge(json_object *entry)
     return status ? json_set_string(entry, "status", status) : 0;
 }
 
-json_object *overview_read(const char *id)
+json_object *overview_read(const char *id, struct problem *problem)
 {
+    if (!board_has_records()) {
+        problem_set(problem, 503, "starting", "the agent has not read the records yet; if this lasts, see its log");
+        return NULL;
+    }
     AUTO_JSON json_object *entries = board_read(id);
-    for (size_t i = 0; i < json_count(entries); i++)
-        if (overview_judge(json_object_array_get_idx(entries, i)))
-            return NULL;
-    return STEAL(entries);
+    int failed = !entries;
+    for (size_t i = 0; !failed && i < json_count(entries); i++)
+        failed = overview_judge(json_object_array_get_idx(entries, i));
+    if (!failed)
+        return STEAL(entries);
+    problem_no_memory(problem);
+    return NULL;
 }
 
 json_object *overview_find(struct request *request)
 {
     if (access_check_page(request))
         return NULL;
-    AUTO_JSON json_object *entries = overview_read(request->argument);
+    AUTO_JSON json_object *entries = overview_read(request->argument, &request->problem);
     if (json_count(entries))
         return json_ref(json_object_array_get_idx(entries, 0));
     if (entries)
         problem_set(&request->problem, 404, "not_found", "there is no such deployment; it may have been deleted");
-    else
-        problem_no_memory(&request->problem);
     return NULL;
 }
 
@@ -80,9 +85,9 @@ static int send_view(struct request *request, const char *key, json_object *valu
 /* Of a status, which may have a thousand members, the list gets only the message. */
 static int answer_all(struct request *request)
 {
-    if (access_check_page(request))
+    json_object *entries = access_check_page(request) ? NULL : overview_read(NULL, &request->problem);
+    if (!entries)
         return request->problem.status;
-    json_object *entries = overview_read(NULL);
     for (size_t i = 0; i < json_count(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
         json_set_string(entry, "message", json_get_string(json_get(entry, "seen"), "message"));

@@ -10,8 +10,8 @@
  * deployment as it is meant to be. With members it adds "member_count" and "healthy_count". Not 0: no memory. */
 int overview_judge(json_object *entry);
 
-/* As board_read, with each entry judged. */
-json_object *overview_read(const char *id);
+/* As board_read, with each entry judged. NULL with a problem. */
+json_object *overview_read(const char *id, struct problem *problem);
 
 /* The entry of the deployment that the route's "*" names, for the page's token. New reference; NULL with a problem. */
 json_object *overview_find(struct request *request);

@@ -35,7 +35,8 @@ function drawRun(run, { x, y }) {
     if (run.length === 1)
         return [svg("circle", { class: "dot", cx: x(run[0].time), cy: y(run[0].value), r: 2 })];
     const line = run.map(({ time, value }) => `${x(time)},${y(value)}`).join(" ");
-    return [svg("polygon", { class: "band", points: `${x(run[0].time)},${y(0)} ${line} ${x(run.at(-1).time)},${y(0)}` }),
+    const foot = ({ time }) => `${x(time)},${y(0)}`;
+    return [svg("polygon", { class: "band", points: `${foot(run[0])} ${line} ${foot(run.at(-1))}` }),
             svg("polyline", { class: "line", points: line })];
 }
 
@@ -88,7 +89,8 @@ export class Chart {
 
     #measure() {
         const { clientWidth: width, clientHeight: height } = this.#plot, { from, to } = this.#series;
-        const numbers = roundNumbers(0, Math.max(this.#metric.least, ...this.#points.map(({ value }) => value)), STEPS_UP);
+        const highest = Math.max(this.#metric.least, ...this.#points.map(({ value }) => value));
+        const numbers = roundNumbers(0, highest, STEPS_UP);
         const labels = numbers.map(number => [number, number ? this.#metric.describe(number) : "0"]);
         const left = 6 + CHARACTER_PX * Math.max(...labels.map(([, label]) => label.length));
         const right = width - MARGIN_PX.right;
@@ -107,7 +109,9 @@ export class Chart {
 
     #describeTime(time) {
         const { from, to, periodMs } = this.#series;
-        return (periodMs < MINUTE_MS ? describeSecond : to - from < DAY_MS ? describeMinute : describeDayAndMinute)(time);
+        if (to - from >= DAY_MS)
+            return describeDayAndMinute(time);
+        return periodMs < MINUTE_MS ? describeSecond(time) : describeMinute(time);
     }
 
     #mark(marked) {

@@ -131,7 +131,7 @@ function showMetrics({ value, error }) {
 
 // ---- The view ----
 
-// Returns a function that is given a key: when that changes, it ends the last run and starts another, unless it is null.
+// Returns a function of a key. When the key changes, it ends the last run; and starts another, unless it is null.
 function runner(signal, start) {
     let lastKey = null, run = null;
     return key => {
@@ -171,12 +171,14 @@ export function showDeployment(id, signal) {
     // Work on the deployment may bring a release, or other nodes with other logs. A swarm's status has its services.
     function render() {
         const { deployment } = latest, { seen, holder, revision } = deployment ?? {};
-        $("panels").hidden = !deployment;
-        if (!deployment) {
+        if (latest.status === 404) {
             [events, releases, services, logs, metrics].forEach(run => run(null));
-            patch($("status"), latest.status === 404 && makeStatus("deleted"));
-            return patch($("notices"), ...makeNotices([{ tone: "idle", text: latest.error }]));
+            $("panels").hidden = true;
+            patch($("status"), makeStatus("deleted"));
         }
+        if (!deployment)
+            return patch($("notices"), ...makeNotices([{ tone: "idle", text: latest.error }]));
+        $("panels").hidden = false;
         showBoard(latest);
         const finishedRevision = holder ? revision - 1 : revision;
         events(id);

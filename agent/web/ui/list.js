@@ -72,7 +72,7 @@ export function showList(signal) {
     document.title = "Deployments · Memories agent";
     poll("/page/deployments", PAUSE_MS, signal, answer => {
         if (answer.error)
-            return patch($("list-notices"), ...makeNotices([{ tone: "bad", text: answer.error }]));
+            return patch($("list-notices"), ...makeNotices([{ tone: "idle", text: answer.error }]));
         latest = answer;
         render();
     });

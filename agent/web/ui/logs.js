@@ -18,6 +18,8 @@ const CONTROLS = /[\x00-\x08\x0a-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
 let arrived = []; // and not shown yet
 let timer = 0;
 let isPaused = false;
+let followsEnd = true; // until the reader scrolls up
+let lastTop = 0;
 
 // As plain text: without colours, and with a sign for each other control character.
 function makeReadable(text) {
@@ -29,24 +31,33 @@ const applyFilter = row => row.hidden = !row.textContent.toLowerCase().includes(
 
 function makeRow({ time_ms: ms, node, log, text, is_cut: isCut }) {
     const source = [node, log].filter(Boolean).join("/");
-    const row = html("div", {}, ms && html("time", { title: describeMoment(ms) }, describeSecond(ms)),
+    const isToday = new Date(ms).toDateString() === new Date().toDateString();
+    const row = html("div", {}, ms && html("time", {}, (isToday ? describeSecond : describeMoment)(ms)),
                      html("span", { className: "source", title: source }, source),
                      html("span", { className: "text" }, makeReadable(text), isCut && " […]"));
     applyFilter(row);
     return row;
 }
 
-// It follows the end, unless the reader has scrolled away from there.
+function showEnd() {
+    if (followsEnd)
+        $("log").scrollTop = $("log").scrollHeight;
+}
+
+function noticeScrolling() {
+    const { scrollHeight, scrollTop, clientHeight } = $("log");
+    followsEnd = scrollHeight - scrollTop - clientHeight < AT_END_PX || (followsEnd && scrollTop >= lastTop);
+    lastTop = scrollTop;
+}
+
 function render() {
     timer = 0;
     if (isPaused || !arrived.length)
         return;
-    const log = $("log"), isAtEnd = log.scrollHeight - log.scrollTop - log.clientHeight < AT_END_PX;
-    log.append(...arrived.splice(0).map(makeRow));
-    while (log.childElementCount > LINES_MAX)
-        log.firstChild.remove();
-    if (isAtEnd)
-        log.scrollTop = log.scrollHeight;
+    $("log").append(...arrived.splice(0).map(makeRow));
+    while ($("log").childElementCount > LINES_MAX)
+        $("log").firstChild.remove();
+    showEnd();
 }
 
 function setPaused(paused) {
@@ -57,6 +68,7 @@ function setPaused(paused) {
 
 function clear() {
     arrived = [];
+    followsEnd = true;
     $("log").replaceChildren();
     patch($("log-remark"), makeRemark("No lines yet."));
 }
@@ -92,9 +104,12 @@ export function resetLogs() {
     setPaused(false);
 }
 
+new ResizeObserver(showEnd).observe($("log"));
+$("log").addEventListener("scroll", noticeScrolling);
 $("log-pause").addEventListener("click", () => setPaused(!isPaused));
 $("log-node").addEventListener("change", () => setPaused(false));
 $("log-filter").addEventListener("input", () => {
     [...$("log").children].forEach(applyFilter);
-    $("log").scrollTop = $("log").scrollHeight;
+    followsEnd = true;
+    showEnd();
 });

@@ -9,7 +9,7 @@ import unittest
 
 from browser import END, ENTER, HOME, LOOPBACK_NAME, Browser, wait_until
 from page_case import HOSTILE, TELEPHONE, BrowserCase
-from served import Agent, Speaker, deploy, memories, read_token
+from served import Agent, Speaker, await_line, deploy, memories, read_token
 
 DESKTOP = (1280, 800)
 
@@ -54,6 +54,7 @@ class Page(BrowserCase):
             self.assertNotIn(self.agent.token, url)
 
     def visit(self, deployment=None):
+        self.agent.await_entry(self.speaker.id, bool)
         self.browser.open(self.agent.link)
         self.expect_text("#deployments", "speaker")
         if deployment:
@@ -70,11 +71,13 @@ class Page(BrowserCase):
         self.expect_text("#deployment-title", "speaker")
         self.browser.click("#sign-out")
         self.expect_text("#sign-in", "Sign in")
-        self.assertEqual(self.browser.value("[sessionStorage.length, localStorage.length, document.cookie]"), [0, 0, ""])
+        self.assertEqual(self.browser.value("[sessionStorage.length, localStorage.length, document.cookie]"),
+                         [0, 0, ""])
         self.assertNotIn("speaker", self.browser.value("document.body.textContent"))
 
     def test_keyboard_alone_signs_in_and_reads_a_plot(self):
         self.expected_complaints = ["401", "403"]
+        self.agent.await_entry(self.speaker.id, bool)
         self.browser.open(self.agent.url)
         for token, complaint in ("wrong", "not known"), (read_token("metrics"), "only opens /metrics"):
             self.browser.wait_for("document.activeElement.id === 'token'")
@@ -108,6 +111,16 @@ class Page(BrowserCase):
         self.expect_text("#log > :last-child", "line 2999.")
         self.assertEqual(len(self.lines()), 1000)
         self.assertLess(self.browser.value("$('#log').scrollHeight - $('#log').scrollTop - $('#log').clientHeight"), 2)
+        self.browser.click("#log-pause")
+        self.speaker.say(b"held\n")
+        before = self.browser.texts("#facts time")
+        with self.agent.open(f"/page/logs/{self.speaker.id}") as response:
+            await_line(response, "held")
+        wait_until(lambda: self.browser.texts("#facts time") != before, "the rest of the page to go on")
+        self.assertNotIn("held", self.lines())
+        self.browser.click("#log-pause")
+        self.expect_text("#log > :last-child", "held")
+
         self.browser.click("#log-filter")
         self.browser.press("LINE 2500")
         self.assertEqual(self.lines(), ["line 2500."])
@@ -131,8 +144,9 @@ class Page(BrowserCase):
 
     def test_hidden_tab_follows_no_logs(self):
         def set_hidden(is_hidden):
-            self.browser.value("(Object.defineProperty(document, 'hidden', { value: arguments[0], configurable: true }),"
-                               "document.dispatchEvent(new Event('visibilitychange')))", is_hidden)
+            self.browser.value("""(Object.defineProperty(document, 'hidden', {
+                value: arguments[0], configurable: true }), document.dispatchEvent(new Event('visibilitychange')))""",
+                               is_hidden)
 
         self.visit(self.speaker.id)
         wait_until(self.agent.follows_logs, "the logs to be followed")
@@ -143,7 +157,7 @@ class Page(BrowserCase):
         self.expect_text("#log", "meanwhile")
 
     def test_page_goes_on_after_the_agent_was_killed(self):
-        self.expected_complaints = ["net::ERR_", "404"]
+        self.expected_complaints = ["net::ERR_", "503"]
         self.visit(self.speaker.id)
         self.agent.kill()
         self.expect_text("#offline", "does not answer")
@@ -159,7 +173,8 @@ class Page(BrowserCase):
         self.addCleanup(site.shutdown)
         self.browser.open(f"http://127.0.0.1:{site.server_port}/")
         self.assertEqual(self.browser.value("""fetch(arguments[0], { headers: { Authorization: arguments[1] } })
-            .then(() => 'read', () => 'refused')""", f"{self.agent.url}/metrics", f"Bearer {self.agent.token}"), "refused")
+            .then(() => 'read', () => 'refused')""", f"{self.agent.url}/metrics", f"Bearer {self.agent.token}"),
+                         "refused")
         self.assertIsNone(self.browser.value("""new Promise(resolve => document.body.append(Object.assign(
             document.createElement('iframe'), { src: arguments[0], onload: resolve }))).then(() => null)""",
                                              self.agent.url))
