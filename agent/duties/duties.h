@@ -15,6 +15,7 @@ void start_run(struct visit *visit);
 void healing_run(struct visit *visit);
 
 /* Those that maintain. */
+void retention_run(struct visit *visit);
 void certificates_run(struct visit *visit);
 void scaling_run(struct visit *visit);
 void defragment_run(struct visit *visit);

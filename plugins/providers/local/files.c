@@ -86,7 +86,7 @@ char *local_file_last_lines(const char *path, size_t lines)
     if (got <= 0)
         return NULL;
     const char *start = tail + got;
-    while (start > tail && (start[-1] != '\n' || --lines))
+    while (start > tail && start[-1] && (start[-1] != '\n' || --lines))
         start--;
     return strndup(start, (size_t)(tail + got - start));
 }
@@ -99,7 +99,7 @@ char *local_file_find_line(const char *path, const char *const *beginnings)
     off_t end = fd < 0 || !tail ? 0 : lseek(fd, 0, SEEK_END);
     ssize_t got = end > 0 ? pread(fd, tail, tail_bytes, end > tail_bytes ? end - tail_bytes : 0) : 0;
     for (ssize_t at = got - 1; at >= 0; at--) {
-        for (size_t i = 0; (!at || tail[at - 1] == '\n') && beginnings[i]; i++) {
+        for (size_t i = 0; (!at || !tail[at - 1] || tail[at - 1] == '\n') && beginnings[i]; i++) {
             size_t length = strcspn(tail + at, "\n");
             if (!strncmp(tail + at, beginnings[i], strlen(beginnings[i])))
                 return strndup(tail + at, length < line_bytes ? length : line_bytes);

@@ -11,6 +11,7 @@
 
 #include "plugins/common/cleanup.h"
 #include "plugins/providers/local/files.h"
+#include "plugins/providers/local/node/log_expiry.h"
 
 /* The beginning of a line, in which a time is looked for. */
 #define HEAD_BYTES 100
@@ -181,10 +182,10 @@ static off_t find_in_text(const struct line_times *times, int fd, off_t end, int
     AUTO_FREE char *line = NULL;
     size_t capacity = 0;
     ssize_t count = 0;
-    off_t offset = 0;
+    off_t offset = log_text_begin(fd);
     if (!file && copy >= 0)
         close(copy);
-    if (!file || fseeko(file, 0, SEEK_SET))
+    if (!file || fseeko(file, offset, SEEK_SET))
         end = 0;
     for (; offset < end && (count = getline(&line, &capacity, file)) > 0; offset += count)
         if (line_times_at(&seen, 0, line, (size_t)count) >= time_ms)
@@ -210,5 +211,6 @@ off_t line_times_find(struct line_times *times, int fd, int64_t time_ms)
     off_t first = count_before(times, true, (struct log_time){ .time_ms = time_ms });
     if (!read_note(times, first * (off_t)sizeof note, &note) || note.offset > (uint64_t)info.st_size)
         return info.st_size;
-    return end_of_line(fd, (off_t)note.offset);
+    off_t begin = log_text_begin(fd);
+    return (off_t)note.offset <= begin ? begin : end_of_line(fd, (off_t)note.offset);
 }

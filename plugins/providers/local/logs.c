@@ -18,9 +18,12 @@
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/balancer.h"
+#include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/line_times.h"
 #include "plugins/providers/local/local.h"
+#include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/log_expiry.h"
 
 #define CHUNK_BYTES 65536
 #define LINES_DEFAULT 100
@@ -56,6 +59,7 @@ struct reader {
     const char *service;        /* the only one that is asked for; NULL: all */
     bool has_times;             /* each line begins with its time */
     int64_t since_ms, until_ms; /* 0: no bound */
+    int64_t keep_ms; /* of the last node; 0: for ever */
 };
 
 /* ---- output ---- */
@@ -159,9 +163,10 @@ struct span {
 static struct span find_span(const struct reader *reader, struct line_times *times, int fd)
 {
     struct stat info;
-    struct span span = { 0, fstat(fd, &info) ? 0 : info.st_size };
-    if (reader->since_ms)
-        span.from = line_times_find(times, fd, reader->since_ms);
+    struct span span = { log_text_begin(fd), fstat(fd, &info) ? 0 : info.st_size };
+    off_t since = reader->since_ms ? line_times_find(times, fd, reader->since_ms) : 0;
+    if (since > span.from)
+        span.from = since;
     if (reader->until_ms)
         span.to = line_times_find(times, fd, reader->until_ms);
     return span;
@@ -297,12 +302,25 @@ static char *log_directory(const struct local *local, const char *node)
     return parent ? local_format("%s/log", parent) : NULL;
 }
 
+/* A running node's supervisor does this itself. The balancer's does not: its logs are kept as long as the nodes'. */
+static void expire(struct reader *reader, const char *node, const char *directory)
+{
+    struct problem ignored = { 0 };
+    AUTO_JSON json_object *definition = strcmp(node, BALANCER_NAME) ? definition_read(reader->local, node, &ignored) : NULL;
+    if (definition)
+        reader->keep_ms = json_get_int(json_get(definition, "monitoring"), "log_keep_s", 0) * 1000;
+    AUTO_FREE char *home = definition ? local_node_directory(reader->local, node) : NULL;
+    if (reader->keep_ms > 0 && !(home && node_is_running(home)))
+        log_expire(AT_FDCWD, directory, reader->keep_ms, node_now_ms());
+}
+
 static int32_t send_node(struct reader *reader, const char *node, size_t lines, struct problem *problem)
 {
     AUTO_FREE char *directory = log_directory(reader->local, node);
     struct local_names names;
     if (!directory)
         return problem_no_memory(problem);
+    expire(reader, node, directory);
     if (local_directory_list(directory, &names, problem))
         return problem->code;
     for (size_t i = 0; i < names.count && !reader->stopped; i++) {

@@ -153,10 +153,7 @@ static int add_monitoring(const struct lowering *lowering, json_object *inputs)
 {
     json_object *wanted = json_get_object(lowering->spec, "monitoring");
     json_object *alerts = json_get_array(wanted, "alerts");
-    /* What a machine writes is in its own logs. */
-    int64_t days = local_is_machine(json_get_string(lowering->choices, "isolation"))
-                       ? 0
-                       : json_get_int(json_get_object(lowering->spec, "logging"), "retention_days", 0);
+    int64_t days = json_get_int(json_get_object(lowering->spec, "logging"), "retention_days", 0);
     bool is_enabled = json_get_bool(wanted, "enabled", true);
     /* Their number follows what they use. */
     bool is_scaled = json_get(json_get_object(lowering->spec, "scaling"), "target_cpu_utilization");

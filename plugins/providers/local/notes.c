@@ -177,10 +177,8 @@ static int note_metrics(json_object *notes, const char *where, json_object *valu
 
 static int note_retention(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    if (machine->is_booted)
-        return notes_add(notes, where, "%s days are recorded, not honoured: no log of a machine is dropped by its age",
-                         json_object_get_string(value));
-    return notes_add(notes, where, "of each log, %s days are kept, but 30 MiB at most", json_object_get_string(value));
+    return notes_add(notes, where, "of each log, %s days are kept, but %d MiB at most; containers' logs have no limit of age",
+ json_object_get_string(value), machine->is_booted ? 40 : 30);
 }
 
 static int note_log_service(json_object *notes, const char *where, json_object *value, const struct machine *machine)

@@ -59,16 +59,6 @@ static void note_time(struct log_file *log)
     log->last = now;
 }
 
-/* When the first text of a piece was written; 0: unknown. */
-static int64_t first_time(const struct log_file *log)
-{
-    char name[sizeof log->name + sizeof LOG_TIMES_SUFFIX];
-    snprintf(name, sizeof name, "%s" LOG_TIMES_SUFFIX, log->name);
-    AUTO_FD int times = openat(log->directory, name, O_RDONLY | O_CLOEXEC | SAFELY);
-    struct log_time first;
-    return times >= 0 && pread(times, &first, sizeof first, 0) == (ssize_t)sizeof first ? first.time_ms : 0;
-}
-
 /* ---- Text ---- */
 
 static void open_piece(struct log_file *log)
@@ -76,9 +66,6 @@ static void open_piece(struct log_file *log)
     log->fd = openat(log->directory, log->name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | SAFELY, 0600);
     struct stat info;
     log->size = log->fd >= 0 && !fstat(log->fd, &info) ? info.st_size : 0;
-    log->begun_ms = log->size ? first_time(log) : 0;
-    if (!log->begun_ms)
-        log->begun_ms = node_now_ms();
     if (!log->size && log->header)
         append(log, log->header, strlen(log->header));
     if (log->has_times && log->fd >= 0)
@@ -130,32 +117,6 @@ static void rotate(struct log_file *log)
         unlinkat(log->directory, log->name, 0);
     log_file_close(log);
     open_piece(log);
-}
-
-/* Rotated once more, the log would lose its oldest piece. */
-static bool is_full(const struct log_file *log)
-{
-    char name[sizeof log->name + 24];
-    struct stat info;
-    piece_name(log, log->files - 1, "", name, sizeof name);
-    return log->files <= 1 || !fstatat(log->directory, name, &info, AT_SYMLINK_NOFOLLOW);
-}
-
-void log_file_expire(struct log_file *log, int64_t keep_ms)
-{
-    int64_t now = node_now_ms();
-    for (uint32_t number = 1; number < log->files; number++) {
-        char name[sizeof log->name + 24];
-        struct stat info;
-        piece_name(log, number, "", name, sizeof name);
-        if (fstatat(log->directory, name, &info, AT_SYMLINK_NOFOLLOW) || now - info.st_mtim.tv_sec * 1000 <= keep_ms)
-            continue;
-        unlinkat(log->directory, name, 0);
-        piece_name(log, number, LOG_TIMES_SUFFIX, name, sizeof name);
-        unlinkat(log->directory, name, 0);
-    }
-    if (log->fd >= 0 && log->size && now - log->begun_ms > keep_ms / 2 && !is_full(log))
-        rotate(log);
 }
 
 void log_file_write(struct log_file *log, const char *bytes, size_t count)

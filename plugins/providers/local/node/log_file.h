@@ -20,7 +20,6 @@ struct log_file {
     int times_fd;
     int64_t times_size;
     struct log_time last;
-    int64_t begun_ms; /* since 1970: when the present piece was begun, as far as known */
 };
 
 /* Continues the file if it exists. Neither this nor writing reports an error: on a full disk only lines are lost. */
@@ -32,8 +31,6 @@ void log_file_keep_times(struct log_file *log);
 void log_file_write(struct log_file *log, const char *bytes, size_t count);
 /* One line, behind the time: "2026-02-25T12:34:56.789Z text". */
 void log_file_printf(struct log_file *log, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* Drops what was written longer than `keep_ms` ago. Whole pieces go, so that text is at most half as old again. */
-void log_file_expire(struct log_file *log, int64_t keep_ms);
 void log_file_close(struct log_file *log);
 
 #endif

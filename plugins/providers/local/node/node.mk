@@ -8,6 +8,8 @@ local_node_client_sources = \
 	plugins/providers/local/node/commands.h \
 	plugins/providers/local/node/hosts.c \
 	plugins/providers/local/node/hosts.h \
+	plugins/providers/local/node/log_expiry.c \
+	plugins/providers/local/node/log_expiry.h \
 	plugins/providers/local/node/node_client.c \
 	plugins/providers/local/node/node_client.h \
 	plugins/providers/local/node/node_samples.c \
@@ -43,6 +45,8 @@ plugins_providers_local_node_memories_node_SOURCES = \
 	plugins/providers/local/node/enter.h \
 	plugins/providers/local/node/hosts.c \
 	plugins/providers/local/node/hosts.h \
+	plugins/providers/local/node/log_expiry.c \
+	plugins/providers/local/node/log_expiry.h \
 	plugins/providers/local/node/log_file.c \
 	plugins/providers/local/node/log_file.h \
 	plugins/providers/local/log_times.h \

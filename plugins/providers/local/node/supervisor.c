@@ -16,6 +16,7 @@
 #include "plugins/providers/local/node/child.h"
 #include "plugins/providers/local/node/commands.h"
 #include "plugins/providers/local/node/control.h"
+#include "plugins/providers/local/node/log_expiry.h"
 #include "plugins/providers/local/node/metrics.h"
 #include "plugins/providers/local/node/monitoring.h"
 #include "plugins/providers/local/node/processes.h"
@@ -261,10 +262,7 @@ static void expire_logs(struct supervisor *supervisor)
     if (!keep_ms || now < supervisor->expire_at_ms)
         return;
     supervisor->expire_at_ms = now + EXPIRE_EVERY_MS;
-    log_file_expire(&supervisor->log, keep_ms);
-    log_file_expire(&supervisor->commands.output.log, keep_ms);
-    for (size_t i = 0; i < supervisor->service_count; i++)
-        log_file_expire(&supervisor->services[i].output.log, keep_ms);
+    log_expire(supervisor->setup.directory, "log", keep_ms, node_now_ms());
 }
 
 static void measure(struct supervisor *supervisor)

@@ -660,19 +660,14 @@ START_TEST(logs_are_dropped_by_their_age)
     const char *node =
         node_make("n", "'metrics_interval_ms': 50, 'monitoring': {'log_keep_s': 2592000}, 'bootstrap': {'services': "
                        "[{'name': 's', 'command': ['sleep', '1000']}]}");
-    struct log_time begun = { 0, now_ms() - INT64_C(20) * 86400000 };
-    write_below(node, "log/s.log", "20 days\n");
-    write_below(node, "log/s.log.1", "40 days\n");
-    set_age(node, "log/s.log.1", 40);
-    char path[4096];
-    snprintf(path, sizeof path, "%s/log/s.log.times", node);
-    FILE *times = fopen(path, "w");
-    ck_assert(times && fwrite(&begun, sizeof begun, 1, times) == 1 && !fclose(times));
+    write_below(node, "log/s.log.1", "29 days\n");
+    set_age(node, "log/s.log.1", 29);
+    write_below(node, "log/s.log.2", "31 days\n");
+    set_age(node, "log/s.log.2", 31);
     node_must_start(node);
-    char *piece = NULL;
-    wait_until((free(piece), piece = read_below(node, "log/s.log.1"), !strcmp(piece, "20 days\n")));
-    free(piece);
     wait_until(!exists_below(node, "log/s.log.2"));
+    node_must_stop(node);
+    ck_assert(exists_below(node, "log/s.log.1"));
 }
 END_TEST
 
