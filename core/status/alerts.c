@@ -44,3 +44,9 @@ int alerts_put(json_object *status, json_object *raised)
         failed = add_alert(alerts, json_object_array_get_idx(raised, i));
     return failed || (json_count(alerts) && json_set(status, "alerts", STEAL(alerts))) ? MEMORIES_NO_MEMORY : 0;
 }
+
+int alerts_put_silent(json_object *status, json_object *spec, json_object *silent)
+{
+    bool matters = json_count(silent) && json_count(json_get(json_get(spec, "monitoring"), "alerts"));
+    return matters ? json_set(status, "silent_nodes", json_ref(silent)) : 0;
+}

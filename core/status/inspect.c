@@ -12,8 +12,8 @@
 
 json_object *inspect_status(struct session *session, json_object *resources, memories_error **error)
 {
-    AUTO_JSON json_object *alerts = NULL;
-    AUTO_JSON json_object *programs = programs_ask(session, resources, 0, &alerts);
+    AUTO_JSON json_object *report = NULL;
+    AUTO_JSON json_object *programs = programs_ask(session, resources, 0, &report);
     AUTO_JSON json_object *answer = session_topology_status(session, resources, programs, error);
     AUTO_JSON json_object *status = answer ? json_object_new_object() : NULL;
     if (!answer)
@@ -26,7 +26,8 @@ json_object *inspect_status(struct session *session, json_object *resources, mem
     json_object *leader = NULL; /* the result of a change calls it "leader_node" */
     if (json_object_object_get_ex(answer, "leader", &leader))
         failed = failed || json_object_object_add(status, "leader_node", json_object_get(leader));
-    if (failed || alerts_put(status, alerts))
+    if (failed || alerts_put(status, json_get_array(report, "alerts")) ||
+        alerts_put_silent(status, json_get(session->record, "spec"), json_get_array(report, "silent")))
         failed = error_no_memory(error);
     else
         failed = programs_judge_status(session, resources, programs, status, error);

@@ -17,7 +17,7 @@
 #define SHOWN_MAX 3
 #define LINES_SHOWN 10
 
-json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **alerts)
+json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **whole)
 {
     const struct plugin *provider = session->provider;
     AUTO_JSON json_object *request = json_object_new_object();
@@ -29,9 +29,9 @@ json_object *programs_ask(struct session *session, json_object *resources, uint3
     if (provider->ops.provider.programs)
         call_instance_document(provider, &session->environment, "programs", provider->ops.provider.programs,
                                session->instance, request, &answer, NULL);
-    json_object *programs = json_get_array(answer, "programs"), *raised = json_get_array(answer, "alerts");
-    if (alerts && raised)
-        *alerts = json_ref(raised);
+    json_object *programs = json_get_array(answer, "programs");
+    if (whole)
+        *whole = json_ref(answer);
     return programs ? json_ref(programs) : json_object_new_array();
 }
 

@@ -10,9 +10,9 @@
 #include "core/session/session.h"
 
 /* An array as in docs/documents.md; empty if the provider can't tell. lines: how many of the last lines of each program
- * are wanted. alerts (may be NULL): the nodes' raised alerts, if the provider can tell; a new reference, too.
+ * are wanted. whole (may be NULL): the provider's answer, which also has alerts, or NULL; a new reference, too.
  * New reference; NULL without memory. */
-json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **alerts);
+json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **whole);
 
 /* Whether the provider tells of programs on every node, and each of them runs and is not in trouble. */
 bool programs_all_run(struct session *session, json_object *resources);

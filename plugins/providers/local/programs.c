@@ -59,15 +59,18 @@ static int add_alerts(json_object *alerts, const char *node, json_object *raised
 }
 
 /* Nodes that are machines are left out: their own systemd runs the services. */
-static int add_node(const struct local *local, const char *node, size_t lines, json_object *programs,
-                    json_object *alerts)
+static int add_node(const struct local *local, const char *node, size_t lines, json_object *result)
 {
+    json_object *programs = json_get(result, "programs"), *alerts = json_get(result, "alerts");
     AUTO_FREE char *directory = local_node_directory(local, node);
     if (!directory)
         return MEMORIES_NO_MEMORY;
     struct node_error ignored;
-    AUTO_FREE char *text = node_is_running(directory) ? node_status(directory, STATUS_TIMEOUT_MS, &ignored) : NULL;
+    bool runs = node_is_running(directory);
+    AUTO_FREE char *text = runs ? node_status(directory, STATUS_TIMEOUT_MS, &ignored) : NULL;
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    if (runs && !status)
+        return json_add_string(json_ensure_array(result, "silent"), node);
     int failed = add_alerts(alerts, node, json_get_array(status, "alerts"));
     if (!status || local_is_machine(json_get_string(status, "isolation")))
         return failed;
@@ -87,13 +90,13 @@ int32_t local_programs(void *instance, struct memories_call *call, const char *r
     int64_t lines = json_get_int(document, "lines", 0);
     size_t wanted = lines < 0 ? 0 : lines > LINES_MAX ? LINES_MAX : (size_t)lines;
     AUTO_JSON json_object *result = json_object_new_object();
-    json_object *programs = json_set_new_array(result, "programs"), *alerts = json_set_new_array(result, "alerts");
-    int failed = programs && alerts ? 0 : MEMORIES_NO_MEMORY;
+    int failed =
+        json_set_new_array(result, "programs") && json_set_new_array(result, "alerts") ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; i < json_count(resources) && !plugin_host->cancelled(call); i++) {
         const char *key = json_get_string(json_at(resources, i), "key");
         const char *node = key ? local_node_of_key(key) : NULL;
         if (node)
-            failed |= add_node(instance, node, wanted, programs, alerts);
+            failed |= add_node(instance, node, wanted, result);
     }
     return plugin_result(call, failed ? NULL : STEAL(result));
 }
