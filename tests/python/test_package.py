@@ -441,6 +441,7 @@ class PackageTest(unittest.TestCase):
             starter.stop_deployment(deployment.id)
         with self.assertRaises(Invalid):
             caretaker.with_purpose("robot", "").stop_deployment(deployment.id)
+        self.assertEqual(caretaker.get_alerts(deployment.id), {"alerts": []})
         caretaker.add_remark(deployment.id, "robot", "it runs")
         remarks = [one["detail"]["text"] for one in caretaker.get_events(deployment.id) if one["event"] == "remark"]
         self.assertEqual((remarks[0], remarks[-1]), ("starting it", "it runs"))

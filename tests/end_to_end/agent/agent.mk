@@ -20,7 +20,7 @@ sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh
 plain_tests += %D%/backup_cloud.sh
 
 # Notices
-sanitized_tests += %D%/notices.sh
+sanitized_tests += %D%/alerts.sh %D%/courier.sh %D%/full_disk.sh %D%/notices.sh
 
 # The page and metrics
 sanitized_tests += %D%/web.sh %D%/web_cloud.sh

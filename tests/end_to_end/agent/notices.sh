@@ -34,8 +34,8 @@ config:
   notify: {webhook: "$inbox_url/web-hunter2", mail: [ops@example.com, root@example.com]}
 END
 expect 0 memories deploy "$test_dir/web.yaml" --name web
-web=web-hunter2
-all=all-hunter2
+web='web-hunter2'
+all='all-hunter2'
 start() { agent_start --webhook-file "$test_dir/url" --mail root@example.com; }
 agent_clock 200
 start

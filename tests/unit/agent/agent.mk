@@ -15,6 +15,10 @@ check_PROGRAMS += %D%/backups/test_backups
 %C%_backups_test_backups_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Notices
+check_PROGRAMS += %D%/duties/test_condition %D%/notices/test_incidents %D%/notices/test_notice
+%C%_duties_test_condition_LDADD = $(agent_libs) $(CHECK_LIBS)
+%C%_notices_test_incidents_LDADD = $(agent_libs) $(CHECK_LIBS)
+%C%_notices_test_notice_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # The page and metrics
 check_PROGRAMS += %D%/web/test_answers

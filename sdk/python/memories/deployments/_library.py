@@ -185,6 +185,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_context_state_dir": _TEXT,
     "memories_care_begin": (c_int, [c_void_p, _ERROR]),
     "memories_care": _LOOK,
+    "memories_alerts": _LOOK,
     "memories_records": (c_void_p, [c_void_p, _ERROR]),
     "memories_remark": (c_int, [c_void_p, c_char_p, c_char_p, c_char_p, _ERROR]),
     "memories_cancel": _FREE,

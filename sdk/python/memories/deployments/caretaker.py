@@ -56,6 +56,17 @@ class Caretaker(DeploymentManager):
         care: Document = make_call(self._settings, work)
         return care
 
+    def get_alerts(self, deployment: str) -> Document:
+        """{"alerts"}: those of `monitoring.alerts` that are raised, judged by the provider's metrics; and a "warning"
+        if some can't be judged. For deployments whose care has "alerts_need_metrics"."""
+
+        def work(call: Call) -> Any:
+            found = call.library.memories_alerts(call.context, encode(deployment), call.error)
+            return json.loads(take_text(call.made(found)))
+
+        alerts: Document = make_call(self._settings, work)
+        return alerts
+
     def add_remark(self, deployment: str, program: str, text: str) -> None:
         """Adds a line to its events, also while others work on it. The text must not contain secrets."""
 

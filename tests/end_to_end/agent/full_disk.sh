@@ -1,0 +1,42 @@
+#!/bin/sh
+# full_disk.sh - the agent tells of a disk that fills up, and tells everything once while it is full
+if [ -z "${IS_IN_NAMESPACE:-}" ] && unshare --map-root-user --mount true 2>/dev/null; then
+    IS_IN_NAMESPACE=1 exec unshare --map-root-user --mount sh "$0"
+fi
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+
+disk=$test_dir/disk
+mkdir "$disk"
+[ -n "${IS_IN_NAMESPACE:-}" ] && mount -t tmpfs -o size=128m tmpfs "$disk" || skip "no small file system can be mounted"
+. "$srcdir/tests/end_to_end/lib/inbox.sh"
+trap 'code=$?; umount --lazy "$disk"; exit_as $code; end_inbox_test' EXIT
+MEMORIES_STATE_DIR=$disk/state
+
+echo "{topology: fake, provider: fake, config: {notify: {webhook: '$inbox_url/web'}}}" >"$test_dir/web.yaml"
+expect 0 memories deploy "$test_dir/web.yaml" --name web
+objects=$(echo "$MEMORIES_STATE_DIR"/fake/*.json)
+mv "$objects" "$test_dir/objects"
+echo damaged >"$objects"
+agent_clock 600
+agent_start
+fill() { cat /dev/zero >>"$disk/ballast" 2>/dev/null || :; }
+
+# The second incident is that of the status, which the damage keeps from being known.
+fill
+wait_until 20 notices_are web 'disk|health/unknown' "begun begun"
+contains "$(cat "$inbox/web")" "the disk of $disk/state is nearly full: "
+
+# Who is added now hears of both, so the agent has then seen all that it could have told again.
+agent_kill
+fill
+agent_start --mail root
+wait_until 20 mails_are root "problem: the disk" 1
+wait_until 20 mails_are root "problem: its status" 1
+rm "$disk/ballast"
+mv "$test_dir/objects" "$objects.new"
+mv "$objects.new" "$objects"
+wait_until 20 notices_are web 'disk|health/unknown' "begun begun over over"
+wait_until 20 events_have web "over after"
+equal "$(memories events web | grep -c "problem: its status")" 1
+agent_stop
