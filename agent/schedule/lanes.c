@@ -9,8 +9,10 @@
 /* Between two visits that ask for the status: if that costs nothing, and at least if it costs something. */
 #define CHEAP_PAUSE_MS (30 * SECOND_MS)
 #define COSTLY_PAUSE_MS MINUTE_MS
-/* Even a cheap visit takes a millisecond or two. So the pause is this much for each deployment, up to a costly one. */
-#define PAUSE_FOR_EACH_MS 600
+/* Even a cheap visit takes about two milliseconds, and one to a cluster more. So the pause is this much for each
+ * deployment; but not so long that connections to members have to be opened again, which libcurl does after 118 s. */
+#define PAUSE_FOR_EACH_MS 900
+#define CROWDED_PAUSE_MS (90 * SECOND_MS)
 /* Between other visits, unless a duty asks for less. */
 #define IDLE_PAUSE_MS HOUR_MS
 #define SHORTEST_PAUSE_MS SECOND_MS
@@ -120,7 +122,7 @@ static bool is_worked_on(const struct visit *visit)
 static int64_t health_pause_ms(size_t deployment_count)
 {
     int64_t ms = (int64_t)deployment_count * PAUSE_FOR_EACH_MS;
-    return ms < CHEAP_PAUSE_MS ? CHEAP_PAUSE_MS : ms > COSTLY_PAUSE_MS ? COSTLY_PAUSE_MS : ms;
+    return ms < CHEAP_PAUSE_MS ? CHEAP_PAUSE_MS : ms > CROWDED_PAUSE_MS ? CROWDED_PAUSE_MS : ms;
 }
 
 int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count)
