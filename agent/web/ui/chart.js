@@ -4,8 +4,7 @@ import { html, svg } from "./dom.js";
 import { roundNumbers, scale } from "./scale.js";
 import { describeDay, describeDayAndMinute, describeMinute, describeSecond } from "./words.js";
 
-const MARGIN_PX = { right: 4, top: 10, bottom: 22 };
-const CHARACTER_PX = 6.5; // of a label, at most
+const MARGIN_PX = { left: 46, right: 4, top: 10, bottom: 22 };
 const TICK_PX = 56; // along the time axis, at least
 const STEPS_UP = 3;
 const MINUTE_MS = 60000, DAY_MS = 1440 * MINUTE_MS;
@@ -92,8 +91,7 @@ export class Chart {
         const highest = Math.max(this.#metric.least, ...this.#points.map(({ value }) => value));
         const numbers = roundNumbers(0, highest, STEPS_UP);
         const labels = numbers.map(number => [number, number ? this.#metric.describe(number) : "0"]);
-        const left = 6 + CHARACTER_PX * Math.max(...labels.map(([, label]) => label.length));
-        const right = width - MARGIN_PX.right;
+        const { left } = MARGIN_PX, right = width - MARGIN_PX.right;
         return { left, right, labels, from, to, x: scale(from, to, left, right),
                  y: scale(0, numbers.at(-1), height - MARGIN_PX.bottom, MARGIN_PX.top) };
     }

@@ -76,12 +76,13 @@ function showNodes(deployment) {
     $("all-nodes").hidden = !areMany;
 }
 
-function makeBackup({ last_ms: lastMs, last_file: file, last_bytes: bytes, proven_ms: provenMs, copied_ms: copiedMs },
-                    nowMs) {
+function makeBackup(state, nowMs) {
+    const { last_ms: lastMs, last_file: file, last_bytes: bytes, proven_ms: provenMs, copied_ms: copiedMs } = state;
     if (!lastMs)
         return html("p", { className: "hint" }, "The agent has made none. The key ", html("code", {}, "backup"),
                     " of the configuration asks for them.");
-    const pairs = [["Made", makeAge(lastMs, nowMs)], ["Size", bytes && describeBytes(bytes)],
+    const pairs = [["Made", makeAge(lastMs, nowMs)],
+                   ["Size", bytes && describeBytes(bytes) + (state.last_is_empty ? ", without data" : "")],
                    ["Last proof", provenMs ? makeAge(provenMs, nowMs) : "none"],
                    ["Last copy", copiedMs && makeAge(copiedMs, nowMs)], ["File", file && html("code", {}, file)]];
     return html("dl", { className: "pairs" }, ...pairs.filter(([, value]) => value)

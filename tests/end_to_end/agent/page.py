@@ -195,7 +195,7 @@ class Page(BrowserCase):
 
     def test_last_backup_in_any_light_and_width(self):
         self.visit(self.archive)
-        self.expect_text("#backup", "Size")
+        self.expect_text("#backup", "kB, without data")
         self.check_looks("backup")
 
     @unittest.skipUnless(shutil.which("etcd"), "etcd is not installed")
