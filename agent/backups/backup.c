@@ -33,17 +33,11 @@ struct draft {
     int64_t began_ms;
 };
 
-static bool has_text(json_object *object, const char *key, const char *wanted)
-{
-    const char *text = json_get_string(object, key);
-    return text && wanted && strcmp(text, wanted) == 0;
-}
-
 /* ---- Whether ---- */
 
 static bool is_same_directory(json_object *wish, json_object *done)
 {
-    return has_text(done, "directory", json_get_string(wish, "to"));
+    return document_says(done, "directory", json_get_string(wish, "to"));
 }
 
 int64_t backup_due_in_ms(json_object *wish, json_object *done, int64_t now_ms)
@@ -174,8 +168,8 @@ static bool was_disturbed(const struct visit *visit)
     AUTO_JSON json_object *records = document_take(memories_records(visit->context, NULL));
     for (size_t i = 0; i < json_count(records); i++) {
         json_object *record = json_object_array_get_idx(records, i);
-        if (has_text(record, "id", visit->id))
-            return json_get(record, "holder") || !has_text(record, "goal", "running");
+        if (document_says(record, "id", visit->id))
+            return json_get(record, "holder") || !document_says(record, "goal", "running");
     }
     return records != NULL;
 }

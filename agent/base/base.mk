@@ -1,5 +1,6 @@
 agent_sources += %D%/clock.c
 agent_sources += %D%/clock.h
+agent_sources += %D%/document.h
 agent_sources += %D%/files.c
 agent_sources += %D%/files.h
 agent_sources += %D%/log.c

@@ -18,12 +18,6 @@
 /* The member of the state for what is off and is not a node. */
 #define OTHERS_OFF "others_off"
 
-static bool has_status(json_object *document, const char *status)
-{
-    const char *value = json_get_string(document, "status");
-    return value && strcmp(value, status) == 0;
-}
-
 static bool gets_remedy(const struct patient *patient)
 {
     return patient->decision != DECISION_WAIT && patient->decision < DECISION_FIRST_REFUSAL;
@@ -106,7 +100,7 @@ static void switch_nodes(struct visit *visit, const struct triage *triage, const
     if (!begin_remedies(visit, triage))
         return;
     /* Resuming what has failed is another duty's decision. */
-    if (!has_status(visit->record, "failed")) {
+    if (!document_says(visit->record, "status", "failed")) {
         json_set_int(visit->state, "resumes_left", 1);
         visit_save(visit);
     }
@@ -187,7 +181,7 @@ static bool start_others(struct visit *visit, const struct triage *triage, int64
 {
     const struct condition off = { OTHERS_OFF, after_ms, 0 };
     json_object *keys = triage->count ? NULL : json_get_array(visit->status, "stopped_resources");
-    bool is_off = json_count(keys) && !triage->census.is_untried && !has_status(visit->record, "failed");
+    bool is_off = json_count(keys) && !triage->census.is_untried && !document_says(visit->record, "status", "failed");
     if (condition_judge(&off, visit->state, is_off, visit->now_ms) != VERDICT_TROUBLE ||
         !act_begin(visit, "starting %s, which has been off for %s",
                    json_object_get_string(json_object_array_get_idx(keys, 0)),
@@ -212,7 +206,7 @@ static bool can_resume(const struct visit *visit, const struct triage *triage)
 /* Somebody may have finished the replacement, or have begun something else that has failed. */
 static bool is_left_to_healing(const struct visit *visit, bool is_replacing)
 {
-    bool has_failed = has_status(visit->record, "failed");
+    bool has_failed = document_says(visit->record, "status", "failed");
     return is_replacing ? has_failed && visit_follows_own_work(visit) : !has_failed;
 }
 
@@ -242,7 +236,7 @@ static void rest(struct visit *visit, const struct triage *triage)
 {
     if (visit->has_acted || json_get(visit->state, "is_replacing"))
         return;
-    if (!triage->count && !has_status(visit->record, "failed"))
+    if (!triage->count && !document_says(visit->record, "status", "failed"))
         incident_end(visit_subject(visit), visit->duty);
     if (!count_told(visit, NULL))
         act_forget(visit);
@@ -263,8 +257,9 @@ static void forget_all(struct visit *visit, const char *why)
 /* Unfinished work, and a deployment that is off as a whole, have duties of their own. */
 static bool can_judge(const struct visit *visit)
 {
-    return visit->status && !has_status(visit->status, "stopped") && !has_status(visit->record, "interrupted") &&
-           !has_status(visit->record, "starting");
+    return visit->status && !document_says(visit->status, "status", "stopped") &&
+           !document_says(visit->record, "status", "interrupted") &&
+           !document_says(visit->record, "status", "starting");
 }
 
 void healing_run(struct visit *visit)

@@ -17,12 +17,6 @@
 /* So many of the last events are searched for the failure: remarks and backups may have followed it. */
 #define EVENTS_SEARCHED 200
 
-static bool is_text(json_object *object, const char *key, const char *text)
-{
-    const char *value = json_get_string(object, key);
-    return value && strcmp(value, text) == 0;
-}
-
 /* false: the last work is finished. */
 static bool find_end(json_object *record, enum work_end *end)
 {
@@ -32,7 +26,7 @@ static bool find_end(json_object *record, enum work_end *end)
         [WORK_FAILED] = "failed",
     };
     for (*end = 0; *end < ARRAY_COUNT(statuses); (*end)++)
-        if (is_text(record, "status", statuses[*end]))
+        if (document_says(record, "status", statuses[*end]))
             return true;
     return false;
 }
@@ -59,7 +53,7 @@ static bool note_failure(struct visit *visit)
         document_take(memories_audit_last(visit->context, visit->id, EVENTS_SEARCHED, NULL));
     json_object *error = NULL;
     for (size_t i = 0; i < json_count(events); i++)
-        if (is_text(json_object_array_get_idx(events, i), "event", "failed"))
+        if (document_says(json_object_array_get_idx(events, i), "event", "failed"))
             error = json_get(json_object_array_get_idx(events, i), "detail");
     const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
     AUTO_FREE char *text =
@@ -85,7 +79,7 @@ static bool note_work(struct visit *visit)
 /* Nodes that are not well are left to the duties with the rules for that, and resuming would only wait for them. */
 static bool has_other_duty(const struct visit *visit)
 {
-    return !visit->status || (json_get(visit->care, "healing") && !is_text(visit->status, "status", "running"));
+    return !visit->status || (json_get(visit->care, "healing") && !document_says(visit->status, "status", "running"));
 }
 
 static struct unfinished_work describe(const struct visit *visit, enum work_end end)

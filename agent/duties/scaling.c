@@ -68,14 +68,6 @@ static struct load_text describe_load(json_object *decision)
 
 /* ---- Times in the state ---- */
 
-/* Whether something that holds now has held for so long. The first call notes when it has begun. */
-static bool has_lasted(struct visit *visit, const char *key, int64_t ms)
-{
-    if (!json_get(visit->state, key))
-        json_set_int(visit->state, key, visit->now_ms);
-    return clock_has_passed(json_get_int(visit->state, key, visit->now_ms), visit->now_ms, ms);
-}
-
 /* Whether a remark of this kind may be made now. If so, the next one has to wait. */
 static bool may_remark(struct visit *visit, const char *key)
 {
@@ -105,7 +97,7 @@ static void note_blindness(struct visit *visit, const memories_error *error)
 {
     int code = memories_error_code(error);
     bool is_lasting = code == MEMORIES_INVALID || code == MEMORIES_UNSUPPORTED;
-    if (code == MEMORIES_CANCELLED || (!is_lasting && !has_lasted(visit, "blind_ms", BLIND_MS)))
+    if (code == MEMORIES_CANCELLED || (!is_lasting && !visit_has_lasted(visit, "blind_ms", BLIND_MS)))
         return;
     AUTO_FREE char *why = error ? text_of_error(error) : NULL;
     incident_begin(visit_subject(visit), LOAD_INCIDENT, "the number of nodes does not follow the load: %s",
@@ -120,7 +112,7 @@ static void stay(struct visit *visit, json_object *decision)
     if (is_at_limit && may_remark(visit, "at_limit_ms"))
         visit_remark(visit, "%s, but the configuration allows no more than these %" PRId64 " nodes",
                      describe_load(decision).text, count);
-    if (!act_attempts(visit) || has_lasted(visit, "calm_ms", CALM_MS))
+    if (!act_attempts(visit) || visit_has_lasted(visit, "calm_ms", CALM_MS))
         forget_attempts(visit);
 }
 

@@ -18,12 +18,6 @@
 /* Nodes that go off again sooner are started with growing pauses. */
 #define STEADY_MS (15 * MINUTE_MS)
 
-static bool has_status(json_object *document, const char *status)
-{
-    const char *value = json_get_string(document, "status");
-    return value && strcmp(value, status) == 0;
-}
-
 static bool has_healthy_member(json_object *status)
 {
     json_object *members = json_get_array(status, "members");
@@ -39,26 +33,18 @@ static bool is_off(const struct visit *visit)
 {
     if (visit_follows_reboot(visit))
         return !has_healthy_member(visit->status);
-    return has_status(visit->status, "stopped") &&
-           (!has_status(visit->record, "failed") || visit_follows_own_work(visit));
-}
-
-/* Whether `ms` have passed since the first call with this key. */
-static bool has_lasted(struct visit *visit, const char *key, int64_t ms)
-{
-    if (!json_get(visit->state, key))
-        json_set_int(visit->state, key, visit->now_ms);
-    return clock_has_passed(json_get_int(visit->state, key, visit->now_ms), visit->now_ms, ms);
+    return document_says(visit->status, "status", "stopped") &&
+           (!document_says(visit->record, "status", "failed") || visit_follows_own_work(visit));
 }
 
 static void rest(struct visit *visit)
 {
     json_object_object_del(visit->state, "off_since_ms");
     json_object_object_del(visit->state, "reboot_revision");
-    if (has_status(visit->record, "failed"))
+    if (document_says(visit->record, "status", "failed"))
         return;
     incident_end(visit_subject(visit), visit->duty);
-    if (act_attempts(visit) && !has_lasted(visit, "on_since_ms", STEADY_MS))
+    if (act_attempts(visit) && !visit_has_lasted(visit, "on_since_ms", STEADY_MS))
         return;
     json_object_object_del(visit->state, "on_since_ms");
     act_forget(visit);
@@ -67,7 +53,7 @@ static void rest(struct visit *visit)
 static bool is_off_since_reboot(const struct visit *visit)
 {
     return visit_follows_reboot(visit) ||
-           (json_get(visit->state, "reboot_revision") && has_status(visit->record, "failed"));
+           (json_get(visit->state, "reboot_revision") && document_says(visit->record, "status", "failed"));
 }
 
 static bool begin_after_reboot(struct visit *visit)
@@ -86,7 +72,7 @@ static bool begin_healing(struct visit *visit)
     if (!healing)
         return false;
     int64_t after_ms = json_get_int(healing, "after_s", 0) * SECOND_MS;
-    if (!has_lasted(visit, "off_since_ms", after_ms)) {
+    if (!visit_has_lasted(visit, "off_since_ms", after_ms)) {
         visit_again_within(visit, json_get_int(visit->state, "off_since_ms", 0) + after_ms - visit->now_ms);
         return false;
     }

@@ -1,8 +1,6 @@
 /* visit.c - one visit to a deployment, see visit.h */
 #include "agent/visit/visit.h"
 
-#include <string.h>
-
 void visit_save(struct visit *visit)
 {
     saved_write(visit->saved, visit->id);
@@ -31,14 +29,12 @@ void visit_remark(const struct visit *visit, const char *format, ...)
 
 bool visit_has_goal(const struct visit *visit, const char *goal)
 {
-    const char *recorded = json_get_string(visit->record, "goal");
-    return recorded && strcmp(recorded, goal) == 0;
+    return document_says(visit->record, "goal", goal);
 }
 
 bool visit_is_settled(const struct visit *visit)
 {
-    const char *recorded = json_get_string(visit->record, "status");
-    return recorded && strcmp(recorded, "running") == 0;
+    return document_says(visit->record, "status", "running");
 }
 
 bool visit_is_undisturbed(const struct visit *visit)
@@ -52,8 +48,7 @@ bool visit_is_undisturbed(const struct visit *visit)
 
 bool visit_follows_own_work(const struct visit *visit)
 {
-    const char *program = json_get_string(json_get(visit->record, "last_work"), "program");
-    return program && strcmp(program, AGENT_PROGRAM) == 0;
+    return document_says(json_get(visit->record, "last_work"), "program", AGENT_PROGRAM);
 }
 
 bool visit_follows_reboot(const struct visit *visit)
@@ -62,9 +57,9 @@ bool visit_follows_reboot(const struct visit *visit)
            json_get_bool(json_get(visit->record, "last_work"), "is_before_boot", false);
 }
 
-json_object *document_take(char *text)
+bool visit_has_lasted(struct visit *visit, const char *key, int64_t ms)
 {
-    json_object *document = text ? json_tokener_parse(text) : NULL;
-    memories_free(text);
-    return document;
+    if (!json_get(visit->state, key))
+        json_set_int(visit->state, key, visit->now_ms);
+    return clock_has_passed(json_get_int(visit->state, key, visit->now_ms), visit->now_ms, ms);
 }

@@ -10,6 +10,7 @@
 #include <stdatomic.h>
 
 #include "agent/base/clock.h"
+#include "agent/base/document.h"
 #include "agent/base/log.h"
 #include "agent/base/settings.h"
 #include "agent/notices/incidents.h"
@@ -74,7 +75,7 @@ bool visit_follows_own_work(const struct visit *visit);
 /* Whether its nodes are on this machine, and nobody has worked on it since that was started. */
 bool visit_follows_reboot(const struct visit *visit);
 
-/* Parses and frees a document that the library has returned. New reference; NULL for NULL. */
-json_object *document_take(char *text);
+/* Whether something that holds now has held for so long. The first call notes the time under this key of the state. */
+bool visit_has_lasted(struct visit *visit, const char *key, int64_t ms);
 
 #endif

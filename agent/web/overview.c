@@ -8,12 +8,6 @@
 #include "agent/web/access.h"
 #include "agent/web/routes.h"
 
-static bool has_text(json_object *object, const char *key, const char *wanted)
-{
-    const char *text = json_get_string(object, key);
-    return text && !strcmp(text, wanted);
-}
-
 static int count_members(json_object *entry, json_object *members)
 {
     int64_t healthy = 0;
@@ -25,7 +19,7 @@ static int count_members(json_object *entry, json_object *members)
 
 int overview_judge(json_object *entry)
 {
-    if (!has_text(entry, "goal", "running")) {
+    if (!document_says(entry, "goal", "running")) {
         json_object_object_del(entry, "seen");
         json_object_object_del(entry, "error");
     }
@@ -33,7 +27,8 @@ int overview_judge(json_object *entry)
     if (members && count_members(entry, members))
         return MEMORIES_NO_MEMORY;
     /* Work that goes on or has not ended well says more than the nodes do. */
-    if (json_get(entry, "holder") || has_text(entry, "status", "interrupted") || has_text(entry, "status", "failed"))
+    if (json_get(entry, "holder") || document_says(entry, "status", "interrupted") ||
+        document_says(entry, "status", "failed"))
         return 0;
     const char *status = json_get(entry, "error") ? "unknown" : json_get_string(seen, "status");
     return status ? json_set_string(entry, "status", status) : 0;
