@@ -1,6 +1,7 @@
 # The agent, as a person uses it. Each test has the steps of lib/agent.sh.
 
 # The schedule
+sanitized_tests += %D%/schedule.sh
 
 # Keys, the command and its unit
 sanitized_tests += %D%/keys.sh

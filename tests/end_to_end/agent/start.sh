@@ -9,11 +9,10 @@ deploy() {
     gated "$@"
     expect 0 memories deploy "$test_dir/$1.yaml" --name "$1"
 }
-id_of() { memories show "$1" --json | cut -d '"' -f 4; }
 
-# switch_off NAME - as a shutdown does
-switch_off() {
-    kill "$(cut -d ' ' -f 1 "$MEMORIES_STATE_DIR/local/$(id_of "$1")/nodes/node1/lock")"
+# await_off NAME - switches it off while no agent runs
+await_off() {
+    switch_off "$1"
     wait_until 20 is_listed "$1" stopped
 }
 
@@ -33,8 +32,8 @@ expect 0 memories stop resting
 
 # ---- A reboot: at once, whatever `healing` says. Killed meanwhile, it goes on with its own work at once ----
 
-switch_off unhealed
-switch_off healed
+await_off unhealed
+await_off healed
 reboot
 rm "$gate"
 agent_start
@@ -53,8 +52,8 @@ agent_stop
 
 # ---- Nodes that go off otherwise ----
 
-switch_off unhealed
-switch_off healed
+await_off unhealed
+await_off healed
 agent_start
 has_noticed() { grep -qs off_since_ms "$MEMORIES_STATE_DIR/agent/deployments/$(id_of healed)/health.json"; }
 wait_until 30 has_noticed

@@ -10,7 +10,6 @@ start_aws
 cloud_config shipped 'healing: false, logging: {cloudwatch: {enabled: true}}'
 cloud_config kept 'healing: false, key_name: operator'
 for name in shipped kept; do expect 0 memories deploy --name $name "$test_dir/$name.yaml"; done
-id_of() { memories list --json --name "$1" | sed -n 's/.*"deployment_id": *"\([^"]*\)".*/\1/p'; }
 shipped=$(id_of shipped) kept=$(id_of kept)
 
 agent_start --listen 0

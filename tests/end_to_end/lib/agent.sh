@@ -46,6 +46,8 @@ agent_kill() {
 # agent_has_logged TEXT
 agent_has_logged() { grep -qF -- "$1" "$agent_log"; }
 
+id_of() { memories list --json --name "$1" | cut -d '"' -f 4; }
+
 # events_have ID TEXT
 events_have() { memories events "$1" | grep -qF -- "$2"; }
 # count_events ID TEXT

@@ -1,8 +1,6 @@
 # healing.sh - what the tests of the agent's healing look at; sourced after agent.sh
 # shellcheck shell=sh disable=SC2154 # test_dir: of tests/env.sh
 
-id_of() { memories show "$1" --json | grep -o '"deployment_id":"[^"]*"' | head -n 1 | cut -d '"' -f 4; }
-
 # await_remark ID TEXT - the log is asked first, which costs less
 await_remark() {
     wait_until 90 agent_has_logged "$2"

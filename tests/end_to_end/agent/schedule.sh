@@ -1,0 +1,61 @@
+#!/bin/sh
+# schedule.sh - a slow deployment holds up no other one, and the agent gives way to a person
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/gated.sh"
+
+expect 2 env MEMORIES_AGENT_CLOCK=soon "$MEMORIES_LIBEXEC_DIR/memories-agent"
+contains "$err" "MEMORIES_AGENT_CLOCK is not ORIGIN:SPEED"
+
+# The deployments come after the agent. Only the first one waits for the gate.
+agent_clock 60
+agent_start
+touch "$gate"
+gated slow '{after: 1m}'
+expect 0 memories deploy "$test_dir/slow.yaml" --name slow
+expect 0 memories deploy "$test_dir/slow.yaml" --name quick --set "workload.command[2]=$test_dir"
+slow=$(id_of slow)
+
+rm "$gate"
+switch_off slow
+is_at_work() { memories list | grep -q 'slow.*starting the nodes'; }
+wait_until 30 is_at_work
+
+switch_off quick
+wait_until 30 agent_has_logged "$(id_of quick): done: starting the nodes"
+is_at_work || fail "the slow one is not at work any more: $(memories list)"
+
+# ---- A person's command waits, and has the last word ----
+
+memories restart slow >"$test_dir/restart" 2>&1 &
+restart=$!
+wait_until 20 grep -q "waiting for the agent, which is starting the nodes" "$test_dir/restart"
+touch "$gate"
+wait $restart || fail "restart: $(cat "$test_dir/restart")"
+
+rm "$gate"
+switch_off slow
+wait_until 60 is_at_work
+expect 0 memories stop slow
+contains "$err" "interrupting the agent, which is starting the nodes"
+wait_until 20 agent_has_logged "$slow: postponed: "
+
+# Its turn comes again before that of the other one, which takes several visits.
+switch_off quick
+has_started_twice() { [ "$(grep -c "$(id_of quick): done: starting the nodes" "$agent_log")" = 2 ]; }
+wait_until 60 has_started_twice
+is_listed slow stopped || fail "a person has stopped it: $(memories list)"
+
+# ---- What it has saved goes with the deployment, also if that is deleted while no agent runs ----
+
+saved=$MEMORIES_STATE_DIR/agent/deployments
+[ -d "$saved/$slow" ] || fail "nothing is saved of $slow"
+expect 0 memories delete slow
+wait_until 20 test ! -e "$saved/$slow"
+agent_stop
+[ -n "$(ls "$saved")" ] || fail "nothing is saved of the other one"
+expect 0 memories delete quick
+agent_start
+is_empty() { [ -z "$(ls "$saved")" ]; }
+wait_until 20 is_empty
+agent_stop
