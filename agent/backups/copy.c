@@ -4,6 +4,7 @@
  * A backup counts as copied when the command has ended well, so after a kill it may get the same one again. The state
  * has "revision": the deployment's at the last attempt.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,6 +15,7 @@
 #include "agent/backups/series.h"
 #include "agent/backups/slots.h"
 #include "agent/visit/act.h"
+#include "server/base/clock.h"
 
 static struct slots slots = SLOTS_INIT;
 
@@ -73,49 +75,54 @@ static char *explain(const char *program, const struct command_result *result, i
     }
 }
 
-static void copy_file(struct visit *visit, const struct series_file *file)
+static bool copy_file(struct visit *visit, const struct series_file *file, int64_t limit_ms)
 {
-    json_object *wish = backups_wish(visit);
-    AUTO_WORDS char **words = expand_all(json_get_array(wish, "copy"), file->path);
+    AUTO_WORDS char **words = expand_all(json_get_array(backups_wish(visit), "copy"), file->path);
     if (!words || !act_begin(visit, "copying %s", file->path))
-        return;
-    int64_t limit_ms = json_get_int(wish, "copy_timeout_s", 0) * SECOND_MS;
+        return false;
     struct command_result result;
     command_run((const char *const *)words, limit_ms, visit->is_ending, &result);
     if (result.end == COMMAND_CANCELLED) {
         act_postpone(visit, "the agent ends");
-    } else if (result.end == COMMAND_EXITED && result.number == 0) {
-        json_set_int(backups_done(visit), "copied_ms", clock_ms());
-        json_set_int(backups_done(visit), "copied_number", file->number);
-        act_end(visit, NULL);
-        visit_remark(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
-        report_forget(visit);
-    } else {
+        return false;
+    }
+    if (result.end != COMMAND_EXITED || result.number != 0) {
         AUTO_FREE char *why = explain(words[0], &result, limit_ms);
         report_failure(visit, why, result.output);
+        return false;
     }
+    json_set_int(backups_done(visit), "copied_ms", clock_ms());
+    json_set_int(backups_done(visit), "copied_number", file->number);
+    act_end(visit, NULL);
+    visit_remark(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
+    report_forget(visit);
+    return true;
 }
 
 /* ---- The duty ---- */
 
-static void copy_next(struct visit *visit, json_object *done, const char *directory)
+/* With one file for each turn the copies might never catch up. But the next backup is not to wait for all of them, so
+ * none begins after the time that one may take. */
+static void copy_missing(struct visit *visit, json_object *done, const char *directory)
 {
     AUTO_FREE char *why = NULL;
     AUTO_SERIES struct series series = { 0 };
     int failed = 0;
     if (!directory_is_marked(directory, &why) || (failed = series_read(&series, directory, visit->record))) {
         incident_begin(visit_subject(visit), visit->duty, "the backups in %s can't be copied: %s", directory,
-                       why ? why : strerror(failed));
+                       why ? why : strerror(failed ? failed : ENOMEM));
         return;
     }
-    int64_t copied = json_get_int(done, "copied_number", 0), last = json_get_int(done, "last_number", 0);
+    int64_t limit_ms = json_get_int(backups_wish(visit), "copy_timeout_s", 0) * SECOND_MS;
+    int64_t deadline_ms = monotonic_ms() + limit_ms, last = json_get_int(done, "last_number", 0);
     for (size_t i = 0; i < series.count && series.files[i].number <= last; i++) {
-        if (series.files[i].number > copied) {
-            copy_file(visit, &series.files[i]);
+        if (series.files[i].number <= json_get_int(done, "copied_number", 0))
+            continue;
+        if (!copy_file(visit, &series.files[i], limit_ms) || monotonic_ms() >= deadline_ms)
             return;
-        }
     }
-    visit_remark(visit, "%s is not copied, because it is gone", json_get_string(done, "last_file"));
+    if (json_get_int(done, "copied_number", 0) < last)
+        visit_remark(visit, "%s is not copied, because it is gone", json_get_string(done, "last_file"));
     json_set_int(done, "copied_number", last);
 }
 
@@ -137,6 +144,6 @@ void copy_run(struct visit *visit)
     json_set_int(visit->state, "revision", revision);
     if (act_is_paused(visit) || !slots_take(&slots, visit))
         return;
-    copy_next(visit, done, directory);
+    copy_missing(visit, done, directory);
     slots_give_back(&slots);
 }

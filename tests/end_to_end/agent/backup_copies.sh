@@ -75,3 +75,12 @@ on_day 4
 await_event "copier was ended after 1s (if it needs longer, raise backup.copy_timeout)"
 agent_stop
 wait_until 30 has_ended
+
+echo "the copies catch up, even if a backup is due at each visit"
+mood "exit 1"
+expect 0 memories update one --set backup.copy_timeout=null --set backup.every=1s
+on_day 4
+wait_until 30 state_is '.backup.last_number >= 7' true
+mood :
+wait_until 30 state_is '.backup.copied_number == .backup.last_number' true
+agent_stop
