@@ -15,6 +15,8 @@ sanitized_tests += %D%/resume.sh %D%/start.sh
 
 # Upkeep
 sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh
+system_tests += %D%/day.sh
+EXTRA_DIST += %D%/day/checks.py %D%/day/day.py %D%/day/faults.py %D%/day/workload.py %D%/day/world.py %D%/day/writers.py
 
 # Backups
 sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh

@@ -271,6 +271,9 @@ def monitoring_GetMetricData(world, parameters):
         for namespace, name, dimensions, when, value in world.metrics:
             if (namespace, name, dimensions) == wanted and parameters["StartTime"] <= when < parameters["EndTime"]:
                 buckets.setdefault(when - when % period, []).append(value)
+        if metric["MetricName"] == "CPUUtilization" and world.settings["cpu_demand"]:
+            running = sum(instance["state"] == "running" for instance in world.kind("instance").values())
+            buckets = {parameters["StartTime"]: [min(100, world.settings["cpu_demand"] / max(running, 1))]}
         times = sorted(buckets, reverse=parameters.get("ScanBy") != "TimestampAscending")
         results.append({"Id": query["Id"], "Label": metric["MetricName"], "StatusCode": "Complete", "Timestamps": times,
                         "Values": [_statistic(buckets[when], stat["Stat"]) for when in times]})
