@@ -27,9 +27,9 @@ static bool reaches(const struct room *room, int64_t bytes, int percent)
 
 bool defragment_is_due(const struct room *room, int64_t last_ms, int64_t now_ms)
 {
-    /* This also disarms an alarm that has outlasted its cause. */
+    /* etcd counts pages as free only at a later write, and a full one takes none. So there is no telling. */
     if (room->is_full)
-        return !reaches(room, room->used_bytes, 100 - WORTHWHILE_PERCENT);
+        return true;
     int64_t free_bytes = room->size_bytes - room->used_bytes;
     if (!reaches(room, free_bytes, WORTHWHILE_PERCENT))
         return false;
@@ -56,16 +56,23 @@ static void tell_of_quota(struct visit *visit, const struct room *room)
         incident_end(visit_subject(visit), QUOTA_INCIDENT);
 }
 
+static bool begin(struct visit *visit, const struct room *room)
+{
+    if (room->is_full)
+        return act_begin(visit, "defragmenting, because the cluster is full and takes no writes");
+    return act_begin(visit, "defragmenting, because a database of %.1f MiB has %.1f MiB in use; the quota is %.1f MiB",
+                     mib(room->size_bytes), mib(room->used_bytes), mib(room->quota_bytes));
+}
+
 static void defragment(struct visit *visit, const struct room *room)
 {
-    if (!act_begin(visit, "defragmenting, because a database of %.1f MiB has %.1f MiB in use, and %s %.1f MiB",
-                   mib(room->size_bytes), mib(room->used_bytes),
-                   room->is_full ? "takes no writes since it has reached its quota of" : "a quota of",
-                   mib(room->quota_bytes)))
+    if (!begin(visit, room))
         return;
     memories_error *error = NULL;
     memories_free(memories_defragment(visit->context, visit->id, MEMORIES_DEFRAGMENT_KEEP_REVISIONS, &error));
-    if (act_end(visit, error) == ACT_DONE)
+    if (memories_error_code(error) == MEMORIES_QUOTA) /* tell_of_quota says that */
+        act_refused(visit, error);
+    else if (act_end(visit, error) == ACT_DONE)
         json_set_int(visit->state, "last_ms", clock_ms());
 }
 

@@ -30,7 +30,7 @@ enum act_outcome act_end(struct visit *visit, memories_error *error);
 void act_fail(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Ends one that was broken off there; see ACT_POSTPONED. */
 void act_postpone(struct visit *visit, const char *why);
-/* Ends an act that the library has refused for a reason that needs nobody's help: it counts, but is no incident. */
+/* Ends an act that the library has refused for a reason that is no news to anybody: it counts, but is no incident. */
 void act_refused(struct visit *visit, memories_error *error);
 
 /* The duty has what it wants, or wants it no more: its next act needs no pause, and its incident is over. */

@@ -33,15 +33,14 @@ done
 wait_until 30 is_full true
 
 echo "a cluster that is full of old revisions is told of, and keeps them"
-agent_clock 100
+agent_clock 300
 agent_start
 wait_until 30 events_have one "writes end at 12.0 MiB"
-equal "$(count_events one defragmenting)" 0
+wait_until 60 events_have one "refused: with its old revisions"
 equal "$(ctl get colour --rev "$first" --print-value-only)" green
 
 echo "when they are compacted it is defragmented, and takes writes again"
 expect 0 ctl compaction --physical "$(ctl get colour -w fields | sed -n 's/"Revision" : //p')"
-wait_until 60 events_have one "takes no writes since it has reached its quota of 12.0 MiB"
 wait_until 60 is_full false
 expect 0 ctl put other key
 equal "$(ctl get colour --print-value-only)" blue

@@ -30,9 +30,8 @@ static const struct {
     { 1600, 1400, false, 1, HOUR_MS, true },
     { 1600, 1401, false, 3, NEVER_MS, false },
     { 1600, 100, false, 3, HOUR_MS - 1, false },
-    /* Full: at once, unless the data themselves fill it. */
-    { 2000, 1799, true, 1, 0, true },
-    { 2000, 1800, true, 3, NEVER_MS, false },
+    /* Full: at once, whatever seems to be in use. */
+    { 2000, 2000, true, 1, 0, true },
     { 100, 100, true, 3, 0, true },
 };
 
