@@ -38,6 +38,24 @@ void preparation_clear(struct preparation *preparation)
     json_object_put(preparation->addressed);
 }
 
+/* A node that names no subnet is in the first one. */
+static int32_t complete_nodes(struct memories_call *call, json_object *spec)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    json_object *first = json_get(json_at(json_get_array(json_get_object(spec, "network"), "subnets"), 0), "name");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_at(nodes, i);
+        if (json_get_string(node, "subnet"))
+            continue;
+        if (!first)
+            return plugin_fail(call, MEMORIES_INVALID, NULL, "a topology has to plan `network.subnets` for a cloud",
+                               "the network has no subnet for the node %s", json_get_string(node, "name"));
+        if (json_set(node, "subnet", json_ref(first)))
+            return plugin_no_memory(call);
+    }
+    return MEMORIES_OK;
+}
+
 int32_t preparation_run(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
                         struct memories_call *call, const char *request, preparation_step *const *steps, size_t count)
 {
@@ -46,6 +64,8 @@ int32_t preparation_run(struct preparation *preparation, const struct preparatio
         return MEMORIES_INTERNAL;
     AUTO_JSON json_object *result = json_object_new_object();
     int32_t code = names_respell_spec(call, cloud->spellings, cloud->name, json_get_object(document, "spec"));
+    if (!code)
+        code = complete_nodes(call, json_get_object(document, "spec"));
     preparation->failed = preparation_begin(preparation, terms, cloud, call, document, result);
     for (size_t i = 0; !code && !preparation->failed && i < count; i++)
         code = steps[i](preparation);
