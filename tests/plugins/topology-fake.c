@@ -139,8 +139,7 @@ static int add_subnet(json_object *spec)
     int failed = json_set_string(subnet, "name", "main") || json_set_string(subnet, "cidr", "10.99.0.0/20") ||
                  json_set_bool(subnet, "public", true);
     for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed =
-            json_set_string(json_at(nodes, i), "subnet", "main") || json_set_bool(json_at(nodes, i), "public_ip", true);
+        failed = json_set_bool(json_at(nodes, i), "public_ip", true);
     return failed;
 }
 
