@@ -8,7 +8,8 @@
  *     act_end(visit, error);
  *
  * An attempt is saved before it begins, so that one which ends the agent is not repeated at once. The pause after the
- * first is a minute; it doubles with each, up to an hour, until the duty calls act_forget.
+ * first is a minute; it doubles with each, up to an hour, until the duty calls act_forget. After an attempt on a full
+ * disk it ends as soon as there is room.
  */
 #ifndef AGENT_VISIT_ACT_H
 #define AGENT_VISIT_ACT_H
