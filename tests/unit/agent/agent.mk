@@ -9,6 +9,8 @@ check_PROGRAMS += %D%/healing/test_rules
 # Upkeep
 check_PROGRAMS += %D%/duties/test_defragment
 %C%_duties_test_defragment_LDADD = $(agent_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/visit/test_act
+%C%_visit_test_act_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Backups
 check_PROGRAMS += %D%/backups/test_backups
