@@ -1,11 +1,30 @@
 /* settings.c - what the agent was told at its start, see settings.h */
 #include "agent/base/settings.h"
 
+#include <stdatomic.h>
+#include <string.h>
+
+#include "agent/base/clock.h"
 #include "agent/base/log.h"
+#include "common/fnv.h"
+
+/* Two warnings that share a place are only logged more often. */
+#define WARNINGS_REMEMBERED 1024
+
+/* What is wrong with a node is warned of at each look. Returns whether this is the first time in this hour. */
+static bool is_news(const struct memories_event *event)
+{
+    static _Atomic uint64_t logged[WARNINGS_REMEMBERED];
+    const char *deployment = event->deployment ? event->deployment : "";
+    uint64_t hash =
+        fnv1a_64(fnv1a_64(FNV1A_64_START, deployment, strlen(deployment)), event->text, strlen(event->text));
+    uint64_t mark = hash + (uint64_t)(clock_ms() / HOUR_MS);
+    return atomic_exchange(&logged[hash % WARNINGS_REMEMBERED], mark) != mark;
+}
 
 static void log_event(const struct memories_event *event, void *unused)
 {
-    if (event->kind == MEMORIES_EVENT_WARNING)
+    if (event->kind == MEMORIES_EVENT_WARNING && is_news(event))
         log_line(LOG_WARNING, event->deployment, "%s", event->text);
 }
 

@@ -20,7 +20,7 @@ struct settings {
     size_t address_count;
 };
 
-/* A context for the state directory, whose warnings go to the log. */
+/* A context for the state directory, whose warnings go to the log: each of them once an hour. */
 memories_context *settings_new_context(const struct settings *settings, memories_error **error);
 
 #endif
