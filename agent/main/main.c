@@ -84,8 +84,7 @@ int main(int count, char **arguments)
     mallopt(M_ARENA_MAX, 1);         /* threads come and go, and each arena would keep what its last one has needed */
 
     struct settings settings = { .state_dir = options.state_dir, .plugin_path = options.plugin_path };
-    AUTO_FREE char *webhook = options.webhook;
-    settings.webhook = webhook;
+    settings.webhook = options.webhook;
     settings.addresses = options.mail.items;
     settings.address_count = options.mail.count;
     AUTO_ERROR memories_error *error = NULL;

@@ -42,6 +42,7 @@ static bool list_for_unit(struct options *options, const struct command_line *li
 void options_clear(struct options *options)
 {
     json_object_put(options->for_unit);
+    free(options->webhook);
 }
 
 static void read_listen(struct options *options)

@@ -14,7 +14,7 @@ struct options {
     const char *state_dir, *plugin_path;
     struct option_values mail;
     const char *webhook_file;
-    char *webhook; /* the URL in that file, which the caller frees */
+    char *webhook; /* the URL in that file */
     const char *listen;
     struct endpoint address; /* what that says */
     bool link;

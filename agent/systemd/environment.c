@@ -10,17 +10,18 @@
 #include "common/json.h"
 #include "common/path.h"
 
-enum content { NOT_NEEDED, PLAIN, ONE_PATH, PATH_LIST, URL, SECRET };
+enum content { NOT_NEEDED, PLAIN, ONE_PATH, PATH_LIST, SEARCH_PATH, URL, SECRET };
 
 /* Extended patterns of fnmatch(3). The first that matches counts. */
 static const struct {
     const char *names;
     enum content content;
 } rules[] = {
-    { "@(PATH|LD_LIBRARY_PATH|MEMORIES_PLUGIN_PATH)", PATH_LIST },
+    { "@(PATH|LD_LIBRARY_PATH)", SEARCH_PATH },
     { "@(HOME|XDG_CONFIG_HOME)", ONE_PATH },
     { "@(@(http|https|all|no)_proxy|@(HTTPS|ALL|NO)_PROXY)", URL },
 
+    { "MEMORIES_PLUGIN_PATH", PATH_LIST },
     { "MEMORIES_@(LIBEXEC_DIR|IMAGE_DIR|MACHINE_ROOT|SERVER_PROGRAM|WORKER_PROGRAM)", ONE_PATH },
     { "MEMORIES_@(OPERATION_TIMEOUT_S|CONSISTENT_AFTER_S)", PLAIN },
     { "MEMORIES_ADDRESS_URL", URL },
@@ -59,11 +60,18 @@ static enum content content_of(const char *name, const char *value)
     return content;
 }
 
+static char *make_portable(const char *value, enum content content)
+{
+    if (content == SEARCH_PATH)
+        return path_list_without_relative(value);
+    if (content == PATH_LIST)
+        return path_list_absolute(value);
+    return content == ONE_PATH && *value ? path_absolute(value) : strdup(value);
+}
+
 static bool keep(json_object *kept, const char *name, const char *value, enum content content)
 {
-    AUTO_FREE char *portable = content == PATH_LIST            ? path_list_absolute(value)
-                               : content == ONE_PATH && *value ? path_absolute(value)
-                                                               : strdup(value);
+    AUTO_FREE char *portable = make_portable(value, content);
     AUTO_FREE char *variable = portable ? text_format("%s=%s", name, portable) : NULL;
     return variable && !json_add_string(kept, variable);
 }

@@ -21,7 +21,7 @@ char *path_absolute(const char *path)
     return here ? join(here, path) : NULL;
 }
 
-char *path_list_absolute(const char *list)
+static char *rewrite_list(const char *list, bool keeps_relative)
 {
     AUTO_FREE char *copy = strdup(list);
     AUTO_BUFFER struct buffer result = { 0 };
@@ -29,12 +29,24 @@ char *path_list_absolute(const char *list)
         return NULL;
     buffer_add(&result, "");
     for (char *rest, *entry = strtok_r(copy, ":", &rest); entry; entry = strtok_r(NULL, ":", &rest)) {
+        if (*entry != '/' && !keeps_relative)
+            continue;
         AUTO_FREE char *absolute = path_absolute(entry);
         if (!absolute)
             return NULL;
         buffer_printf(&result, "%s%s", result.length ? ":" : "", absolute);
     }
     return result.failed ? NULL : STEAL(result.data);
+}
+
+char *path_list_absolute(const char *list)
+{
+    return rewrite_list(list, true);
+}
+
+char *path_list_without_relative(const char *list)
+{
+    return rewrite_list(list, false);
 }
 
 char *path_canonical(const char *path)

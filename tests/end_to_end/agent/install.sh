@@ -70,16 +70,20 @@ no_unit
 
 odd='it'\''s "50%" of $HOME \ é'
 touch key.json
+echo http://127.0.0.1:9/hush7 >hook
 failing is-active is-enabled enable-linger
-expect 0 env AWS_PROFILE=night AWS_SECRET_ACCESS_KEY=hush1 AZURE_CLIENT_SECRET=hush2 https_proxy=http://me:hush3@127.0.0.1 \
-    AZURE_CLIENT_CERTIFICATE_PATH='{"key": "hush4"}' RESTIC_PASSWORD=hush5 UNKNOWN=hush6 GOOGLE_APPLICATION_CREDENTIALS=key.json \
-    $as_user memories agent --install --state-dir "$odd" --plugin-path plugins::/more
+expect 0 env PATH=".:$PATH" AWS_PROFILE=night AWS_SECRET_ACCESS_KEY=hush1 AZURE_CLIENT_SECRET=hush2 \
+    https_proxy=http://me:hush3@127.0.0.1 GOOGLE_APPLICATION_CREDENTIALS=key.json \
+    AZURE_CLIENT_CERTIFICATE_PATH='{"key": "hush4"}' RESTIC_PASSWORD=hush5 UNKNOWN=hush6 \
+    $as_user memories agent --install --state-dir "$odd" --plugin-path plugins::/more \
+    --mail a@example.org --mail b@example.org --webhook-file hook
 unit=$(find "$units" -type f)
 text=$(cat "$unit")
 contains "$out" "Installed $unit"
 equal "$(changes)" "enable daemon-reload restart"
 equal "$(stat -c %a "$unit")" 644
 contains "$text" "memories-agent\" \"--state-dir=$test_dir/it's \\\"50%%\\\" of \$\$HOME \\\\ é\" \"--plugin-path=$test_dir/plugins:/more\""
+contains "$text" "\"--mail=a@example.org\" \"--mail=b@example.org\" \"--webhook-file=$test_dir/hook\""
 contains "$text" "Environment=\"PATH=$test_dir/bin:"
 contains "$text" 'Environment="AWS_PROFILE=night"'
 contains "$text" "Environment=\"GOOGLE_APPLICATION_CREDENTIALS=$test_dir/key.json\""

@@ -11,23 +11,25 @@ echo '{topology: standalone, provider: local, config: {isolation: machine, workl
     >"$test_dir/host.yaml"
 expect 0 memories deploy "$test_dir/host.yaml" --name host
 
-# ---- This build goes into the machine, with the libraries that it lacks ----
+# ---- This build goes into the machine, with nft and the libraries that it lacks ----
 
 top='/opt/memories 100%'
 mkdir -p "$test_dir/build/bin" "$test_dir/build/lib" "$test_dir/build/plugins"
-cp "$builddir/cli/.libs/memories" "$libexec/memories-agent" "$libexec/memories-node" "$test_dir/build/bin"
+cp "$builddir/cli/.libs/memories" "$libexec/memories-agent" "$libexec/memories-node" "$(command -v nft)" "$test_dir/build/bin"
 cp "$builddir/plugins/providers/local/.libs/provider-local.so" \
     "$builddir/plugins/topologies/standalone/.libs/topology-standalone.so" "$test_dir/build/plugins"
 for library in $(ldd "$test_dir"/build/*/* | awk '$2 == "=>" { print $3 }' | sort -u); do
     [ -e "$MEMORIES_MACHINE_ROOT$library" ] || cp "$library" "$test_dir/build/lib"
 done
-tar -C "$test_dir/build" -c . | memories exec host -- sh -c "mkdir '$top' && tar -C '$top' -x && chmod -R a+rX '$top'"
+tar -C "$test_dir/build" -c . | memories exec host -i -- sh -c "mkdir '$top' && tar -C '$top' -x && chmod -R a+rX '$top' &&
+    ln -s '$top/bin/nft' /usr/sbin && echo '$top/lib' >/etc/ld.so.conf.d/build.conf && ldconfig" ||
+    fail "can't copy the build"
 
 # as USER SCRIPT - runs it there, with $unit as the name of that user's unit and `manager` as its systemctl
 as() {
     memories exec host -- runuser -u "$1" -- sh -ec "
         cd
-        export PATH='$top/bin':/usr/sbin:/usr/bin LD_LIBRARY_PATH='$top/lib' MEMORIES_PLUGIN_PATH='$top/plugins'
+        export PATH='$top/bin':/usr/sbin:/usr/bin MEMORIES_PLUGIN_PATH='$top/plugins'
         export MEMORIES_LIBEXEC_DIR='$top/bin'
         if [ $1 = root ]; then
             manager() { systemctl \"\$@\"; }
@@ -41,6 +43,12 @@ as() {
 }
 as root 'memories version' || skip "programs of this system do not run in Debian 12"
 
+show_logs() {
+    [ "$1" = 0 ] || as root 'journalctl --boot --lines=40; systemctl list-jobs; systemctl status $unit || :; memories list' || memories logs host --lines 40
+    return "$1"
+}
+trap 'show_logs $?; end_test' EXIT
+
 # The machine has no pam_systemd, which would give the user's manager this variable.
 expect 0 as root 'useradd --create-home ann
     mkdir /etc/systemd/system/user@.service.d
@@ -50,9 +58,10 @@ expect 1 as ann 'memories agent --install'
 contains "$err" "this user's systemd does not answer"
 expect 0 as root 'loginctl enable-linger ann && systemctl start user@$(id -u ann)'
 
-# deploy USER NAME CONFIG
+# deploy USER NAME CONFIG [WORKLOAD]
 deploy() {
-    expect 0 as "$1" "echo '{topology: standalone, provider: local, config: {$3, workload: {command: [sleep, infinity]}}}' >$2.yaml
+    workload=${4:-command: [sleep, infinity]}
+    expect 0 as "$1" "echo '{topology: standalone, provider: local, config: {$3, workload: {$workload}}}' >$2.yaml
         memories deploy $2.yaml --name $2"
 }
 is_listed() { as "$1" 'memories list --json' | grep -v '"holder"' | grep -q "\"name\":\"$2\",[^}]*\"status\":\"$3\""; }
@@ -61,7 +70,7 @@ supervisors() { as root 'pgrep -x memories-node' | paste -sd ' '; }
 
 # `web` joins `cache`, and is the older one, so it is started first.
 deploy root web 'isolation: namespace'
-deploy root cache 'isolation: namespace'
+deploy root cache 'isolation: namespace' 'command: [python3, -m, http.server, "8080"], ports: [8080], health: {path: /}'
 expect 0 as root 'memories update web --set network.join=[cache]'
 deploy root resting 'isolation: process'
 deploy ann plain 'healing: false'
@@ -69,11 +78,14 @@ expect 0 as root 'memories stop resting'
 
 # ---- Installing ----
 
+expect 1 as root 'mkdir /etc/memories && echo MEMORIES_AGENT_CLOCK=wrong >/etc/memories/memories-agent.env
+    memories agent --install'
+contains "$err" "the unit's agent does not start: "
+contains "$err" "Nothing is installed."
+equal "$(as root 'rm -r /etc/memories; find /etc/systemd -name "memories-agent*"; systemctl --no-legend --failed')" ""
+
 for user in root ann; do
-    expect 1 as $user 'memories agent --install --listen 192.0.2.1:80'
-    echo "$err"
     expect 0 as $user 'AWS_PROFILE="a \"b\" \$c %d \\" AWS_SESSION_TOKEN=hush memories agent --install'
-    echo "$out$err"
     equal "$(property $user ActiveState) $(property $user UnitFileState)" "active enabled"
     file=$(echo "$err" | sed -n 's/.*NAME=VALUE to \(.*\), with mode.*/\1/p')
     expect 0 as $user "mkdir -p '${file%/*}' && echo AWS_SESSION_TOKEN=given >'$file' && manager restart \$unit"
@@ -89,19 +101,16 @@ equal "$out$err" ""
 
 # ---- A reboot ----
 
-boot() { as root 'cat /proc/sys/kernel/random/boot_id' 2>/dev/null; }
-has_rebooted() { now=$(boot) && [ "$now" != "$former" ]; }
-former=$(boot)
-as root 'systemctl reboot' || :
-wait_until 60 has_rebooted
+# As a node, the machine would remove units named memories-* that are not its services.
+expect 0 as root 'touch /etc/cloud/cloud-init.disabled'
+expect 0 memories restart host
 wait_until 60 is_listed root web running
 wait_until 60 is_listed root cache running
 wait_until 60 is_listed ann plain running
 is_listed root resting stopped || fail "a person has stopped it"
 expect 0 as ann 'memories events plain'
 contains "$out" "starting the nodes, which ran before this machine was restarted"
-expect 1 as root 'memories exec web -- python3 -c "import socket; socket.create_connection((\"cache\", 9), 5)"'
-echo "$err" | tail -n 1
+expect 0 as root 'memories exec web -- curl -fsS --max-time 30 http://cache:8080/'
 
 # ---- The nodes outlive the agent that has started them ----
 
@@ -116,7 +125,6 @@ for user in root ann; do
     expect 0 as $user 'manager restart $unit && manager stop $unit && manager start $unit'
     agent=$(property $user MainPID)
     expect 0 as $user 'memories agent --uninstall'
-    echo "$out$err"
     expect 1 as $user "test -e /proc/$agent"
 done
 equal "$(as root 'find /etc/systemd /home/ann/.config/systemd -name "memories-agent*"')" ""
