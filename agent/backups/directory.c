@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/statvfs.h>
@@ -66,7 +67,14 @@ bool directory_has_room(const char *directory, int64_t bytes, char **why)
     return false;
 }
 
-/* Their names are that of the backup with a dot and more. If the backup exists, such a file is somebody else's. */
+/* What the library appends to a backup's name until the file is whole: six characters of mkstemp, or PID-FD. */
+static bool is_draft_ending(const char *ending)
+{
+    return fnmatch(".@([[:alnum:]][[:alnum:]][[:alnum:]][[:alnum:]][[:alnum:]][[:alnum:]]|+([0-9])-+([0-9]))", ending,
+                   FNM_EXTMATCH) == 0;
+}
+
+/* If the backup exists, such a file is somebody else's. */
 void directory_remove_drafts(const char *path)
 {
     const char *slash = strrchr(path, '/');
@@ -78,7 +86,7 @@ void directory_remove_drafts(const char *path)
         return;
     size_t length = strlen(slash + 1);
     for (const struct dirent *entry; (entry = readdir(entries));)
-        if (strncmp(entry->d_name, slash + 1, length) == 0 && entry->d_name[length] == '.')
+        if (strncmp(entry->d_name, slash + 1, length) == 0 && is_draft_ending(entry->d_name + length))
             unlinkat(dirfd(entries), entry->d_name, 0);
     closedir(entries);
 }

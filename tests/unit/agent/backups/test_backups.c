@@ -163,15 +163,17 @@ END_TEST
 
 START_TEST(drafts_are_removed_only_of_a_backup_that_does_not_exist)
 {
-    static const char *const stay[] = { "a.backup", "a.backup.sha256", "b.backups" };
+    static const char *const stay[] = { "a.backup", "a.backup.sha256", "b.backups", "b.backup.keep", "b.backup.gz" };
     for (size_t i = 0; i < ARRAY_COUNT(stay); i++)
         create(stay[i]);
     create("b.backup.Xy12Zq");
+    create("b.backup.4711-9");
     directory_remove_drafts("./a.backup");
     directory_remove_drafts("./b.backup");
     for (size_t i = 0; i < ARRAY_COUNT(stay); i++)
         ck_assert_int_eq(access(stay[i], F_OK), 0);
     ck_assert_int_ne(access("b.backup.Xy12Zq", F_OK), 0);
+    ck_assert_int_ne(access("b.backup.4711-9", F_OK), 0);
 }
 END_TEST
 
