@@ -14,8 +14,6 @@
 
 /* An origin is read with each record, so it has to stay small. */
 #define CHANGES_MAX 20
-/* How many entries of the audit trail are searched for the origin of a record that has none. */
-#define SEARCHED_MAX 1000
 
 bool releases_record_is_one(json_object *record)
 {
@@ -76,7 +74,7 @@ static json_object *infer_origin(struct store *store, json_object *record, memor
 {
     const char *id = json_get_string(record, "id");
     AUTO_JSON json_object *last = NULL;
-    AUTO_JSON json_object *trail = store_audit_list(store, id, SEARCHED_MAX, error);
+    AUTO_JSON json_object *trail = store_audit_list(store, id, STORE_ALL, error);
     if (!trail || store_release_find(store, id, STORE_LATEST_RELEASE, &last, error))
         return NULL;
     json_object *cause = find_cause(trail);

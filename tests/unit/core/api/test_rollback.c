@@ -250,6 +250,21 @@ START_TEST(the_last_ten_are_kept)
 }
 END_TEST
 
+START_TEST(the_first_release_keeps_its_origin_behind_a_long_trail)
+{
+    api_deploy("{}");
+    struct store *store = store_open(api_state_dir, NULL);
+    AUTO_FREE char *sql = text_format("WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < %d)"
+                                      " INSERT INTO audit (deployment, at_ms, actor, event)"
+                                      " SELECT id, i, 'agent', 'remark' FROM deployments, n",
+                                      2 * STORE_AUDIT_KEPT);
+    ck_assert_int_eq(sqlite3_exec(store->database, sql, NULL, NULL, NULL), SQLITE_OK);
+    ck_assert_int_eq(store_audit_add(store, api_id(), "remark", NULL, NULL), 0); /* trims the trail */
+    store_close(store);
+    expect_releases("1 deploy*");
+}
+END_TEST
+
 /* Makes the store what a version without releases leaves after an update. */
 static void be_older(void)
 {
@@ -293,6 +308,7 @@ int main(void)
     tcase_add_test(test_case, a_roll_back_loses_no_data_unasked);
     tcase_add_test(test_case, secrets_come_back_and_later_ones_stay);
     tcase_add_test(test_case, the_last_ten_are_kept);
+    tcase_add_test(test_case, the_first_release_keeps_its_origin_behind_a_long_trail);
     tcase_add_test(test_case, what_an_older_version_has_kept_is_a_release);
     suite_add_tcase(suite, test_case);
     SRunner *runner = srunner_create(suite);
