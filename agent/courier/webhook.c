@@ -48,10 +48,12 @@ static enum outcome judge_status(long status)
 {
     if (status / 100 == 2)
         return OUTCOME_DELIVERED;
-    /* These are about the body. Others, such as 404, end when somebody mends the server or the URL. */
-    bool is_refused = status == 400 || status == 413 || status == 415 || status == 422;
-    const char *hint = status / 100 == 3                    ? "; redirects are not followed, so give the final URL"
-                       : is_refused                         ? "; it has to take JSON with a member \"text\""
+    /* These are about the body. Others end when somebody mends the server or the URL: also 400, which is Mattermost's
+     * answer if it can't find the hook, or can't ask its database for it. */
+    bool is_refused = status == 413 || status == 415 || status == 422;
+    const char *hint = status / 100 == 3 ? "; redirects are not followed, so give the final URL"
+                       : is_refused      ? "; it has to take JSON with a member \"text\""
+                       : status == 400   ? "; check its URL, and that it takes JSON with a member \"text\""
                        : status / 100 == 4 && status != 429 ? "; check its URL"
                                                             : "";
     printf("it has answered with HTTP %ld%s\n", status, hint);

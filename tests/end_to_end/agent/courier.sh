@@ -20,7 +20,7 @@ hook="\"url\": \"$inbox_url/hunter2\""
 export http_proxy="$inbox_url/proxy" no_proxy= NO_PROXY=
 deliver $DELIVERED "$hook"
 equal "$(cat "$inbox/hunter2")" "1 begun k t"
-for answer in 204:$DELIVERED 308:$FAILED 404:$FAILED 429:$FAILED 503:$FAILED 413:$REFUSED; do
+for answer in 204:$DELIVERED 308:$FAILED 400:$FAILED 404:$FAILED 429:$FAILED 503:$FAILED 413:$REFUSED; do
     echo "${answer%:*}" >"$inbox/hunter2.status"
     deliver "${answer#*:}" "$hook"
 done

@@ -90,9 +90,9 @@ wait_until 20 notices_are $all notices/webhook "begun over"
 wait_until 20 mails_are cpu@example.com "above 4 %" 1
 
 # A notice that a webhook will never take does not block those behind it.
-echo 400 >"$inbox/$web.status"
+echo 422 >"$inbox/$web.status"
 clear_alerts
-wait_until 20 agent_has_logged 'HTTP 400; it has to take JSON with a member "text"; one is given up'
+wait_until 20 agent_has_logged 'HTTP 422; it has to take JSON with a member "text"; one is given up'
 rm "$inbox/$web.status"
 
 # Who is added later hears of what is open; and a deployment's webhook hears of its end.
