@@ -73,6 +73,7 @@ static int run(const struct settings *settings, const struct options *options, m
 int main(int count, char **arguments)
 {
     prctl(PR_SET_DUMPABLE, 0); /* a core dump of this process would contain the deployments' keys */
+    signal(SIGCHLD, SIG_DFL);  /* if the parent has ignored it, nothing would tell how programs have ended */
     __attribute__((cleanup(options_clear))) struct options options;
     options_read(&options, count, arguments);
     if (!clock_init()) {

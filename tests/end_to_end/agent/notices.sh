@@ -45,7 +45,9 @@ raise 1
 wait_until 20 notices_are $web "$(key 1)" begun
 contains "$(cat "$inbox/$web")" "[web] problem: cpu of node1 was at 12.0 % over 300 s, above 1 %; so it was on 2 more nodes"
 agent_kill
+agent_env=--ignore-signal=CHLD # it still learns how its couriers have ended
 start
+agent_env=
 clear_alerts
 for name in $web $all; do wait_until 20 notices_are "$name" "$(key 1)" "begun over"; done
 contains "$(tail -n 1 "$inbox/$web")" ", because the configuration no longer has this alert: cpu of node1"

@@ -19,11 +19,11 @@ agent_has_started() {
     return 1
 }
 
-# agent_start [OPTION...]
+# agent_start [OPTION...] - $agent_env may have an option of env(1) for it
 agent_start() {
     touch "$agent_log"
     starts=$(agent_starts) || :
-    "$MEMORIES_LIBEXEC_DIR/memories-agent" "$@" >>"$agent_log" 2>&1 </dev/null &
+    env ${agent_env:+"$agent_env"} "$MEMORIES_LIBEXEC_DIR/memories-agent" "$@" >>"$agent_log" 2>&1 </dev/null &
     agent_pid=$!
     wait_until 20 agent_has_started "$starts"
 }
