@@ -49,21 +49,18 @@ static int instance_refer(json_object *seen, json_object *referred)
     return failed;
 }
 
+/* All other states pass, such as STAGING, REPAIRING and DEPROVISIONING. None says that an instance is broken, and one
+ * that Google adds must not have it replaced. */
 static void instance_judge(json_object *seen, struct observed *observed)
 {
-    static const struct {
-        const char *name;
-        uint32_t state;
-    } states[] = { { "PROVISIONING", MEMORIES_STATE_PENDING }, { "STAGING", MEMORIES_STATE_PENDING },
-                   { "RUNNING", MEMORIES_STATE_READY },        { "REPAIRING", MEMORIES_STATE_PENDING },
-                   { "STOPPING", MEMORIES_STATE_PENDING },     { "SUSPENDING", MEMORIES_STATE_PENDING },
-                   { "PENDING_STOP", MEMORIES_STATE_PENDING }, { "TERMINATED", MEMORIES_STATE_STOPPED },
-                   { "STOPPED", MEMORIES_STATE_STOPPED },      { "SUSPENDED", MEMORIES_STATE_STOPPED } };
-    observed->state = MEMORIES_STATE_BROKEN;
+    const char *status = instance_status(seen);
     observed->poll_ms = POLL_MS;
-    for (size_t i = 0; i < ARRAY_COUNT(states); i++)
-        if (!strcmp(states[i].name, instance_status(seen)))
-            observed->state = states[i].state;
+    if (!strcmp(status, "RUNNING"))
+        observed->state = MEMORIES_STATE_READY;
+    else if (!strcmp(status, "TERMINATED") || !strcmp(status, "STOPPED") || !strcmp(status, "SUSPENDED"))
+        observed->state = MEMORIES_STATE_STOPPED;
+    else
+        observed->state = MEMORIES_STATE_PENDING;
 }
 
 static int instance_compare(const struct object *object, json_object *seen, json_object *names)

@@ -5,6 +5,7 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/providers/gcp/api/failure.h"
+#include "plugins/providers/gcp/kinds/kinds.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 
 static const struct gcp_failure_place place = { "POST projects/p1/a was refused", "compute", "p1" };
@@ -168,6 +169,30 @@ START_TEST(operations_hide_errors)
 }
 END_TEST
 
+/* All values of Instance.status, and one that may come. */
+static const struct {
+    const char *status;
+    uint32_t state;
+} instances[] = {
+    { "RUNNING", MEMORIES_STATE_READY },        { "STOPPED", MEMORIES_STATE_STOPPED },
+    { "SUSPENDED", MEMORIES_STATE_STOPPED },    { "TERMINATED", MEMORIES_STATE_STOPPED },
+    { "PENDING", MEMORIES_STATE_PENDING },      { "DEPROVISIONING", MEMORIES_STATE_PENDING },
+    { "PENDING_STOP", MEMORIES_STATE_PENDING }, { "PROVISIONING", MEMORIES_STATE_PENDING },
+    { "REPAIRING", MEMORIES_STATE_PENDING },    { "STAGING", MEMORIES_STATE_PENDING },
+    { "STOPPING", MEMORIES_STATE_PENDING },     { "SUSPENDING", MEMORIES_STATE_PENDING },
+    { "ANOTHER", MEMORIES_STATE_PENDING },
+};
+
+START_TEST(no_status_of_an_instance_is_a_failure)
+{
+    AUTO_JSON json_object *seen = json_object_new_object();
+    struct observed observed = { 0 };
+    json_set_string(seen, "status", instances[_i].status);
+    kind_instance.judge(seen, &observed);
+    ck_assert_uint_eq(observed.state, instances[_i].state);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("gcp_failure");
@@ -177,6 +202,7 @@ int main(void)
     tcase_add_test(cases, a_missing_permission_is_told_from_other_refusals);
     tcase_add_test(cases, a_rate_is_waited_for_until_the_next_minute);
     tcase_add_loop_test(cases, operations_hide_errors, 0, ARRAY_COUNT(operations));
+    tcase_add_loop_test(cases, no_status_of_an_instance_is_a_failure, 0, ARRAY_COUNT(instances));
     suite_add_tcase(suite, cases);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
