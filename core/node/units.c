@@ -9,6 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/context/keeper.h"
 #include "core/node/node_command.h"
 
 /* For so long after its creation a machine counts as new. */
@@ -122,8 +123,11 @@ int units_ask_node(struct session *session, json_object *resources, const char *
     return !output || units_parse(output, node, programs) ? error_no_memory(error) : 0;
 }
 
+/* A program that asks for the status each minute would get this each time, and can do nothing about it. */
 static void warn(struct session *session, const char *node, const memories_error *problem)
 {
+    if (keeper_is_this_process() && !session->lease)
+        return;
     const char *hint = memories_error_hint(problem);
     session_printf(session, MEMORIES_EVENT_WARNING, "note",
                    "the exit codes and last lines of the programs on %s are unknown: %s%s%s", node,

@@ -31,3 +31,16 @@ for cloud in aws gcp azure; do
     equal "$(looks_credentials) $(looks_logins)" "1 0"
     gone cluster
 done
+
+# That a login to a member which is not well has failed is told to a person, but not logged at each look.
+looks_config sick fake 'fake_subnet: true, fake_nodes: 1, fake_result: {members: [{name: node1, role: member, healthy: false}]}'
+expect 0 memories deploy "$test_dir/sick.yaml" --name sick
+expect 0 memories status sick
+contains "$err" "the programs on node1 are unknown"
+looks_forget
+has_tried_twice() { [ "$(looks_logins)" -ge 2 ]; }
+agent_start
+wait_until 60 has_tried_twice
+agent_stop
+! agent_has_logged "are unknown" || fail "it is in the log"
+gone sick
