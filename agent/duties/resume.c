@@ -79,7 +79,7 @@ static bool note_work(struct visit *visit)
 /* Nodes that are not well are left to the duties with the rules for that, and resuming would only wait for them. */
 static bool has_other_duty(const struct visit *visit)
 {
-    return !visit->status || (json_get(visit->care, "healing") && !document_says(visit->status, "status", "running"));
+    return !visit->status || (json_get(visit->care, "healing") && resume_finds_unwell_node(visit->status));
 }
 
 static struct unfinished_work describe(const struct visit *visit, enum work_end end)
@@ -157,6 +157,6 @@ void resume_run(struct visit *visit)
     else if (end != WORK_FAILED && is_new && decision.grace_ms)
         announce(visit, &work, decision.grace_ms);
     if (decision.step == RESUME_AFTER_GRACE &&
-        clock_has_passed(json_get_int(visit->state, "since_ms", 0), visit->now_ms, decision.grace_ms))
+        resume_grace_is_over(&work, decision.grace_ms, json_get_int(visit->state, "since_ms", 0), visit->now_ms))
         resume(visit, &work);
 }

@@ -1,6 +1,19 @@
 /* resume_rules.c - decides what becomes of unfinished work, see resume_rules.h */
 #include "agent/duties/resume_rules.h"
 
+#include "agent/base/document.h"
+
+bool resume_finds_unwell_node(json_object *status)
+{
+    json_object *members = json_get_array(status, "members");
+    for (size_t i = 0; i < json_count(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        if (!json_get_bool(member, "healthy", true) && !document_says(member, "state", "planned"))
+            return true;
+    }
+    return false;
+}
+
 static struct resume_decision after(int64_t grace_ms)
 {
     return (struct resume_decision){ RESUME_AFTER_GRACE, grace_ms };
@@ -26,4 +39,10 @@ struct resume_decision resume_decide(const struct unfinished_work *work)
     if (work->is_deletion)
         return after(RESUME_DELETION_GRACE_MS);
     return after(work->end == WORK_UNWATCHED || work->is_after_reboot ? RESUME_SHORT_GRACE_MS : RESUME_GRACE_MS);
+}
+
+/* A deletion waits for the time that was announced, also if the clock has been set back since. */
+bool resume_grace_is_over(const struct unfinished_work *work, int64_t grace_ms, int64_t since_ms, int64_t now_ms)
+{
+    return work->is_deletion && grace_ms ? now_ms - since_ms >= grace_ms : clock_has_passed(since_ms, now_ms, grace_ms);
 }

@@ -2,6 +2,8 @@
 #ifndef AGENT_DUTIES_RESUME_RULES_H
 #define AGENT_DUTIES_RESUME_RULES_H
 
+#include <json-c/json.h>
+
 #include "agent/base/clock.h"
 
 /* Whoever has pressed Ctrl-C may have meant it, and gets this time to do something else. */
@@ -40,6 +42,12 @@ struct resume_decision {
     int64_t grace_ms; /* since the agent has noticed that the work is unfinished */
 };
 
+/* Whether a status has a node for healing. One that has not been created is none, nor is a service that is missing:
+ * only resuming makes these. */
+bool resume_finds_unwell_node(json_object *status);
+
 struct resume_decision resume_decide(const struct unfinished_work *work);
+/* since_ms: when the agent has noticed the work. */
+bool resume_grace_is_over(const struct unfinished_work *work, int64_t grace_ms, int64_t since_ms, int64_t now_ms);
 
 #endif

@@ -42,10 +42,35 @@ START_TEST(decides_by_whose_work_it_is_and_how_it_has_ended)
 }
 END_TEST
 
+START_TEST(what_is_missing_is_not_left_to_healing)
+{
+    json_object *status = json_tokener_parse("{'status': 'degraded', 'members': [{'healthy': true, 'state': 'ready'}, "
+                                             "{'healthy': false, 'state': 'planned'}]}");
+    ck_assert(!resume_finds_unwell_node(status));
+    json_object_array_add(json_object_object_get(status, "members"),
+                          json_tokener_parse("{'healthy': false, 'state': 'lost'}"));
+    ck_assert(resume_finds_unwell_node(status));
+    json_object_put(status);
+}
+END_TEST
+
+START_TEST(a_clock_that_is_set_back_finishes_no_deletion)
+{
+    const struct unfinished_work deletion = { WORK_INTERRUPTED, .is_deletion = true };
+    const int64_t since_ms = 1000 * DAY_MS;
+    ck_assert(!resume_grace_is_over(&deletion, DAY_MS, since_ms, since_ms - 2 * DAY_MS));
+    ck_assert(!resume_grace_is_over(&deletion, DAY_MS, since_ms, since_ms + DAY_MS - 1));
+    ck_assert(resume_grace_is_over(&deletion, DAY_MS, since_ms, since_ms + DAY_MS));
+    ck_assert(resume_grace_is_over(&deletion, 0, since_ms, since_ms - 2 * DAY_MS));
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("resume_rules");
     tcase_add_loop_test(tests, decides_by_whose_work_it_is_and_how_it_has_ended, 0, ARRAY_COUNT(cases));
+    tcase_add_test(tests, what_is_missing_is_not_left_to_healing);
+    tcase_add_test(tests, a_clock_that_is_set_back_finishes_no_deletion);
     Suite *suite = suite_create("resume_rules");
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
