@@ -11,6 +11,7 @@ static const struct {
 } findings[] = {
     [FOUND_WELL] = { GROUP_WELL, "well" },
     [FOUND_UNCLEAR] = { GROUP_UNCLEAR, "in an unknown state" },
+    [FOUND_UNMADE] = { GROUP_UNCLEAR, "without a machine" },
     [FOUND_OFF] = { GROUP_OFF, "off" },
     [FOUND_LOST] = { GROUP_GONE, "lost" },
     [FOUND_BROKEN] = { GROUP_GONE, "broken" },
@@ -129,5 +130,7 @@ enum finding finding_of(json_object *member, const struct census *census)
         return FOUND_LOST;
     if (has(member, "state", "broken"))
         return FOUND_BROKEN;
+    if (has(member, "state", "planned"))
+        return FOUND_UNMADE;
     return is_healthy(member) ? FOUND_WELL : FOUND_UNCLEAR;
 }

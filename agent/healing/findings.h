@@ -9,6 +9,7 @@
 enum finding {
     FOUND_WELL,
     FOUND_UNCLEAR, /* it is starting or being switched, or the provider can't tell */
+    FOUND_UNMADE,  /* it has no machine until the work is resumed, and waiting does not change that */
 
     /* The provider says so. */
     FOUND_OFF,

@@ -20,7 +20,7 @@
 #define STARTS_MAX 3
 /* New machines that are broken too have a cause that the next one would not escape. */
 #define BROKEN_REPLACEMENTS_MAX 3
-/* For so long it is not asked again whether a node has the only copy of something. */
+/* For so long it is not asked again whether a lost node has the only copy of something. */
 #define ONLY_COPY_MS HOUR_MS
 
 /* ---- The history ---- */
@@ -100,6 +100,7 @@ static bool examine(struct triage *triage, json_object *member, json_object *for
     if (json_set_new(nodes, name, history))
         return false;
     triage->gone += group_of(finding) == GROUP_GONE;
+    triage->unmade += finding == FOUND_UNMADE;
     triage->patients[triage->count++] = (struct patient){
         .name = name,
         .history = history,
@@ -154,12 +155,19 @@ static enum decision if_spared(struct judging *judging, const struct patient *pa
     return remedy;
 }
 
+/* While its disk exists that is not asked again, since a topology may forget where data are: Docker forgets the tasks
+ * of a node that has been down for a day. */
+static bool has_only_copy(const struct judging *judging, const struct patient *patient)
+{
+    int64_t found_ms = count_of(patient, "only_copy_ms");
+    return found_ms && (patient->finding != FOUND_LOST || !clock_has_passed(found_ms, judging->now_ms, ONLY_COPY_MS));
+}
+
 static enum decision judge_replacement(struct judging *judging, const struct patient *patient)
 {
-    int64_t only_copy_ms = count_of(patient, "only_copy_ms");
     if (census_lacks_majority(&judging->triage->census))
         return DECISION_NO_MAJORITY;
-    if (only_copy_ms && !clock_has_passed(only_copy_ms, judging->now_ms, ONLY_COPY_MS))
+    if (has_only_copy(judging, patient))
         return DECISION_ONLY_COPY;
     return if_spared(judging, patient, DECISION_REPLACE);
 }
@@ -189,6 +197,7 @@ static enum decision judge(struct judging *judging, const struct patient *patien
     switch (patient->finding) {
     case FOUND_WELL:
     case FOUND_UNCLEAR:
+    case FOUND_UNMADE:
         break;
     case FOUND_OFF:
         return judge_off(judging, patient);
@@ -227,7 +236,7 @@ static void judge_each(struct judging *judging)
         int64_t left_ms = evidence_needed_ms(judging, patient) - patient->for_ms;
         patient->decision = left_ms > 0 ? DECISION_WAIT : judge(judging, patient);
         triage->decisions[patient->decision]++;
-        if (left_ms > 0 && patient->finding != FOUND_UNCLEAR)
+        if (left_ms > 0 && group_of(patient->finding) != GROUP_UNCLEAR)
             triage->due_in_ms = MIN(triage->due_in_ms, left_ms);
     }
 }
@@ -239,6 +248,13 @@ static void postpone(struct triage *triage, enum decision decision)
             triage->patients[i].decision = DECISION_WAIT;
     triage->decisions[DECISION_WAIT] += triage->decisions[decision];
     triage->decisions[decision] = 0;
+}
+
+/* Whether a node may yet get well by itself, or by a start or restart. */
+static bool awaits_recovery(const struct triage *triage)
+{
+    return triage->decisions[DECISION_WAIT] > triage->unmade || triage->decisions[DECISION_START] ||
+           triage->decisions[DECISION_RESTART];
 }
 
 /* A replacement ends when the whole works. It can't while a node is gone and is not replaced with the others. And it
@@ -254,9 +270,7 @@ static bool can_replace_now(const struct judging *judging)
         is_overdue |= patient->decision == DECISION_REPLACE &&
                       patient->for_ms >= evidence_needed_ms(judging, patient) + judging->after_ms + RECOVERY_MS;
     }
-    bool has_others =
-        triage->decisions[DECISION_WAIT] || triage->decisions[DECISION_START] || triage->decisions[DECISION_RESTART];
-    return !has_others || (is_overdue && !triage->decisions[DECISION_RESTART]);
+    return !awaits_recovery(triage) || (is_overdue && !triage->decisions[DECISION_RESTART]);
 }
 
 bool triage_make(struct triage *triage, json_object *state, json_object *status, int64_t now_ms, int64_t after_ms)
@@ -267,8 +281,7 @@ bool triage_make(struct triage *triage, json_object *state, json_object *status,
     struct judging judging = { triage, now_ms, after_ms, .spare = census_spare(&triage->census) };
     judge_each(&judging);
     /* The majority may come back with the nodes that are still being looked after. */
-    bool has_hope = triage->decisions[DECISION_WAIT] || triage->decisions[DECISION_START] ||
-                    triage->decisions[DECISION_RESTART] || triage->decisions[DECISION_REPLACE];
+    bool has_hope = awaits_recovery(triage) || triage->decisions[DECISION_REPLACE];
     if (triage->decisions[DECISION_REPLACE] && can_replace_now(&judging))
         postpone(triage, DECISION_START); /* a replacement switches them on too */
     else

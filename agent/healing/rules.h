@@ -55,6 +55,7 @@ struct triage {
     size_t count;
     size_t decisions[DECISION_COUNT]; /* how many patients have each */
     size_t gone;                      /* how many are lost or broken */
+    size_t unmade;                    /* how many have no machine yet */
     int64_t due_in_ms;                /* until the evidence for the next one may be complete; INT64_MAX: none waits */
 };
 

@@ -27,6 +27,7 @@ static const struct {
     { "lost", "lost", false, "{}" },
     { "broken", "broken", false, "{}" },
     { "pending", "pending", false, "{}" },
+    { "planned", "planned", false, "{}" },
     { "unknown", "unknown", false, "{}" },
     { "starting", "ready", false, "{'reached':true,'starting':true}" },
     { "halted", "ready", false, "{'reached':true,'program':'halted'}" },
@@ -153,6 +154,9 @@ static const struct {
     /* The milder remedy comes first. */
     { "ok ok ok lost halted", "wait restart" },
     { "ok ok ok lost off", "wait start" },
+    /* A node that has not been created holds nothing up. */
+    { "ok w:lost w:planned", "replace wait" },
+    { "hung lost w:planned", "no-majority no-majority wait" },
     /* This machine may be cut off. */
     { "ok ok seen", "seen-by-peers" },
     { "ok ok silent", "unreached" },
@@ -319,6 +323,15 @@ START_TEST(the_only_copy_stays)
 }
 END_TEST
 
+START_TEST(a_disk_with_the_only_copy_stays_for_ever)
+{
+    TREAT(2, "ok w:cut", "restart");
+    EXPECT(5, "ok w:cut", "replace");
+    history_note_only_copy(&triage.patients[0], now_ms);
+    EXPECT(25 * 60, "ok w:cut", "only-copy");
+}
+END_TEST
+
 START_TEST(a_replacement_waits_for_other_nodes_but_not_for_ever)
 {
     EXPECT(1, "ok w:lost w:ok", "wait");
@@ -381,6 +394,7 @@ int main(void)
     tcase_add_loop_test(test_case, lost_nodes_are_always_replaced_and_broken_ones_three_times, 0, 2);
     tcase_add_test(test_case, a_replacement_that_did_not_begin_does_not_count);
     tcase_add_test(test_case, the_only_copy_stays);
+    tcase_add_test(test_case, a_disk_with_the_only_copy_stays_for_ever);
     tcase_add_test(test_case, a_replacement_waits_for_other_nodes_but_not_for_ever);
     tcase_add_test(test_case, what_a_failed_update_may_have_caused_is_left_alone);
     tcase_add_test(test_case, texts_name_nodes_reasons_and_commands);
