@@ -169,7 +169,8 @@ memories_cluster_status *memories_status(memories_context *context, const char *
                  gateways_report(session, resources, status, error) || service_tail_report(session, status, error) ||
                  given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
-    if (!failed && (members_add_states(session, resources, status) || outcome_put_holder(status, session->record) ||
+    if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
+                    outcome_put_holder(status, session->record) ||
                     (pending_changes_programs(session->record) && json_set_bool(status, "untried", true)) ||
                     (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))
         failed = error_no_memory(error);

@@ -5,6 +5,7 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/base/text.h"
 #include "core/status/programs.h"
 
 /* A program that does not answer so soon after its start may yet do so. */
@@ -78,6 +79,66 @@ int members_add_programs(json_object *status, json_object *programs)
         failed = own ? add_programs(member, own) : 0;
     }
     return failed;
+}
+
+/* ---- Nodes without a machine ---- */
+
+static int add_missing(json_object *members, json_object *node)
+{
+    json_object *member = json_object_new_object();
+    if (json_add(members, member) || json_set_string(member, "name", json_get_string(node, "name")) ||
+        json_set_string(member, "role", "unreachable") || json_set_bool(member, "healthy", false) ||
+        json_set(member, "address", NULL) || json_set_string(member, "message", "the node has not been created"))
+        return MEMORIES_NO_MEMORY;
+    return json_set_string(member, "state", "planned");
+}
+
+static int tell_missing(const struct session *session, json_object *status, const char *first, size_t count)
+{
+    const char *known = json_get_string(status, "message");
+    AUTO_FREE char *who =
+        count > 1 ? text_format("%s and %zu more have", first, count - 1) : text_format("%s has", first);
+    AUTO_FREE char *text = who ? text_format("%s not been created (go on with `memories resume %s`)%s%s", who,
+                                             session->id, known ? "; of the others: " : "", known ? known : "")
+                               : NULL;
+    if (!text || json_set_string(status, "message", text))
+        return MEMORIES_NO_MEMORY;
+    return has(status, "status", "running") ? json_set_string(status, "status", "degraded") : 0;
+}
+
+/* The names of the nodes that have a machine, or are members all the same, as keys. New reference. */
+static json_object *find_present(const struct session *session, json_object *resources, json_object *members)
+{
+    AUTO_JSON json_object *present = json_index(members, "name");
+    for (size_t i = 0; present && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *name = json_get_string(resource, "node");
+        if (name && session_type_is(session, resource, "is_node") && json_set_bool(present, name, true))
+            return NULL;
+    }
+    return STEAL(present);
+}
+
+int members_add_missing(const struct session *session, json_object *resources, json_object *status)
+{
+    json_object *nodes = record_nodes(session->record), *members = json_get_array(status, "members");
+    if (!json_count(members) || json_get_bool(session->record, "leased", false) ||
+        !record_has_goal(session->record, "running"))
+        return 0;
+    AUTO_JSON json_object *present = find_present(session, resources, members);
+    if (!present)
+        return MEMORIES_NO_MEMORY;
+    const char *first = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (json_get(present, json_get_string(node, "name")))
+            continue;
+        if (add_missing(members, node))
+            return MEMORIES_NO_MEMORY;
+        first = count++ ? first : json_get_string(node, "name");
+    }
+    return count ? tell_missing(session, status, first, count) : 0;
 }
 
 /* ---- Provider and load balancer ---- */

@@ -12,6 +12,10 @@
  * `programs`. */
 int members_add_programs(json_object *status, json_object *programs);
 
+/* Adds the nodes that are wanted and have no machine, of which the topology knows nothing: their creation was refused,
+ * or has not begun. With them the status is not "running". */
+int members_add_missing(const struct session *session, json_object *resources, json_object *status);
+
 /* For a status that is complete otherwise: each member's "state", and what provider and load balancer know of those
  * that are not healthy. The keys of what is off and belongs to no node go to "stopped_resources". */
 int members_add_states(const struct session *session, json_object *resources, json_object *status);

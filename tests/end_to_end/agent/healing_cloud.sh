@@ -77,6 +77,8 @@ cloud_steer faults '[{"action": "'$creation'", "kind": "refuse", "why": "quota",
 remove_machine node3
 await_remark three "replacing node3, which has been lost for"
 wait_until 120 agent_has_logged "the next attempt is in"
+is_missed() { memories status three | grep -q "node3 has not been created"; }
+wait_until 60 is_missed
 cloud_steer faults '[]'
 await_done "$id" "going on with a replacement"
 await_healthy 3 three
