@@ -139,8 +139,8 @@ void copy_run(struct visit *visit)
         return;
     visit_again_within(visit, BACKUPS_RETRY_MS);
     int64_t revision = json_get_int(visit->record, "revision", 0);
-    if (revision != json_get_int(visit->state, "revision", 0)) /* the command may have been corrected */
-        act_end_pause(visit);
+    if (revision != json_get_int(visit->state, "revision", 0) && !visit_follows_own_work(visit))
+        act_end_pause(visit); /* somebody may have corrected the command */
     json_set_int(visit->state, "revision", revision);
     if (act_is_paused(visit) || !slots_take(&slots, visit))
         return;

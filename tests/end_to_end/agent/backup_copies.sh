@@ -84,3 +84,24 @@ wait_until 30 state_is '.backup.last_number >= 7' true
 mood :
 wait_until 30 state_is '.backup.copied_number == .backup.last_number' true
 agent_stop
+
+echo "the pause after a failure outlasts the agent's own work, and ends with an update"
+expect 0 memories delete one
+mood "exit 1"
+deploy_one 'exec sleep infinity' "prove_every: false, copy: [$test_dir/copier, '%f']" --set workload.backup=null
+on_day 0
+wait_until 30 state_is '.copy.attempts >= 1' true
+agent_stop
+# Nine failures give a pause of an hour, and a backup that stops the workload changes the revision.
+saved=$MEMORIES_STATE_DIR/agent/deployments/$id/backups.json
+state ".copy += {attempts: 9, attempted_ms: $(date +%s)000} | .backup.last_ms = 0" >"$saved.new"
+mv "$saved.new" "$saved"
+revision=$(state .copy.revision)
+agent_clock 10
+agent_start
+wait_until 30 state_is ".backup.last_number == 2 and .copy.revision > $revision" true
+equal "$(state .copy.attempts)" 9
+mood :
+expect 0 memories update one --set backup.keep=5
+await_copy 2
+agent_stop
