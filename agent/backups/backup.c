@@ -199,7 +199,10 @@ static void write_backup(struct visit *visit, struct draft *draft)
         act_fail(visit, "%s is gone as soon as it was written", draft->path);
     } else if (!exists && was_disturbed(visit)) {
         act_postpone(visit, "somebody else works on the deployment");
-    } else if (act_end(visit, STEAL(error)) == ACT_DONE && result) {
+    } else if (error || !result) {
+        act_end(visit, STEAL(error));
+    } else {
+        act_succeed(visit, "made the backup %s", draft->path);
         act_forget(visit);
         tell_what_to_keep(visit, json_get_array(result, "keep"));
         thinning_run(visit);

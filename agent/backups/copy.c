@@ -93,8 +93,7 @@ static bool copy_file(struct visit *visit, const struct series_file *file, int64
     }
     json_set_int(backups_done(visit), "copied_ms", clock_ms());
     json_set_int(backups_done(visit), "copied_number", file->number);
-    act_end(visit, NULL);
-    visit_remark(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
+    act_succeed(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
     report_forget(visit);
     return true;
 }

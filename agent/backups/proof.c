@@ -34,8 +34,7 @@ static void note_proven(struct visit *visit, const char *path)
     json_set_int(done, "proven_ms", clock_ms());
     json_set_int(done, "proven_number", json_get_int(done, "last_number", 0));
     json_set_int(done, "proven_of_ms", json_get_int(done, "last_ms", 0));
-    act_end(visit, NULL);
-    visit_remark(visit, "proved %s: it was restored on this machine, and worked", path);
+    act_succeed(visit, "proved %s: it was restored on this machine, and worked", path);
     report_forget(visit);
 }
 

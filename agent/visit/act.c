@@ -92,6 +92,17 @@ static void finish(struct visit *visit, enum act_outcome outcome)
         save_attempts(visit, act_attempts(visit), clock_ms());
 }
 
+void act_succeed(struct visit *visit, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *result = text_vformat(format, arguments);
+    va_end(arguments);
+    finish(visit, ACT_DONE);
+    if (result)
+        visit_remark(visit, "%s", result);
+}
+
 void act_fail(struct visit *visit, const char *format, ...)
 {
     va_list arguments;

@@ -27,6 +27,8 @@ enum act_outcome {
 bool act_begin(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 /* error: of the call, which this frees; NULL: it has succeeded. */
 enum act_outcome act_end(struct visit *visit, memories_error *error);
+/* Ends an act that has succeeded, and tells its result in the log and in the deployment's events. */
+void act_succeed(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Ends an act that has failed outside of the library. */
 void act_fail(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Ends one that was broken off there; see ACT_POSTPONED. */

@@ -28,6 +28,7 @@ on_day 0
 await_copy 1
 cmp "$(file_of 1)" "$far"/*
 await_event "copied $(file_of 1) with rclone"
+equal "$(grep -F "$(file_of 1)" "$agent_log" | grep -o ': \(done\|cop[a-z]*\)' | paste -sd '')" ": copying: copied"
 state_is '.backup.copied_ms >= .backup.last_ms' true || fail "the time of the copy is not known"
 
 echo "a program that is missing is told"

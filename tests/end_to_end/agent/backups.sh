@@ -14,6 +14,7 @@ equal "$(tail -n +3 "$(file_of 1)" | tar -xOf - ./colour)" green
 equal "$(stat -c %a "$vault" "$(file_of 1)" | paste -sd ' ')" "700 600"
 equal "$(state '.backup | "\(.last_file) \(.last_bytes)"')" "$(file_of 1) $(stat -c %s "$(file_of 1)")"
 await_event "making the backup that is due every 1d"
+await_event "made the backup $(file_of 1)"
 await_event "keep a copy of $MEMORIES_STATE_DIR/memories.key too"
 
 echo "a restart makes none, and a long downtime makes one"

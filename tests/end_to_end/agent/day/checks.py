@@ -85,7 +85,7 @@ def backups_are_thinned_out(day):
     files = sorted(path.name for path in world.BACKUPS.iterdir() if path.name != ".memories-backups")
     assert all(name.endswith(".backup") and not name.startswith(".") for name in files), files
     assert 1 <= len(files) <= world.BACKUPS_KEPT + 1, files  # the last that was proven stays
-    made = day.agent.log.read_text().count(": done: making the backup")
+    made = day.agent.log.read_text().count(": made the backup ")
     return f"of {made} backups {len(files)} are kept, and no part of any other"
 
 
