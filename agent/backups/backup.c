@@ -23,6 +23,8 @@
  */
 #define LONGEST_PAUSE_MS (5 * MINUTE_MS)
 
+#define DIRECTORY_INCIDENT BACKUP_DUTY "/directory"
+
 static struct slots slots = SLOTS_INIT;
 
 /* A backup that is about to be made. */
@@ -95,11 +97,22 @@ static bool is_ready(struct visit *visit)
     return false;
 }
 
+bool backups_are_reachable(const struct visit *visit)
+{
+    AUTO_FREE char *why = NULL;
+    if (directory_is_marked(json_get_string(backups_done(visit), "directory"), &why)) {
+        incident_end(visit_subject(visit), DIRECTORY_INCIDENT);
+        return true;
+    }
+    incident_begin(visit_subject(visit), DIRECTORY_INCIDENT, "no backup can be made, copied or proven: %s",
+                   why ? why : "out of memory");
+    return false;
+}
+
 /* Before anything stops. No older backup is removed to make room: the new one may fail. */
 static bool can_take_backup(const struct visit *visit, const char *directory, char **why)
 {
-    bool is_known = is_same_directory(backups_wish(visit), visit->state);
-    if (!(is_known ? directory_is_marked(directory, why) : directory_claim(directory, why)))
+    if (!is_same_directory(backups_wish(visit), visit->state) && !directory_claim(directory, why))
         return false;
     const char *interrupted = json_get_string(visit->state, "writing");
     if (interrupted)
@@ -142,6 +155,7 @@ static void note_made(struct visit *visit, const struct draft *draft, int64_t by
 {
     if (!is_same_directory(backups_wish(visit), visit->state)) /* the new one is to have a proven backup too */
         json_object_object_del(visit->state, "proven_of_ms");
+    incident_end(visit_subject(visit), DIRECTORY_INCIDENT); /* of the former one */
     json_set_string(visit->state, "directory", draft->directory);
     json_set_int(visit->state, "last_ms", draft->began_ms);
     json_set_string(visit->state, "last_file", draft->path);
@@ -212,6 +226,8 @@ static void write_backup(struct visit *visit, struct draft *draft)
 /* Trouble with the directory is no attempt: it costs nothing to look, and the backup follows as soon as it is over. */
 static void back_up(struct visit *visit)
 {
+    if (is_same_directory(backups_wish(visit), visit->state) && !backups_are_reachable(visit))
+        return;
     struct draft draft = { .directory = json_get_string(backups_wish(visit), "to"), .began_ms = visit->now_ms };
     AUTO_FREE char *why = NULL;
     if (!can_take_backup(visit, draft.directory, &why) || !choose_name(visit, &draft, &why))
@@ -227,6 +243,7 @@ static void back_up(struct visit *visit)
 static void forget_backups(struct visit *visit)
 {
     act_forget(visit);
+    incident_end(visit_subject(visit), DIRECTORY_INCIDENT);
     thinning_forget(visit);
     json_object_object_foreach(visit->state, key, value) {
         (void)value;
@@ -244,6 +261,8 @@ void backup_run(struct visit *visit)
         json_object_object_del(visit->state, "unwell_ms");
         json_object_object_del(visit->state, "asked_ms");
         act_forget(visit);
+        if (!copy_is_due(backups_wish(visit), visit->state))
+            incident_end(visit_subject(visit), DIRECTORY_INCIDENT);
         return;
     }
     int64_t due_in_ms = backup_due_in_ms(backups_wish(visit), visit->state, visit->now_ms);

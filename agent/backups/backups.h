@@ -36,6 +36,9 @@ static inline json_object *backups_done(const struct visit *visit)
     return json_get_object(visit->saved->document, BACKUP_DUTY);
 }
 
+/* Whether "directory" is there. If not, that is one incident for all the duties, and no attempt of theirs. */
+bool backups_are_reachable(const struct visit *visit);
+
 /* ---- The decisions ---- */
 
 /* How long it is until the next backup; 0: it is due. */
@@ -46,6 +49,8 @@ enum readiness { BACKUP_NOW, BACKUP_LATER, BACKUP_IMPOSSIBLE };
  * time to get well. */
 enum readiness backup_readiness(const char *recorded, const char *seen, bool has_waited);
 
+/* Whether a backup waits for its copy. */
+bool copy_is_due(json_object *wish, json_object *done);
 /* A word of `backup.copy` with the path for %f, and a per cent sign for %%. New string; NULL: no memory. */
 char *copy_expand(const char *word, const char *path);
 

@@ -4,13 +4,11 @@
  * A backup counts as copied when the command has ended well, so after a kill it may get the same one again. The state
  * has "revision": the deployment's at the last attempt.
  */
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/backups/backups.h"
 #include "agent/backups/command.h"
-#include "agent/backups/directory.h"
 #include "agent/backups/report.h"
 #include "agent/backups/series.h"
 #include "agent/backups/slots.h"
@@ -100,16 +98,22 @@ static bool copy_file(struct visit *visit, const struct series_file *file, int64
 
 /* ---- The duty ---- */
 
+bool copy_is_due(json_object *wish, json_object *done)
+{
+    return json_count(json_get(wish, "copy")) && json_get_string(done, "directory") &&
+           json_get_int(done, "copied_number", 0) < json_get_int(done, "last_number", 0);
+}
+
 /* With one file for each turn the copies might never catch up. But the next backup is not to wait for all of them, so
  * none begins after the time that one may take. */
-static void copy_missing(struct visit *visit, json_object *done, const char *directory)
+static void copy_missing(struct visit *visit, json_object *done)
 {
-    AUTO_FREE char *why = NULL;
-    AUTO_SERIES struct series series = { 0 };
-    int failed = 0;
-    if (!directory_is_marked(directory, &why) || (failed = series_read(&series, directory, visit->record))) {
+    const char *directory = json_get_string(done, "directory");
+    AUTO_SERIES struct series series;
+    int failed = series_read(&series, directory, visit->record);
+    if (failed) {
         incident_begin(visit_subject(visit), visit->duty, "the backups in %s can't be copied: %s", directory,
-                       why ? why : strerror(failed ? failed : ENOMEM));
+                       strerror(failed));
         return;
     }
     int64_t limit_ms = json_get_int(backups_wish(visit), "copy_timeout_s", 0) * SECOND_MS;
@@ -128,21 +132,20 @@ static void copy_missing(struct visit *visit, json_object *done, const char *dir
 void copy_run(struct visit *visit)
 {
     json_object *done = backups_done(visit);
-    const char *directory = json_get_string(done, "directory");
     if (!json_count(json_get(backups_wish(visit), "copy")) || visit_has_goal(visit, "deleted")) {
         json_object_object_del(visit->state, "revision");
         report_forget(visit);
         return;
     }
-    if (!directory || json_get_int(done, "copied_number", 0) >= json_get_int(done, "last_number", 0))
+    if (!copy_is_due(backups_wish(visit), done))
         return;
     visit_again_within(visit, BACKUPS_RETRY_MS);
     int64_t revision = json_get_int(visit->record, "revision", 0);
     if (revision != json_get_int(visit->state, "revision", 0) && !visit_follows_own_work(visit))
         act_end_pause(visit); /* somebody may have corrected the command */
     json_set_int(visit->state, "revision", revision);
-    if (act_is_paused(visit) || !slots_take(&slots, visit))
+    if (act_is_paused(visit) || !backups_are_reachable(visit) || !slots_take(&slots, visit))
         return;
-    copy_missing(visit, done, directory);
+    copy_missing(visit, done);
     slots_give_back(&slots);
 }

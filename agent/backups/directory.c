@@ -44,12 +44,16 @@ bool directory_is_marked(const char *directory, char **why)
         return false;
     if (access(marker, F_OK) == 0)
         return true;
-    if (errno == ENOENT)
+    if (errno != ENOENT)
+        *why = text_format("can't look into %s: %s", directory, strerror(errno));
+    else if (access(directory, F_OK) != 0)
+        *why = text_format("%s is not there (mount its disk; if it was removed, create it again, and in it the empty "
+                           "file " MARKER ")",
+                           directory);
+    else
         *why = text_format("%s is not the directory that has got the earlier backups (mount its disk; if it is meant "
                            "to be a new one, create the empty file %s)",
                            directory, marker);
-    else
-        *why = text_format("can't look into %s: %s", directory, strerror(errno));
     return false;
 }
 

@@ -1,8 +1,10 @@
 /*
  * proof.c - the duty that now and then restores the newest backup, to see that it works
  *
- * Its state has "isolation": the one that was asked for at the last attempt.
+ * Its state has "isolation": the one that was asked for at the last attempt, and "gone_number": the last backup
+ * that was gone before its proof.
  */
+#include <errno.h>
 #include <string.h>
 
 #include "agent/backups/backups.h"
@@ -41,8 +43,6 @@ static void note_proven(struct visit *visit, const char *path)
 static bool restore(struct visit *visit, struct replica *replica)
 {
     json_object *done = backups_done(visit);
-    if (!directory_is_marked(json_get_string(done, "directory"), &replica->why))
-        return false;
     struct sandbox *sandbox = sandbox_open(visit->settings, visit->is_ending, &replica->why);
     if (!sandbox)
         return false;
@@ -71,11 +71,25 @@ static void prove(struct visit *visit)
     replica_clear(&replica);
 }
 
+/* That says nothing against the backups, so the next one is proven in its place. */
+static bool is_gone(struct visit *visit)
+{
+    const char *path = json_get_string(backups_done(visit), "last_file");
+    if (access(path, F_OK) == 0 || errno != ENOENT)
+        return false;
+    int64_t number = json_get_int(backups_done(visit), "last_number", 0);
+    if (number != json_get_int(visit->state, "gone_number", 0))
+        visit_remark(visit, "%s is not proven, because it is gone", path);
+    json_set_int(visit->state, "gone_number", number);
+    return true;
+}
+
 void proof_run(struct visit *visit)
 {
     json_object *wish = backups_wish(visit);
     if (!json_get(wish, "prove_every_s") || visit_has_goal(visit, "deleted")) {
         json_object_object_del(visit->state, "isolation");
+        json_object_object_del(visit->state, "gone_number");
         report_forget(visit);
         return;
     }
@@ -87,7 +101,7 @@ void proof_run(struct visit *visit)
         act_end_pause(visit);
     json_set(visit->state, "isolation", json_ref(isolation));
     visit->longest_act_pause_ms = json_get_int(wish, "prove_every_s", 0) * SECOND_MS;
-    if (act_is_paused(visit) || !sandbox_reserve())
+    if (act_is_paused(visit) || !backups_are_reachable(visit) || is_gone(visit) || !sandbox_reserve())
         return;
     prove(visit);
     sandbox_release();

@@ -51,6 +51,23 @@ on_day 3
 wait_until 30 agent_has_logged "is damaged: it does not match its digest"
 agent_stop
 
+echo "a directory that is gone is one incident, and a file that is gone is none"
+rm -r "$vault"
+mkdir "$vault"
+expect 0 memories update one --set backup.every=1d
+on_day 4
+await_event "no backup can be made, copied or proven: $vault is not the directory that has got the earlier backups"
+agent_stop
+attempts=$(state .proof.attempts)
+expect 0 memories update one --set backup.every=9d
+touch "$vault/.memories-backups"
+on_day 4
+await_event "is not proven, because it is gone"
+wait_until 30 events_say_over one "is not the directory"
+agent_stop
+equal "$(state .proof.attempts)" "$attempts"
+equal "$(memories events one | grep -F "is not the directory" | grep -vc 'over after')" 1
+
 echo "a sealed backup is opened with its passphrase"
 echo blue >"$data/colour"
 expect 0 memories update one --set backup.every=1d --set backup.passphrase=secret:seal --secret seal="$test_dir/password"

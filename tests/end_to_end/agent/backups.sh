@@ -55,7 +55,7 @@ wait_until 30 has_numbers "5 8"
 echo "a disk that is not mounted gets no stand-in"
 mv "$vault" "$test_dir/disk"
 on_day 5
-await_event "is not the directory that has got the earlier backups"
+await_event "$vault is not there"
 [ ! -e "$vault" ] || fail "the directory was created again"
 mv "$test_dir/disk" "$vault"
 wait_until 30 has_numbers "8 9"
