@@ -81,7 +81,7 @@ static bool copy_file(struct visit *visit, const struct series_file *file, int64
     struct command_result result;
     command_run((const char *const *)words, limit_ms, visit->is_ending, &result);
     if (result.end == COMMAND_CANCELLED) {
-        act_postpone(visit, "the agent ends");
+        act_postpone(visit, *visit->why_ending);
         return false;
     }
     if (result.end != COMMAND_EXITED || result.number != 0) {

@@ -64,7 +64,7 @@ static void prove(struct visit *visit)
     if (restore(visit, &replica)) {
         note_proven(visit, replica.path);
     } else if (*visit->is_ending) {
-        act_postpone(visit, "the agent ends");
+        act_postpone(visit, *visit->why_ending);
     } else {
         report_failure(visit, replica.why, replica.output);
     }
@@ -93,7 +93,7 @@ void proof_run(struct visit *visit)
         report_forget(visit);
         return;
     }
-    if (!proof_is_due(wish, backups_done(visit)))
+    if (!visit_has_goal(visit, "running") || !proof_is_due(wish, backups_done(visit)))
         return;
     visit_again_within(visit, BACKUPS_RETRY_MS);
     json_object *isolation = json_get(wish, "prove_isolation");

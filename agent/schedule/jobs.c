@@ -22,7 +22,6 @@
 struct jobs {
     const struct settings *settings;
     int wake_fd;
-    atomic_bool is_ending;
     struct job *running; /* the youngest first */
     size_t running_count;
     struct {
@@ -55,7 +54,8 @@ static void *run(void *argument)
     struct job *job = argument;
     struct visit visit = { .settings = job->jobs->settings,
                            .context = job->context,
-                           .is_ending = &job->jobs->is_ending,
+                           .is_ending = &job->is_ending,
+                           .why_ending = &job->why_ending,
                            .id = job->id,
                            .record = job->record };
     job->pause_ms = lane_visit(job->lane, &visit, &job->memory, job->deployment_count);
@@ -92,6 +92,7 @@ bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record)
     if (!job->context)
         return false;
     job->jobs = jobs;
+    job->is_ending = false;
     job->has_ended = false;
     int failed =
         json_object_deep_copy(record, &job->record, NULL) ? ENOMEM : pthread_create(&job->thread, NULL, run, job);
@@ -105,6 +106,14 @@ bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record)
     jobs->running = job;
     jobs->running_count++;
     return true;
+}
+
+void job_call_off(struct job *job, const char *why)
+{
+    if (job->is_ending) /* its thread may be reading the reason */
+        return;
+    job->why_ending = why;
+    job->is_ending = true;
 }
 
 static void free_idle_contexts(struct jobs *jobs, int64_t before_ms)
@@ -140,10 +149,11 @@ void jobs_free(struct jobs *jobs)
 {
     if (!jobs)
         return;
-    jobs->is_ending = true;
     for (jobs_collect(jobs); jobs->running; jobs_collect(jobs)) {
-        for (struct job *job = jobs->running; job; job = job->next)
+        for (struct job *job = jobs->running; job; job = job->next) {
+            job_call_off(job, "the agent ends");
             memories_cancel(job->context);
+        }
         poll(NULL, 0, CANCEL_AGAIN_MS);
     }
     free_idle_contexts(jobs, INT64_MAX);

@@ -27,6 +27,8 @@ struct job {
     pthread_t thread;
     memories_context *context;
     json_object *record;
+    const char *why_ending;
+    atomic_bool is_ending;
     atomic_bool has_ended;
 };
 
@@ -39,6 +41,8 @@ void jobs_free(struct jobs *jobs);
 int64_t jobs_busy_ms(const struct jobs *jobs);
 /* record: its entry of memories_records, which is copied. false: the log says why it can't begin. */
 bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record);
+/* Asks its visit to end, if one runs. why: a text that stays. */
+void job_call_off(struct job *job, const char *why);
 /* Takes back the jobs whose visits have ended, and puts what they have seen on the board. */
 void jobs_collect(struct jobs *jobs);
 

@@ -87,12 +87,24 @@ static json_object *index_records(const char *text)
     return STEAL(by_id);
 }
 
+/* `stop` and `delete` interrupt only what holds the lease, which copies and proofs don't. record: the new one. */
+static void call_off_outdated(struct deployment *deployment, json_object *record)
+{
+    const char *goal = record ? json_get_string(record, "goal") : "deleted";
+    if (!goal || strcmp(goal, "running") == 0 || document_says(deployment->record, "goal", goal))
+        return;
+    for (size_t lane = 0; lane < LANE_COUNT; lane++)
+        job_call_off(&deployment->jobs[lane],
+                     strcmp(goal, "stopped") == 0 ? "the deployment was stopped" : "the deployment was deleted");
+}
+
 /* Gives each deployment its record, and adds those that are new. Takes them out of `by_id`. false: no memory. */
 static bool use_records(struct schedule *schedule, json_object *by_id)
 {
     schedule->count = (size_t)json_object_object_length(by_id);
     struct deployment **link = &schedule->deployments;
     for (; *link; link = &(*link)->next) {
+        call_off_outdated(*link, json_get(by_id, (*link)->id));
         json_object_put((*link)->record);
         (*link)->record = json_ref(json_get(by_id, (*link)->id));
         json_object_object_del(by_id, (*link)->id);

@@ -23,7 +23,8 @@ void visit_remark(const struct visit *visit, const char *format, ...)
     text_make_line(text, MEMORIES_REMARK_BYTES_MAX);
     log_line(LOG_INFO, visit->id, "%s", text);
     AUTO_ERROR memories_error *error = NULL;
-    if (memories_remark(visit->context, visit->id, AGENT_PROGRAM, text, &error))
+    if (memories_remark(visit->context, visit->id, AGENT_PROGRAM, text, &error) &&
+        memories_error_code(error) != MEMORIES_NOT_FOUND) /* it may just have been deleted */
         log_error(visit->id, error);
 }
 

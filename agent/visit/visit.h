@@ -21,7 +21,10 @@
 struct visit {
     const struct settings *settings;
     memories_context *context;
-    const atomic_bool *is_ending; /* the agent is to end; it cancels the calls of `context` too */
+    /* The visit is to end: the agent does, which cancels the calls of `context` too, or somebody has stopped or deleted
+     * the deployment. From then on *why_ending says which. */
+    const atomic_bool *is_ending;
+    const char *const *why_ending;
     const char *id;
     json_object *record; /* the entry of memories_records, which was read before the status */
     json_object *care;   /* of memories_care; it has secrets */

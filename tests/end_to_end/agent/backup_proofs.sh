@@ -77,14 +77,40 @@ equal "$(head -c 24 "$(file_of 4)")" "memories-backup 2 scrypt"
 equal "$(cat "$test_dir/seen")" "blue hunter2"
 agent_stop
 
-echo "an agent that ends removes its replica, and one that was killed has it removed by the next"
+echo "stop and delete end a proof, and a stopped deployment gets none"
 # The original answers the health check, and a replica never does.
 cat >"$test_dir/workload" <<END
 [ ! -e colour ] || { echo \$\$ >$test_dir/pid.new; mv $test_dir/pid.new $test_dir/pid; exec sleep infinity; }
 exec python3 -S -m http.server --bind "\$1" 8080
 END
 expect 0 memories delete one
-deploy_one "exec sh $test_dir/workload %a" "prove_isolation: process" --set 'workload.ports=[8080]' --set workload.health.path=/
+deploy_mute() {
+    deploy_one "exec sh $test_dir/workload %a" "prove_isolation: process" --set 'workload.ports=[8080]' --set workload.health.path=/
+}
+deploy_mute
+rm "$test_dir/pid"
+on_day 0
+wait_until 60 test -e "$test_dir/pid"
+expect 0 memories stop one
+wait_until 30 agent_has_logged "postponed: the deployment was stopped"
+is_cleared || fail "the replica is left"
+rm "$test_dir/pid"
+# The copy has its turn just before the proof.
+expect 0 memories update one --set 'backup.copy=["true", "%f"]'
+await_event "copied $(file_of 1)"
+agent_stop
+equal "$(grep -cF "proving $(file_of 1)" "$agent_log")" 1
+rm "$data/colour" # or the original would behave as a replica
+expect 0 memories start one
+on_day 0
+wait_until 60 test -e "$test_dir/pid"
+expect 0 memories delete one
+wait_until 30 agent_has_logged "postponed: the deployment was deleted"
+is_cleared || fail "the replica is left"
+agent_stop
+
+echo "an agent that ends removes its replica, and one that was killed has it removed by the next"
+deploy_mute
 for end in agent_stop agent_kill; do
     rm "$test_dir/pid"
     on_day 0
