@@ -130,6 +130,30 @@ static int check_topology(const struct plugin *topology, json_object *backup, me
     return MEMORIES_INVALID;
 }
 
+static bool names_file(const char *word)
+{
+    for (const char *at = word; (at = strchr(at, '%')); at += at[1] == '%' ? 2 : 1)
+        if (at[1] == 'f')
+            return true;
+    return false;
+}
+
+/* It is no fault: the command may copy the whole directory. */
+static int note_copy_without_file(json_object *copy, struct blueprint *blueprint, memories_error **error)
+{
+    if (!json_count(copy))
+        return 0;
+    for (size_t i = 1; i < json_count(copy); i++)
+        if (names_file(json_object_get_string(json_object_array_get_idx(copy, i))))
+            return 0;
+    json_object *note = json_object_new_object();
+    int failed = json_add(blueprint->notes, note) || json_set_string(note, "where", "config.backup.copy") ||
+                 json_set_string(note, "text",
+                                 "no argument has %f, so the command is not told which file to copy; a backup counts "
+                                 "as copied whenever it exits with 0");
+    return failed ? error_no_memory(error) : 0;
+}
+
 int care_check(const struct plugin *topology, const struct plugin *provider, const memories_config *config,
                json_object *recorded, struct blueprint *blueprint, memories_error **error)
 {
@@ -140,7 +164,8 @@ int care_check(const struct plugin *topology, const struct plugin *provider, con
     memories_error *problem = NULL;
     if (!check_topology(topology, backup, &problem) && !take_back_random(care, config, recorded, blueprint, &problem) &&
         !check_webhook(value_of(json_get(care, "notify"), "webhook", blueprint->secrets), &problem) &&
-        !check_passphrase(value_of(backup, "passphrase", blueprint->secrets), &problem))
+        !check_passphrase(value_of(backup, "passphrase", blueprint->secrets), &problem) &&
+        !note_copy_without_file(json_get_array(backup, "copy"), blueprint, &problem))
         return 0;
     config_locate(config, problem);
     return error_move(error, problem);

@@ -35,6 +35,9 @@ shows_no_secret() {
 
 expect 0 memories validate project/web.yaml
 contains "$err" "warning: config.backup.passphrase: the secret seal is not given; give it with --secret seal=FILE"
+case $out$err in *"no argument has"*) fail "a command with %f gets a note" ;; esac
+expect 0 memories validate project/web.yaml --set 'backup.copy=[rclone, copy, "100%%f"]'
+contains "$err" "note: config.backup.copy: no argument has %f"
 expect 3 memories deploy project/web.yaml --secret hook=hook --secret seal=seal
 contains "$err" "config.backup.copy: the secret target is not given"
 set -- --secret hook=hook --secret target=target
