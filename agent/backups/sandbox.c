@@ -36,9 +36,10 @@ void sandbox_release(void)
     is_reserved = false;
 }
 
+/* Not in the agent's own directory: whoever removed that would lose the record of nodes that run. */
 static char *directory_of(const struct settings *settings)
 {
-    return text_format("%s/proof", settings->directory);
+    return text_format("%s/agent-proof", settings->state_dir);
 }
 
 /* Its warnings would be about a deployment that the user does not know, so they go nowhere. */

@@ -1,7 +1,7 @@
 /*
  * sandbox.h - the state directory in which proofs are made, one at a time
  *
- * It is DIRECTORY/proof, and exists only during a proof. No agent looks after what is deployed there, the user's
+ * It is STATE_DIR/agent-proof, and exists only during a proof. No agent looks after what is deployed there, the user's
  * commands don't show it, and it can't join the user's deployments.
  */
 #ifndef AGENT_BACKUPS_SANDBOX_H

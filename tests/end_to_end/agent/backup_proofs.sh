@@ -6,7 +6,7 @@ cloud_alone
 . "$srcdir/tests/end_to_end/lib/agent.sh"
 . "$srcdir/tests/end_to_end/lib/agent_backups.sh"
 
-sandbox=$MEMORIES_STATE_DIR/agent/proof
+sandbox=$MEMORIES_STATE_DIR/agent-proof
 await_proof() { wait_until 60 state_is .backup.proven_number "$1"; }
 has_ended() { ! grep -qs '^State:.[^Z]' "/proc/$(cat "$test_dir/pid")/status"; }
 is_cleared() { [ ! -e "$sandbox" ] && has_ended; }
@@ -120,6 +120,7 @@ for end in agent_stop agent_kill; do
     [ $end = agent_kill ] || is_cleared || fail "the replica is left"
 done
 if has_ended; then fail "the replica has ended by itself"; fi
+rm -r "$MEMORIES_STATE_DIR/agent" # it has no part in that
 expect 0 memories delete one
 on_day 0
 wait_until 60 is_cleared
