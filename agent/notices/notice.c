@@ -59,7 +59,8 @@ static char *headline(json_object *notice, const char *host)
 
 /* ---- For a webhook ---- */
 
-/* Slack and Mattermost make links and mentions of "<…>", and Mattermost makes mentions of "@channel". */
+/* Slack and Mattermost make links and mentions of "<…>". Mattermost also makes mentions of "@channel", and links and
+ * images of "[…](…)". */
 static void add_chat_text(struct buffer *buffer, const char *text)
 {
     for (const char *at = text; *at; at++) {
@@ -67,6 +68,8 @@ static void add_chat_text(struct buffer *buffer, const char *text)
             buffer_add(buffer, *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : "&gt;");
         else if (*at == '@' && (at == text || !isalnum((unsigned char)at[-1])))
             buffer_add(buffer, "@" ZERO_WIDTH_SPACE);
+        else if (*at == ']' && at[1] == '(')
+            buffer_add(buffer, "]" ZERO_WIDTH_SPACE);
         else
             buffer_add_bytes(buffer, at, 1);
     }

@@ -27,6 +27,14 @@ START_TEST(a_webhook_gets_text_that_mentions_nobody)
 }
 END_TEST
 
+START_TEST(a_webhook_gets_no_image_and_no_link_in_disguise)
+{
+    AUTO_JSON json_object *notice = notice_new("![a](http://b) [c] (d)");
+    AUTO_FREE char *body = notice_json(notice, "box");
+    ck_assert_ptr_nonnull(strstr(body, "\"text\":\"[web] problem: ![a]\xE2\x80\x8B(http://b) [c] (d)\""));
+}
+END_TEST
+
 START_TEST(the_mail_of_the_end_answers_that_of_the_beginning)
 {
     AUTO_JSON json_object *notice = notice_new("a=b");
@@ -99,6 +107,7 @@ int main(void)
     Suite *suite = suite_create("notice");
     TCase *all = tcase_create("all");
     tcase_add_test(all, a_webhook_gets_text_that_mentions_nobody);
+    tcase_add_test(all, a_webhook_gets_no_image_and_no_link_in_disguise);
     tcase_add_test(all, the_mail_of_the_end_answers_that_of_the_beginning);
     tcase_add_loop_test(all, a_header_stays_text, 0, ARRAY_COUNT(subjects));
     tcase_add_test(all, a_mail_has_short_lines_of_ascii);
