@@ -248,6 +248,20 @@ void incidents_dismiss(struct subject subject, const char *prefix, json_object *
     leave();
 }
 
+/* {route: anything} of those on which a notice waits, or an end will be told. It may share the notices. */
+static json_object *routes_in_use(void)
+{
+    AUTO_JSON json_object *used = outbox_heads(book.outbox);
+    json_object_object_foreach(book.open, name, incident) {
+        (void)name;
+        json_object *routes = json_get_array(incident, "routes");
+        for (size_t i = 0; i < json_count(routes); i++)
+            if (json_set_bool(used, json_object_get_string(json_object_array_get_idx(routes, i)), true))
+                return NULL;
+    }
+    return STEAL(used);
+}
+
 void incidents_end_deleted(json_object *records)
 {
     if (!enter((struct subject){ 0 }))
@@ -257,12 +271,12 @@ void incidents_end_deleted(json_object *records)
         if (id && !json_get(records, id))
             end(name, "the deployment was deleted");
     }
-    AUTO_JSON json_object *heads = outbox_heads(book.outbox);
-    if (heads)
-        routes_forget_deleted(&book.routes, records, heads);
+    AUTO_JSON json_object *used = routes_in_use();
+    if (used)
+        routes_forget_deleted(&book.routes, records, used);
     if (json_count(book.outbox))
         eventfd_write(book.news_fd, 1);
-    json_object_put(STEAL(heads)); /* it shares the notices, so not without the lock */
+    json_object_put(STEAL(used)); /* it shares the notices, so not without the lock */
     leave();
 }
 

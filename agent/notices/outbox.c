@@ -8,6 +8,15 @@
 #include "common/cleanup.h"
 #include "common/json.h"
 
+static bool remove_route(json_object *notice, const char *route)
+{
+    json_object *routes = json_get_array(notice, "routes");
+    for (size_t i = 0; i < json_count(routes); i++)
+        if (strcmp(json_object_get_string(json_object_array_get_idx(routes, i)), route) == 0)
+            return json_object_array_del_idx(routes, i, 1) == 0;
+    return false;
+}
+
 static void drop(json_object *outbox, size_t index)
 {
     json_object *notice = json_object_array_get_idx(outbox, index);
@@ -15,6 +24,18 @@ static void drop(json_object *outbox, size_t index)
     log_line(LOG_ERR, json_get_string(notice, "deployment_id"), "too many notices wait; this one is given up: %s",
              line ? line : "");
     json_object_array_del_idx(outbox, index, 1);
+}
+
+/* Those who have got the beginning still get the end. */
+static void drop_beginning(json_object *outbox, size_t begun, size_t over)
+{
+    json_object *untold = json_get_array(json_object_array_get_idx(outbox, begun), "routes");
+    json_object *end = json_object_array_get_idx(outbox, over);
+    for (size_t i = 0; i < json_count(untold); i++)
+        remove_route(end, json_object_get_string(json_object_array_get_idx(untold, i)));
+    drop(outbox, begun);
+    if (!json_count(json_get_array(end, "routes")))
+        drop(outbox, over - 1);
 }
 
 static void make_room(json_object *outbox)
@@ -27,8 +48,7 @@ static void make_room(json_object *outbox)
         if (!notice_is_over(notice)) {
             json_set_int(beginnings, incident, (int64_t)i);
         } else if (begun >= 0) {
-            drop(outbox, (size_t)begun);
-            drop(outbox, i - 1);
+            drop_beginning(outbox, (size_t)begun, i);
             return;
         }
     }
@@ -54,15 +74,6 @@ json_object *outbox_heads(json_object *outbox)
         }
     }
     return STEAL(heads);
-}
-
-static bool remove_route(json_object *notice, const char *route)
-{
-    json_object *routes = json_get_array(notice, "routes");
-    for (size_t i = 0; i < json_count(routes); i++)
-        if (strcmp(json_object_get_string(json_object_array_get_idx(routes, i)), route) == 0)
-            return json_object_array_del_idx(routes, i, 1) == 0;
-    return false;
 }
 
 void outbox_settle(json_object *outbox, const char *id, const char *route)

@@ -138,6 +138,25 @@ START_TEST(everybody_hears_once_of_the_agent_as_a_whole)
 }
 END_TEST
 
+/* Both deployments have one URL, which has got the beginning as the webhook of the first. */
+START_TEST(a_webhook_hears_of_the_end_after_its_deployment_is_deleted)
+{
+    const struct subject agent = { 0 };
+    incident_end(one, "a");
+    incident_end(other, "a");
+    incident_begin(agent, "disk", "text");
+    ck_assert_str_eq(drain("webhook one"), "+disk");
+    AUTO_JSON json_object *existing = json_tokener_parse("{'other': true}");
+    incidents_end_deleted(existing);
+    json_set_string(json_get(other.care, "notify"), "webhook", "http://b");
+    incident_end(other, "a");
+    incident_begin(agent, "disk", "text");
+    incident_end(agent, "disk");
+    ck_assert_str_eq(url_of("webhook one"), "http://a");
+    ck_assert_str_eq(drain("webhook other"), "+disk-disk");
+}
+END_TEST
+
 START_TEST(only_the_unwanted_are_dismissed)
 {
     incident_begin(one, "a/1", "text");
@@ -186,6 +205,20 @@ START_TEST(a_full_outbox_first_loses_what_is_over)
 }
 END_TEST
 
+START_TEST(a_full_outbox_keeps_the_end_for_those_who_got_the_beginning)
+{
+    AUTO_JSON json_object *outbox = json_object_new_array();
+    add_notice(outbox, 0, false);
+    outbox_add(outbox, json_tokener_parse("{'incident': '0', 'text': '', 'until_ms': 1, 'routes': ['r', 'told']}"));
+    for (int i = 1; i < OUTBOX_NOTICES_MAX; i++)
+        add_notice(outbox, i, false);
+    AUTO_JSON json_object *heads = outbox_heads(outbox);
+    ck_assert_str_eq(json_get_string(json_get(heads, "r"), "incident"), "1");
+    ck_assert(notice_is_over(json_get(heads, "told")));
+    ck_assert_uint_eq(json_count(outbox), OUTBOX_NOTICES_MAX);
+}
+END_TEST
+
 static void damage(const char *path, off_t offset)
 {
     AUTO_FD int fd = open(path, O_WRONLY);
@@ -222,9 +255,11 @@ int main(void)
     tcase_add_test(all, each_change_is_told_once_and_in_order);
     tcase_add_test(all, the_url_is_that_of_the_newest_configuration);
     tcase_add_test(all, everybody_hears_once_of_the_agent_as_a_whole);
+    tcase_add_test(all, a_webhook_hears_of_the_end_after_its_deployment_is_deleted);
     tcase_add_test(all, only_the_unwanted_are_dismissed);
     tcase_add_test(all, any_text_fits_into_a_remark);
     tcase_add_test(all, a_full_outbox_first_loses_what_is_over);
+    tcase_add_test(all, a_full_outbox_keeps_the_end_for_those_who_got_the_beginning);
     tcase_add_loop_test(all, a_torn_write_leaves_the_former_text, 0, 5);
     suite_add_tcase(suite, all);
     SRunner *runner = srunner_create(suite);
