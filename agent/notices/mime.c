@@ -12,14 +12,21 @@
 #define WORD_BEGIN " =?UTF-8?Q?"
 #define WORD_END "?="
 
+/* The end of words of these characters with one dot between each two. NULL: a word is missing. */
+static const char *skip_dot_atom(const char *text, const char *characters)
+{
+    for (size_t length; (length = strspn(text, characters)); text += length + 1)
+        if (text[length] != '.')
+            return text + length;
+    return NULL;
+}
+
 bool mime_is_address(const char *text)
 {
-    const char *end = text + strspn(text, LETTERS_AND_DIGITS ".#$&'*+-=?^_`{}~");
-    if (end == text || *text == '-')
-        return false;
-    if (*end == '@' && end[1])
-        end += 1 + strspn(end + 1, LETTERS_AND_DIGITS ".-_");
-    return !*end && end - text <= ADDRESS_BYTES_MAX;
+    const char *end = *text == '-' ? NULL : skip_dot_atom(text, LETTERS_AND_DIGITS "#$&'*+-=?^_`{}~");
+    if (end && *end == '@')
+        end = skip_dot_atom(end + 1, LETTERS_AND_DIGITS "-_");
+    return end && !*end && end - text <= ADDRESS_BYTES_MAX;
 }
 
 static bool is_printable(char byte)

@@ -31,6 +31,13 @@ shows_no_secret() {
     case $out$err in *hidden-*) fail "$* shows a secret: $out$err" ;; esac
 }
 
+# ---- An address is one that sendmail takes ----
+
+sed 's/notify: {/&mail: [a.b@example.com, a@example.com.], /' project/web.yaml >project/dot.yaml
+expect 3 memories validate project/dot.yaml
+contains "$err" "config.notify.mail[1]"
+case $err in *"mail[0]"*) fail "a good address is refused: $err" ;; esac
+
 # ---- Secrets have to be given ----
 
 expect 0 memories validate project/web.yaml

@@ -93,8 +93,9 @@ END_TEST
 
 START_TEST(an_address_is_one_mailbox)
 {
-    static const char *const good[] = { "root", "o'neil+ops@mail.example.com" };
-    static const char *const bad[] = { "", "a@", "@b", "-f@b", "|sh@b", "/etc/x@b", "a,b@c", "a@b,c", "a@b\nc", "a b" };
+    static const char *const good[] = { "root", "a.b@c", "o'neil+ops@mail.example.com" };
+    static const char *const bad[] = { "",      "a@",     "@b",  "-f@b", "|sh@b", "/etc/x@b", "a,b@c",
+                                       "a@b,c", "a@b\nc", "a b", "a@b.", "a@.b",  "a..b@c",   "a.@b" };
     for (size_t i = 0; i < ARRAY_COUNT(good); i++)
         ck_assert_msg(mime_is_address(good[i]), "%s", good[i]);
     for (size_t i = 0; i < ARRAY_COUNT(bad); i++)
