@@ -50,7 +50,7 @@ AC_DEFUN([NEED_PACKAGE], [PKG_CHECK_MODULES([$1], [$2], [],
 NEED_PACKAGE([JSON_C], [json-c >= 0.16], [libjson-c-dev])
 NEED_PACKAGE([YAML], [yaml-0.1 >= 0.2.5], [libyaml-dev])
 NEED_PACKAGE([SQLITE], [sqlite3 >= 3.35], [libsqlite3-dev])
-NEED_PACKAGE([CURL], [libcurl >= 7.84], [libcurl4-openssl-dev])
+NEED_PACKAGE([CURL], [libcurl >= 7.85], [libcurl4-openssl-dev])
 NEED_PACKAGE([OPENSSL], [libcrypto >= 3.0], [libssl-dev])
 NEED_PACKAGE([XML2], [libxml-2.0 >= 2.9], [libxml2-dev])
 NEED_PACKAGE([ZLIB], [zlib >= 1.2], [zlib1g-dev])
