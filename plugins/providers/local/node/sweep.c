@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -72,10 +73,39 @@ static char *read_environment(pid_t pid, size_t *bytes)
     }
 }
 
+/* A service leads a session, and the kernel kills it with its supervisor. */
+static bool has_lost_leader(pid_t pid)
+{
+    char path[32];
+    pid_t leader = getsid(pid);
+    snprintf(path, sizeof path, "/proc/%d/stat", leader);
+    AUTO_FREE char *stat = leader > 0 ? node_read_file(AT_FDCWD, path, NULL) : NULL;
+    const char *fields = stat ? strrchr(stat, ')') : NULL;
+    return leader > 0 && (!fields || !strncmp(fields, ") Z", 3));
+}
+
+static bool works_below(pid_t pid, const char *const *directories, size_t count)
+{
+    char link[32], path[PATH_MAX], *key = path;
+    snprintf(link, sizeof link, "/proc/%d/cwd", pid);
+    ssize_t length = readlink(link, path, sizeof path - 1);
+    path[length > 0 ? length : 0] = '\0';
+    for (char *slash; (slash = strrchr(path, '/'));) {
+        *slash = '\0';
+        if (bsearch(&key, directories, count, sizeof *directories, compare_paths))
+            return true;
+    }
+    return false;
+}
+
+/* Redis, PostgreSQL and nginx write their titles over their environments. Such a process is known by where it works,
+ * and by its session, which tells it from one that a person has started there. */
 static bool is_marked(pid_t pid, const char *const *directories, size_t count)
 {
     size_t bytes;
     AUTO_FREE char *environment = read_environment(pid, &bytes);
+    if (environment && !memchr(environment, '=', bytes))
+        return works_below(pid, directories, count) && has_lost_leader(pid);
     const char *mark = environment ? mark_of(environment, bytes) : NULL;
     return mark && bsearch(&mark, directories, count, sizeof *directories, compare_paths);
 }

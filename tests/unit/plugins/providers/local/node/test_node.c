@@ -550,6 +550,42 @@ END_TEST
 /* The service leaves a daemon of its own, in another session: no signal reaches that when the supervisor is killed. */
 #define WITH_DAEMON SHELL("setsid sleep 1000 & echo $! > daemon; exec sleep 1000")
 
+static bool runs_sleep(pid_t pid)
+{
+    char path[32];
+    snprintf(path, sizeof path, "/proc/%d/cmdline", pid);
+    FILE *file = fopen(path, "re");
+    char program[16] = "";
+    bool is_there = file && fgets(program, sizeof program, file) && !strcmp(program, "sleep");
+    if (file)
+        fclose(file);
+    return is_there;
+}
+
+/* As Redis has none behind a pipe. One that a person has started in the same directory is not the node's. */
+START_TEST(a_sweep_finds_a_process_without_an_environment)
+{
+    const char *node = node_make("n", SHELL("env -i sleep 1000 & echo $! > child; wait"));
+    node_must_start(node);
+    wait_until(pid_in(node, "data/child"));
+    pid_t child = pid_in(node, "data/child"), stranger = fork();
+    if (!stranger) {
+        if (setsid() > 0 && !chdir(node) && !chdir("data"))
+            execle("/bin/sleep", "sleep", "60", NULL, (char *[]){ NULL });
+        _exit(1);
+    }
+    wait_until(runs_sleep(child) && runs_sleep(stranger));
+    kill(supervisor_pid(node), SIGKILL);
+    wait_until(!node_is_running(node));
+    struct node_error error;
+    ck_assert_int_eq(node_sweep(node, &error), MEMORIES_OK);
+    ck_assert(!process_lives(child));
+    ck_assert(process_lives(stranger));
+    kill(stranger, SIGKILL);
+    waitpid(stranger, NULL, 0);
+}
+END_TEST
+
 START_TEST(a_killed_supervisor_leaves_nothing_after_a_sweep)
 {
     const char *node = node_make("n", WITH_DAEMON);
@@ -873,6 +909,7 @@ int main(void)
     tcase_add_test(test_case, a_stop_works_without_the_socket);
     tcase_add_loop_test(test_case, a_stop_waits_for_who_can_not_be_reached_yet_or_any_more, 0, 2);
     tcase_add_test(test_case, a_killed_supervisor_leaves_nothing_after_a_sweep);
+    tcase_add_test(test_case, a_sweep_finds_a_process_without_an_environment);
     tcase_add_test(test_case, a_killed_supervisor_is_replaced_by_a_start);
     tcase_add_test(test_case, a_running_node_is_not_swept);
     tcase_add_test(test_case, remains_of_another_boot_do_no_harm);
