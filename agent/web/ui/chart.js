@@ -4,7 +4,7 @@ import { html, svg } from "./dom.js";
 import { roundNumbers, scale } from "./scale.js";
 import { describeDay, describeDayAndMinute, describeMinute, describeSecond } from "./words.js";
 
-const MARGIN_PX = { left: 46, right: 4, top: 10, bottom: 22 };
+const MARGIN_PX = { left: 58, right: 4, top: 10, bottom: 22 };
 const TICK_PX = 56; // along the time axis, at least
 const STEPS_UP = 3;
 const MINUTE_MS = 60000, DAY_MS = 1440 * MINUTE_MS;
@@ -61,7 +61,7 @@ export class Chart {
     #cursor = svg("g");
     #plot = svg("svg", { class: "plot", role: "slider", tabindex: 0 });
 
-    // `metric` has a `name`, describe(value), the `least` value that the axis reaches, and a `suffix` for the caption.
+    // `metric` has a `name`, describe(value), the `least` value that the axis reaches, and perhaps a `suffix` for values.
     constructor(metric) {
         this.#metric = metric;
         this.#plot.ariaLabel = metric.name;
@@ -90,7 +90,8 @@ export class Chart {
         const { clientWidth: width, clientHeight: height } = this.#plot, { from, to } = this.#series;
         const highest = Math.max(this.#metric.least, ...this.#points.map(({ value }) => value));
         const numbers = roundNumbers(0, highest, STEPS_UP);
-        const labels = numbers.map(number => [number, number ? this.#metric.describe(number) : "0"]);
+        const { describe, suffix = "" } = this.#metric;
+        const labels = numbers.map(number => [number, number ? describe(number) + suffix : "0"]);
         const { left } = MARGIN_PX, right = width - MARGIN_PX.right;
         return { left, right, labels, from, to, x: scale(from, to, left, right),
                  y: scale(0, numbers.at(-1), height - MARGIN_PX.bottom, MARGIN_PX.top) };
