@@ -31,7 +31,7 @@ static const struct {
     [DECISION_NEEDED] = { "healing/needed", "the cluster would lose its majority meanwhile",
                           "if it may pause, restart it with", "restart", true },
     [DECISION_ONLY_COPY] = { "healing/only-copy", "a new node would lack data of which no other one has a copy",
-                             "to restore them from a backup, or to give them up, replace it with", "heal", true },
+                             "to give them up, or before `memories restore`, replace it with", "heal", true },
     [DECISION_NO_HELP] = { "healing/no-help", "what the agent may do has not helped", "look for the cause with", "logs",
                            true },
     [DECISION_ENDED] = { "healing/ended", "a program has ended that is not to be started again",

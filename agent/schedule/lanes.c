@@ -125,6 +125,25 @@ static int64_t health_pause_ms(size_t deployment_count)
     return ms < CHEAP_PAUSE_MS ? CHEAP_PAUSE_MS : ms > CROWDED_PAUSE_MS ? CROWDED_PAUSE_MS : ms;
 }
 
+/* Has `memories status` show the deployment's open incidents. If that fails, as on a full disk, they are still told. */
+static void show_incidents(const struct visit *visit)
+{
+    AUTO_JSON json_object *incidents = incidents_list();
+    char *texts[MEMORIES_WARNINGS_MAX + 1] = { NULL };
+    size_t count = 0;
+    for (size_t i = 0; i < json_count(incidents) && count < MEMORIES_WARNINGS_MAX; i++) {
+        json_object *incident = json_object_array_get_idx(incidents, i);
+        if (json_get(incident, "deployment_id") && !document_says(incident, "deployment_id", visit->id))
+            continue;
+        texts[count] =
+            text_format("incident since %s: %s", json_get_string(incident, "since"), json_get_string(incident, "text"));
+        count += texts[count] != NULL;
+    }
+    memories_care_warn(visit->context, visit->id, (const char *const *)texts, NULL);
+    while (count)
+        free(texts[--count]);
+}
+
 int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count)
 {
     if (is_worked_on(visit) || !saved_open(&memory->saved, visit->settings, visit->id, lanes[lane].name))
@@ -139,6 +158,7 @@ int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memo
         give_turns(lane, visit);
     if (waits || visit->has_acted)
         visit_again_within(visit, SOON_MS);
+    show_incidents(visit);
     memory->is_costly = lane == LANE_HEALTH && !json_get_bool(visit->care, "is_cheap", false);
 
     saved_close(&memory->saved);

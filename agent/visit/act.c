@@ -118,7 +118,7 @@ void act_fail(struct visit *visit, const char *format, ...)
 
 void act_postpone(struct visit *visit, const char *why)
 {
-    log_line(LOG_INFO, visit->id, "postponed: %s", why);
+    log_line(LOG_INFO, visit->id, "postponed: %s (%s)", visit->reason, why);
     finish(visit, ACT_POSTPONED);
 }
 

@@ -10,6 +10,7 @@
 #include "core/base/json.h"
 #include "core/context/context.h"
 #include "core/record/record.h"
+#include "core/record/warnings.h"
 
 static json_object *entry_of(json_object *record)
 {
@@ -98,4 +99,37 @@ int memories_remark(memories_context *context, const char *id, const char *progr
     if (!record)
         return error_move(error, STEAL(problem));
     return store_audit_add(context->store, json_get_string(record, "id"), "remark", remark, error);
+}
+
+/* *warnings: a new array; it stays NULL if there are none. */
+static int list_warnings(const char *const *texts, json_object **warnings, memories_error **error)
+{
+    for (size_t i = 0; texts && texts[i]; i++) {
+        if (i == MEMORIES_WARNINGS_MAX)
+            return error_set(error, MEMORIES_INVALID, "there may be %d warnings at most", MEMORIES_WARNINGS_MAX);
+        if (check_text(texts[i], "a warning", MEMORIES_REMARK_BYTES_MAX, error))
+            return MEMORIES_INVALID;
+        if (json_add_string(*warnings ? *warnings : (*warnings = json_object_new_array()), texts[i]))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+int memories_care_warn(memories_context *context, const char *id, const char *const *texts, memories_error **error)
+{
+    context_begin(context);
+    if (context_check(context, error) || argument_given(id, "id", error))
+        return MEMORIES_INVALID;
+    AUTO_JSON json_object *warnings = NULL;
+    int failed = list_warnings(texts, &warnings, error);
+    AUTO_JSON json_object *former = failed || strchr(id, '/') ? NULL : warnings_read(context->state_dir, id);
+    if (failed || json_object_equal(warnings, former))
+        return failed;
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = context_find_record(context, id, &problem);
+    if (!record)
+        return error_move(error, STEAL(problem));
+    if (strcmp(json_get_string(record, "id"), id) != 0)
+        return error_set(error, MEMORIES_INVALID, "\"%s\" is not the whole id of a deployment", id);
+    return warnings_write(context->state_dir, id, warnings, error);
 }

@@ -11,6 +11,7 @@
 #include "core/realize/power.h"
 #include "core/realize/strays.h"
 #include "core/record/unwell.h"
+#include "core/record/warnings.h"
 
 #define KEYS_NAMED_MAX 20
 
@@ -71,6 +72,7 @@ int deletion_remove_record(struct session *session, memories_error **error)
         return failed;
     restore_forget(session);
     unwell_note(session->context->state_dir, session->id, false);
+    warnings_write(session->context->state_dir, session->id, NULL, NULL);
     audit_deletion(session);
     failed = store_deployment_delete(session->store, session->id, session->lease->fence, error);
     if (failed)

@@ -1,4 +1,4 @@
-/* unattended.c - tells when a configuration asks for an agent, and none runs, see unattended.h */
+/* unattended.c - tells a person how a deployment is looked after, see unattended.h */
 #include "core/status/unattended.h"
 
 #include <string.h>
@@ -10,6 +10,7 @@
 #include "core/config/care_keys.h"
 #include "core/context/keeper.h"
 #include "core/record/care.h"
+#include "core/record/warnings.h"
 
 #define WARNING "no agent runs to act on %s; start one with: memories agent"
 
@@ -37,15 +38,39 @@ static char *keys_in_need(const struct session *session, json_object *record)
     return text_take(&keys);
 }
 
-int unattended_report(const struct session *session, json_object *status, memories_error **error)
+static int report_absence(const struct session *session, json_object *status)
 {
     if (!record_has_goal(session->record, "running"))
         return 0;
     AUTO_FREE char *keys = keys_in_need(session, session->record);
-    if (keys && (!*keys || keeper_runs(session->context)))
+    if (keys && !*keys)
         return 0;
     AUTO_FREE char *warning = keys ? text_format(WARNING, keys) : NULL;
-    return !warning || json_add_string(json_ensure_array(status, "warnings"), warning) ? error_no_memory(error) : 0;
+    return !warning || json_add_string(json_ensure_array(status, "warnings"), warning);
+}
+
+static int report_warnings(const struct session *session, json_object *status)
+{
+    AUTO_JSON json_object *warnings = warnings_read(session->context->state_dir, session->id);
+    return warnings && json_add_all(json_ensure_array(status, "warnings"), warnings);
+}
+
+static int report_backup(const struct session *session, json_object *status)
+{
+    if (!json_get(json_get(session->record, "config"), "backup"))
+        return 0;
+    AUTO_JSON json_object *entries = store_audit_last_backup(session->store, session->id, NULL);
+    const char *at = json_count(entries) ? json_get_string(json_object_array_get_idx(entries, 0), "at") : NULL;
+    return at && json_set_string(status, "last_backup", at);
+}
+
+int unattended_report(const struct session *session, json_object *status, memories_error **error)
+{
+    bool is_attended = keeper_runs(session->context);
+    if (is_attended && keeper_is_this_process())
+        return 0;
+    int failed = is_attended ? report_warnings(session, status) : report_absence(session, status);
+    return failed || report_backup(session, status) ? error_no_memory(error) : 0;
 }
 
 void unattended_say(struct session *session, json_object *before)

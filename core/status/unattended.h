@@ -1,14 +1,14 @@
-/* unattended.h - tells when a configuration asks for something that needs an agent, and none runs */
+/* unattended.h - tells a person how a deployment is looked after, and when it needs an agent and has none */
 #ifndef CORE_STATUS_UNATTENDED_H
 #define CORE_STATUS_UNATTENDED_H
 
 #include "core/session/session.h"
 
-/* Adds this to the warnings of a status. */
+/* Adds the agent's warnings to a status, or that none runs; and "last_backup" if backups are asked for. */
 int unattended_report(const struct session *session, json_object *status, memories_error **error);
 
-/* Sends it as a note, unless the same held before a change. before: the record at that time, of which the members
- * "config" and "spec" count; NULL: the deployment is new. */
+/* Sends a note that no agent runs, unless the same held before a change. before: the record at that time, of which the
+ * members "config" and "spec" count; NULL: the deployment is new. */
 void unattended_say(struct session *session, json_object *before);
 
 #endif

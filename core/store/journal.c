@@ -170,6 +170,14 @@ json_object *store_audit_list(struct store *store, const char *deployment, int64
                         deployment, last, audit_row, error);
 }
 
+json_object *store_audit_last_backup(struct store *store, const char *deployment, memories_error **error)
+{
+    return list_rows(store,
+                     "SELECT at_ms, event, actor, detail FROM audit WHERE deployment = ?1 AND event = 'backup'"
+                     " ORDER BY sequence DESC LIMIT 1",
+                     deployment, audit_row, error);
+}
+
 static json_object *id_row(sqlite3_stmt *statement)
 {
     AUTO_JSON json_object *row = json_object_new_object();

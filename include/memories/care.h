@@ -92,6 +92,14 @@ MEMORIES_API int memories_context_set_purpose(memories_context *context, const s
 MEMORIES_API int memories_remark(memories_context *context, const char *id, const char *program, const char *text,
                                  memories_error **error);
 
+#define MEMORIES_WARNINGS_MAX 20
+
+/* Sets what memories_status adds to a deployment's "warnings" in other processes, as long as one looks after the state
+ * directory (memories_care_begin). id: the whole id. texts: as for remarks, the last element is NULL; NULL: none. If
+ * nothing changes it costs next to nothing, so call it after each look. */
+MEMORIES_API int memories_care_warn(memories_context *context, const char *id, const char *const *texts,
+                                    memories_error **error);
+
 #ifdef __cplusplus
 }
 #endif

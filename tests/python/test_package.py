@@ -424,9 +424,16 @@ class PackageTest(unittest.TestCase):
         )
         with caretaker.looking_after():
             self.assertNotIn("warnings", caretaker.get_cluster_status(made))
+            caretaker.set_warnings(made, ["look at it"])
+            shown = subprocess.run(["memories", "status", made], capture_output=True, text=True, check=True).stdout
+            self.assertIn("Warning: look at it\n", shown)
+            for wrong in ((made, [""]), (made, ["many"] * 21), (made[:-1], ["of a part of the id"])):
+                with self.assertRaises(Invalid):
+                    caretaker.set_warnings(*wrong)
             with self.assertRaises(Busy), Caretaker().looking_after():
                 pass
-        self.assertIn("warnings", caretaker.get_cluster_status(made))
+        [warning] = caretaker.get_cluster_status(made)["warnings"]
+        self.assertIn("no agent runs", warning)
 
     def test_work_with_a_purpose(self):
         deployment = self.deployed()

@@ -15,6 +15,7 @@ equal "$(stat -c %a "$vault" "$(file_of 1)" | paste -sd ' ')" "700 600"
 equal "$(state '.backup | "\(.last_file) \(.last_bytes)"')" "$(file_of 1) $(stat -c %s "$(file_of 1)")"
 await_event "making the backup that is due every 1d"
 await_event "made the backup $(file_of 1)"
+contains "$(memories status "$id")" "Last Backup: 2"
 await_event "keep a copy of $MEMORIES_STATE_DIR/memories.key too"
 
 echo "a restart makes none, and a long downtime makes one"
@@ -57,8 +58,12 @@ mv "$vault" "$test_dir/disk"
 on_day 5
 await_event "$vault is not there"
 [ ! -e "$vault" ] || fail "the directory was created again"
+shows_incident() { memories status "$id" | grep -q "^Warning: incident since .*: no backup can be made, copied or proven: "; }
+wait_until 30 shows_incident
 mv "$test_dir/disk" "$vault"
 wait_until 30 has_numbers "8 9"
+has_no_incident() { ! shows_incident; }
+wait_until 30 has_no_incident
 
 echo "a full disk costs no backup, whether that is foreseen or not"
 agent_stop

@@ -4,7 +4,8 @@ import copy
 import json
 import os
 from contextlib import contextmanager
-from typing import Any, Iterator, List
+from ctypes import c_char_p
+from typing import Any, Iterator, List, Sequence
 
 from ._call import Call, Purpose, encode, make_call
 from ._library import take_text
@@ -73,6 +74,15 @@ class Caretaker(DeploymentManager):
         def work(call: Call) -> None:
             words = encode(deployment), encode(program), encode(text)
             call.check(call.library.memories_remark(call.context, *words, call.error))
+
+        make_call(self._settings, work)
+
+    def set_warnings(self, deployment_id: str, texts: Sequence[str]) -> None:
+        """Sets what its status adds to the warnings in other processes, while one looks after the state directory."""
+
+        def work(call: Call) -> None:
+            array = (c_char_p * (len(texts) + 1))(*map(encode, texts))
+            call.check(call.library.memories_care_warn(call.context, encode(deployment_id), array, call.error))
 
         make_call(self._settings, work)
 
