@@ -77,7 +77,7 @@ static int64_t add_evidence(json_object *history, enum finding_group group, int6
 /* Of a node that is well. Returns whether its history is still needed. A remedy that has helped may help again. */
 static bool note_well(json_object *history, int64_t look_ms)
 {
-    static const char *const over[] = { "starts", "restarts", "is_treated", "only_copy_ms", "told" };
+    static const char *const over[] = { "starts", "restarts", "is_treated", "only_copy_ms", "told", "heard" };
     const char *former = json_get_string(history, "group");
     if (!json_get(history, "is_treated") && !json_get(history, "replacements") &&
         !(former && strcmp(former, group_name(GROUP_WELL)) == 0))
@@ -87,18 +87,28 @@ static bool note_well(json_object *history, int64_t look_ms)
     return add_evidence(history, GROUP_WELL, look_ms) < STEADY_MS;
 }
 
+/* Peers may believe that they work with a member of which they have heard nothing since the last look. */
+static int check_witnesses(json_object *member, json_object *history)
+{
+    const char *heard = json_get_string(member, "heard"), *before = json_get_string(history, "heard");
+    if (heard && before && strcmp(heard, before) == 0)
+        return json_set_bool(member, "seen_by_peers", false);
+    json_object_object_del(history, "heard");
+    return heard ? json_set_string(history, "heard", heard) : 0;
+}
+
 /* former, nodes: {name: history} before this look, and after it. */
 static bool examine(struct triage *triage, json_object *member, json_object *former, json_object *nodes,
                     int64_t look_ms)
 {
     const char *name = json_get_string(member, "name");
     json_object *history = name ? json_get_object(former, name) : NULL;
-    enum finding finding = name ? finding_of(member, &triage->census) : FOUND_WELL;
-    if (finding == FOUND_WELL)
+    if (!name || finding_of(member, &triage->census) == FOUND_WELL)
         return !history || !note_well(history, look_ms) || !json_set(nodes, name, json_ref(history));
     history = history ? json_ref(history) : json_object_new_object();
-    if (json_set_new(nodes, name, history))
+    if (json_set_new(nodes, name, history) || check_witnesses(member, history))
         return false;
+    enum finding finding = finding_of(member, &triage->census);
     triage->gone += group_of(finding) == GROUP_GONE;
     triage->unmade += finding == FOUND_UNMADE;
     triage->patients[triage->count++] = (struct patient){

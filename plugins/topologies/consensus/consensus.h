@@ -71,6 +71,7 @@ struct member {
 
     bool peers_have_told; /* set by peers_ask, if it has not answered */
     bool is_seen_by_peers;
+    const char *heard; /* changes as long as the leader gets messages from it; NULL: not known */
 };
 
 struct cluster {

@@ -5,6 +5,11 @@
  * with 1 as long as it is (rafthttp/peer_status.go); it gives a connection up after five seconds of silence:
  *
  *     etcd_network_active_peers{Local="9482eb0017e95ced",Remote="65a11ab1e0c2e2c"} 1
+ *
+ * That may stay 1 after the peer has gone. What the leader has received from it, several times a second as long as it
+ * is there, lets somebody who asks twice tell the difference:
+ *
+ *     etcd_network_peer_received_bytes_total{From="65a11ab1e0c2e2c"} 1.204338e+06
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,6 +21,7 @@
 #include "plugins/topologies/consensus/consensus.h"
 
 #define METRIC "\netcd_network_active_peers{"
+#define RECEIVED_METRIC "\netcd_network_peer_received_bytes_total{From=\"%" PRIx64 "\"} "
 /* They have about 150 KiB, and more with `--metrics extensive`. */
 #define METRICS_BYTES_MAX (4u << 20)
 
@@ -45,8 +51,21 @@ static bool is_connected(const char *metrics, uint64_t peer)
     return false;
 }
 
+/* The counter as it is printed, since only its changes matter; NULL: there is none. */
+static const char *received_from(struct cluster *cluster, const char *metrics, uint64_t peer)
+{
+    char name[sizeof RECEIVED_METRIC + 16];
+    int length = snprintf(name, sizeof name, RECEIVED_METRIC, peer);
+    const char *line = strstr(metrics, name);
+    if (!line)
+        return NULL;
+    return cluster_keep(cluster,
+                        plugin_format(cluster->call, "%.*s", (int)strcspn(line + length, "\n"), line + length));
+}
+
 /* One witness is enough, since a member may take a peer for unconnected by mistake (cluster_reconfigure). */
-static void take_metrics(struct cluster *cluster, json_object *list, const struct memories_http_response *response)
+static void take_metrics(struct cluster *cluster, json_object *list, const struct member *witness,
+                         const struct memories_http_response *response)
 {
     if (response->status != 200 || !response->body || !strstr(response->body, METRIC))
         return;
@@ -55,8 +74,10 @@ static void take_metrics(struct cluster *cluster, json_object *list, const struc
         if (!is_silent(member))
             continue;
         member->peers_have_told = true;
-        member->is_seen_by_peers |=
-            is_connected(response->body, cluster_number(cluster_find_listed(list, member), "ID"));
+        uint64_t id = cluster_number(cluster_find_listed(list, member), "ID");
+        member->is_seen_by_peers |= is_connected(response->body, id);
+        if (witness == cluster->leader)
+            member->heard = received_from(cluster, response->body, id);
     }
 }
 
@@ -82,6 +103,6 @@ int32_t peers_ask(struct cluster *cluster)
     AUTO_JSON json_object *answer = json_tokener_parse(responses[0]->body);
     json_object *list = json_get_array(answer, "members");
     for (size_t i = 1; list && i < count; i++)
-        take_metrics(cluster, list, responses[i]);
+        take_metrics(cluster, list, questions[i].member, responses[i]);
     return MEMORIES_OK;
 }

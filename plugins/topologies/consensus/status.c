@@ -38,6 +38,7 @@ static int add_member(json_object *list, const struct cluster *cluster, const st
     failed |= json_set_string(entry, "message", member->problem);
     failed |= member->learner ? 0 : json_set_bool(entry, "voting", member->healthy);
     failed |= member->peers_have_told ? json_set_bool(entry, "seen_by_peers", member->is_seen_by_peers) : 0;
+    failed |= member->heard ? json_set_string(entry, "heard", member->heard) : 0;
     if (!member->answered)
         return failed;
     failed |= member->healthy ? 0 : json_set_bool(entry, "reached", true);

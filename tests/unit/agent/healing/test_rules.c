@@ -37,6 +37,8 @@ static const struct {
     { "hung", "ready", false, "{'reached':true}" },
     { "cut", "ready", false, "{'seen_by_peers':false}" },
     { "seen", "ready", false, "{'seen_by_peers':true,'reached':true}" },
+    { "unheard", "ready", false, "{'seen_by_peers':true,'heard':'7'}" },
+    { "heard", "ready", false, "{'seen_by_peers':true}" }, /* something else at each look */
     { "silent", "ready", false, "{}" },
 };
 
@@ -76,6 +78,8 @@ static json_object *member_new(const char *word, size_t number)
     json_set_string(member, "name", name);
     json_set_string(member, "state", kinds[kind].state);
     json_set_bool(member, "healthy", json_get_bool(member, "healthy", false));
+    if (strcmp(word, "heard") == 0)
+        json_set_string(member, "heard", clock_time_text(now_ms).text);
     if (votes)
         json_set_bool(member, "voting", kinds[kind].is_voting);
     return member;
@@ -145,6 +149,7 @@ static const struct {
     { "ok ok crashing", "restart" },
     { "ok ok hung", "restart" },
     { "ok ok cut", "restart" },
+    { "ok ok heard", "seen-by-peers" },
     { "ok ok pending", "wait" },
     { "ok ok unknown", "wait" },
     { "ok ok starting", "wait" },
@@ -183,6 +188,12 @@ static const struct {
     { "w:cut", "restart" },
     { "w:lost", "replace" }, /* whose plan tells of its data */
 };
+
+START_TEST(peers_that_hear_nothing_of_a_member_do_not_see_it)
+{
+    EXPECT(3, "ok ok unheard", "restart");
+}
+END_TEST
 
 START_TEST(each_fault_has_its_first_decision)
 {
@@ -383,6 +394,7 @@ int main(void)
     tcase_add_checked_fixture(test_case, set_up, tear_down);
     tcase_set_timeout(test_case, 60);
     tcase_add_loop_test(test_case, each_fault_has_its_first_decision, 0, ARRAY_COUNT(first_decisions));
+    tcase_add_test(test_case, peers_that_hear_nothing_of_a_member_do_not_see_it);
     tcase_add_test(test_case, nothing_is_kept_of_nodes_that_are_well);
     tcase_add_loop_test(test_case, evidence_is_consecutive, 0, 5);
     tcase_add_test(test_case, a_program_that_fails_in_several_ways_adds_up);

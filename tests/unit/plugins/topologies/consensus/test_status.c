@@ -385,6 +385,20 @@ static const struct {
     { { WHOLE }, "ready ready ready", { CONNECTED, CONNECTED }, 0, "true null null" },
 };
 
+#define RECEIVED(from, value) "etcd_network_peer_received_bytes_total{From=\"" from "\"} " value "\n"
+
+START_TEST(the_leader_tells_what_it_has_heard_of_a_member_that_does_not_answer)
+{
+    static const struct script nodes[] = { TWO_WELL, HANGING };
+    stage.nodes = nodes;
+    stage.metrics[0] = CONNECTED RECEIVED("dd50ae8e7f39d9a6", "240");
+    stage.metrics[1] = CONNECTED RECEIVED("65a126c321c7dac", "77") RECEIVED("dd50ae8e7f39d9a6", "1.204338e+06");
+    ck_assert_int_eq(ops->status(call, request_for("ready ready ready", "status", 0)), MEMORIES_OK);
+    json_object *third = json_at(json_get_array(fake_call_result(call), "members"), 2);
+    ck_assert_pstr_eq(json_get_string(third, "heard"), "1.204338e+06");
+}
+END_TEST
+
 START_TEST(the_others_tell_of_a_member_that_does_not_answer)
 {
     stage.nodes = witnesses[_i].nodes;
@@ -846,6 +860,7 @@ int main(void)
     tcase_add_checked_fixture(test_case, setup, teardown);
     tcase_add_loop_test(test_case, status_tells_what_is_there, 0, (int)ARRAY_COUNT(cases));
     tcase_add_test(test_case, a_member_tells_all_it_knows);
+    tcase_add_test(test_case, the_leader_tells_what_it_has_heard_of_a_member_that_does_not_answer);
     tcase_add_loop_test(test_case, the_others_tell_of_a_member_that_does_not_answer, 0, ARRAY_COUNT(witnesses));
     tcase_add_loop_test(test_case, converge_waits, 0, (int)ARRAY_COUNT(waits));
     tcase_add_loop_test(test_case, a_member_that_does_not_come_back_is_not_waited_for_without_end, 0,
