@@ -13,7 +13,7 @@
 #include "agent/healing/words.h"
 #include "agent/visit/act.h"
 
-/* How often a replacement that has failed is resumed although all members are well: then something else is wrong. */
+/* How often a replacement that has failed is resumed although all members are well, or the node seems past help. */
 #define REPLACEMENT_RESUMES 3
 /* The member of the state for what is off and is not a node. */
 #define OTHERS_OFF "others_off"
@@ -200,7 +200,7 @@ static bool can_resume(const struct visit *visit, const struct triage *triage)
 {
     if (!json_get_bool(visit->state, "is_replacing", false))
         return !triage->count;
-    return !triage->gone && !triage->decisions[DECISION_NO_HELP] && !census_lacks_majority(&triage->census);
+    return !triage->gone && !census_lacks_majority(&triage->census);
 }
 
 /* Somebody may have finished the replacement, or have begun something else that has failed. */
@@ -227,7 +227,7 @@ static void resume(struct visit *visit, const struct triage *triage)
     enum act_outcome outcome = act_end(visit, error);
     if (outcome == ACT_DONE)
         forget_unfinished(visit);
-    else if (outcome == ACT_FAILED && !triage->count)
+    else if (outcome == ACT_FAILED && (!triage->count || triage->decisions[DECISION_NO_HELP]))
         json_set_int(visit->state, "resumes_left", left - 1);
 }
 
@@ -254,9 +254,12 @@ static void forget_all(struct visit *visit, const char *why)
     act_forget(visit);
 }
 
-/* Unfinished work, and a deployment that is off as a whole, have duties of their own. */
+/* Unfinished work, and a deployment that is off as a whole, have duties of their own. Nodes that share a full disk with
+ * the agent fail for no fault of theirs, and a replacement would take a member away without making another. */
 static bool can_judge(const struct visit *visit)
 {
+    if (json_get_bool(visit->care, "is_cheap", false) && visit_lacks_room(visit))
+        return false;
     return visit->status && !document_says(visit->status, "status", "stopped") &&
            !document_says(visit->record, "status", "interrupted") &&
            !document_says(visit->record, "status", "starting");

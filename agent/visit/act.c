@@ -1,12 +1,8 @@
 /* act.c - a duty changes something, see act.h */
 #include "agent/visit/act.h"
 
-#include <sys/statvfs.h>
-
 #define FIRST_PAUSE_MS MINUTE_MS
 #define LONGEST_PAUSE_MS HOUR_MS
-/* With less room a disk counts as full: etcd takes so much at once for its log. */
-#define ROOM_LEAST_BYTES (UINT64_C(64) << 20)
 
 int64_t act_attempts(const struct visit *visit)
 {
@@ -23,16 +19,9 @@ static int64_t pause_ms(const struct visit *visit)
     return ms < longest_ms ? ms : longest_ms;
 }
 
-static bool lacks_room(const struct visit *visit)
-{
-    struct statvfs disk;
-    return statvfs(visit->settings->state_dir, &disk) == 0 &&
-           (uint64_t)disk.f_bavail * disk.f_frsize < ROOM_LEAST_BYTES;
-}
-
 bool act_is_paused(const struct visit *visit)
 {
-    if (json_get(visit->state, "has_lacked_room") && !lacks_room(visit))
+    if (json_get(visit->state, "has_lacked_room") && !visit_lacks_room(visit))
         return false;
     int64_t attempted_ms = json_get_int(visit->state, "attempted_ms", 0);
     return attempted_ms && !clock_has_passed(attempted_ms, clock_ms(), pause_ms(visit));
@@ -44,7 +33,7 @@ static void save_attempts(struct visit *visit, int64_t attempts, int64_t attempt
     json_object_object_del(visit->state, "attempts");
     json_object_object_del(visit->state, "attempted_ms");
     json_object_object_del(visit->state, "has_lacked_room");
-    if (attempted_ms && lacks_room(visit))
+    if (attempted_ms && visit_lacks_room(visit))
         json_set_bool(visit->state, "has_lacked_room", true);
     if (attempts)
         json_set_int(visit->state, "attempts", attempts);

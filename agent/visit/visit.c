@@ -1,6 +1,11 @@
 /* visit.c - one visit to a deployment, see visit.h */
 #include "agent/visit/visit.h"
 
+#include <sys/statvfs.h>
+
+/* With less room a disk counts as full: etcd takes so much at once for its log. */
+#define ROOM_LEAST_BYTES (UINT64_C(64) << 20)
+
 void visit_save(struct visit *visit)
 {
     saved_write(visit->saved, visit->id);
@@ -36,6 +41,13 @@ bool visit_has_goal(const struct visit *visit, const char *goal)
 bool visit_is_settled(const struct visit *visit)
 {
     return document_says(visit->record, "status", "running");
+}
+
+bool visit_lacks_room(const struct visit *visit)
+{
+    struct statvfs disk;
+    return statvfs(visit->settings->state_dir, &disk) == 0 &&
+           (uint64_t)disk.f_bavail * disk.f_frsize < ROOM_LEAST_BYTES;
 }
 
 bool visit_is_undisturbed(const struct visit *visit)

@@ -68,6 +68,9 @@ static inline struct subject visit_subject(const struct visit *visit)
 /* Whether the record has this goal: "running", "stopped" or "deleted". */
 bool visit_has_goal(const struct visit *visit, const char *goal);
 
+/* Whether the disk of the state directory is full, or as good as that. */
+bool visit_lacks_room(const struct visit *visit);
+
 /* Whether the last work on the deployment has left it running, with nothing to finish. */
 bool visit_is_settled(const struct visit *visit);
 /* Whether it is settled, and the status shows all members healthy. What can wait is done only then. */

@@ -39,4 +39,21 @@ mv "$objects.new" "$objects"
 wait_until 20 notices_are web 'disk|health/unknown' "begun begun over over"
 wait_until 20 events_have web "over after"
 equal "$(memories events web | grep -c "problem: its status")" 1
+
+# A node here is not healed on a full disk, although that is due long before it is told of; but as soon as there is room.
+agent_stop
+mv "$MEMORIES_STATE_DIR/fake" "$test_dir/fake" # this provider writes even to look
+ln -s "$test_dir/fake" "$MEMORIES_STATE_DIR/fake"
+expect 0 memories update web --set healing.after=1m --set fake_nodes=2
+python3 -c 'import json, sys
+cloud = json.load(open(sys.argv[1]))
+cloud["objects"] = {id: one for id, one in cloud["objects"].items() if one["key"] != "node/node1"}
+json.dump(cloud, open(sys.argv[1], "w"))' "$objects"
+fill
+agent_start
+wait_until 20 notices_are web health/unwell begun
+if agent_has_logged replacing; then fail "a node is replaced on a full disk"; fi
+rm "$disk/ballast"
+wait_until 20 notices_are web health/unwell "begun over"
+agent_has_logged "done: replacing node1" || fail "the node is not replaced"
 agent_stop

@@ -130,11 +130,10 @@ def disk_full(day):
         def is_told():
             subprocess.run(["dd", "if=/dev/zero", f"of={filler}", "bs=1M", "oflag=append", "conv=notrunc"],
                            stderr=subprocess.DEVNULL, check=False)
-            failing = {"healing", "backup"} & set(world.open_incidents("cluster"))
-            return failing and "disk" in world.open_incidents("all")
+            return "disk" in world.open_incidents("all") and "backup" in world.open_incidents("cluster")
         is_told()
         node.kill()
-        wait_until("the disk and what fails for it are told of", is_told)
+        wait_until("the disk and a backup that fails are told of", is_told)
     finally:
         run("mount", "-o", f"remount,size={usage.total}", world.DISK)
         filler.unlink()
