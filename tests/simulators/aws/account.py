@@ -26,7 +26,7 @@ SETTINGS = {
     "zones": "abcd",      # of every region
     "disturbed_zone": "",  # of whose instances AWS can't tell, and which it can't change
     "disturbed_lists": "fail",  # without ids: "fail", as its documentation says, or "shorten": those are left out
-    "cpu_demand": 0,      # a load that the running instances share, in per cent of one; 0: only what was PUT is measured
+    "cpu_demand": 0,      # a load that the running instances share, in per cent of one; 0: there is none
     "republished": False,  # Canonical has another image for amd64, and has withdrawn the first one
 }
 KEYS = {"AKIASIMULATOR": {"secret": "simulated secret", "arn": f"arn:aws:iam::{ACCOUNT}:user/tester"}}
