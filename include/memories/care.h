@@ -92,6 +92,7 @@ MEMORIES_API int memories_context_set_purpose(memories_context *context, const s
 MEMORIES_API int memories_remark(memories_context *context, const char *id, const char *program, const char *text,
                                  memories_error **error);
 
+/* How many warnings a deployment may have. */
 #define MEMORIES_WARNINGS_MAX 20
 
 /* Sets what memories_status adds to a deployment's "warnings" in other processes, as long as one looks after the state
