@@ -107,7 +107,7 @@ void act_fail(struct visit *visit, const char *format, ...)
 
 void act_postpone(struct visit *visit, const char *why)
 {
-    log_line(LOG_INFO, visit->id, "postponed: %s (it was %s)", why, visit->reason);
+    log_line(LOG_INFO, visit->id, "postponed: %s", why);
     finish(visit, ACT_POSTPONED);
 }
 
