@@ -24,7 +24,7 @@ dist_server_doc_DATA += docs/server/use-case.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
 providers_docdir = $(docdir)/providers
-dist_providers_doc_DATA = docs/providers/local.md docs/providers/local-machines.md \
+dist_providers_doc_DATA = docs/providers/clouds.md docs/providers/local.md docs/providers/local-machines.md \
 	docs/providers/local-rootless.md docs/providers/aws.md docs/providers/aws-policy.json \
 	docs/providers/gcp.md docs/providers/gcp-role.json \
 	docs/providers/azure.md docs/providers/azure-role.json

@@ -14,6 +14,8 @@ dist_exampleapplication_DATA = examples/application/memories.yaml
 exampleappdir = $(exampleapplicationdir)/app
 dist_exampleapp_DATA = examples/application/app/.memoriesignore examples/application/app/database.py \
 	examples/application/app/migrate.py examples/application/app/server.py
+plugins_exampledir = $(exampledir)/plugins
+dist_plugins_example_DATA = examples/plugins/provider-paper.c examples/plugins/topology-pair.c
 fields_exampledir = $(exampledir)/fields
 dist_fields_example_DATA = examples/fields/parcels.geojson
 dist_example_DATA = $(example_configs) examples/server.yaml examples/fields.yaml examples/deploy.c examples/deploy.cpp examples/deploy.go

@@ -1,5 +1,5 @@
 #!/bin/sh
-# plugins_doc.sh - docs/plugins.md does what it says: its files are written, its commands typed, their output compared
+# plugins_doc.sh - docs/plugins.md does what it says: its examples are compiled, its commands typed, their output compared
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
 for tool in make pkg-config; do
@@ -18,6 +18,7 @@ sed "s|^plugindir=.*|plugindir=$plugins|" "$builddir/core/memories-core-uninstal
 export PKG_CONFIG_PATH="$test_dir/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}" MEMORIES_TEMPLATE_DIR="$srcdir/sdk/templates"
 pkg-config --exists json-c || skip "pkg-config does not find json-c"
 
+cp "$srcdir"/examples/plugins/*.c "$test_dir/work"
 follow_guide docs/plugins.md 30
 equal "$(memories list --json)" '[]'
 [ ! -e "$MEMORIES_STATE_DIR/paper" ] || equal "$(ls "$MEMORIES_STATE_DIR/paper")" ''
