@@ -38,6 +38,10 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/local.c \
 	plugins/providers/local/local.h \
 	plugins/providers/local/log_times.h \
+	plugins/providers/local/log_follow.c \
+	plugins/providers/local/log_follow.h \
+	plugins/providers/local/log_reader.c \
+	plugins/providers/local/log_reader.h \
 	plugins/providers/local/logs.c \
 	plugins/providers/local/lower.c \
 	plugins/providers/local/metrics.c \
