@@ -22,11 +22,6 @@ static void cleanup_config(memories_config **config)
 
 /* ---- Its configuration ---- */
 
-static bool is_text(const char *text, const char *wanted)
-{
-    return text && strcmp(text, wanted) == 0;
-}
-
 /* A workload's programs can do anything, so they get no way out of their network. If it was written for a machine of
  * its own, its commands must not reach the files of this one either. Other programs are the topology's own, or are in
  * containers, whose nodes always have namespaces. */
@@ -35,8 +30,7 @@ const char *replica_isolation(json_object *original)
     json_object *config = json_get(original, "config");
     if (!json_get(config, "workload"))
         return NULL;
-    bool shares_files = is_text(json_get_string(original, "provider"), PROVIDER) &&
-                        !is_text(json_get_string(config, "isolation"), "machine");
+    bool shares_files = document_says(original, "provider", PROVIDER) && !document_says(config, "isolation", "machine");
     return shares_files ? "namespace" : "machine";
 }
 
@@ -101,7 +95,8 @@ static char *reason_of(const memories_error *error)
 
 static void explain_unplanned(struct replica *replica, const memories_error *error)
 {
-    if (!is_text(memories_error_where(error), "config.isolation")) {
+    const char *where = memories_error_where(error);
+    if (!where || strcmp(where, "config.isolation") != 0) {
         replica->why = text_of_error(error);
         return;
     }

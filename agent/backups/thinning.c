@@ -33,8 +33,7 @@ static bool is_own_backup(const struct visit *visit, const char *path)
     memories_backup_file *file = memories_backup_file_open(visit->context, path, NULL);
     const char *text = memories_backup_file_json(file);
     AUTO_JSON json_object *header = text ? json_tokener_parse(text) : NULL;
-    const char *id = json_get_string(header, "deployment_id");
-    bool is_own = text ? id && strcmp(id, visit->id) == 0 : file != NULL;
+    bool is_own = text ? document_says(header, "deployment_id", visit->id) : file != NULL;
     memories_backup_file_free(file);
     return is_own;
 }

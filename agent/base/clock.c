@@ -47,6 +47,12 @@ struct clock_text clock_time_text(int64_t ms)
     return result;
 }
 
+int64_t clock_time_parse(const char *text)
+{
+    struct tm parts = { 0 };
+    return text && strptime(text, "%Y-%m-%dT%H:%M:%S", &parts) ? timegm(&parts) : -1;
+}
+
 struct clock_text clock_duration_text(int64_t ms)
 {
     static const struct unit {

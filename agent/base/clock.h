@@ -33,6 +33,8 @@ struct clock_text {
 };
 /* "2026-02-25T12:34:56Z" */
 struct clock_text clock_time_text(int64_t ms);
+/* Reads such a text as seconds since 1970. -1: it is NULL, or has another form. */
+int64_t clock_time_parse(const char *text);
 /* The two largest units: "45s", "2m 5s", "3h", "2d 4h". */
 struct clock_text clock_duration_text(int64_t ms);
 

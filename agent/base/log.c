@@ -24,11 +24,10 @@ void log_line(int level, const char *deployment, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
+    AUTO_FREE char *text = text_vformat_line(LINE_BYTES_MAX, format, arguments);
     va_end(arguments);
     if (!text)
         return;
-    text_make_line(text, LINE_BYTES_MAX);
     const char *about = deployment ? deployment : "", *colon = deployment ? ": " : "";
     const char *word = level == LOG_ERR ? "error: " : level == LOG_WARNING ? "warning: " : "";
     if (goes_to_journal())

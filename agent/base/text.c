@@ -43,6 +43,14 @@ void text_make_line(char *text, size_t bytes_max)
     }
 }
 
+char *text_vformat_line(size_t bytes_max, const char *format, va_list arguments)
+{
+    char *text = text_vformat(format, arguments);
+    if (text)
+        text_make_line(text, bytes_max);
+    return text;
+}
+
 void text_shorten(char *text, size_t bytes_max)
 {
     static const char dots[] = "...";

@@ -23,7 +23,9 @@ char *text_of_error(const memories_error *error);
 /* Makes a text one line of at most `bytes_max`, in place: control characters become spaces, and the end is cut off
  * between two characters. */
 void text_make_line(char *text, size_t bytes_max);
-/* The same, with "..." at the end of a text that was too long. */
+/* A new text that is such a line. */
+char *text_vformat_line(size_t bytes_max, const char *format, va_list arguments) PRINTF_LIKE(2, 0);
+/* As text_make_line, with "..." at the end of a text that was too long. */
 void text_shorten(char *text, size_t bytes_max);
 
 #endif

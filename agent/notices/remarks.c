@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agent/base/document.h"
 #include "agent/base/text.h"
 #include "agent/notices/notice.h"
 #include "common/cleanup.h"
@@ -15,13 +16,11 @@
 /* The same line never follows itself, since each incident ends before it begins again. */
 static bool is_last_notice(memories_context *context, const char *id, const char *line)
 {
-    char *document = memories_audit_last(context, id, EVENTS_SEARCHED, NULL);
-    AUTO_JSON json_object *events = document ? json_tokener_parse(document) : NULL;
-    memories_free(document);
+    AUTO_JSON json_object *events = document_take(memories_audit_last(context, id, EVENTS_SEARCHED, NULL));
     for (size_t i = json_count(events); i--;) {
         json_object *detail = json_get(json_object_array_get_idx(events, i), "detail");
-        const char *program = json_get_string(detail, "program"), *text = json_get_string(detail, "text");
-        if (program && text && strcmp(program, AGENT_PROGRAM) == 0 && notice_is_line(text))
+        const char *text = json_get_string(detail, "text");
+        if (document_says(detail, "program", AGENT_PROGRAM) && text && notice_is_line(text))
             return strcmp(text, line) == 0;
     }
     return false;

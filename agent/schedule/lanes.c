@@ -68,7 +68,14 @@ void lane_memory_clear(struct lane_memory *memory)
     free(memory->error);
 }
 
-/* The configuration changes only with the revision. While it can't be read, the former one still says who is told. */
+/* What nodes do while somebody works on the deployment says nothing about their health. */
+static bool is_worked_on(const struct visit *visit)
+{
+    return json_get(visit->record, "holder") || json_get(visit->status, "holder");
+}
+
+/* The configuration changes only with the revision, or while somebody works on the deployment. While it can't be read,
+ * the former one still says who is told. */
 static void read_care(struct visit *visit, struct lane_memory *memory)
 {
     int64_t revision = json_get_int(visit->record, "revision", 0);
@@ -76,7 +83,7 @@ static void read_care(struct visit *visit, struct lane_memory *memory)
     if (care) {
         forget_care(memory);
         memory->care = care;
-        memory->revision = revision;
+        memory->revision = is_worked_on(visit) ? 0 : revision;
     }
     visit->care = memory->care ? json_tokener_parse(memory->care) : NULL;
 }
@@ -113,12 +120,6 @@ static void give_turns(enum lane lane, struct visit *visit)
     visit_save(visit);
 }
 
-/* What nodes do while somebody works on the deployment says nothing about their health. */
-static bool is_worked_on(const struct visit *visit)
-{
-    return json_get(visit->record, "holder") || json_get(visit->status, "holder");
-}
-
 static int64_t health_pause_ms(size_t deployment_count)
 {
     int64_t ms = (int64_t)deployment_count * PAUSE_FOR_EACH_MS;
@@ -144,13 +145,13 @@ static void show_incidents(const struct visit *visit)
         free(texts[--count]);
 }
 
-int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count)
+/* Gives the duties their turns, unless somebody begins to work on the deployment meanwhile. Returns the pause. */
+static int64_t attend(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count)
 {
-    if (is_worked_on(visit) || !saved_open(&memory->saved, visit->settings, visit->id, lanes[lane].name))
+    if (!saved_open(&memory->saved, visit->settings, visit->id, lanes[lane].name))
         return SOON_MS;
     visit->saved = &memory->saved;
     visit->pause_ms = lane == LANE_HEALTH ? health_pause_ms(deployment_count) : IDLE_PAUSE_MS;
-    read_care(visit, memory);
     if (lane == LANE_HEALTH)
         read_status(visit, memory);
     bool waits = is_worked_on(visit) || (lane != LANE_HEALTH && visit->error);
@@ -158,13 +159,21 @@ int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memo
         give_turns(lane, visit);
     if (waits || visit->has_acted)
         visit_again_within(visit, SOON_MS);
-    show_incidents(visit);
     memory->is_costly = lane == LANE_HEALTH && !json_get_bool(visit->care, "is_cheap", false);
-
     saved_close(&memory->saved);
+    int64_t least_ms = memory->is_costly ? COSTLY_PAUSE_MS : SHORTEST_PAUSE_MS;
+    return visit->pause_ms > least_ms ? visit->pause_ms : least_ms;
+}
+
+int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count)
+{
+    read_care(visit, memory);
+    if (lane == LANE_HEALTH)
+        long_work_judge(visit);
+    int64_t pause_ms = is_worked_on(visit) ? SOON_MS : attend(lane, visit, memory, deployment_count);
+    show_incidents(visit);
     json_object_put(visit->care);
     json_object_put(visit->status);
     memories_error_free(visit->error);
-    int64_t least_ms = memory->is_costly ? COSTLY_PAUSE_MS : SHORTEST_PAUSE_MS;
-    return visit->pause_ms > least_ms ? visit->pause_ms : least_ms;
+    return pause_ms;
 }

@@ -3,12 +3,12 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <time.h>
 
 #include "agent/systemd/complain.h"
 #include "common/cleanup.h"
+#include "common/memory_file.h"
 #include "common/spawn.h"
 
 #define OUTPUT_BYTES_MAX 600
@@ -30,7 +30,7 @@ static void read_output(int fd, struct output *output)
 /* Returns whether it has succeeded. These programs have time limits of their own. */
 static bool run(const char *const *arguments, struct output *output)
 {
-    AUTO_FD int fd = memfd_create("output", MFD_CLOEXEC);
+    AUTO_FD int fd = memory_file_new("");
     const struct spawn spawn = { .program = arguments[0], .arguments = arguments, .output = fd, .errors = fd };
     pid_t pid;
     int status = -1, failed = fd < 0 ? errno : spawn_start(&spawn, &pid);

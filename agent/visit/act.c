@@ -53,11 +53,10 @@ bool act_begin(struct visit *visit, const char *format, ...)
         return false;
     va_list arguments;
     va_start(arguments, format);
-    AUTO_FREE char *reason = text_vformat(format, arguments);
+    AUTO_FREE char *reason = text_vformat_line(MEMORIES_REMARK_BYTES_MAX, format, arguments);
     va_end(arguments);
     if (!reason)
         return false;
-    text_make_line(reason, MEMORIES_REMARK_BYTES_MAX);
     struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;
     purpose.program = AGENT_PROGRAM;
     purpose.reason = reason;

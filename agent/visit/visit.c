@@ -21,11 +21,10 @@ void visit_remark(const struct visit *visit, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
+    AUTO_FREE char *text = text_vformat_line(MEMORIES_REMARK_BYTES_MAX, format, arguments);
     va_end(arguments);
     if (!text)
         return;
-    text_make_line(text, MEMORIES_REMARK_BYTES_MAX);
     log_line(LOG_INFO, visit->id, "%s", text);
     AUTO_ERROR memories_error *error = NULL;
     if (memories_remark(visit->context, visit->id, AGENT_PROGRAM, text, &error) &&

@@ -3,8 +3,9 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <time.h>
 
+#include "agent/base/clock.h"
+#include "agent/base/document.h"
 #include "agent/notices/incidents.h"
 #include "agent/web/contexts.h"
 #include "agent/web/overview.h"
@@ -68,17 +69,14 @@ static int64_t seconds_of(int64_t ms)
     return ms < 0 ? -1 : ms / 1000;
 }
 
-static bool is_same(const char *a, const char *b)
-{
-    return a && b ? !strcmp(a, b) : a == b;
-}
-
 /* id: NULL for those of the agent as a whole. */
 static int64_t count_incidents(json_object *incidents, const char *id)
 {
     int64_t count = 0;
-    for (size_t i = 0; i < json_count(incidents); i++)
-        count += is_same(json_get_string(json_object_array_get_idx(incidents, i), "deployment_id"), id);
+    for (size_t i = 0; i < json_count(incidents); i++) {
+        json_object *incident = json_object_array_get_idx(incidents, i);
+        count += id ? document_says(incident, "deployment_id", id) : !json_get(incident, "deployment_id");
+    }
     return count;
 }
 
@@ -99,7 +97,7 @@ static void add_status(const struct family *family, struct buffer *text, json_ob
 
 static void add_up(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
-    bool is_up = is_same(json_get_string(json_get(entry, "seen"), "status"), "running");
+    bool is_up = document_says(json_get(entry, "seen"), "status", "running");
     bool is_known = json_get(entry, "seen") || json_get(entry, "error");
     add_sample(family, text, entry, is_known ? is_up : -1);
 }
@@ -127,9 +125,9 @@ static void add_incidents(const struct family *family, struct buffer *text, json
 static void add_expiry(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
     const char *until = json_get_string(json_get(json_get(entry, "seen"), "certificates"), "valid_until");
-    struct tm parts = { 0 };
-    if (until && strptime(until, "%Y-%m-%dT%H:%M:%S", &parts))
-        add_sample(family, text, entry, timegm(&parts));
+    int64_t until_s = clock_time_parse(until);
+    if (until_s >= 0)
+        add_sample(family, text, entry, until_s);
 }
 
 static int64_t of_backup(json_object *entry, const char *key)

@@ -46,6 +46,22 @@ has_started_twice() { [ "$(grep -c "$(id_of quick): done: starting the nodes" "$
 wait_until 60 has_started_twice
 is_listed slow stopped || fail "a person has stopped it: $(memories list)"
 
+# ---- A person's command that hangs is told of ----
+
+memories start slow >"$test_dir/start" 2>&1 &
+start=$!
+is_held() { memories list --json --name slow | grep -q '"holder"'; }
+wait_until 20 is_held
+python3 -Sc 'import sqlite3, sys
+with sqlite3.connect(sys.argv[1], timeout=30) as store:
+    store.execute("UPDATE deployments SET lease_since_ms = lease_since_ms - 7200000 WHERE id = ?", sys.argv[2:])' \
+    "$MEMORIES_STATE_DIR/memories.db" "$slow"
+wait_until 20 events_have slow "process $start of $(id -un)@"
+events_have slow "has worked on it for 2h" || fail "not for how long: $(memories events slow)"
+touch "$gate"
+wait $start || fail "start: $(cat "$test_dir/start")"
+wait_until 20 events_say_over slow "has worked on it"
+
 # ---- What it has saved goes with the deployment, also if that is deleted while no agent runs ----
 
 saved=$MEMORIES_STATE_DIR/agent/deployments
