@@ -45,13 +45,22 @@ nodist_pkginclude_HEADERS = include/memories/version.h
 
 # Libtool's .la files have no use in an installed tree; a plugin's would even be dangerous (docs/plugins.md).
 # To automake, plugins are data: "exec" is not in their directory's name.
+installed_plugins = $(notdir $(plugin_LTLIBRARIES))
 install-exec-hook:
-	rm -f $(DESTDIR)$(libdir)/libmemories-core.la
+	rm -f '$(DESTDIR)$(libdir)/libmemories-core.la'
 install-data-hook:
-	rm -f $(DESTDIR)$(plugindir)/*.la
+	for file in $(installed_plugins); do rm -f '$(DESTDIR)$(plugindir)'/$$file; done
+
+# Without its .la files libtool removes nothing. Directories go if they are empty and ours, which their name tells.
+own_directories = '$(pkgincludedir)' '$(pkglibexecdir)' '$(pkglibdir)' '$(pkgdatadir)' '$(docdir)' '$(pythonpackagesdir)/memories'
 uninstall-hook:
-	rm -f $(DESTDIR)$(plugindir)/provider-*.so $(DESTDIR)$(plugindir)/topology-*.so
-	rm -f $(DESTDIR)$(libdir)/libmemories-core.so*
+	for file in $(installed_plugins:.la=.so); do rm -f '$(DESTDIR)$(plugindir)'/$$file; done
+	for file in libmemories-core.so $(library_soname) $(library_file); do rm -f '$(DESTDIR)$(libdir)'/$$file; done
+	rm -rf '$(DESTDIR)$(python_packagedir)/__pycache__'
+	for directory in $(own_directories); do \
+	  case $${directory##*/} in memories*) ;; *) continue ;; esac; \
+	  test ! -d '$(DESTDIR)'"$$directory" || find '$(DESTDIR)'"$$directory" -type d -empty -delete || exit 1; \
+	done
 
 # ---- Other ways to run the tests ----
 
@@ -79,13 +88,16 @@ check-threads: $(check_PROGRAMS)
 	  CK_TIMEOUT_MULTIPLIER=30
 
 # The installed package, from outside: pkg-config, the C example, the guide's consensus example on this machine; then the
-# author's kit.
+# author's kit; then a second installation, which is moved and uninstalled.
 installcheck-local:
 	srcdir='$(abs_srcdir)' bindir='$(DESTDIR)$(bindir)' pkgconfigdir='$(DESTDIR)$(pkgconfigdir)' \
 	  docdir='$(DESTDIR)$(docdir)' imagedir='$(DESTDIR)$(imagedir)' pkglibexecdir='$(DESTDIR)$(pkglibexecdir)' CC='$(CC)' \
 	  pythonpackagesdir='$(DESTDIR)$(pythonpackagesdir)' $(SHELL) '$(srcdir)/tests/installed.sh'
 	srcdir='$(abs_srcdir)' bindir='$(DESTDIR)$(bindir)' pkgconfigdir='$(DESTDIR)$(pkgconfigdir)' \
 	  aclocaldir='$(DESTDIR)$(aclocaldir)' CC='$(CC)' $(SHELL) '$(srcdir)/tests/installed_kit.sh'
+	srcdir='$(abs_srcdir)' prefix='$(prefix)' bindir='$(bindir)' libdir='$(libdir)' pkgconfigdir='$(pkgconfigdir)' \
+	  pkglibexecdir='$(pkglibexecdir)' pythonpackagesdir='$(pythonpackagesdir)' python_to_libdir='$(python_to_libdir)' \
+	  CC='$(CC)' MAKE='$(MAKE_COMMAND)' $(SHELL) '$(srcdir)/tests/installed_moved.sh'
 
 # A measurement that can't be made here, for want of a program, says so and ends with 77.
 bench: all $(bench_needs)
@@ -100,3 +112,4 @@ fresh:
 
 .PHONY: check-asan check-valgrind check-threads bench fresh
 EXTRA_DIST += tests/installed_kit.sh tests/installed.sh tests/valgrind.supp tests/helgrind.supp .clang-format .editorconfig
+EXTRA_DIST += tests/installed_moved.sh tests/relocation.c .ci/run .gitignore

@@ -142,6 +142,7 @@ AM_CONDITIONAL([HAVE_GDAL], [test $have_gdal = yes])
 AC_SUBST([plugindir], ['${libdir}/memories/plugins-1'])
 dnl The programs and images that are brought to nodes. They are machine code, which does not belong below datadir.
 AC_SUBST([imagedir], ['${libdir}/memories/images'])
+RELOCATION
 
 WARNINGS="-Wall -Wextra -Wshadow -Wpointer-arith -Wwrite-strings -Wformat=2 -Wundef -Wvla -Wno-unused-parameter"
 C_WARNINGS="-Wstrict-prototypes -Wmissing-prototypes -Wold-style-definition"

@@ -9,8 +9,8 @@ include agent/schedule/schedule.mk
 include agent/systemd/systemd.mk
 include agent/visit/visit.mk
 include agent/web/web.mk
-agent_cflags = $(server_cflags) -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'
-agent_libs = agent/libagent.a core/libmemories-core.la $(server_libs)
+agent_cflags = $(server_cflags)
+agent_libs = agent/libagent.a common/libinstallation.la core/libmemories-core.la $(server_libs)
 noinst_LIBRARIES += agent/libagent.a
 agent_libagent_a_AR = $(AR) cr
 agent_libagent_a_SOURCES = $(agent_sources)
@@ -21,6 +21,7 @@ pkglibexec_PROGRAMS += agent/memories-agent
 include agent/main/main.mk
 agent_memories_agent_SOURCES = $(agent_main_sources)
 agent_memories_agent_CFLAGS = $(agent_cflags)
+agent_memories_agent_LDFLAGS = $(AM_LDFLAGS) $(pkglibexec_RUNPATH)
 agent_memories_agent_LDADD = $(agent_libs)
 
 include agent/courier/courier.mk

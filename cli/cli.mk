@@ -9,23 +9,24 @@ cli_libcli_la_SOURCES = cli/main.c cli/command.h cli/commands.c cli/arguments.c 
 	cli/command_services.c cli/services.h cli/decorate.c cli/decorate.h cli/command_metrics.c cli/command_logs.c cli/log_lines.c cli/log_lines.h cli/command_plugins.c \
 	cli/command_import.c cli/command_env.c cli/command_exec.c cli/command_backup.c cli/passphrase.c cli/passphrase.h cli/command_recover.c cli/command_releases.c cli/plan.h cli/command_defragment.c cli/command_doctor.c cli/command_trial.c cli/command_events.c \
 	cli/command_agent.c
-cli_libcli_la_CPPFLAGS = $(AM_CPPFLAGS) -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'
+cli_libcli_la_LIBADD = common/libinstallation.la
 cli_libcli_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 
 bin_PROGRAMS += cli/memories
 cli_memories_SOURCES =
+cli_memories_LDFLAGS = $(AM_LDFLAGS) $(bin_RUNPATH)
 cli_memories_LDADD = cli/libcli.la core/libmemories-core.la $(JSON_C_LIBS) -lpthread -lm
 
 # One script a shell; each asks `memories __complete`, so that they say what the program says.
 EXTRA_DIST += cli/completion/memories.bash cli/completion/memories.zsh cli/completion/memories.fish
 install-data-local: install-completions
 install-completions:
-	$(MKDIR_P) $(DESTDIR)$(bashcompletiondir) $(DESTDIR)$(zshcompletiondir) $(DESTDIR)$(fishcompletiondir)
-	$(INSTALL_DATA) $(srcdir)/cli/completion/memories.bash $(DESTDIR)$(bashcompletiondir)/memories
-	$(INSTALL_DATA) $(srcdir)/cli/completion/memories.zsh $(DESTDIR)$(zshcompletiondir)/_memories
-	$(INSTALL_DATA) $(srcdir)/cli/completion/memories.fish $(DESTDIR)$(fishcompletiondir)/memories.fish
+	$(MKDIR_P) '$(DESTDIR)$(bashcompletiondir)' '$(DESTDIR)$(zshcompletiondir)' '$(DESTDIR)$(fishcompletiondir)'
+	$(INSTALL_DATA) $(srcdir)/cli/completion/memories.bash '$(DESTDIR)$(bashcompletiondir)/memories'
+	$(INSTALL_DATA) $(srcdir)/cli/completion/memories.zsh '$(DESTDIR)$(zshcompletiondir)/_memories'
+	$(INSTALL_DATA) $(srcdir)/cli/completion/memories.fish '$(DESTDIR)$(fishcompletiondir)/memories.fish'
 uninstall-local: uninstall-completions
 uninstall-completions:
-	rm -f $(DESTDIR)$(bashcompletiondir)/memories $(DESTDIR)$(zshcompletiondir)/_memories \
-	  $(DESTDIR)$(fishcompletiondir)/memories.fish
+	rm -f '$(DESTDIR)$(bashcompletiondir)/memories' '$(DESTDIR)$(zshcompletiondir)/_memories' \
+	  '$(DESTDIR)$(fishcompletiondir)/memories.fish'
 .PHONY: install-completions uninstall-completions

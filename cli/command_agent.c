@@ -8,6 +8,7 @@
 #include "cli/command.h"
 #include "cli/report.h"
 #include "common/cleanup.h"
+#include "common/installation.h"
 
 /* What the agent calls itself in messages about its options, and what ps shows. */
 #define AGENT_NAME "memories agent"
@@ -15,10 +16,8 @@
 /* NULL: no memory. */
 static char *agent_path(void)
 {
-    const char *directory = secure_getenv("MEMORIES_LIBEXEC_DIR");
     char *path;
-    return asprintf(&path, "%s/memories-agent", directory && *directory ? directory : LIBEXEC_DIRECTORY) < 0 ? NULL
-                                                                                                             : path;
+    return asprintf(&path, "%s/memories-agent", installed_helpers().path) < 0 ? NULL : path;
 }
 
 static void arguments_free(char **arguments)

@@ -35,12 +35,15 @@ include core/trial/trial.mk
 
 noinst_LTLIBRARIES += core/libcore.la
 core_libcore_la_SOURCES = $(core_sources)
-core_libcore_la_CPPFLAGS = $(AM_CPPFLAGS) -DPLUGIN_DIRECTORY='"$(plugindir)"' -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"' \
-	-DIMAGE_DIRECTORY='"$(imagedir)"'
+core_libcore_la_LIBADD = common/libinstallation.la
 core_libcore_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS) $(YAML_CFLAGS) $(SQLITE_CFLAGS) $(CURL_CFLAGS) $(OPENSSL_CFLAGS)
 
 # Never unmapped: plugins, which stay in the process, keep pointers into it.
 lib_LTLIBRARIES += core/libmemories-core.la
+# Libtool makes .so.MAJOR.AGE.REVISION of CURRENT:REVISION:AGE, where MAJOR is CURRENT - AGE.
+library_version = $(word $1,$(subst :, ,$(LIBRARY_VERSION_INFO)))
+library_soname = libmemories-core.so.$(shell expr $(call library_version,1) - $(call library_version,3))
+library_file = $(library_soname).$(call library_version,3).$(call library_version,2)
 core_libmemories_core_la_SOURCES =
 core_libmemories_core_la_LIBADD = core/libcore.la $(core_libs)
 core_libmemories_core_la_LDFLAGS = $(AM_LDFLAGS) -version-info $(LIBRARY_VERSION_INFO) \

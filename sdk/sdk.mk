@@ -28,7 +28,6 @@ sdk_memories_plugin_SOURCES = \
 	sdk/tool/new.c \
 	sdk/tool/output.c \
 	sdk/tool/tool.h
-sdk_memories_plugin_CPPFLAGS = $(AM_CPPFLAGS) -DTEMPLATE_DIRECTORY='"$(pkgdatadir)/sdk/templates"'
 sdk_memories_plugin_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 sdk_memories_plugin_LDADD = core/libcore.la $(core_libs)
 EXTRA_sdk_memories_plugin_DEPENDENCIES = $(builtin_plugins)
@@ -76,6 +75,17 @@ dist_python_package_DATA = \
 	sdk/python/memories/deployments/standalone.py \
 	sdk/python/memories/deployments/swarmed.py
 EXTRA_DIST += sdk/python/README.md sdk/python/pyproject.toml
+
+# A link leads the package to the library of its own installation, where the system would not find that.
+python_library_link = $(DESTDIR)$(python_packagedir)/$(library_soname)
+install-data-local: install-python-link
+uninstall-local: uninstall-python-link
+install-python-link:
+	$(MKDIR_P) '$(DESTDIR)$(python_packagedir)'
+	test -z '$(python_to_libdir)' || ln -sf '$(python_to_libdir)/$(library_soname)' '$(python_library_link)'
+uninstall-python-link:
+	rm -f '$(python_library_link)'
+.PHONY: install-python-link uninstall-python-link
 
 # For plugins built with autoconf.
 aclocaldir = $(datadir)/aclocal

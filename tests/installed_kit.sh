@@ -4,7 +4,7 @@
 set -eu
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-unset MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_TEMPLATE_DIR MEMORIES_PLUGIN_TOOL
+unset MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_TEMPLATE_DIR MEMORIES_PLUGIN_TOOL MAKEFLAGS MAKELEVEL
 export MEMORIES_STATE_DIR="$work/state" PKG_CONFIG_PATH="$pkgconfigdir${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
 export ACLOCAL_PATH="$aclocaldir${ACLOCAL_PATH:+:$ACLOCAL_PATH}" PATH="$bindir:$PATH"
 fail() { echo "FAILED: $*" >&2; exit 1; }
@@ -13,7 +13,7 @@ cd "$work"
 
 memories-plugin new provider cloudlet >/dev/null
 memories-plugin new topology duo >/dev/null
-plugindir=$(pkg-config --variable=plugindir memories-core)
+plugindir=$(pkg-config --variable=plugindir memories-core | xargs realpath -s)
 
 # plain PROJECT COMPILER FLAGS
 plain() {

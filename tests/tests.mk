@@ -12,6 +12,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 #                    in the plain build, and run-tests.sh leaves them out without --all.
 sanitized_tests = $(check_PROGRAMS)
 plain_tests = tests/failed_tests.sh tests/lists.sh tests/pool.sh tests/style.sh
+plain_tests += tests/relocation.sh tests/tarball.sh
 system_tests =
 
 include tests/plugins/plugins.mk
@@ -52,3 +53,15 @@ for-plain-tests: all
 for-sanitized-tests: all
 	$(MAKE) $(AM_MAKEFLAGS) $(check_LTLIBRARIES) $(check_DATA) $(check_PROGRAMS)
 .PHONY: for-plain-tests for-sanitized-tests
+
+# Enough to show that each part was built right; no other test programs are built. The targets stand in a variable, or
+# automake would take the line for a replacement of its distcheck.
+quick_tests = $(filter tests/abi/exports.sh tests/cli/dumps.sh tests/kit/dump.sh tests/unit/agent/notices/% \
+	tests/unit/core/config/test_parse tests/unit/core/engine/test_plan tests/unit/core/loader/% tests/unit/server/notes/% \
+	tests/unit/plugins/topologies/test_plan tests/end_to_end/agent/courier.sh tests/end_to_end/aws/doctor.sh \
+	tests/end_to_end/commands/events.sh tests/end_to_end/server/search.sh tests/end_to_end/worker/models.sh,$(TESTS))
+quick_targets = check-quick distcheck
+$(quick_targets): AM_MAKEFLAGS += TESTS='$(quick_tests)' check_PROGRAMS='$(filter-out %.sh,$(quick_tests))' \
+	check_DATA='$(filter-out tests/lists.txt,$(check_DATA))'
+check-quick: check
+.PHONY: check-quick

@@ -13,6 +13,7 @@
 #include "agent/notices/routes.h"
 #include "common/cleanup.h"
 #include "common/fnv.h"
+#include "common/installation.h"
 #include "common/json.h"
 #include "common/memory_file.h"
 #include "common/spawn.h"
@@ -84,9 +85,7 @@ static char *write_order(size_t place, int receipts, const char *route, json_obj
 
 int courier_start(struct courier *courier, size_t place, int receipts, const char *route, json_object *delivery)
 {
-    const char *directory = secure_getenv("MEMORIES_LIBEXEC_DIR");
-    AUTO_FREE char *program =
-        text_format("%s/" COURIER_PROGRAM, directory && *directory ? directory : LIBEXEC_DIRECTORY);
+    AUTO_FREE char *program = text_format("%s/" COURIER_PROGRAM, installed_helpers().path);
     AUTO_FREE char *order = write_order(place, receipts, route, delivery);
     if (!program || !order)
         return ENOMEM;

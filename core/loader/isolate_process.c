@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/text.h"
@@ -19,12 +20,6 @@
 /* How long a process may take to end when it is not needed any more. */
 #define END_MS 1000
 #define END_LOOK_MS 2
-
-static char *program_path(void)
-{
-    const char *directory = secure_getenv("MEMORIES_LIBEXEC_DIR");
-    return text_format("%s/memories-plugin-host", directory && *directory ? directory : LIBEXEC_DIRECTORY);
-}
 
 /* Starts the process in a process group of its own, so that Ctrl-C only reaches the main program, which ends calls in
  * its own way. */
@@ -55,7 +50,7 @@ static int spawn(const char *program, const char *path, int socket, pid_t *pid)
 int plugin_process_start(struct plugin_process *process, const char *path, memories_error **error)
 {
     int pair[2];
-    AUTO_FREE char *program = program_path();
+    AUTO_FREE char *program = text_format("%s/memories-plugin-host", installed_helpers().path);
     if (!program)
         return error_no_memory(error);
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair))

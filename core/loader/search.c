@@ -6,10 +6,12 @@
  */
 #include <dirent.h>
 #include <errno.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
@@ -20,12 +22,27 @@
 
 #define PATH_HINT "the path is MEMORIES_PLUGIN_PATH, or the plugin path that the program gave"
 
+static struct installed_directory installed;
+
+static void find_installed(void)
+{
+    installed = installed_plugins();
+}
+
+/* Found once: plugins stay loaded, and are known by their paths. */
+static const char *plugin_directory(void)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, find_installed);
+    return installed.path;
+}
+
 const char *search_path_or_default(const char *search_path)
 {
     if (search_path)
         return search_path;
     const char *from_environment = secure_getenv("MEMORIES_PLUGIN_PATH");
-    return from_environment && *from_environment ? from_environment : PLUGIN_DIRECTORY;
+    return from_environment && *from_environment ? from_environment : plugin_directory();
 }
 
 char *search_path_next(const char **at)
@@ -109,12 +126,13 @@ static bool is_searched(const char *wanted, const char *search_path)
  * NULL. */
 static char *what_is_left_out(uint32_t kind, const char *name, const char *search_path)
 {
-    AUTO_FREE char *file = text_format("%s/%s-%.64s.so", PLUGIN_DIRECTORY, plugin_kind_name(kind), name);
+    const char *directory = plugin_directory();
+    AUTO_FREE char *file = text_format("%s/%s-%.64s.so", directory, plugin_kind_name(kind), name);
     struct stat info;
-    if (!file || is_searched(PLUGIN_DIRECTORY, search_path) || !plugin_name_is_valid(name) || lstat(file, &info))
+    if (!file || is_searched(directory, search_path) || !plugin_name_is_valid(name) || lstat(file, &info))
         return NULL;
-    return text_format("it is in %s, which the path leaves out: export MEMORIES_PLUGIN_PATH=%s:%s", PLUGIN_DIRECTORY,
-                       search_path, PLUGIN_DIRECTORY);
+    return text_format("it is in %s, which the path leaves out: export MEMORIES_PLUGIN_PATH=%s:%s", directory,
+                       search_path, directory);
 }
 
 /* The names of the plugins that were found: "found there: fake, local". */

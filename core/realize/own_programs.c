@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "common/images.h"
+#include "common/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -24,7 +24,7 @@ static char *pack_installed(struct own_programs *programs, const char *name, mem
 {
     if (!programs->intake && !(programs->intake = intake_open(context->state_dir, error)))
         return NULL;
-    AUTO_FREE char *path = text_format("%s/%s", image_directory(), name);
+    AUTO_FREE char *path = text_format("%s/%s", installed_images().path, name);
     AUTO_MANIFEST struct manifest manifest = { 0 };
     char digest[BUNDLE_DIGEST_BYTES];
     const struct tree tree = { path, true, context->state_dir, &context->cancel };

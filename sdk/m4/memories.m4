@@ -1,6 +1,6 @@
 # memories.m4 - for plugins of memories that are built with autoconf, automake and libtool      -*- autoconf -*-
 #
-# serial 1
+# serial 2
 
 # MEMORIES_PLUGIN_INIT([MINOR])
 # -----------------------------
@@ -26,11 +26,12 @@ AS_IF([test "x$memories_abi_major" = x1 && test "$memories_abi_minor" -ge m4_def
     [AC_MSG_ERROR([memories-core has plugin ABI $memories_abi_major.$memories_abi_minor: install a later memories])])
 AC_SUBST([MEMORIES_PLUGIN_CFLAGS], [-fvisibility=hidden])
 AC_SUBST([MEMORIES_PLUGIN_LDFLAGS], ["-module -avoid-version -shared -export-symbols-regex memories_plugin_query\$\$ -Wl,-z,defs -Wl,-z,now -Wl,-z,nodelete"])
+dnl pkg-config's directories may be relative, and have a backslash before each space.
 AC_ARG_WITH([plugindir], [AS_HELP_STRING([--with-plugindir=DIR],
     [where the plugin is installed (default: where memories looks for plugins)])],
-    [], [with_plugindir=`$PKG_CONFIG --variable=plugindir memories-core`])
+    [], [with_plugindir=`$PKG_CONFIG --variable=plugindir memories-core | xargs realpath -ms`])
 AC_SUBST([plugindir], [$with_plugindir])
 AC_ARG_VAR([MEMORIES_PLUGIN_TOOL], [the program memories-plugin, which checks plugins])
-memories_tooldir=`$PKG_CONFIG --variable=tooldir memories-core`
+memories_tooldir=`$PKG_CONFIG --variable=tooldir memories-core | xargs realpath -ms`
 AC_PATH_PROG([MEMORIES_PLUGIN_TOOL], [memories-plugin], [:], [$memories_tooldir$PATH_SEPARATOR$PATH])
 ])

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
 #include "core/base/error.h"
@@ -134,18 +135,13 @@ static int make_project(const struct project *project, memories_error **error)
     return failed;
 }
 
-static const char *template_directory(void)
-{
-    const char *from_environment = secure_getenv("MEMORIES_TEMPLATE_DIR");
-    return from_environment && *from_environment ? from_environment : TEMPLATE_DIRECTORY;
-}
-
 int tool_new(const struct tool_request *request)
 {
+    const struct installed_directory templates = installed_templates();
     struct project project = { .kind = request->arguments[0],
                                .name = request->arguments[1],
                                .directory = request->values[TOOL_OPTION_DIRECTORY],
-                               .templates = template_directory() };
+                               .templates = templates.path };
     if (!plugin_kind_of(project.kind))
         return tool_report_usage(request, "\"%s\" is neither provider nor topology", project.kind);
     if (!plugin_name_is_valid(project.name))

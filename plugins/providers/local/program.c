@@ -6,9 +6,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/installation.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/node/search_path.h"
 
 static char *executable(char *path)
 {
@@ -35,7 +35,7 @@ char *local_program_find(const char *name, const char *search_path)
 
 char *local_helper(const char *name, struct problem *problem)
 {
-    AUTO_FREE char *path = local_format("%s/%s", node_libexec_directory(), name);
+    AUTO_FREE char *path = local_format("%s/%s", installed_helpers().path, name);
     if (!path) {
         problem_no_memory(problem);
         return NULL;

@@ -11,8 +11,10 @@ vpath %.c $(srcdir)
 PKG_CONFIG ?= pkg-config
 CFLAGS ?= -O2 -g -Wall -Wextra
 mandir ?= /usr/local/share/man
-plugindir ?= $(shell $(PKG_CONFIG) --variable=plugindir memories-core)
-MEMORIES_PLUGIN_TOOL ?= $(firstword $(wildcard $(shell $(PKG_CONFIG) --variable=tooldir memories-core)/memories-plugin) memories-plugin)
+# pkg-config's directories may be relative, and have a backslash before each space.
+directory = $(shell $(PKG_CONFIG) --variable=$1 memories-core | xargs realpath -ms)
+plugindir ?= $(call directory,plugindir)
+MEMORIES_PLUGIN_TOOL ?= $(shell PATH='$(call directory,tooldir)':"$$PATH"; command -v memories-plugin || echo memories-plugin)
 
 plugin = @KIND@-@NAME@.so
 objects = $(notdir $(patsubst %.c,%.o,$(wildcard $(srcdir)/*.c)))

@@ -74,7 +74,6 @@ check_PROGRAMS += %D%/loader/test_admission %D%/loader/test_call %D%/loader/test
 %C%_loader_test_admission_LDADD = $(unit_libs)
 %C%_loader_test_call_LDADD = $(unit_libs)
 %C%_loader_test_isolate_LDADD = $(unit_libs)
-%C%_loader_test_loader_CPPFLAGS = $(AM_CPPFLAGS) -DPLUGIN_DIRECTORY='"$(plugindir)"'
 %C%_loader_test_loader_LDADD = $(unit_libs)
 %C%_loader_test_metadata_LDADD = $(unit_libs)
 %C%_loader_test_trace_LDADD = $(unit_libs)

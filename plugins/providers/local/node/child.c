@@ -18,9 +18,7 @@ int32_t child_setup_init(struct child_setup *setup, const struct node_definition
                          const char *path, struct node_error *error)
 {
     *setup = (struct child_setup){ .mark = path, .home_directory = -1 };
-    setup->search_path = node_search_path();
-    if (!setup->search_path ||
-        asprintf(&setup->home, "%s/data", definition->has_users ? NODE_OPEN_DIRECTORY : path) < 0) {
+    if (asprintf(&setup->home, "%s/data", definition->has_users ? NODE_OPEN_DIRECTORY : path) < 0) {
         setup->home = NULL;
         return node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
     }
@@ -32,7 +30,6 @@ int32_t child_setup_init(struct child_setup *setup, const struct node_definition
 
 void child_setup_clear(struct child_setup *setup)
 {
-    free(setup->search_path);
     free(setup->home);
     if (setup->home_directory >= 0)
         close(setup->home_directory);
@@ -65,8 +62,12 @@ static void advise(struct node_error *error, int number, const char *path)
         node_hint(error, "correct the path, or put the program there");
 }
 
-char *child_find_program(const struct child_setup *setup, const char *name, const char *what, struct node_error *error)
+char *child_find_program(const char *search_path, const char *name, const char *what, struct node_error *error)
 {
+    if (!search_path) {
+        node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        return NULL;
+    }
     if (strchr(name, '/')) {
         int number = check_executable(name);
         char *same = number ? NULL : strdup(name);
@@ -77,7 +78,7 @@ char *child_find_program(const struct child_setup *setup, const char *name, cons
         return NULL;
     }
     int reason = ENOENT;
-    for (const char *at = setup->search_path; *at; at += strcspn(at, ":"), at += *at == ':') {
+    for (const char *at = search_path; *at; at += strcspn(at, ":"), at += *at == ':') {
         char *file;
         if (asprintf(&file, "%.*s/%s", (int)strcspn(at, ":"), at, name) < 0) {
             reason = ENOMEM;
@@ -94,7 +95,7 @@ char *child_find_program(const struct child_setup *setup, const char *name, cons
     }
     node_fail_errno(error, reason, "%s: can't find the program %s", what, name);
     if (reason == ENOENT)
-        node_cause(error, "looked for in %s", setup->search_path);
+        node_cause(error, "looked for in %s", search_path);
     node_hint(error, "install it, or give its full path");
     return NULL;
 }
@@ -125,18 +126,16 @@ static bool add_variable(char **environment, size_t *count, const char *name, co
     return true;
 }
 
-char **child_environment(const struct child_setup *setup, const char *user, char *const *own)
+char **child_environment(const struct child_setup *setup, const char *search_path, const char *user, char *const *own)
 {
     size_t own_count = 0, count = 0;
     while (own && own[own_count])
         own_count++;
     char **environment = calloc(own_count + 7, sizeof *environment);
     bool good = environment && add_variable(environment, &count, NODE_MARK, setup->mark);
-    const char *const standard[][2] = { { "PATH", setup->search_path },
-                                        { "HOME", setup->home },
-                                        { "LANG", "C.UTF-8" },
-                                        { "USER", user },
-                                        { "LOGNAME", user } };
+    const char *const standard[][2] = {
+        { "PATH", search_path }, { "HOME", setup->home }, { "LANG", "C.UTF-8" }, { "USER", user }, { "LOGNAME", user }
+    };
     for (size_t i = 0; good && i < ARRAY_COUNT(standard); i++)
         good = !standard[i][1] || defines(own, standard[i][0]) ||
                add_variable(environment, &count, standard[i][0], standard[i][1]);
@@ -161,6 +160,7 @@ static void reset_signals(void)
 
 struct child {
     const char *program; /* as the supervisor has found it */
+    const char *search_path;
     char *const *command;
     char *const *environment;
     const struct account *account; /* or NULL */
@@ -183,7 +183,8 @@ static void execute(const struct child_setup *setup, const struct child *child, 
         _exit(127);
     /* Root's search path may begin with directories that are closed to the account. */
     struct node_error ignored;
-    const char *reachable = child->account ? child_find_program(setup, child->command[0], "", &ignored) : NULL;
+    const char *reachable =
+        child->account ? child_find_program(child->search_path, child->command[0], "", &ignored) : NULL;
     execve(reachable ? reachable : child->program, child->command, child->environment);
 }
 
@@ -198,17 +199,20 @@ static void run_child(const struct child_setup *setup, const struct child *child
 pid_t child_start(const struct child_setup *setup, char *const *command, char *const *environment, const char *user,
                   int output, const char *what, struct node_error *error)
 {
-    AUTO_FREE char *program = child_find_program(setup, command[0], what, error);
+    /* Not kept: the installation may have been moved since the last start. */
+    AUTO_FREE char *search_path = node_search_path();
+    AUTO_FREE char *program = child_find_program(search_path, command[0], what, error);
     if (!program)
         return -1;
-    char **whole = child_environment(setup, user, environment);
+    char **whole = child_environment(setup, search_path, user, environment);
     int report[2];
     if (!whole || pipe2(report, O_CLOEXEC)) {
         node_fail_errno(error, whole ? errno : ENOMEM, "%s: can't start %s", what, program);
         free_environment(whole);
         return -1;
     }
-    const struct child wanted = { program, command, whole, user ? accounts_find(setup->accounts, user) : NULL, output };
+    const struct account *account = user ? accounts_find(setup->accounts, user) : NULL;
+    const struct child wanted = { program, search_path, command, whole, account, output };
     pid_t parent = getpid();
     pid_t child = fork();
     if (!child)

@@ -8,7 +8,6 @@
 
 /* Settings for all programs of a node. */
 struct child_setup {
-    char *search_path;               /* absolute directories, separated by colons */
     const char *mark;                /* the node's directory, without symbolic links; borrowed */
     char *home;                      /* its data directory: HOME and working directory */
     int home_directory;              /* the same as a descriptor */
@@ -21,12 +20,12 @@ int32_t child_setup_init(struct child_setup *setup, const struct node_definition
 void child_setup_clear(struct child_setup *setup);
 
 /* The path of a program: `name` itself if it has a slash, else the first executable of this name in the search path.
- * NULL with the reason in `error`, which begins with `what`. */
-char *child_find_program(const struct child_setup *setup, const char *name, const char *what, struct node_error *error);
+ * NULL with the reason in `error`, which begins with `what`. A `search_path` of NULL means no memory. */
+char *child_find_program(const char *search_path, const char *name, const char *what, struct node_error *error);
 
 /* The environment of a program: the mark, PATH, HOME, LANG, with a `user` USER and LOGNAME, then its own variables,
  * which may replace all but the mark. Ended by NULL; NULL: no memory. */
-char **child_environment(const struct child_setup *setup, const char *user, char *const *own);
+char **child_environment(const struct child_setup *setup, const char *search_path, const char *user, char *const *own);
 
 /*
  * Starts a program in a new session with `output` as its standard output and error; it is killed when this process

@@ -17,6 +17,7 @@
 #include "plugins/providers/local/node/child.h"
 #include "plugins/providers/local/node/definition.h"
 #include "plugins/providers/local/node/process.h"
+#include "plugins/providers/local/node/search_path.h"
 
 #define NOT_RUN 127
 #define STATUS_TIMEOUT_MS 5000
@@ -77,7 +78,8 @@ static const struct service_definition *find_service(const struct node_definitio
 }
 
 /* The program uses the caller's terminal, so it gets TERM. */
-static char **environment_of(const struct child_setup *setup, const struct service_definition *service, bool has_users)
+static char **environment_of(const struct child_setup *setup, const char *search_path,
+                             const struct service_definition *service, bool has_users)
 {
     char root_home[] = ACCOUNTS_ROOT_HOME;
     struct child_setup borrowed = *setup;
@@ -94,7 +96,7 @@ static char **environment_of(const struct child_setup *setup, const struct servi
     all[0] = term;
     for (size_t i = 0; i < count; i++)
         all[i + 1] = own[i];
-    return child_environment(&borrowed, NULL, all);
+    return child_environment(&borrowed, search_path, NULL, all);
 }
 
 static void run(const struct child_setup *setup, const char *program, char *const *command, char *const *environment)
@@ -136,6 +138,8 @@ static int32_t start(const char *path, const char *name, char *const *command, s
 {
     struct node_definition definition = { 0 };
     struct child_setup setup = { .home_directory = -1 };
+    /* Found outside, since the node's /proc does not show this process. */
+    AUTO_FREE char *search_path = node_search_path();
     AUTO_FD int outside = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
     int32_t failed = outside < 0 ? node_fail_errno(error, errno, "can't use the node's directory %s", path)
                                  : definition_read(outside, path, &definition, error);
@@ -151,8 +155,8 @@ static int32_t start(const char *path, const char *name, char *const *command, s
     if (!failed)
         failed = inside < 0 ? node_fail_errno(error, errno, "can't use the node's directory %s", path)
                             : child_setup_init(&setup, &definition, inside, path, error);
-    AUTO_FREE char *program = failed ? NULL : child_find_program(&setup, command[0], "exec", error);
-    char **environment = program ? environment_of(&setup, service, definition.has_users) : NULL;
+    AUTO_FREE char *program = failed ? NULL : child_find_program(search_path, command[0], "exec", error);
+    char **environment = program ? environment_of(&setup, search_path, service, definition.has_users) : NULL;
     if (!environment)
         return failed || !program ? error->code : node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
     signal(SIGINT, SIG_IGN);

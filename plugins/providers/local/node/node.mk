@@ -79,7 +79,6 @@ plugins_providers_local_node_memories_node_SOURCES = \
 	plugins/providers/local/node/sweep.h \
 	plugins/providers/local/rootless/holder.c \
 	plugins/providers/local/rootless/holder.h
-plugins_providers_local_node_memories_node_CPPFLAGS = $(AM_CPPFLAGS) -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'
 plugins_providers_local_node_memories_node_CFLAGS = $(plugin_cflags)
-plugins_providers_local_node_memories_node_LDADD = $(JSON_C_LIBS)
+plugins_providers_local_node_memories_node_LDADD = common/libinstallation.la $(JSON_C_LIBS)
 EXTRA_DIST += docs/node.md

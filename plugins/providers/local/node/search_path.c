@@ -1,8 +1,7 @@
 /*
  * search_path.c - the search path for a node's programs, see search_path.h
  *
- * The variables are for a tree that is not installed, and for programs in a home directory. A set-id program ignores
- * them.
+ * PATH is for programs in a home directory. A set-id program ignores it.
  */
 #include "plugins/providers/local/node/search_path.h"
 
@@ -10,11 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *node_libexec_directory(void)
-{
-    const char *directory = secure_getenv("MEMORIES_LIBEXEC_DIR");
-    return directory && directory[0] == '/' ? directory : LIBEXEC_DIRECTORY;
-}
+#include "common/installation.h"
 
 static bool has_directory(const char *list, const char *directory, size_t length)
 {
@@ -39,12 +34,13 @@ static void add_directories(char *list, const char *from)
 
 char *node_search_path(void)
 {
-    const char *libexec = node_libexec_directory(), *path = secure_getenv("PATH");
+    const struct installed_directory helpers = installed_helpers();
+    const char *path = secure_getenv("PATH");
     path = path ? path : "";
-    char *list = calloc(1, strlen(libexec) + strlen(path) + sizeof NODE_SYSTEM_PATH + 3);
+    char *list = calloc(1, strlen(helpers.path) + strlen(path) + sizeof NODE_SYSTEM_PATH + 3);
     if (!list)
         return NULL;
-    add_directories(list, libexec);
+    add_directories(list, helpers.path);
     add_directories(list, path);
     add_directories(list, NODE_SYSTEM_PATH);
     return list;

@@ -21,6 +21,7 @@
 #include "plugins/providers/local/node/monitoring.h"
 #include "plugins/providers/local/node/processes.h"
 #include "plugins/providers/local/node/record.h"
+#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/node/service.h"
 
 #define COMMAND_STOP_MS 2000
@@ -233,7 +234,8 @@ static int32_t check_programs(struct supervisor *supervisor, struct node_error *
         const struct service_definition *service = supervisor->services[i].definition;
         char what[160];
         snprintf(what, sizeof what, "service %s", service->name);
-        AUTO_FREE char *program = child_find_program(&supervisor->children, service->command[0], what, error);
+        AUTO_FREE char *search_path = node_search_path();
+        AUTO_FREE char *program = child_find_program(search_path, service->command[0], what, error);
         if (!program)
             return error->code;
     }

@@ -10,6 +10,5 @@ plugins_providers_local_rootless_memories_rootless_SOURCES = $(local_node_client
 	plugins/providers/local/rootless/subid.h \
 	plugins/providers/local/rootless/userns.c \
 	plugins/providers/local/rootless/userns.h
-plugins_providers_local_rootless_memories_rootless_CPPFLAGS = $(AM_CPPFLAGS) -DLIBEXEC_DIRECTORY='"$(pkglibexecdir)"'
 plugins_providers_local_rootless_memories_rootless_CFLAGS = $(plugin_cflags)
 plugins_providers_local_rootless_memories_rootless_LDADD = $(JSON_C_LIBS)

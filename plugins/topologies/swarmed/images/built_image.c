@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/images.h"
+#include "common/installation.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
@@ -53,7 +53,7 @@ const char *built_image_name(const struct swarm *swarm, json_object *service)
 
 static int32_t require_gdal(struct memories_call *call)
 {
-    const char *path = plugin_format(call, "%s/" WORKER_NAME "/has-gdal", image_directory());
+    const char *path = plugin_format(call, "%s/" WORKER_NAME "/has-gdal", installed_images().path);
     if (!path || !access(path, F_OK))
         return path ? MEMORIES_OK : plugin_no_memory(call);
     return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.server.sources",

@@ -17,7 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/images.h"
+#include "common/installation.h"
 #include "common/names.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
@@ -63,7 +63,7 @@ static int32_t find_archive(struct memories_call *call, json_object *request, js
     *path = own_archive(request, service);
     if (*path || !image_is_archive(service))
         return MEMORIES_OK;
-    *path = plugin_format(call, "%s/" BUILTIN_IMAGE ".tar", image_directory());
+    *path = plugin_format(call, "%s/" BUILTIN_IMAGE ".tar", installed_images().path);
     return *path ? MEMORIES_OK : plugin_no_memory(call);
 }
 

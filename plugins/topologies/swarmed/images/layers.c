@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/images.h"
+#include "common/installation.h"
 #include "common/names.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
@@ -98,7 +98,7 @@ static int add_tree(struct tar_stream *layer, char *root)
 
 int32_t layer_of_programs(struct memories_call *call, struct tar_stream *layer)
 {
-    char *root = plugin_format(call, "%s/" WORKER_NAME, image_directory());
+    char *root = plugin_format(call, "%s/" WORKER_NAME, installed_images().path);
     *layer = TAR_STREAM(call);
     int error = root ? add_tree(layer, root) : ENOMEM;
     if (error)

@@ -276,12 +276,18 @@ def _open(name: str) -> ctypes.CDLL:
     return library
 
 
+def _installed() -> str:
+    """`make install` leaves a link to the library here, unless the system finds it by its name."""
+    link = os.path.join(os.path.dirname(__file__), SONAME)
+    return link if os.path.exists(link) else SONAME
+
+
 def library() -> ctypes.CDLL:
     """The library, which is loaded when it is first needed."""
     global _library
     with _lock:
         if _library is None:
-            _library = _open(os.environ.get("MEMORIES_LIBRARY") or SONAME)
+            _library = _open(os.environ.get("MEMORIES_LIBRARY") or _installed())
         return _library
 
 

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
@@ -660,8 +661,9 @@ START_TEST(the_environment_gives_the_path)
     setenv("MEMORIES_PLUGIN_PATH", "/nonexistent", 1);
     ck_assert_str_eq(search("broken", root, LOAD_OK, NULL)->path, good);
     setenv("MEMORIES_PLUGIN_PATH", "", 1);
-    search("unknown", NULL, LOAD_NOT_FOUND,
-           "there is no provider \"unknown\": looked for provider-unknown.so in " PLUGIN_DIRECTORY);
+    AUTO_FREE char *message = text_format("there is no provider \"unknown\": looked for provider-unknown.so in %s",
+                                          installed_plugins().path);
+    search("unknown", NULL, LOAD_NOT_FOUND, message);
 }
 END_TEST
 
