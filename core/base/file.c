@@ -102,7 +102,10 @@ static int check_directory(const char *path, memories_error **error)
         return error_set(error, MEMORIES_CONFLICT, "%s is not a directory", path);
     if (info.st_uid != geteuid()) {
         AUTO_FREE char *owner = user_name(info.st_uid);
-        return error_set(error, MEMORIES_DENIED, "%s belongs to %s", path, owner ? owner : "another user");
+        error_set(error, MEMORIES_DENIED, "%s belongs to %s", path, owner ? owner : "another user");
+        error_hint(error, "work under that account, or use a directory of your own (--state-dir, MEMORIES_STATE_DIR); "
+                          "team.md of the documentation tells how to share deployments");
+        return MEMORIES_DENIED;
     }
     if (info.st_mode & (S_IWGRP | S_IWOTH)) {
         error_set(error, MEMORIES_DENIED, "%s can be written by others", path);

@@ -1,16 +1,21 @@
-/* user.c - the users of this machine, by number */
+/* user.c - the users of this machine, by number, and who acts */
 #include "core/base/user.h"
 
 #include <errno.h>
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "common/utf8.h"
 #include "core/base/cleanup.h"
+#include "core/base/text.h"
 
 /* The entry of a user in a directory service may be long. */
 #define ENTRY_BYTES_MIN 4096
 #define ENTRY_BYTES_MAX (1u << 20)
+
+#define ACTOR_BYTES_MAX 100
 
 static char *user_field(uid_t id, char *(*field)(const struct passwd *))
 {
@@ -44,4 +49,31 @@ char *user_name(uid_t id)
 char *user_home(uid_t id)
 {
     return user_field(id, home_of);
+}
+
+static bool is_actor(const char *text)
+{
+    size_t bytes = strlen(text);
+    for (size_t i = 0; i < bytes; i++)
+        if ((unsigned char)text[i] < ' ' || text[i] == '\x7f')
+            return false;
+    return bytes <= ACTOR_BYTES_MAX && utf8_is_valid(text, bytes);
+}
+
+char *user_acting(memories_error **error)
+{
+    const char *actor = secure_getenv("MEMORIES_ACTOR");
+    if (actor && !is_actor(actor)) {
+        error_set(error, MEMORIES_INVALID, "it is not one line of UTF-8 with at most %d bytes", ACTOR_BYTES_MAX);
+        error_where(error, "MEMORIES_ACTOR");
+        error_hint(error, "set it to the name of the person or job that runs this, or unset it");
+        return NULL;
+    }
+    AUTO_FREE char *account = user_name(geteuid());
+    if (!account)
+        account = text_format("%u", (unsigned)geteuid());
+    char *acting = account && actor && *actor ? text_format("%s as %s", actor, account) : STEAL(account);
+    if (!acting)
+        error_no_memory(error);
+    return acting;
 }

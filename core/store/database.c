@@ -303,12 +303,11 @@ static int open_database(struct store *store, const char *directory, memories_er
     return failed ? failed : bring_up_to_date(store, directory, error);
 }
 
-static char *describe_actor(void)
+static char *describe_actor(const char *user)
 {
     char host[256] = "";
     gethostname(host, sizeof host - 1);
-    AUTO_FREE char *user = user_name(geteuid());
-    return user ? text_format("%s@%s", user, host) : text_format("%u@%s", (unsigned)geteuid(), host);
+    return text_format("%s@%s", user, host);
 }
 
 struct store *store_open(const char *directory, memories_error **error)
@@ -320,7 +319,12 @@ struct store *store_open(const char *directory, memories_error **error)
     }
     pthread_mutex_init(&store->lock, NULL);
     store->path = text_format("%s/memories.db", directory);
-    store->actor = describe_actor();
+    store->user = user_acting(error);
+    if (!store->user) {
+        store_close(store);
+        return NULL;
+    }
+    store->actor = describe_actor(store->user);
     if (!store->path || !store->actor)
         error_no_memory(error);
     else if (!open_database(store, directory, error))
@@ -342,6 +346,7 @@ void store_close(struct store *store)
     seal_close(store);
     pthread_mutex_destroy(&store->lock);
     free(store->actor);
+    free(store->user);
     free(store->path);
     free(store);
 }

@@ -17,6 +17,7 @@
 struct store {
     sqlite3 *database;
     char *path;
+    char *user;        /* see user_acting */
     char *actor;       /* user@host, for the audit trail */
     bool room_lent;    /* see room.h */
     struct seal *seal; /* see seal.h */

@@ -15,7 +15,6 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
-#include "core/base/user.h"
 #include "core/store/database.h"
 #include "core/store/history.h"
 
@@ -71,14 +70,13 @@ static void process_space(char *boot, size_t boot_size, char *space, size_t spac
     space[length > 0 ? length : 0] = '\0';
 }
 
-static char *describe_owner(json_object *remark)
+static char *describe_owner(const char *user, json_object *remark)
 {
     char boot[64], space[64], host[256] = "";
     process_space(boot, sizeof boot, space, sizeof space);
     gethostname(host, sizeof host - 1);
-    AUTO_FREE char *user = user_name(geteuid());
     AUTO_JSON json_object *owner = json_object_new_object();
-    if (json_set_string(owner, "host", host) || json_set_string(owner, "user", user ? user : "?") ||
+    if (json_set_string(owner, "host", host) || json_set_string(owner, "user", user) ||
         json_set_int(owner, "pid", getpid()) || json_set_int(owner, "start", start_time(getpid())) ||
         json_set_string(owner, "boot", boot) || json_set_string(owner, "space", space) ||
         (remark && json_set(owner, "purpose", json_ref(remark))))
@@ -231,7 +229,7 @@ static int take(struct store *store, json_object *record, struct lease *lease, i
 static int take_lease(struct store *store, const char *deployment, json_object *record,
                       const struct lease_purpose *purpose, int64_t ttl_ms, struct lease **lease, memories_error **error)
 {
-    AUTO_FREE char *owner = describe_owner(purpose->remark);
+    AUTO_FREE char *owner = describe_owner(store->user, purpose->remark);
     struct lease *taken = calloc(1, sizeof *taken);
     if (taken)
         taken->deployment = strdup(deployment);
