@@ -1,5 +1,5 @@
 /*
- * etcd.h - the log in etcd: what its files share. The keys are described in docs/server/replication.md.
+ * etcd.h - the log in etcd: what its files share. The keys are described in docs/server/storage.md.
  *
  * Each transaction also writes the key ETCD_HEAD. So one small linearizable read tells which revision the store needs,
  * however far other keys have moved etcd's own.

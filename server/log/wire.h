@@ -1,4 +1,4 @@
-/* wire.h - changes as JSON: in /v1/changes, and as values in etcd. docs/server/replication.md has the formats. */
+/* wire.h - changes as JSON: in /v1/changes, and as values in etcd. docs/server/storage.md has the formats. */
 #ifndef SERVER_LOG_WIRE_H
 #define SERVER_LOG_WIRE_H
 

@@ -1,3 +1,3 @@
 # What holds on every cloud, against one simulator or several.
 sanitized_tests += %D%/architecture.sh %D%/exec.sh %D%/later.sh %D%/operators.sh %D%/programs.sh %D%/subnets.sh
-plain_tests += %D%/moved.sh %D%/simulated_balancer.sh %D%/trial.sh
+plain_tests += %D%/guide.sh %D%/moved.sh %D%/simulated_balancer.sh %D%/trial.sh
