@@ -1,6 +1,6 @@
 EXTRA_DIST += CHANGELOG.md CONTRIBUTING.md HACKING.md SECURITY.md quickstart.sh run-tests.sh scripts/common.sh scripts/failed_tests.sh \
 	scripts/fresh.sh scripts/install-clients.sh scripts/lint.sh scripts/lint-later.list scripts/pool.py \
-	docs/architecture.md docs/Doxyfile docs/doxygen.awk
+	docs/architecture.md docs/picture.svg docs/Doxyfile docs/doxygen.awk
 dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.5 docs/man/memories-autoscale.1 docs/man/memories-backup.1 docs/man/memories-restore.1 docs/man/memories-delete.1 \
 	docs/man/memories-agent.1 docs/man/memories-defragment.1 docs/man/memories-deploy.1 docs/man/memories-doctor.1 docs/man/memories-events.1 docs/man/memories-export.1 docs/man/memories-heal.1 docs/man/memories-help.1 docs/man/memories-import.1 docs/man/memories-list.1 \
 	docs/man/memories-logs.1 docs/man/memories-metrics.1 docs/man/memories-plan.1 docs/man/memories-plugins.1 docs/man/memories-recover.1 \
@@ -15,7 +15,7 @@ dist_doc_DATA += docs/agent.md docs/backup.md docs/bundles.md docs/compose.md do
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/formats.md docs/team.md
 server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/gateway.md docs/server/maps.md docs/server/page.md \
-	docs/server/performance.md docs/server/search.md docs/server/storage.md
+	docs/server/search.md docs/server/storage.md
 dist_server_doc_DATA += docs/server/models.md
 dist_server_doc_DATA += docs/server/satellites.md
 dist_server_doc_DATA += docs/server/worker.md

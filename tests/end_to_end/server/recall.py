@@ -10,7 +10,7 @@ import unittest
 from harness import Server
 
 DIMENSIONS = 256
-FLOOR = 0.68  # some way below the figures of docs/server/performance.md
+FLOOR = 0.68  # some way below the figures of docs/performance.md
 
 
 def read(stem):

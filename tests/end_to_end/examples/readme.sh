@@ -1,0 +1,16 @@
+#!/bin/sh
+# readme.sh - the configuration in README.md gives what is said there, and is valid for the clouds too
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/guide.sh"
+for program in curl etcd haproxy; do command -v $program >/dev/null || skip "$program is not installed"; done
+
+mkdir "$test_dir/work"
+follow_guide README.md 1
+equal "$(wc -l <notes.yaml)" 10
+eval "$(memories env notes)"
+expect 0 curl -sS --fail --noproxy '*' --cacert "$MEMORIES_CA_CERTIFICATE" -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" \
+    -X PUT --json '{"text": "Hail"}' "$MEMORIES_SERVER_URL/v1/memories/hail"
+contains "$out" '"id":"hail"'
+expect 0 memories delete notes
+
+for provider in aws gcp azure; do expect 0 memories validate notes.yaml --provider $provider; done
