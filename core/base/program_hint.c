@@ -1,84 +1,139 @@
-/* program_hint.c - translates hints, which name commands, for programs that use the library */
+/* program_hint.c - gives the commands and options in a hint the names that they have in memories.h */
 #include <string.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "core/base/hint_parts.h"
+#include "core/base/json.h"
 #include "core/base/text.h"
 
-/* The words of the command line, and what a program uses instead. */
-static const struct {
-    const char *command, *call;
-} words[] = { { "end that process", "stop it with memories_interrupt" },
-              { "memories autoscale", "memories_autoscale" },
-              { "memories defragment", "memories_defragment" },
-              { "memories delete", "memories_delete" },
-              { "memories deploy", "memories_deploy" },
-              { "memories doctor", "memories_doctor" },
-              { "memories heal", "memories_heal" },
-              { "memories import", "memories_import" },
-              { "memories rotate", "memories_rotate" },
-              { "memories list", "memories_list" },
-              { "memories logs", "memories_logs" },
-              { "memories metrics", "memories_metrics_get" },
-              { "memories plan", "memories_plan" },
-              { "memories plugins", "memories_plugins" },
-              { "memories recover", "memories_recover" },
-              { "memories releases", "memories_releases" },
-              { "memories restart", "memories_restart" },
-              { "memories resume", "memories_resume" },
-              { "memories scale", "memories_scale" },
-              { "memories schema", "memories_schema" },
-              { "memories services", "memories_services_get" },
-              { "memories show", "memories_show" },
-              { "memories start", "memories_start" },
-              { "memories status", "memories_status" },
-              { "memories stop", "memories_stop" },
-              { "memories update", "memories_update" },
-              { "memories validate", "memories_validate" },
-              { "--allow-data-loss", "MEMORIES_ALLOW_DATA_LOSS" },
-              { "--audit", "(memories_audit)" },
-              { "--force-new-cluster", "with force_new_cluster" },
-              { "--keep-on-failure", "MEMORIES_KEEP_ON_FAILURE" },
-              { "--name", "name (memories_config_set_name)" },
-              { "--node", "with node" },
-              { "--provider", "memories_config_set_provider" },
-              { "--region", "region (memories_config_set)" },
-              { "--rollback", "(memories_roll_back)" },
-              { "--secret", "memories_config_set_secret" },
-              { "--state-dir", "state_dir of the context's options" },
-              { "--topology", "memories_config_set_topology" } };
+/* The function of any other command is memories_VERB. The first row that fits counts. */
+static const struct function {
+    const char *verb;
+    const char *option; /* the row is for the command with this option, which the function stands for too; or NULL */
+    const char *name;
+} functions[] = {
+    { "doctor", "trial", "memories_trial" },
+    { "env", NULL, "memories_environment" },
+    { "exec", NULL, "memories_exec_command" },
+    { "logs", "service", "memories_log_lines" },
+    { "logs", "since", "memories_log_lines" },
+    { "logs", "until", "memories_log_lines" },
+    { "metrics", NULL, "memories_metrics_get" },
+    { "plan", "deployment", "memories_plan_update" },
+    { "rollback", "dry-run", "memories_plan_roll_back" },
+    { "rollback", NULL, "memories_roll_back_to" },
+    { "services", NULL, "memories_services_get" },
+    { "show", "audit", "memories_audit" },
+    { "show", "reveal", "memories_secret" },
+    { "update", "rollback", "memories_roll_back" },
+};
 
-static bool ends_word(char next)
+/* Any other option is an argument of the function, or a member of its options, with about the same name. */
+static const struct option {
+    const char *name;
+    const char *words;    /* NULL: it means nothing to a program */
+    const char *function; /* that sets it, or NULL */
+} options[] = {
+    { "allow-data-loss", "MEMORIES_ALLOW_DATA_LOSS", NULL },
+    { "ca", "MEMORIES_ROTATE_AUTHORITY", NULL },
+    { "force-new-cluster", "force_new_cluster", NULL },
+    { "from", "backup", "memories_config_load_backup" },
+    { "isolate", "isolation", "memories_isolate_plugin" },
+    { "json", NULL, NULL },
+    { "keep-on-failure", "MEMORIES_KEEP_ON_FAILURE", NULL },
+    { "name", "name", "memories_config_set_name" },
+    { "no-wait", "MEMORIES_NO_WAIT", NULL },
+    { "passphrase-file", "a passphrase from", NULL },
+    { "plugin-path", "plugin_path", "memories_context_new" },
+    { "provider", "provider", "memories_config_set_provider" },
+    { "region", "region", "memories_config_set" },
+    { "reveal", "the secret", NULL },
+    { "rollback", "MEMORIES_ROLL_BACK", NULL },
+    { "seal", "a passphrase", NULL },
+    { "secret", "secret", "memories_config_set_secret" },
+    { "set", "setting", "memories_config_set" },
+    { "state-dir", "state_dir", "memories_context_new" },
+    { "timeout", "timeout", "memories_context_set_timeout" },
+    { "topology", "topology", "memories_config_set_topology" },
+    { "wait", NULL, NULL },
+    { "yes", NULL, NULL },
+};
+
+static bool has_option(json_object *part, const char *name)
 {
-    return !next || !strchr("-_abcdefghijklmnopqrstuvwxyz", next);
+    json_object *given = json_get(part, "options");
+    for (size_t i = 0; i < json_count(given); i++)
+        if (!strcmp(json_get_string(json_object_array_get_idx(given, i), "name"), name))
+            return true;
+    return false;
 }
 
-/* The position in `words` of the words that begin here, or the number of all `words`. */
-static size_t find_words(const char *at)
+static struct function function_of(json_object *part, const char *verb)
 {
-    size_t found = 0;
-    while (found < ARRAY_COUNT(words)) {
-        size_t length = strlen(words[found].command);
-        if (!strncmp(at, words[found].command, length) && ends_word(at[length]))
-            break;
-        found++;
+    if (!strcmp(verb, "recover") && !json_count(json_get(part, "arguments")) && json_count(json_get(part, "options")))
+        return (struct function){ verb, NULL, "memories_discover" };
+    for (size_t i = 0; i < ARRAY_COUNT(functions); i++)
+        if (!strcmp(functions[i].verb, verb) && (!functions[i].option || has_option(part, functions[i].option)))
+            return functions[i];
+    return (struct function){ verb, NULL, NULL };
+}
+
+static struct option option_of(const char *name)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(options); i++)
+        if (!strcmp(options[i].name, name))
+            return options[i];
+    return (struct option){ name, name, NULL };
+}
+
+/* implied: an option that needs no words unless it has a value, or NULL. */
+static void append_options(struct text *text, json_object *given, const char *implied, const char *separator)
+{
+    for (size_t i = 0; i < json_count(given); i++) {
+        json_object *one = json_object_array_get_idx(given, i);
+        const struct option option = option_of(json_get_string(one, "name"));
+        const char *value = json_get_string(one, "value");
+        if (!option.words || (implied && !value && !strcmp(option.name, implied)))
+            continue;
+        text_printf(text, "%s%s%s%s", separator, option.words, value ? " " : "", value ? value : "");
+        if (option.function)
+            text_printf(text, " (%s)", option.function);
+        separator = " and ";
     }
-    return found;
+}
+
+static void append_call(struct text *text, json_object *part, const char *verb)
+{
+    const struct function function = function_of(part, verb);
+    json_object *arguments = json_get(part, "arguments");
+    if (function.name)
+        text_append(text, function.name);
+    else
+        text_printf(text, "memories_%s", verb);
+    for (size_t i = 0; i < json_count(arguments); i++)
+        text_printf(text, " %s", json_object_get_string(json_object_array_get_idx(arguments, i)));
+    append_options(text, json_get(part, "options"), function.option, " with ");
+}
+
+static void append_part(struct text *text, json_object *part)
+{
+    const char *verb = json_get_string(part, "command");
+    size_t length = text->length;
+    if (verb)
+        append_call(text, part, verb);
+    else
+        append_options(text, json_get(part, "options"), NULL, "");
+    if (text->length == length)
+        text_append(text, json_get_string(part, "text"));
 }
 
 char *memories_error_program_hint(const memories_error *error)
 {
     const char *hint = memories_error_hint(error);
+    AUTO_JSON json_object *parts = hint ? hint_parts(hint) : NULL;
     struct text text = TEXT_INIT;
-    for (const char *at = hint; at && *at;) {
-        bool begins_word = at == hint || ends_word(at[-1]);
-        size_t found = begins_word ? find_words(at) : ARRAY_COUNT(words);
-        if (found < ARRAY_COUNT(words)) {
-            text_append(&text, words[found].call);
-            at += strlen(words[found].command);
-        } else {
-            text_append_bytes(&text, at++, 1);
-        }
-    }
-    return hint ? text_take(&text) : NULL;
+    for (size_t i = 0; i < json_count(parts); i++)
+        append_part(&text, json_object_array_get_idx(parts, i));
+    return parts ? text_take(&text) : NULL;
 }

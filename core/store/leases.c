@@ -151,7 +151,7 @@ static int busy(const char *deployment, const char *owner, int64_t since_ms, mem
     if (json_get(holder, "reason"))
         error_cause(error, "%s: %s", json_get_string(holder, "program"), json_get_string(holder, "reason"));
     error_hint(error, "wait until it is done, or %s; what it began can be resumed",
-               is_this_process(owner) ? "stop this program's other context with memories_interrupt" : "end that process");
+               is_this_process(owner) ? "stop this program's other call with memories_interrupt" : "end that process");
     error_holder(error, holder);
     return MEMORIES_BUSY;
 }

@@ -108,6 +108,13 @@ MEMORIES_API const char *memories_error_hint(const memories_error *error);
 /* The same advice for programs that use the library: in place of "continue with: memories resume ID" it says "continue
  * with: memories_resume ID". NULL if there is none. The caller frees it with memories_free. Since 1.2. */
 MEMORIES_API char *memories_error_program_hint(const memories_error *error);
+/* Takes a hint or a warning apart, for a program or a language binding that gives advice in words of its own. Returns
+ * [{"text"}], whose texts together are the hint. A part that is a command also has "command" (its verb), "arguments"
+ * and "options": [{"name", "value"}], without dashes. A flag has no "value"; null is one that the hint leaves open.
+ * What follows "--" is the option "command". A part that names options alone has only "options". Values in capitals
+ * are placeholders. Commands of other programs are plain text. NULL for NULL. The caller frees it with memories_free.
+ * Since 1.2. */
+MEMORIES_API char *memories_hint_parts(const char *hint);
 /* The last lines of the programs that have caused the error, each under a line with the program's name; NULL if there
  * are none. They may contain secrets, so the library stores them nowhere. Since 1.2. */
 MEMORIES_API const char *memories_error_output(const memories_error *error);

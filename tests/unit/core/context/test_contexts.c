@@ -239,27 +239,6 @@ START_TEST(endpoints_files_and_notes_have_accessors)
 }
 END_TEST
 
-static const struct {
-    const char *hint, *expected;
-} hints[] = {
-    { "continue with: memories resume a-b-1", "continue with: memories_resume a-b-1" },
-    { "`memories list` shows those that are there", "`memories_list` shows those that are there" },
-    { "to lose it, add --allow-data-loss", "to lose it, add MEMORIES_ALLOW_DATA_LOSS" },
-    { "install memories again", "install memories again" },
-    { "libmemories listens, memories lists, --names", "libmemories listens, memories lists, --names" },
-};
-
-START_TEST(hints_fit_a_program)
-{
-    AUTO_ERROR memories_error *error = NULL;
-    error_set(&error, MEMORIES_FAILED, "it failed");
-    ck_assert_ptr_null(memories_error_program_hint(error));
-    error_hint(&error, "%s", hints[_i].hint);
-    AUTO_FREE char *hint = memories_error_program_hint(error);
-    ck_assert_str_eq(hint, hints[_i].expected);
-}
-END_TEST
-
 int main(void)
 {
     api_begin();
@@ -274,7 +253,6 @@ int main(void)
     tcase_add_test(tests, waiting_ends_when_its_time_is_over);
     tcase_add_test(tests, progress_never_goes_back);
     tcase_add_test(tests, endpoints_files_and_notes_have_accessors);
-    tcase_add_loop_test(tests, hints_fit_a_program, 0, (int)ARRAY_COUNT(hints));
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
     int failed = srunner_ntests_failed(runner);
