@@ -64,8 +64,10 @@ dist_python_package_DATA = \
 	sdk/python/memories/deployments/__init__.py \
 	sdk/python/memories/deployments/_background.py \
 	sdk/python/memories/deployments/_call.py \
+	sdk/python/memories/deployments/_config.py \
 	sdk/python/memories/deployments/_library.py \
 	sdk/python/memories/deployments/_progress.py \
+	sdk/python/memories/deployments/_words.py \
 	sdk/python/memories/deployments/consensus.py \
 	sdk/python/memories/deployments/deployment.py \
 	sdk/python/memories/deployments/errors.py \

@@ -9,7 +9,7 @@ awk -v at="$test_dir/program" '/^```python$/ { file = at (++count) ".py"; next }
     "$srcdir/docs/python.md"
 [ -e "$test_dir/program3.py" ] || fail "docs/python.md has fewer than three programs"
 for program in "$test_dir"/program*.py; do
-    expect 0 python3 "$program"
+    expect 0 env -C "$test_dir" python3 "$program"
     equal "$err" ""
 done
 equal "$(memories list --json)" '[]'

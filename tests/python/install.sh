@@ -1,5 +1,5 @@
 #!/bin/sh
-# install.sh - pip installs the package for Python, beside another one named memories
+# install.sh - the package for Python is built as sdist and wheel, and installed beside another one named memories
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/python/env.sh"
 for python in "$MEMORIES_TEST_OWN_PYTHON" /usr/bin/python3 ''; do
@@ -7,10 +7,14 @@ for python in "$MEMORIES_TEST_OWN_PYTHON" /usr/bin/python3 ''; do
     "$python" -c 'import setuptools, pip, wheel' 2>/dev/null && break
 done
 
-# pip writes beside what it builds.
+# setuptools writes beside what it builds. pip makes a wheel of the source distribution, and installs that.
 mkdir "$test_dir/source"
 cp -R "$srcdir/sdk/python/memories" "$srcdir/sdk/python/pyproject.toml" "$srcdir/sdk/python/README.md" "$test_dir/source"
-expect 0 "$python" -m pip install --quiet --no-index --no-deps --no-build-isolation --target "$test_dir/packages" "$test_dir/source"
+expect 0 env -C "$test_dir/source" "$python" -c 'from setuptools import build_meta; build_meta.build_sdist("../dist")'
+version=$(memories version | sed -n 's/^memories //p')
+expect 0 "$python" -m pip install --quiet --no-index --no-deps --no-build-isolation --no-cache-dir --target "$test_dir/packages" \
+    "$test_dir"/dist/memories?deployments-"$version".tar.gz
+contains "$(cat "$test_dir/packages/memories_deployments-$version.dist-info/WHEEL")" 'Tag: py3-none-any'
 [ -e "$test_dir/packages/memories/deployments/py.typed" ] || fail "py.typed is not installed"
 [ ! -e "$test_dir/packages/memories/__init__.py" ] || fail "memories/__init__.py belongs to others"
 

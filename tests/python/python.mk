@@ -5,5 +5,7 @@ plain_tests += tests/python/guide_aws.sh
 plain_tests += tests/python/guide_gcp.sh
 plain_tests += tests/python/install.sh
 plain_tests += tests/python/package.sh
+plain_tests += tests/python/words.sh
 system_tests += tests/python/guide_azure.sh
-EXTRA_DIST += tests/python/env.sh tests/python/guide.py tests/python/test_package.py tests/python/structures.c
+EXTRA_DIST += tests/python/env.sh tests/python/guide.py tests/python/test_package.py tests/python/test_words.py \
+	tests/python/structures.c

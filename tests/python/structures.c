@@ -53,10 +53,15 @@ int main(void)
     printf("\"PurposeStructure\": [%zu, [%zu, %zu, %zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags),
            AT(program), AT(reason), AT(revision));
 #undef STRUCTURE
+#define STRUCTURE memories_autoscale_options
+    printf("\"AutoscaleOptions\": [%zu, [%zu, %zu, %zu, %zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size),
+           AT(flags), AT(interval_s), AT(period_s), AT(on_decision), AT(user_data));
+#undef STRUCTURE
 #define STRUCTURE memories_trial_options
     printf("\"TrialOptions\": [%zu, [%zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags));
-    printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE, MEMORIES_NO_WAIT,
-           MEMORIES_ALLOW_DATA_LOSS, MEMORIES_ROLL_BACK, MEMORIES_ROTATE_AUTHORITY, MEMORIES_TRIAL_DRY_RUN,
-           MEMORIES_LOG_FOLLOW, MEMORIES_ROLL_BACK_UNHEALTHY, MEMORIES_RESTART_AT_ONCE);
+    printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE,
+           MEMORIES_NO_WAIT, MEMORIES_ALLOW_DATA_LOSS, MEMORIES_ROLL_BACK, MEMORIES_ROTATE_AUTHORITY,
+           MEMORIES_TRIAL_DRY_RUN, MEMORIES_LOG_FOLLOW, MEMORIES_ROLL_BACK_UNHEALTHY, MEMORIES_RESTART_AT_ONCE,
+           MEMORIES_EXEC_INPUT, MEMORIES_EXEC_TERMINAL, MEMORIES_AUTOSCALE_ONCE, MEMORIES_AUTOSCALE_DRY_RUN);
     return 0;
 }

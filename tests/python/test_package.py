@@ -1,6 +1,7 @@
 """The package for Python, with the fake topology and provider of tests/plugins; package.sh runs it."""
 
 import contextlib
+import datetime
 import io
 import json
 import logging
@@ -10,9 +11,11 @@ import pickle
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import unittest
+from unittest import mock
 
 from memories.deployments import (
     Busy,
@@ -23,10 +26,11 @@ from memories.deployments import (
     Invalid,
     MemoriesError,
     NotFound,
+    SwarmedDeployment,
     TimedOut,
     Unsupported,
 )
-from memories.deployments import _library
+from memories.deployments import _background, _library
 
 HANGS = {"fake_converge_ms": 600000}
 
@@ -60,6 +64,155 @@ class PackageTest(unittest.TestCase):
         except NotFound:
             pass
 
+    def directory(self):
+        made = tempfile.TemporaryDirectory()
+        self.addCleanup(made.cleanup)
+        return pathlib.Path(made.name)
+
+    def test_a_configuration_in_a_file(self):
+        file = self.directory() / "site.yaml"
+        head = "topology: fake\nprovider: fake\nname: filed\n"
+        file.write_text(head + "config: {fake_files: [beside.txt]}\n")
+        with self.assertRaisesRegex(MemoriesError, f"site.yaml:4: .*{file.parent}/beside"):
+            Deployment.from_file(file).validate()
+        file.with_name("beside.txt").write_text("one")
+        manager = DeploymentManager()
+        self.assertEqual(manager.validate(config=str(file))["provider"], "fake")
+        self.assertEqual(len(manager.plan(config=file, changes={"fake_nodes": 4})["operations"]), 5)
+        with self.assertRaisesRegex(Invalid, "site.yaml: its topology is fake, not swarmed"):
+            SwarmedDeployment(config=file)
+        self.assertRaises(NotFound, Deployment.from_file, file.with_name("none.yaml"))
+
+        here = os.getcwd()
+        self.addCleanup(os.chdir, here)
+        os.chdir(file.parent)
+        deployment = Deployment.from_file("site.yaml")
+        os.chdir(here)
+        with deployment:
+            self.assertEqual(repr(deployment), f"<Deployment 'filed' (fake) on fake: {deployment.id}>")
+            self.assertFalse(deployment.plan_update()["has_effect"])
+            file.write_text(head + "config: {fake_files: [beside.txt], fake_nodes: 2}\n")
+            deployment.update()
+            deployment.update(changes={"fake_witnesses": 1})
+            deployment.update(changes={"fake_patience_ms": 5})
+            config = deployment.get_config()["config"]
+            self.assertEqual([config[f"fake_{key}"] for key in ("nodes", "witnesses", "patience_ms")], [2, 1, 5])
+
+    def test_with_deploys_and_deletes(self):
+        manager = DeploymentManager()
+        deployment = FakeDeployment("fake", {"fake_content": "secret:pw"}, name="brief", secrets={"pw": "hunter2"})
+        self.assertEqual(repr(deployment), "<FakeDeployment 'brief' on fake: not deployed>")
+        with self.assertRaises(ZeroDivisionError), deployment:
+            self.assertEqual(deployment.get_secret("pw"), "hunter2")
+            self.assertRaisesRegex(RuntimeError, "already", deployment.deploy)
+            with self.assertRaisesRegex(RuntimeError, "was deployed without it"), FakeDeployment(deployment_id="brief"):
+                pass
+            self.assertEqual(status(deployment), "running")
+            raise ZeroDivisionError
+        self.assertEqual(manager.list_deployments(), [])
+        with deployment:
+            self.assertEqual(deployment.delete()["status"], "deleted")
+
+        def interrupt(event):
+            if event.get("operation") == "create":
+                raise KeyboardInterrupt
+
+        with self.assertRaises(KeyboardInterrupt):
+            with FakeDeployment("fake", manager=DeploymentManager(on_event=interrupt)):
+                pass
+        self.assertEqual(manager.list_deployments(), [])
+
+    def test_the_class_is_that_of_the_topology(self):
+        deployment = self.deployed(name="classy")
+        for meant in ("classy", deployment.id, deployment.id[:-1]):
+            with self.assertRaisesRegex(Invalid, f"{deployment.id}: its topology is fake, not swarmed"):
+                SwarmedDeployment(deployment_id=meant)
+        self.assertEqual(repr(FakeDeployment(deployment_id="classy")), "<FakeDeployment on fake: classy>")
+        self.assertEqual(repr(DeploymentManager(timeout=5)), "DeploymentManager(timeout=5)")
+
+    def test_hints_name_methods_and_keywords(self):
+        first = self.deployed(name="again")
+        with self.assertRaises(MemoriesError) as caught:
+            first.deploy()
+        self.assertEqual(caught.exception.hint,
+                         'choose another `name`, or change that one: update_deployment("again", FILE)')
+        self.assertIn(caught.exception.hint, str(caught.exception))
+        self.assertIn("--name", caught.exception.command_hint)
+
+    def test_a_name_is_free_after_its_deletion(self):
+        def held(*arguments, **keywords):
+            may_go_on.wait(100)
+            return make_call(*arguments, **keywords)
+
+        def noticed(*arguments):
+            may_go_on.set()
+            wait_for_name(*arguments)
+
+        may_go_on, make_call, wait_for_name = threading.Event(), _background.make_call, _background.wait_for_name
+        self.deployed(name="again")
+        with DeploymentManager() as manager:
+            with mock.patch.multiple(_background, make_call=held, wait_for_name=noticed):
+                manager.delete_deployment("again")
+                elsewhere = DeploymentManager(state_dir=self.directory())
+                self.assertRaises(NotFound, elsewhere.stop_deployment, "again")  # it does not end this deletion
+                self.deployed(name="again")
+            self.assertEqual(manager.delete_deployment("again")["status"], "deleting")
+        self.assertEqual(manager.list_deployments(), [])
+
+    def test_a_secret_from_a_file(self):
+        file = self.directory() / "password"
+        file.write_text("hunter2")
+        deployment = self.deployed({"fake_content": "secret:pw"}, secrets={"pw": file})
+        self.assertEqual(deployment.get_secret("pw"), "hunter2")
+        self.assertRaises(NotFound, deployment.get_secret, "other")
+        self.assertRaisesRegex(TypeError, "the secret pw must be", deployment.update, secrets={"pw": 1234})
+
+    def test_the_load_decides(self):
+        scaling = {"target_cpu_utilization": 50}
+        with self.assertLogs("memories", logging.WARNING):  # no agent runs
+            deployment = self.deployed({"fake_nodes": 1, "fake_nodes_max": 2, "scaling": scaling,
+                                        "fake": {"load": {"node1": 100}}})
+        decision = deployment.autoscale(dry_run=True, period=30, on_decision=lambda _: True)
+        self.assertEqual([decision[key] for key in ("action", "wanted", "period_s")], ["up", 2, 30])
+        self.assertEqual(deployment.get_config()["config"]["fake_nodes"], 1)
+        deployment.autoscale(once=True)
+        self.assertEqual(deployment.get_config()["config"]["fake_nodes"], 2)
+        self.assertRaises(TimedOut, deployment.wait_for, "stopped", timeout=1)
+
+    def test_a_deployment_is_recovered(self):
+        config, before, after = {"fake_nodes": 2}, self.directory(), self.directory()
+        lost = DeploymentManager(state_dir=before).deploy("fake", "fake", config)["id"]
+        (before / "fake").rename(after / "fake")  # the provider's objects
+        manager = DeploymentManager(state_dir=after)
+        (found,) = manager.discover_deployments("fake")
+        self.assertEqual((found["deployment_id"], found["recorded"]), (lost, False))
+        manager.recover_deployment(lost, config, topology="fake", provider="fake", name="found")
+        self.assertEqual(manager.delete_deployment("found", wait=True)["id"], lost)
+
+    def test_plugins(self):
+        manager = DeploymentManager()
+        self.assertIn(("provider", "local"), [(one["kind"], one["name"]) for one in manager.list_plugins()])
+        self.assertIn("fake_nodes", manager.get_schema("fake", "fake")["properties"]["config"]["properties"])
+        self.assertRaises(Unsupported, manager.check_provider, "fake")
+        self.assertRaises(NotFound, DeploymentManager(isolate=["none"]).validate, "fake", "fake")
+        trace = self.directory() / "trace"
+        code, out, err = self.program(
+            f"""
+from memories.deployments import DeploymentManager, MemoriesError
+print("ready")
+manager = DeploymentManager()
+manager.trace_plugin("provider-fake", {str(trace)!r})
+manager.fault_plugin("provider-fake:lower:1:denied")
+try:
+    manager.plan("fake", "fake")
+except MemoriesError as error:
+    print(error.code)
+""",
+            [],
+        )
+        self.assertEqual((code, out), (0, "denied\n"), err)
+        self.assertIn('"prepare"', trace.read_text())
+
     def test_a_compose_file_is_imported(self):
         file = pathlib.Path(os.environ["MEMORIES_STATE_DIR"] + "-compose.yaml")
         file.write_text("services: {web: {image: web, privileged: true}}")
@@ -71,7 +224,8 @@ class PackageTest(unittest.TestCase):
         with open(os.environ["STRUCTURES"], encoding="utf-8") as file:
             expected = json.load(file)
         names = ("KEEP_ON_FAILURE", "NO_WAIT", "ALLOW_DATA_LOSS", "ROLL_BACK", "ROTATE_AUTHORITY", "TRIAL_DRY_RUN",
-                 "LOG_FOLLOW", "ROLL_BACK_UNHEALTHY", "RESTART_AT_ONCE")
+                 "LOG_FOLLOW", "ROLL_BACK_UNHEALTHY", "RESTART_AT_ONCE", "EXEC_INPUT", "EXEC_TERMINAL",
+                 "AUTOSCALE_ONCE", "AUTOSCALE_DRY_RUN")
         flags = [getattr(_library, name) for name in names]
         self.assertEqual(expected.pop("flags"), flags)
         for name, layout in expected.items():
@@ -147,6 +301,10 @@ class PackageTest(unittest.TestCase):
         words = manager.get_exec_command("entered", ["sh", "-c", 'cat; echo "$1"; exit 3', "sh", "it's  *"])
         run = subprocess.run(words, input="typed ", stdout=subprocess.PIPE, text=True, check=False)
         self.assertEqual((run.returncode, run.stdout), (3, "typed it's  *\n"))
+        entered = Deployment(deployment_id="entered")
+        run = entered.run_command(["sh", "-c", 'cat; echo "$0"', pathlib.Path("a b")], input=b"c ", capture_output=True)
+        self.assertEqual((run.returncode, run.stdout), (0, b"c a b\n"))
+        self.assertRaises(subprocess.CalledProcessError, entered.run_command, ["false"], check=True)
         with self.assertRaises(NotFound):
             manager.get_exec_command("entered", ["true"], node="node2")
         with self.assertRaisesRegex(ValueError, "no program"):
@@ -237,6 +395,9 @@ class PackageTest(unittest.TestCase):
             ("node1", "line 1"), ("node2", "line 1"), ("node1", "==> line 2 <=="), ("node2", "==> line 2 <==")])
         self.assertEqual(found[0]["time"], "1970-01-01T00:16:40.011Z")
         self.assertEqual(deployment.log_lines(service="db", since=found[2]["time"], until=found[3]["time"]), found[2:3])
+        since = datetime.datetime.fromisoformat(found[2]["time"].replace("Z", "+00:00")).astimezone(
+            datetime.timezone(datetime.timedelta(hours=2)))
+        self.assertEqual(deployment.get_log_lines(service="db", since=since)[:2], found[2:])
         new = []
         deployment.log_lines(follow=True, on_line=lambda line: new.append(line) or line["line"].startswith("new"))
         self.assertEqual(new[-1]["line"], "new 1")
@@ -309,13 +470,13 @@ class PackageTest(unittest.TestCase):
         manager = DeploymentManager()
         self.assertEqual(manager.get_config(deployment.id)["config"], {"fake_nodes": 2})
         manager.update_deployment(deployment.id, {"fake_nodes": 1})
-        self.assertEqual(manager.roll_back_deployment(deployment.id)["status"], "running")
+        self.assertEqual(deployment.roll_back()["status"], "running")
         self.assertEqual(manager.get_config(deployment.id)["config"], {"fake_nodes": 2})
         self.assertEqual([(one["number"], one["reason"]) for one in deployment.get_releases()],
                          [(1, "deploy"), (2, "update"), (3, "rollback")])
         self.assertEqual(manager.plan_roll_back(deployment.id, 2)["config_changes"][0]["text"], "fake_nodes: 2 -> 1")
-        self.assertRaises(ValueError, deployment.roll_back, 2**32 + 2)
-        deployment.roll_back(2)
+        self.assertRaises(ValueError, deployment.roll_back_to_release, 2**32 + 2)
+        deployment.roll_back_to_release(2)
         self.assertEqual(manager.get_config(deployment.id, reveal=True)["config"], {"fake_nodes": 1})
 
     def test_several_threads(self):
@@ -350,7 +511,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(other.returncode, 5, other.stderr)
         self.assertEqual(deployment.stop()["status"], "stopped")
         deployment.update({})
-        self.assertEqual(deployment.delete()["status"], "deleting")
+        self.assertEqual(deployment.delete(wait=False)["status"], "deleting")
         wait_until(lambda: deployment.id not in [found["id"] for found in DeploymentManager().list_deployments()])
 
     def test_a_backup_comes_after_work_in_the_background(self):
@@ -393,7 +554,7 @@ class PackageTest(unittest.TestCase):
         with self.assertLogs("memories", logging.ERROR) as logs:
             deployment.update(HANGS, wait=False)
             wait_until(lambda: logs.records)
-        self.assertIn(f"memories resume {deployment.id}", logs.output[0])
+        self.assertIn(f'resume_deployment("{deployment.id}")', logs.output[0])
 
     def test_busy(self):
         deployment = self.deployed()
@@ -406,7 +567,8 @@ class PackageTest(unittest.TestCase):
             with self.assertRaises(Busy) as caught:
                 deployment.stop()
             self.assertEqual(caught.exception.holder["pid"], other.pid)
-            other.send_signal(signal.SIGINT)
+            deployment.interrupt()
+        self.assertEqual(status(deployment), "interrupted")
 
     def test_a_caretaker_learns_what_is_asked_for(self):
         backup = {"every": "2h", "to": pathlib.Path("backups"), "passphrase": "secret:a", "copy": ["cp", "secret:a"]}

@@ -3,6 +3,7 @@
 This package does what libmemories-core does, which has to be installed.
 """
 
+from ._library import library_version
 from .caretaker import Caretaker
 from .consensus import ConsensusDeployment
 from .deployment import Deployment
@@ -10,6 +11,8 @@ from .errors import Busy, Cancelled, Invalid, LibraryNotFound, MemoriesError, No
 from .manager import DeploymentManager
 from .standalone import StandaloneDeployment
 from .swarmed import SwarmedDeployment
+
+__version__ = "1.0.0"
 
 __all__ = [
     "Busy",
@@ -26,4 +29,5 @@ __all__ = [
     "SwarmedDeployment",
     "TimedOut",
     "Unsupported",
+    "library_version",
 ]

@@ -6,14 +6,16 @@ import logging
 import os
 import sys
 import threading
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, TypeVar, Union
+from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple, TypeVar, Union
 
 from ._library import ContextOptions, EventFunction, PurposeStructure, library, take_text
 from ._progress import TerminalProgress
+from ._words import reword, reword_error
 from .errors import MemoriesError, error_of
 
 Result = TypeVar("Result")
 Path = Union[str, "os.PathLike[str]"]
+Document = Dict[str, Any]
 Event = Dict[str, Any]
 EventCallback = Callable[[Event], object]
 
@@ -38,6 +40,7 @@ class Settings(NamedTuple):
     timeout: int = 0
     busy_timeout: int = 0
     on_event: Optional[EventCallback] = None
+    isolate: Tuple[str, ...] = ()
     purpose: Optional[Purpose] = None
 
     def for_going_on(self) -> "Settings":
@@ -55,6 +58,19 @@ def encode(text: Optional[Path]) -> Optional[bytes]:
     return text.encode()
 
 
+def strings(values: Optional[Union[str, Iterable[Path]]]) -> Any:
+    """A list that ends with NULL, as C has it; a single text is a list of one."""
+    if values is None:
+        return None
+    texts = [encode(value) for value in ([values] if isinstance(values, str) else values)]
+    return (ctypes.c_char_p * (len(texts) + 1))(*texts, None)
+
+
+def options_of(structure: Any, *members: Any) -> Any:
+    """A pointer to a structure of options. members: those behind its size."""
+    return ctypes.byref(structure(ctypes.sizeof(structure), *members))
+
+
 class Call:
     """A context and the error that it fills, for one call."""
 
@@ -64,6 +80,7 @@ class Call:
         self._error = ctypes.c_void_p()
         self._on_event = on_event
         self.problem: Optional[BaseException] = None
+        self.is_cancelled = False
         self.deployment_id: Optional[str] = None  # of the result, or of what an error has left
         self._function = EventFunction(self._event) if on_event else EventFunction(0)
         options = ContextOptions(
@@ -72,15 +89,13 @@ class Call:
         self.context = self.made(self.library.memories_context_new(ctypes.byref(options), self.error))
         self.library.memories_context_set_timeout(self.context, settings.timeout)
         self.library.memories_context_set_busy_timeout(self.context, settings.busy_timeout)
-        if settings.purpose:
-            self._set_purpose(settings.purpose)
-
-    def _set_purpose(self, purpose: Purpose) -> None:
         try:
-            given = PurposeStructure(
-                ctypes.sizeof(PurposeStructure), 0, encode(purpose.program), encode(purpose.reason), purpose.revision
-            )
-            self.check(self.library.memories_context_set_purpose(self.context, ctypes.byref(given), self.error))
+            for plugin in settings.isolate:
+                self.do("isolate_plugin", encode(plugin))
+            if settings.purpose:
+                program, reason, revision = settings.purpose
+                purpose = options_of(PurposeStructure, 0, encode(program), encode(reason), revision)
+                self.do("context_set_purpose", purpose)
         except BaseException:
             self.close()
             raise
@@ -94,9 +109,25 @@ class Call:
         if self._on_event is None or self.problem:
             return
         try:
-            self._on_event(json.loads(event.contents.json))
+            told = json.loads(event.contents.json)
+            if told["event"] == "warning" and "text" in told:
+                told["text"] = reword(told["text"])
+            self._on_event(told)
         except BaseException as problem:  # of the user's function; it is raised where the call was made
             self.fail(problem)
+
+    def guarded(self, take: Callable[..., object]) -> Callable[..., int]:
+        """A callback for the library, whose user data are left out. The call ends when `take` returns True, or raises
+        something: that is raised again where the call was made."""
+
+        def callback(*arguments: Any) -> int:
+            try:
+                return int(take(*arguments[:-1]) is True)
+            except BaseException as problem:
+                self.fail(problem)
+                return 1
+
+        return callback
 
     def fail(self, problem: BaseException) -> None:
         """Ends the call, which raises `problem`."""
@@ -105,9 +136,22 @@ class Call:
 
     def cancel(self) -> None:
         """Asks the call to stop at the next safe point."""
+        self.is_cancelled = True
         with self._lock:
             if self.context:
                 self.library.memories_cancel(self.context)
+
+    def get(self, function: str, *arguments: Any) -> int:
+        """The object or text that memories_FUNCTION makes. arguments: those between the context and the error."""
+        return self.made(getattr(self.library, f"memories_{function}")(self.context, *arguments, self.error))
+
+    def ask(self, function: str, *arguments: Any) -> Any:
+        """The same for a function that returns JSON."""
+        return json.loads(take_text(self.get(function, *arguments)))
+
+    def do(self, function: str, *arguments: Any) -> None:
+        """The same for a function that returns 0 or a code."""
+        self.check(getattr(self.library, f"memories_{function}")(self.context, *arguments, self.error))
 
     def made(self, result: Optional[int]) -> int:
         """What a function has returned, unless that is NULL: then its error is raised."""
@@ -133,11 +177,10 @@ class Call:
         finally:
             self.library.memories_error_free(error)
         self.deployment_id = details.get("deployment_id")
-        raise error_of(details, text)
+        raise error_of(details, reword_error(details, text))
 
-    def document(self, result: Optional[int], kind: str) -> Any:
+    def document(self, made: int, kind: str) -> Any:
         """The JSON of a result, which is freed. kind: as in memories_KIND_json."""
-        made = self.made(result)
         try:
             document = json.loads(getattr(self.library, f"memories_{kind}_json")(made))
         finally:

@@ -16,7 +16,8 @@ DEFRAGMENT_KEEP_REVISIONS = 1
 RESTART_AT_ONCE = 1
 ROTATE_AUTHORITY = 1
 TRIAL_DRY_RUN = 1
-EXEC_INPUT = 1
+EXEC_INPUT, EXEC_TERMINAL = 1, 2
+AUTOSCALE_ONCE, AUTOSCALE_DRY_RUN = 1, 2
 LOG_FOLLOW = 1
 
 
@@ -42,7 +43,7 @@ class EventStructure(ctypes.Structure):
 
 
 EventFunction = ctypes.CFUNCTYPE(None, POINTER(EventStructure), c_void_p)
-AuditFunction = ctypes.CFUNCTYPE(c_int, c_char_p, c_void_p)
+DocumentFunction = ctypes.CFUNCTYPE(c_int, c_char_p, c_void_p)  # memories_audit_fn, memories_autoscale_fn
 LogFunction = ctypes.CFUNCTYPE(c_int, c_char_p, POINTER(ctypes.c_char), c_size_t, c_void_p)
 
 
@@ -151,6 +152,19 @@ class TrialOptions(ctypes.Structure):
     _fields_ = [("size", c_uint32), ("flags", c_uint32)]
 
 
+class AutoscaleOptions(ctypes.Structure):
+    """struct memories_autoscale_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("interval_s", c_uint32),
+        ("period_s", c_uint32),
+        ("on_decision", DocumentFunction),
+        ("user_data", c_void_p),
+    ]
+
+
 class PurposeStructure(ctypes.Structure):
     """struct memories_purpose"""
 
@@ -174,6 +188,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_version": (c_char_p, []),
     "memories_error_json": (c_void_p, [c_void_p]),
     "memories_error_text": (c_void_p, [c_void_p]),
+    "memories_hint_parts": (c_void_p, [c_char_p]),
     "memories_error_free": _FREE,
     "memories_free": _FREE,
     "memories_context_new": (c_void_p, [POINTER(ContextOptions), _ERROR]),
@@ -190,12 +205,21 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_care_warn": (c_int, [c_void_p, c_char_p, POINTER(c_char_p), _ERROR]),
     "memories_remark": (c_int, [c_void_p, c_char_p, c_char_p, c_char_p, _ERROR]),
     "memories_cancel": _FREE,
+    "memories_interrupt": (c_int, [c_void_p, c_char_p, _ERROR]),
+    "memories_plugins": (c_void_p, [c_void_p, _ERROR]),
+    "memories_isolate_plugin": (c_int, [c_void_p, c_char_p, _ERROR]),
+    "memories_trace_plugin": (c_int, [c_void_p, c_char_p, c_int, _ERROR]),
+    "memories_fault_plugin": (c_int, [c_void_p, c_char_p, _ERROR]),
+    "memories_config_load": _LOOK,
     "memories_config_parse": (c_void_p, [c_void_p, c_char_p, c_size_t, c_char_p, _ERROR]),
     "memories_config_recorded": (c_void_p, [_ERROR]),
     "memories_config_set": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_config_json": (c_void_p, [c_void_p]),
     "memories_export": _LOOK,
     "memories_import": _LOOK,
+    "memories_config_topology": _TEXT,
+    "memories_config_provider": _TEXT,
+    "memories_config_name": _TEXT,
     "memories_config_set_topology": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_config_set_provider": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_config_set_name": (c_int, [c_void_p, c_char_p, _ERROR]),
@@ -204,6 +228,13 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_config_load_backup_file": (c_void_p, [c_void_p, c_void_p, _ERROR]),
     "memories_config_set_backup_file": (c_int, [c_void_p, c_void_p, _ERROR]),
     "memories_config_free": _FREE,
+    "memories_validate": (c_int, [c_void_p, c_void_p, POINTER(c_void_p), _ERROR]),
+    "memories_schema": (c_void_p, [c_void_p, c_char_p, c_char_p, _ERROR]),
+    "memories_doctor": (c_void_p, [c_void_p, c_void_p, _ERROR]),
+    "memories_discover": (c_void_p, [c_void_p, c_void_p, _ERROR]),
+    "memories_recover": (c_void_p, [c_void_p, c_char_p, c_void_p, _ERROR]),
+    "memories_secret": (c_void_p, [c_void_p, c_char_p, c_char_p, _ERROR]),
+    "memories_autoscale": (c_int, [c_void_p, c_char_p, POINTER(AutoscaleOptions), _ERROR]),
     "memories_plan": (c_void_p, [c_void_p, c_void_p, _ERROR]),
     "memories_plan_update": (c_void_p, [c_void_p, c_char_p, c_void_p, _ERROR]),
     "memories_plan_heal": (c_void_p, [c_void_p, c_char_p, POINTER(HealOptions), _ERROR]),
@@ -250,7 +281,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_metrics_json": _TEXT,
     "memories_metrics_free": _FREE,
     "memories_exec_command": (c_void_p, [c_void_p, c_char_p, POINTER(ExecOptions), _ERROR]),
-    "memories_events": (c_int, [c_void_p, c_char_p, c_uint32, c_int, AuditFunction, c_void_p, _ERROR]),
+    "memories_events": (c_int, [c_void_p, c_char_p, c_uint32, c_int, DocumentFunction, c_void_p, _ERROR]),
     "memories_logs": (c_int, [c_void_p, c_char_p, c_char_p, c_uint32, c_int, LogFunction, c_void_p, _ERROR]),
     "memories_log_lines": (c_int, [c_void_p, c_char_p, POINTER(LogOptions), LogLineFunction, c_void_p, _ERROR]),
 }
@@ -298,3 +329,9 @@ def take_text(text: Optional[int]) -> str:
     value = ctypes.string_at(text).decode(errors="replace")
     library().memories_free(text)
     return value
+
+
+def library_version() -> str:
+    """The version of the C library, which need not be that of this package."""
+    version: bytes = library().memories_version()
+    return version.decode()

@@ -1,15 +1,12 @@
 """For programs that look after deployments without a person, as `memories agent` does."""
 
 import copy
-import json
 import os
 from contextlib import contextmanager
-from ctypes import c_char_p
-from typing import Any, Iterator, List, Sequence
+from typing import Iterator, List, Sequence
 
-from ._call import Call, Purpose, encode, make_call
-from ._library import take_text
-from .manager import DeploymentManager, Document
+from ._call import Call, Document, Purpose, encode, make_call, strings
+from .manager import DeploymentManager
 
 
 class Caretaker(DeploymentManager):
@@ -30,7 +27,7 @@ class Caretaker(DeploymentManager):
         status warns that nobody does, and no agent can start. Raises Busy if another program has declared it."""
         call = Call(self._settings, None)
         try:
-            call.check(call.library.memories_care_begin(call.context, call.error))
+            call.do("care_begin")
             yield
         finally:
             call.close()
@@ -39,52 +36,28 @@ class Caretaker(DeploymentManager):
         """Like list_deployments, but no provider and no node is asked. Each also has its goal ("running", "stopped"
         or "deleted") and its revision, a number that grows whenever somebody begins to work on it; while nobody
         does, last_work tells of the work that began last (memories/care.h)."""
-
-        def work(call: Call) -> Any:
-            return json.loads(take_text(call.made(call.library.memories_records(call.context, call.error))))
-
-        records: List[Document] = make_call(self._settings, work)
+        records: List[Document] = self._ask("records")
         return records
 
     def get_care(self, deployment: str) -> Document:
         """What its configuration asks for: healing, scaling, backup, notify and alerts, with defaults filled in,
         times in seconds, and the values of secrets."""
-
-        def work(call: Call) -> Any:
-            found = call.library.memories_care(call.context, encode(deployment), call.error)
-            return json.loads(take_text(call.made(found)))
-
-        care: Document = make_call(self._settings, work)
+        care: Document = self._ask("care", encode(deployment))
         return care
 
     def get_alerts(self, deployment: str) -> Document:
         """{"alerts"}: those of `monitoring.alerts` that are raised, judged by the provider's metrics; and a "warning"
         if some can't be judged. For deployments whose care has "alerts_need_metrics"."""
-
-        def work(call: Call) -> Any:
-            found = call.library.memories_alerts(call.context, encode(deployment), call.error)
-            return json.loads(take_text(call.made(found)))
-
-        alerts: Document = make_call(self._settings, work)
+        alerts: Document = self._ask("alerts", encode(deployment))
         return alerts
 
     def add_remark(self, deployment: str, program: str, text: str) -> None:
         """Adds a line to its events, also while others work on it. The text must not contain secrets."""
-
-        def work(call: Call) -> None:
-            words = encode(deployment), encode(program), encode(text)
-            call.check(call.library.memories_remark(call.context, *words, call.error))
-
-        make_call(self._settings, work)
+        self._do("remark", encode(deployment), encode(program), encode(text))
 
     def set_warnings(self, deployment_id: str, texts: Sequence[str]) -> None:
         """Sets what its status adds to the warnings in other processes, while one looks after the state directory."""
-
-        def work(call: Call) -> None:
-            array = (c_char_p * (len(texts) + 1))(*map(encode, texts))
-            call.check(call.library.memories_care_warn(call.context, encode(deployment_id), array, call.error))
-
-        make_call(self._settings, work)
+        self._do("care_warn", encode(deployment_id), strings(texts))
 
     def with_purpose(self, program: str, reason: str, revision: int = 0) -> "Caretaker":
         """A caretaker whose work shows its reason, such as "replacing node2", in the events and in `memories list`.

@@ -1,39 +1,107 @@
 """One deployment: what the classes of all topologies have in common."""
 
-from typing import Any, ClassVar, Dict, Iterable, List, Mapping, Optional
+import os
+import subprocess
+from contextlib import suppress
+from typing import Any, Dict, Iterable, List, Mapping, Optional, Type, TypeVar
 
-from ._call import Path
-from .manager import Config, DeploymentManager, Document, LineCallback, LogCallback, Secrets
+from ._call import Document, Path
+from ._config import Changes, Config, Secrets
+from .errors import NotFound, error_of
+from .manager import DeploymentManager, LineCallback, LogCallback, Time
+
+Self = TypeVar("Self", bound="Deployment")
 
 
 class Deployment:
-    """A configuration, and after `deploy` the deployment that was made of it.
+    """A configuration, and after `deploy` the deployment that was made of it. A `with` statement deploys it, and
+    deletes it at its end.
 
-    For a third party's topology, make a class with its name:
+    It has each method of DeploymentManager that takes a deployment, without "_deployment" in the name; they are
+    described there. This class takes any topology. For a third party's topology, make a class with its name:
 
         class PairDeployment(Deployment):
             topology = "pair"
     """
 
-    topology: ClassVar[str]
+    topology: Optional[str] = None
 
     def __init__(
         self,
-        provider: str = "local",
+        provider: Optional[str] = None,
         config: Optional[Config] = None,
         *,
         name: Optional[str] = None,
+        secrets: Optional[Secrets] = None,
         deployment_id: Optional[str] = None,
         manager: Optional[DeploymentManager] = None,
     ) -> None:
-        """provider: "local", "aws", "gcp", "azure", or a third party's. deployment_id: of a deployment that is
-        there already. manager: with other settings than the default ones."""
-        self.provider = provider
-        self.config: Dict[str, Any] = dict(config or {})
-        self.name = name
+        """provider: "local", "aws", "gcp", "azure", or a third party's; None: that of the file, or "local".
+        config: a mapping, or a file, which each method reads again. secrets: for `deploy`, its plan and its check.
+        deployment_id: of a deployment that is there already. manager: with other settings than the default ones.
+        Raises Invalid if the file or the deployment has another topology than the class."""
         self.manager = manager or DeploymentManager()
+        self.config: Any = _own({} if config is None else config)
+        self._secrets = dict(secrets or {})
         self._id = deployment_id
         self._knows_config = config is not None or deployment_id is None
+        self._is_in_with = False
+        known: Document = {}
+        if isinstance(self.config, str):
+            known = self.manager.read_config(self.config)
+            self._take_topology(known["topology"], self.config)
+        record = self.manager._find_record(deployment_id) if deployment_id else None
+        if record:
+            self._take_topology(record["type"], record["id"])
+        self.provider: str = provider or (record or known).get("provider") or "local"
+        self.name: Optional[str] = name or known.get("name")
+
+    @classmethod
+    def from_file(
+        cls: Type[Self],
+        file: Path,
+        *,
+        provider: Optional[str] = None,
+        name: Optional[str] = None,
+        secrets: Optional[Secrets] = None,
+        manager: Optional[DeploymentManager] = None,
+    ) -> Self:
+        """What a YAML or JSON file describes. Relative paths in it begin in its directory."""
+        return cls(provider, file, name=name, secrets=secrets, manager=manager)
+
+    def _take_topology(self, topology: Optional[str], whose: str) -> None:
+        if self.topology is None:
+            self.topology = topology
+        elif topology not in (None, self.topology):
+            message = f"its topology is {topology}, not {self.topology}"
+            hint = "use the class of its topology, or Deployment, which takes any"
+            details = {"code": "invalid", "where": whose, "message": message, "hint": hint}
+            raise error_of(details, f"{whose}: {message}\n  {hint}")
+
+    def __repr__(self) -> str:
+        """Without the configuration, which may have secrets, and without the status, which would take a call."""
+        parts = [type(self).__name__, *([repr(self.name)] if self.name else [])]
+        if self.topology and not type(self).topology:
+            parts.append(f"({self.topology})")
+        return f"<{' '.join(parts)} on {self.provider}: {self._id or 'not deployed'}>"
+
+    def __enter__(self: Self) -> Self:
+        if self._id is not None:
+            raise RuntimeError(f"`with` deploys and deletes, and {self._id} was deployed without it")
+        try:
+            self.deploy()
+        except BaseException:
+            self.__exit__()
+            raise
+        self._is_in_with = True
+        return self
+
+    def __exit__(self, *_problem: object) -> None:
+        self._is_in_with = False
+        if self._id is not None:
+            with suppress(NotFound):
+                self.delete()
+            self._id = None
 
     @property
     def id(self) -> str:
@@ -42,24 +110,31 @@ class Deployment:
             raise RuntimeError("nothing is deployed yet: call deploy() first, or give deployment_id")
         return self._id
 
-    def plan(self, *, reveal: bool = False) -> Document:
-        """What `deploy` would do. Nothing is changed. reveal: see DeploymentManager.get_config."""
-        return self.manager.plan(self.topology, self.provider, self.config, reveal=reveal)
+    # ---- A new deployment ----
+
+    def validate(self, *, changes: Optional[Changes] = None, secrets: Optional[Secrets] = None) -> Document:
+        """Raises Invalid with all that is wrong with the configuration."""
+        return self.manager.validate(**self._design(changes, secrets))
+
+    def plan(
+        self, *, changes: Optional[Changes] = None, secrets: Optional[Secrets] = None, reveal: bool = False
+    ) -> Document:
+        """What `deploy` would do. Nothing is changed."""
+        return self.manager.plan(**self._design(changes, secrets), reveal=reveal)
 
     def deploy(
-        self, *, secrets: Optional[Secrets] = None, keep_on_failure: bool = False, wait: bool = True
+        self,
+        *,
+        changes: Optional[Changes] = None,
+        secrets: Optional[Secrets] = None,
+        keep_on_failure: bool = False,
+        wait: bool = True,
     ) -> Document:
-        """Deploys the configuration, see DeploymentManager.deploy. Called again, it makes another deployment."""
+        """Deploys the configuration. Called again, it makes another deployment."""
+        if self._is_in_with:
+            raise RuntimeError(f"`with` has deployed {self._id} already")
         try:
-            result = self.manager.deploy(
-                self.topology,
-                self.provider,
-                self.config,
-                name=self.name,
-                secrets=secrets,
-                keep_on_failure=keep_on_failure,
-                wait=wait,
-            )
+            result = self.manager.deploy(**self._design(changes, secrets), keep_on_failure=keep_on_failure, wait=wait)
         except BaseException as problem:  # what is left of it can be resumed or deleted
             self._id = getattr(problem, "deployment_id", None) or self._id
             raise
@@ -67,35 +142,81 @@ class Deployment:
         self._knows_config = True
         return result
 
+    def _design(self, changes: Optional[Changes], secrets: Optional[Secrets]) -> Dict[str, Any]:
+        return {
+            "topology": self.topology,
+            "provider": self.provider,
+            "config": self.config,
+            "name": self.name,
+            "changes": changes,
+            "secrets": {**self._secrets, **(secrets or {})},
+        }
+
+    # ---- Changing ----
+
     def update(
         self,
         config: Optional[Config] = None,
         *,
+        changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
         allow_data_loss: bool = False,
         roll_back: Optional[bool] = None,
+        reveal: bool = False,
         wait: bool = True,
     ) -> Document:
-        """Changes the deployment to a new configuration, or to self.config as it is now, see
-        DeploymentManager.update_deployment. If this object was given a deployment_id and never a configuration, the
-        one on record stays."""
-        wanted: Optional[Dict[str, Any]] = self.config if config is None else dict(config)
-        if config is None and not self.config and not self._knows_config:
-            wanted = None
+        """Changes the deployment to a new configuration, or to self.config as it is now. `changes` without a
+        configuration are made to the one on record, and self.config stays as it is. The one on record also counts if
+        this object was given a deployment_id and never a configuration."""
+        wanted = self._wanted(config, changes)
         result = self.manager.update_deployment(
-            self.id, wanted, secrets=secrets, allow_data_loss=allow_data_loss, roll_back=roll_back, wait=wait
+            self.id,
+            wanted,
+            changes=changes,
+            secrets=secrets,
+            allow_data_loss=allow_data_loss,
+            roll_back=roll_back,
+            reveal=reveal,
+            wait=wait,
         )
         if wanted is not None:
             self.config, self._knows_config = wanted, True
         return result
 
-    def get_releases(self) -> List[Document]:
-        """The last configurations with which it has worked, see DeploymentManager.get_releases."""
-        return self.manager.get_releases(self.id)
+    def plan_update(
+        self,
+        config: Optional[Config] = None,
+        *,
+        changes: Optional[Changes] = None,
+        secrets: Optional[Secrets] = None,
+        reveal: bool = False,
+    ) -> Document:
+        """What `update` would do."""
+        wanted = self._wanted(config, changes)
+        return self.manager.plan_update(self.id, wanted, changes=changes, secrets=secrets, reveal=reveal)
 
-    def roll_back(self, release: Optional[int] = None, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
-        """Goes to an earlier release, see DeploymentManager.roll_back_to_release. self.config stays as it is."""
-        return self.manager.roll_back_to_release(self.id, release, allow_data_loss=allow_data_loss, wait=wait)
+    def _wanted(self, config: Optional[Config], changes: Optional[Changes]) -> Optional[Config]:
+        """None: the configuration on record."""
+        if config is not None:
+            return _own(config)
+        own: Config = self.config
+        return own if changes is None and (own or self._knows_config) else None
+
+    def roll_back(self, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
+        """Goes back to the last configuration with which it worked before. self.config stays as it is."""
+        return self.manager.roll_back_deployment(self.id, allow_data_loss=allow_data_loss, wait=wait)
+
+    def roll_back_to_release(
+        self, release: Optional[int] = None, *, allow_data_loss: bool = False, reveal: bool = False, wait: bool = True
+    ) -> Document:
+        """Goes to a release of `get_releases`. self.config stays as it is."""
+        return self.manager.roll_back_to_release(
+            self.id, release, allow_data_loss=allow_data_loss, reveal=reveal, wait=wait
+        )
+
+    def plan_roll_back(self, release: Optional[int] = None, *, reveal: bool = False) -> Document:
+        """What `roll_back_to_release` would do."""
+        return self.manager.plan_roll_back(self.id, release, reveal=reveal)
 
     def scale(
         self,
@@ -107,12 +228,28 @@ class Deployment:
         wait: bool = False,
     ) -> Document:
         """Adds or takes away nodes. nodes: how many there shall be of other kinds than workers and managers."""
-        wanted = dict(nodes or {})
-        if worker_nodes is not None:
-            wanted["worker"] = worker_nodes
-        if manager_nodes is not None:
-            wanted["manager"] = manager_nodes
-        return self.manager.scale_deployment(self.id, wanted, allow_data_loss=allow_data_loss, wait=wait)
+        return self.manager.scale_deployment(
+            self.id,
+            nodes,
+            worker_nodes=worker_nodes,
+            manager_nodes=manager_nodes,
+            allow_data_loss=allow_data_loss,
+            wait=wait,
+        )
+
+    def autoscale(
+        self,
+        *,
+        once: bool = False,
+        dry_run: bool = False,
+        interval: int = 15,
+        period: int = 60,
+        on_decision: Optional[LineCallback] = None,
+    ) -> Document:
+        """Lets the load decide how many nodes it has."""
+        return self.manager.autoscale_deployment(
+            self.id, once=once, dry_run=dry_run, interval=interval, period=period, on_decision=on_decision
+        )
 
     def heal(
         self,
@@ -126,6 +263,10 @@ class Deployment:
         return self.manager.heal_deployment(
             self.id, nodes, force_new_cluster=force_new_cluster, allow_data_loss=allow_data_loss, wait=wait
         )
+
+    def plan_heal(self, nodes: Optional[Iterable[str]] = None, *, force_new_cluster: Optional[str] = None) -> Document:
+        """What `heal` would do."""
+        return self.manager.plan_heal(self.id, nodes, force_new_cluster=force_new_cluster)
 
     def backup(self, file: Path, *, passphrase: Optional[str] = None, allow_data_loss: bool = False) -> Document:
         """Writes its data and configuration into a file, which a passphrase seals."""
@@ -158,25 +299,31 @@ class Deployment:
         """Gives free room in a cluster's databases back, in turns. A full cluster takes writes again."""
         return self.manager.defragment_deployment(self.id, keep_revisions=keep_revisions)
 
-    def wait_for(self, status: str = "running") -> Document:
-        """Returns the deployment as soon as it has this status."""
-        return self.manager.wait_for_deployment(self.id, status)
-
     def stop(self, *, wait: bool = True) -> Document:
         """Switches all nodes off. They keep their data."""
         return self.manager.stop_deployment(self.id, wait=wait)
 
-    def start(self, *, wait: bool = False) -> Document:
+    def start(self, *, allow_data_loss: bool = False, wait: bool = False) -> Document:
         """Switches them on again."""
-        return self.manager.start_deployment(self.id, wait=wait)
+        return self.manager.start_deployment(self.id, allow_data_loss=allow_data_loss, wait=wait)
 
-    def resume(self, *, allow_data_loss: bool = False) -> Document:
+    def resume(self, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
         """Finishes what was interrupted, or what goes on in the background."""
-        return self.manager.resume_deployment(self.id, allow_data_loss=allow_data_loss)
+        return self.manager.resume_deployment(self.id, allow_data_loss=allow_data_loss, wait=wait)
 
-    def delete(self, *, wait: bool = False) -> Document:
+    def interrupt(self) -> None:
+        """Asks whoever works on it to stop."""
+        self.manager.interrupt_deployment(self.id)
+
+    def delete(self, *, wait: bool = True) -> Document:
         """Removes the deployment and everything that was made for it, its data too."""
         return self.manager.delete_deployment(self.id, wait=wait)
+
+    # ---- Looking ----
+
+    def wait_for(self, status: str = "running", *, timeout: Optional[int] = None) -> Document:
+        """Returns the deployment as soon as it has this status."""
+        return self.manager.wait_for_deployment(self.id, status, timeout=timeout)
 
     def get_details(self) -> Document:
         """The deployment as it is now, with its resources."""
@@ -191,41 +338,89 @@ class Deployment:
         return self.manager.get_services(self.id)
 
     def get_environment(self) -> Document:
-        """How programs connect to it, see DeploymentManager.get_environment."""
+        """How programs connect to it."""
         return self.manager.get_environment(self.id)
+
+    def get_releases(self) -> List[Document]:
+        """The last configurations with which it has worked."""
+        return self.manager.get_releases(self.id)
+
+    def get_config(self, *, reveal: bool = False) -> Document:
+        """The configuration on record: topology, provider, name, config."""
+        return self.manager.get_config(self.id, reveal=reveal)
+
+    def get_secret(self, name: str) -> str:
+        """The value of secret:NAME."""
+        return self.manager.get_secret(self.id, name)
+
+    def get_events(
+        self, last: int = 0, follow: bool = False, on_entry: Optional[LineCallback] = None
+    ) -> List[Document]:
+        """What was done to it."""
+        return self.manager.get_events(self.id, last, follow, on_entry)
 
     def get_metrics(
         self,
         metric_names: Optional[Iterable[str]] = None,
-        start_time: Optional[str] = None,
-        end_time: Optional[str] = None,
+        start_time: Optional[Time] = None,
+        end_time: Optional[Time] = None,
         period: int = 300,
     ) -> Dict[str, List[Document]]:
-        """The points of each metric, see DeploymentManager.get_metrics."""
+        """The points of each metric."""
         return self.manager.get_metrics(self.id, metric_names, start_time, end_time, period)
 
-    def logs(
+    def get_logs(
         self,
         node: Optional[str] = None,
         lines: int = 0,
         follow: bool = False,
         on_log: Optional[LogCallback] = None,
     ) -> Dict[str, str]:
-        """The text of each node's logs, see DeploymentManager.get_logs."""
+        """The text of each node's logs."""
         return self.manager.get_logs(self.id, node, lines, follow, on_log)
 
-    def log_lines(
+    def get_log_lines(
         self,
         *,
         node: Optional[str] = None,
         service: Optional[str] = None,
-        since: Optional[str] = None,
-        until: Optional[str] = None,
+        since: Optional[Time] = None,
+        until: Optional[Time] = None,
         lines: int = 0,
         follow: bool = False,
         on_line: Optional[LineCallback] = None,
     ) -> List[Document]:
-        """The lines of all logs in the order of their times, see DeploymentManager.get_log_lines."""
+        """The lines of all logs in the order of their times."""
         return self.manager.get_log_lines(
             self.id, node=node, service=service, since=since, until=until, lines=lines, follow=follow, on_line=on_line
         )
+
+    logs = get_logs
+    log_lines = get_log_lines
+
+    # ---- On the nodes ----
+
+    def get_exec_command(
+        self, command: Iterable[Path], *, node: Optional[str] = None, service: Optional[str] = None, tty: bool = False
+    ) -> List[str]:
+        """The words that run a program on a node, or in a container of a service."""
+        return self.manager.get_exec_command(self.id, command, node=node, service=service, tty=tty)
+
+    def run_command(
+        self,
+        command: Iterable[Path],
+        *,
+        node: Optional[str] = None,
+        service: Optional[str] = None,
+        tty: bool = False,
+        **options: Any,
+    ) -> "subprocess.CompletedProcess[Any]":
+        """Runs those words. options: those of subprocess.run."""
+        return self.manager.run_command(self.id, command, node=node, service=service, tty=tty, **options)
+
+
+def _own(config: Config) -> Config:
+    """A copy of a mapping, or the path of a file, which stays right when the working directory changes."""
+    if isinstance(config, (str, os.PathLike)):
+        return os.path.join(os.getcwd(), config)
+    return dict(config)

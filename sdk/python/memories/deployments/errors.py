@@ -19,7 +19,9 @@ class MemoriesError(Exception):
     cause: Optional[str]
     """The system's or the service's own words."""
     hint: Optional[str]
-    """What to do next."""
+    """What to do next, with the methods and arguments of this package."""
+    command_hint: Optional[str]
+    """The same with the commands of `memories`, for a person at a terminal."""
     request_id: Optional[str]
     http_status: Optional[int]
     retryable: bool
@@ -40,6 +42,7 @@ class MemoriesError(Exception):
         self.where = details.get("where")
         self.cause = details.get("cause")
         self.hint = details.get("hint")
+        self.command_hint = details.get("command_hint", self.hint)
         self.request_id = details.get("request_id")
         self.http_status = details.get("http_status")
         self.retryable = bool(details.get("retryable"))

@@ -1,0 +1,132 @@
+"""The library's objects for configurations and backups, made of Python's values."""
+
+import json
+import os
+from contextlib import contextmanager
+from typing import Any, ContextManager, Iterator, Mapping, NamedTuple, Optional, Union
+
+from ._call import Call, Document, Path, encode
+from ._library import take_text
+
+Changes = Mapping[str, Any]
+Config = Union[Mapping[str, Any], Path]
+Secrets = Mapping[str, Union[str, bytes, "os.PathLike[str]", None]]
+
+
+class Overrides(NamedTuple):
+    """What comes on top of a configuration."""
+
+    topology: Optional[str] = None
+    provider: Optional[str] = None
+    name: Optional[str] = None
+    changes: Optional[Changes] = None
+    secrets: Optional[Secrets] = None
+
+
+def _plain(value: object) -> object:
+    """What JSON has in place of a path, or of a mapping that is not a dict."""
+    if isinstance(value, os.PathLike):
+        return os.fsdecode(value)
+    if isinstance(value, Mapping):
+        return dict(value)
+    raise TypeError(f"a configuration can't have a value of type {type(value).__name__}")
+
+
+def _set_secret(call: Call, config: int, name: str, value: Union[str, bytes, "os.PathLike[str]", None]) -> None:
+    """The library judges the value: its errors name the secret, while those of Python would show it."""
+    if value is None:
+        call.check(call.library.memories_config_set_secret(config, encode(name), None, call.error))
+        return
+    if isinstance(value, os.PathLike):
+        with open(value, "rb") as file:
+            value = file.read()
+    if not isinstance(value, (str, bytes)):
+        raise TypeError(f"the secret {name} must be str, bytes, a Path or None, not {type(value).__name__}")
+    data = value if isinstance(value, bytes) else value.encode(errors="surrogatepass")
+    call.check(call.library.memories_config_set_secret_bytes(config, encode(name), data, len(data), call.error))
+
+
+@contextmanager
+def _overridden(call: Call, config: int, overrides: Overrides) -> Iterator[int]:
+    """Takes the object over."""
+    library = call.library
+    try:
+        for what in ("topology", "provider", "name"):
+            value = getattr(overrides, what)
+            if value is not None:
+                call.check(getattr(library, f"memories_config_set_{what}")(config, encode(value), call.error))
+        for path, change in (overrides.changes or {}).items():
+            assignment = f"{path}={json.dumps(change, allow_nan=False, ensure_ascii=False, default=_plain)}"
+            call.check(library.memories_config_set(config, encode(assignment), call.error))
+        for secret, given in (overrides.secrets or {}).items():
+            _set_secret(call, config, secret, given)
+        yield config
+    finally:
+        library.memories_config_free(config)
+
+
+def _read(call: Call, config: Optional[Config]) -> int:
+    if isinstance(config, (str, os.PathLike)):
+        return call.get("config_load", encode(config))
+    text = json.dumps({"config": config or {}}, allow_nan=False, default=_plain).encode()
+    return call.get("config_parse", text, len(text), b"")
+
+
+def new_config(call: Call, config: Optional[Config], overrides: Overrides) -> ContextManager[int]:
+    """The configuration in a mapping or a file. None: an empty one."""
+    return _overridden(call, _read(call, config), overrides)
+
+
+def changed_config(call: Call, config: Optional[Config], overrides: Overrides) -> ContextManager[int]:
+    """The same for an update. None: the one on record."""
+    made = call.made(call.library.memories_config_recorded(call.error)) if config is None else _read(call, config)
+    return _overridden(call, made, overrides)
+
+
+def config_document(call: Call, config: int) -> Document:
+    """topology, provider, name and config of an object, which is freed."""
+    try:
+        document: Document = json.loads(take_text(call.library.memories_config_json(config)))
+        return document
+    finally:
+        call.library.memories_config_free(config)
+
+
+def encode_passphrase(passphrase: Optional[str]) -> Optional[bytes]:
+    """Like encode, whose error would repeat the text."""
+    if passphrase is not None and not isinstance(passphrase, str):
+        raise TypeError(f"the passphrase must be str, not {type(passphrase).__name__}")
+    if passphrase is not None and "\0" in passphrase:
+        raise ValueError("there is a NUL character in the passphrase")
+    return encode(passphrase)
+
+
+@contextmanager
+def open_backup(call: Call, file: Path, passphrase: Optional[str]) -> Iterator[int]:
+    """A backup that is to be restored."""
+    backup = call.get("backup_file_open", encode(file))
+    try:
+        if passphrase is not None:
+            call.do("backup_file_unseal", backup, encode_passphrase(passphrase))
+        yield backup
+    finally:
+        call.library.memories_backup_file_free(backup)
+
+
+@contextmanager
+def backup_config(call: Call, backup: int, config: Optional[Config], overrides: Overrides) -> Iterator[int]:
+    """A configuration that gets the data of this backup. None: the backup's own. Topology, provider and name are the
+    backup's unless somebody gives others."""
+    library = call.library
+    origin = library.memories_backup_file_json(backup)
+    if config is None or origin is None:  # without an origin it is sealed, which the library says here
+        with _overridden(call, call.get("config_load_backup_file", backup), overrides) as made:
+            yield made
+        return
+    with new_config(call, config, overrides) as made:
+        for what in ("topology", "provider", "name"):
+            value = json.loads(origin)[what]
+            if value is not None and getattr(library, f"memories_config_{what}")(made) is None:
+                call.check(getattr(library, f"memories_config_set_{what}")(made, encode(value), call.error))
+        call.check(library.memories_config_set_backup_file(made, backup, call.error))
+        yield made

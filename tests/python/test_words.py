@@ -1,0 +1,116 @@
+"""The package's methods and keywords against the command's verbs and options; words.sh runs it."""
+
+import ast
+import inspect
+import json
+import pathlib
+import re
+import subprocess
+import unittest
+
+import memories.deployments
+from memories.deployments import Deployment, DeploymentManager
+from memories.deployments._words import METHODS, keyword_for, method_for, reword
+
+SOURCES = pathlib.Path(__file__).parents[2]
+
+# What has no method or keyword of its own, and why.
+OTHER_COMMANDS = {"agent": "a program of its own", "help": "help()", "version": "library_version"}
+OTHER_OPTIONS = {
+    **dict.fromkeys(("json", "json-lines", "timestamps", "plot", "report"), "results are dictionaries"),
+    **dict.fromkeys(("spec", "resources", "calls", "exit-code", "detailed-exitcode"), "results have all fields"),
+    **dict.fromkeys(("quiet", "verbose", "events"), "on_event"),
+    **dict.fromkeys(("trace-plugin", "trace-file", "fault"), "trace_plugin, fault_plugin"),
+    **dict.fromkeys(("help", "yes"), "for people"),
+    "interactive": "stdin and input of run_command",
+}
+FIXED_BY_THE_RECORD = {("update", "topology"), ("update", "provider")}
+
+
+def output(*words):
+    return subprocess.run(["memories", *words], capture_output=True, text=True, check=True).stdout
+
+
+def completions(*words):
+    return [line.split("\t")[0] for line in output("__complete", *words).splitlines()]
+
+
+def parameters(function):
+    return list(inspect.signature(function).parameters)[1:]
+
+
+def texts_of_the_sources():
+    """The string literals that may name a command, with an id for each placeholder."""
+    for folder in ("core", "plugins"):
+        for file in (SOURCES / folder).rglob("*.c"):
+            for literals in re.findall(r'(?:"(?:[^"\\\n]|\\.)*"\s*)+', file.read_text(encoding="utf-8")):
+                text = "".join(re.findall(r'"((?:[^"\\]|\\.)*)"', literals))
+                if "memories " in text:
+                    yield re.sub(r"%(\.\*)?[a-z]+", "a-1", text.replace('\\"', '"'))
+
+
+class WordsTest(unittest.TestCase):
+    def test_each_command_has_a_method_and_each_option_a_keyword(self):
+        commands = [command for command in completions("") if command not in OTHER_COMMANDS]
+        self.assertEqual(set(commands), {key.split()[0] for key in METHODS} - {"interrupt"})
+        for command in commands:
+            methods = [getattr(DeploymentManager, METHODS[key]) for key in METHODS if key.split()[0] == command]
+            known = {name for method in methods + [DeploymentManager.__init__] for name in parameters(method)}
+            options = [word[2:] for word in completions(command, "--")]
+            self.assertIn("state-dir", options)
+            for option in options:
+                if option in OTHER_OPTIONS or (command, option) in FIXED_BY_THE_RECORD:
+                    continue
+                with self.subTest(command=command, option=option):
+                    has_method = method_for(command, 1, [option]) != METHODS[command]
+                    self.assertTrue(has_method or keyword_for(command, option) in known)
+                    self.assertNotRegex(reword(f"memories {command} a-1 --{option}"), "memories|--")
+
+    def test_a_deployment_has_the_methods_of_the_manager(self):
+        for name, method in vars(DeploymentManager).items():
+            if not name.startswith("_") and parameters(method)[:1] == ["deployment"] and name != "get_deployment":
+                with self.subTest(name):
+                    own = getattr(Deployment, name.replace("_deployment", ""))
+                    self.assertEqual(parameters(own), parameters(method)[1:])
+        self.assertEqual((Deployment.logs, Deployment.log_lines), (Deployment.get_logs, Deployment.get_log_lines))
+
+    def test_hints(self):
+        for hint, expected in (
+            ("go on with: memories resume a-1", 'go on with: resume_deployment("a-1")'),
+            ("choose another --name, or: memories update web FILE",
+             'choose another `name`, or: update_deployment("web", FILE)'),
+            ("to look into it, deploy with --keep-on-failure", "to look into it, deploy with keep_on_failure=True"),
+            ("stop it with memories_interrupt; then", "stop it with interrupt_deployment(); then"),
+            ("`memories update a-1 --rollback`", '`roll_back_deployment("a-1")`'),
+            ("memories deploy FILE --from BACKUP --set a.b=2 --set c=d",
+             'deploy_backup(config=FILE, file=BACKUP, changes={"a.b": 2, "c": "d"})'),
+            ("give it with --secret pw=FILE, or --secret pw",
+             'give it with secrets={"pw": Path(FILE)}, or secrets={"pw": None}'),
+            ("memories restart a-1 --node n1 --node n2 --no-wait",
+             'restart_deployment("a-1", nodes=["n1", "n2"], wait=False)'),
+            ("when `memories exec a-1 -- true` works", 'when `run_command("a-1", command=["true"])` works'),
+            ("give --region us-west-2 or another", 'give changes={"region": "us-west-2"} or another'),
+            ("with: az group delete --name größe", "with: az group delete --name größe"),
+        ):
+            self.assertEqual(reword(hint), expected)
+
+    def test_the_calls_in_all_hints_can_be_made(self):
+        commands, methods, count = "|".join(key for key in METHODS if " " not in key), "|".join(METHODS.values()), 0
+        for text in texts_of_the_sources():
+            with self.subTest(text):
+                self.assertNotRegex(reword(text), rf"(?<!\$\()\bmemories ({commands})(?![\w-])")
+                for found in re.finditer(rf"\b({methods})\((?:[^()]|\([^()]*\))*\)", reword(text)):
+                    call = ast.parse(re.sub(r"`(\w+)`", r"\1=VALUE", found[0]), mode="eval").body
+                    signature = inspect.signature(getattr(DeploymentManager, found[1]))
+                    signature.bind_partial(None, *call.args, **{keyword.arg: None for keyword in call.keywords})
+                    count += 1
+        self.assertGreater(count, 100)
+
+    def test_versions(self):
+        told = json.loads(output("version", "--json"))
+        self.assertEqual(memories.deployments.__version__, told["version"])
+        self.assertEqual(memories.deployments.library_version(), told["library_version"])
+
+
+if __name__ == "__main__":
+    unittest.main()
