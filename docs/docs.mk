@@ -11,6 +11,7 @@ dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.
 	docs/man/memories-update.1 docs/man/memories-validate.1 docs/man/memories-version.1
 
 # The pages for users, in the same folders as here, so that their links hold. tests/installed.sh follows them.
+dist_doc_DATA += docs/install.md
 dist_doc_DATA += docs/agent.md docs/backup.md docs/bundles.md docs/compose.md docs/gateway.md docs/load-balancer.md docs/node.md docs/performance.md docs/server.md docs/shipping.md docs/store.md docs/upgrading.md docs/your-application.md
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/formats.md docs/team.md
 server_docdir = $(docdir)/server
