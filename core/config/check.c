@@ -59,7 +59,7 @@ static void add_problem(const struct schema_problem *problem, void *user_data)
 {
     const char *name = misplaced_key(problem);
     AUTO_FREE char *hint =
-        name ? text_format("it stands beside `config` in a file; on the command line give it with --%s", name) : NULL;
+        name ? text_format("it stands beside `config` in a file; or give it with --%s", name) : NULL;
     add_finding(user_data, problem->path, problem->message, hint ? hint : problem->hint);
 }
 

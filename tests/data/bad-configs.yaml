@@ -15,7 +15,7 @@ cases:
         provider: aws
     expect:
       - 'x.yaml:2: config.provider: `provider` is not a known key'
-      - '  it stands beside `config` in a file; on the command line give it with --provider'
+      - '  it stands beside `config` in a file; or give it with --provider'
   - name: 'key: letters swapped'
     topology: standalone
     text: |

@@ -1,5 +1,6 @@
 """The package for Python, with the fake topology and provider of tests/plugins; package.sh runs it."""
 
+import concurrent.futures
 import contextlib
 import datetime
 import io
@@ -14,6 +15,7 @@ import sys
 import tempfile
 import threading
 import time
+import traceback
 import unittest
 from unittest import mock
 
@@ -97,6 +99,85 @@ class PackageTest(unittest.TestCase):
             deployment.update(changes={"fake_patience_ms": 5})
             config = deployment.get_config()["config"]
             self.assertEqual([config[f"fake_{key}"] for key in ("nodes", "witnesses", "patience_ms")], [2, 1, 5])
+
+    def test_provider_and_name_follow_the_file(self):
+        file = self.directory() / os.fsdecode(b"caf\xe9.yaml")
+        file.write_text("{topology: fake, provider: none, name: first}")
+        following, named, renamed = (Deployment.from_file(file, name=name) for name in (None, "own", None))
+        renamed.name = "later"
+        file.write_text("{topology: fake, provider: fake, name: second}")
+        for deployment, name in ((following, "second"), (named, "own"), (renamed, "later")):
+            with deployment:
+                self.assertEqual((deployment.get_details()["name"], deployment.name), (name, name))
+        file.write_text("{topology: swarmed, provider: fake}")
+        self.assertRaisesRegex(Invalid, "its topology is swarmed, not fake", following.validate)
+
+    def test_an_export_is_a_configuration(self):
+        deployment = self.deployed({"fake_nodes": 1})
+        exported = deployment.get_config()
+        exported["config"]["fake_nodes"] = 2
+        deployment.update(exported)
+        self.assertEqual(deployment.get_config(), exported)
+        self.assertEqual(Deployment(config=exported).validate()["provider"], "fake")
+        self.assertRaisesRegex(Invalid, "its topology is fake, not swarmed", SwarmedDeployment, config=exported)
+
+    def test_arguments_in_the_wrong_place_or_form(self):
+        manager = DeploymentManager()
+        for config in ("site.yaml", pathlib.Path("site"), {"fake_nodes": 1}):
+            self.assertRaisesRegex(Invalid, "give it as config=", manager.deploy, config)
+            self.assertRaisesRegex(Invalid, "give it as config=", FakeDeployment(config).deploy)
+        self.assertRaisesRegex(TypeError, "config must be a mapping or", Deployment.from_file, io.StringIO("a: b"))
+        self.assertRaisesRegex(TypeError, "config must be a mapping or", manager.update_deployment, "any", [])
+        self.assertRaisesRegex(TypeError, "changes must be a mapping", manager.validate, "fake", changes=["a=b"])
+        self.assertRaisesRegex(TypeError, "worker_nodes=3", manager.scale_deployment, "any", 3)
+
+    def test_times(self):
+        for given, seconds in ((0.2, 1), (datetime.timedelta(minutes=2), 120), (2**32 + 1, 2**32 - 1)):
+            self.assertEqual(repr(DeploymentManager(timeout=given)), f"DeploymentManager(timeout={seconds})")
+        self.assertEqual(DeploymentManager(timeout=None, busy_timeout=1.5).list_deployments(), [])
+        self.assertRaisesRegex(TypeError, "busy_timeout must be a number", DeploymentManager, busy_timeout="3")
+        with self.assertRaisesRegex(ValueError, "timeout can't be -1"):
+            DeploymentManager().wait_for_deployment("any", timeout=-1)
+
+    def test_a_deploy_is_interrupted_from_another_thread(self):
+        deployment = FakeDeployment("fake", HANGS, manager=DeploymentManager(timeout=100))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            deploying = pool.submit(deployment.deploy)
+            wait_until(lambda: "not deployed" not in repr(deployment))
+            self.addCleanup(self.remove, deployment)
+            deployment.interrupt()
+            self.assertRaises(Cancelled, deploying.result)
+        failing = FakeDeployment("fake", HANGS, manager=DeploymentManager(timeout=1))
+        self.assertRaises(TimedOut, failing.deploy)
+        self.assertIn("not deployed", repr(failing))
+
+    def test_work_in_the_background_is_ended_for_its_deployment_only(self):
+        working, manager = self.deployed(), DeploymentManager()
+        self.deployed(name="fake")  # the beginning of both ids
+        working.update(HANGS, wait=False)
+        (job,) = _background._jobs
+        manager.stop_deployment("fake")
+        for wrong in ("fake-", "", None):
+            self.assertRaises(MemoriesError, manager.stop_deployment, wrong)
+        self.assertEqual(_background._jobs, [job])
+        manager.delete_deployment("fake", wait=True)
+        self.assertEqual(manager.stop_deployment("fake-")["status"], "stopped")
+
+    def test_ctrl_c_while_waiting_for_work_in_the_background(self):
+        def is_waiting():
+            stack = traceback.extract_stack(sys._current_frames()[threading.main_thread().ident])
+            return any(frame.name == "settle" for frame in stack) and stack[-1].filename == threading.__file__
+
+        def press():
+            wait_until(is_waiting)
+            signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
+
+        deployment = self.deployed()
+        deployment.update(HANGS, wait=False)
+        with self.assertRaises(KeyboardInterrupt):
+            threading.Thread(target=press).start()
+            deployment.resume()
+        self.assertEqual(deployment.stop()["status"], "stopped")
 
     def test_with_deploys_and_deletes(self):
         manager = DeploymentManager()
@@ -304,7 +385,7 @@ except MemoriesError as error:
         entered = Deployment(deployment_id="entered")
         run = entered.run_command(["sh", "-c", 'cat; echo "$0"', pathlib.Path("a b")], input=b"c ", capture_output=True)
         self.assertEqual((run.returncode, run.stdout), (0, b"c a b\n"))
-        self.assertRaises(subprocess.CalledProcessError, entered.run_command, ["false"], check=True)
+        self.assertRaises(subprocess.CalledProcessError, entered.run_command, pathlib.Path("false"), check=True)
         with self.assertRaises(NotFound):
             manager.get_exec_command("entered", ["true"], node="node2")
         with self.assertRaisesRegex(ValueError, "no program"):

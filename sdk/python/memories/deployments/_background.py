@@ -5,7 +5,7 @@ import os
 import threading
 from typing import Callable, List, Optional
 
-from ._call import Call, Document, Settings, make_call
+from ._call import Call, Document, Settings, find_record, make_call
 from .errors import Busy, Cancelled
 
 _log = logging.getLogger("memories")
@@ -31,10 +31,12 @@ class Job:
         self._name: Optional[str] = deployment.get("name")
         self.freed_name = self._name if deployment["status"] == "deleting" else None
         self._settings = settings
-        self._state_dir = _state_dir(settings)
+        self.state_dir = _state_dir(settings)
         self._work = work
         self._call: Optional[Call] = None
         self._unwanted = False
+        # Not Thread.join: when Ctrl-C ends that, Python before 3.13 takes the thread for ended too.
+        self._over = threading.Event()
         self.thread = threading.Thread(target=self._run, name=f"memories {self._id}", daemon=False)
 
     def _run(self) -> None:
@@ -51,22 +53,32 @@ class Job:
         finally:
             with _lock:
                 _jobs.remove(self)
+            self._over.set()
 
     def _take_call(self, call: Call) -> None:
         self._call = call
 
-    def is_for(self, settings: Settings, deployment: Optional[str]) -> bool:
-        """Whether a method's argument may mean this deployment. None means all of the state directory."""
-        fits = deployment in (None, self._name) or bool(deployment and self._id.startswith(deployment))
-        return fits and self._state_dir == _state_dir(settings)
+    def is_for(self, deployment: str) -> bool:
+        """Whether a method's argument means this deployment. The beginning of its id may be the name of another."""
+        if not isinstance(deployment, str) or not deployment:
+            return False
+        if deployment in (self._id, self._name):
+            return True
+        record = find_record(self._settings, deployment) if self._id.startswith(deployment) else None
+        return record is not None and record["id"] == self._id
+
+    def wait(self, is_needless: Callable[[], bool] = lambda: False) -> None:
+        """Waits for its end."""
+        while not is_needless() and not self._over.wait(LOOK_AGAIN_S):
+            pass
 
     def stop(self) -> None:
         """Ends it: what comes next does the rest of its work, or makes it needless."""
         self._unwanted = True
-        while self.thread.is_alive():
+        while not self._over.is_set():
             if self._call:
                 self._call.cancel()
-            self.thread.join(LOOK_AGAIN_S)
+            self._over.wait(LOOK_AGAIN_S)
 
 
 def go_on(settings: Settings, deployment: Document, work: Callable[[Call], object]) -> None:
@@ -77,20 +89,30 @@ def go_on(settings: Settings, deployment: Document, work: Callable[[Call], objec
         job.thread.start()
 
 
-def settle(settings: Settings, deployment: Optional[str] = None, *, stop: bool = False) -> None:
-    """Waits until nothing goes on for a deployment, or without one in the state directory. stop: ends it."""
+def _jobs_of(settings: Settings) -> List[Job]:
     with _lock:
-        jobs = [job for job in _jobs if job.is_for(settings, deployment)]
-    for job in jobs:
+        jobs = list(_jobs)
+    return [job for job in jobs if job.state_dir == _state_dir(settings)]
+
+
+def settle(settings: Settings, deployment: str, *, stop: bool = False) -> None:
+    """Waits until nothing goes on for a deployment. stop: ends it."""
+    for job in _jobs_of(settings):
+        if not job.is_for(deployment):
+            continue
         if stop:
             job.stop()
-        else:
-            job.thread.join()
+        job.wait()
 
 
-def wait_for_name(settings: Settings, name: str) -> None:
-    """Waits for the deletion of a deployment that has this name."""
-    with _lock:
-        jobs = [job for job in _jobs if job.freed_name == name and job.is_for(settings, name)]
-    for job in jobs:
-        job.thread.join()
+def settle_all(settings: Settings) -> None:
+    """Waits until nothing goes on in the state directory."""
+    for job in _jobs_of(settings):
+        job.wait()
+
+
+def wait_for_name(settings: Settings, name: str, call: Call) -> None:
+    """Waits for the deletion of a deployment that has this name, or until the call is cancelled."""
+    for job in _jobs_of(settings):
+        if job.freed_name == name:
+            job.wait(lambda: call.is_cancelled)

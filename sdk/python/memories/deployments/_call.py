@@ -1,11 +1,14 @@
 """Calls into the library: each on a context of its own, so that any thread may make them; Ctrl-C ends them in order."""
 
 import ctypes
+import datetime
 import json
 import logging
+import math
 import os
 import sys
 import threading
+from contextvars import ContextVar
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple, TypeVar, Union
 
 from ._library import ContextOptions, EventFunction, PurposeStructure, library, take_text
@@ -18,10 +21,14 @@ Path = Union[str, "os.PathLike[str]"]
 Document = Dict[str, Any]
 Event = Dict[str, Any]
 EventCallback = Callable[[Event], object]
+Seconds = Union[float, datetime.timedelta, None]
 
 LOOK_AGAIN_S = 0.2
 
 _log = logging.getLogger("memories")
+
+# Is told the id of the deployment that a call works on, with the first event that has it.
+id_listener: ContextVar[Optional[Callable[[str], object]]] = ContextVar("id_listener", default=None)
 
 
 class Purpose(NamedTuple):
@@ -55,7 +62,17 @@ def encode(text: Optional[Path]) -> Optional[bytes]:
     text = os.fspath(text)
     if "\0" in text:
         raise ValueError(f"there is a NUL character in {text!r}")
-    return text.encode()
+    return text.encode(errors="surrogateescape")  # as Python has read a file name that is not UTF-8
+
+
+def whole_seconds(name: str, time: Seconds) -> int:
+    """A time for the library, rounded up, since 0 means none. ctypes would cut a number that does not fit."""
+    seconds = time.total_seconds() if isinstance(time, datetime.timedelta) else 0 if time is None else time
+    if not isinstance(seconds, (int, float)):
+        raise TypeError(f"{name} must be a number of seconds or a timedelta, not {type(time).__name__}")
+    if not seconds >= 0:
+        raise ValueError(f"{name} can't be {seconds} seconds")
+    return math.ceil(min(seconds, 2**32 - 1))
 
 
 def strings(values: Optional[Union[str, Iterable[Path]]]) -> Any:
@@ -79,6 +96,7 @@ class Call:
         self._lock = threading.Lock()  # cancel comes from other threads, maybe when all is over
         self._error = ctypes.c_void_p()
         self._on_event = on_event
+        self._on_id = id_listener.get()
         self.problem: Optional[BaseException] = None
         self.is_cancelled = False
         self.deployment_id: Optional[str] = None  # of the result, or of what an error has left
@@ -110,6 +128,9 @@ class Call:
             return
         try:
             told = json.loads(event.contents.json)
+            if self._on_id and told.get("deployment_id"):
+                self._on_id(told["deployment_id"])
+                self._on_id = None
             if told["event"] == "warning" and "text" in told:
                 told["text"] = reword(told["text"])
             self._on_event(told)
@@ -273,3 +294,15 @@ def make_call(
     finally:
         if progress:
             progress.close()
+
+
+def find_record(settings: Settings, deployment: str) -> Optional[Document]:
+    """The one deployment that an id, a name or the beginning of an id means. No plugin is needed for it."""
+
+    def work(call: Call) -> Any:
+        return call.ask("records")
+
+    records: List[Document] = make_call(settings, work)
+    found = [one for one in records if deployment in (one["id"], one.get("name"))]
+    found = found or [one for one in records if one["id"].startswith(deployment)]
+    return found[0] if len(found) == 1 else None

@@ -7,6 +7,7 @@ from typing import Any, ContextManager, Iterator, Mapping, NamedTuple, Optional,
 
 from ._call import Call, Document, Path, encode
 from ._library import take_text
+from .errors import invalid
 
 Changes = Mapping[str, Any]
 Config = Union[Mapping[str, Any], Path]
@@ -46,11 +47,24 @@ def _set_secret(call: Call, config: int, name: str, value: Union[str, bytes, "os
     call.check(call.library.memories_config_set_secret_bytes(config, encode(name), data, len(data), call.error))
 
 
+def _check(overrides: Overrides) -> None:
+    """Finds what is easily given in the wrong place or form."""
+    for what in ("topology", "provider"):
+        value = getattr(overrides, what)
+        if isinstance(value, (Mapping, os.PathLike)) or str(value).endswith((".yaml", ".yml", ".json")):
+            raise invalid(what, f"a configuration stands in place of the name of a {what}", "give it as config=…")
+    for what in ("changes", "secrets"):
+        value = getattr(overrides, what)
+        if value and not isinstance(value, Mapping):
+            raise TypeError(f"{what} must be a mapping of names to values, not {type(value).__name__}")
+
+
 @contextmanager
 def _overridden(call: Call, config: int, overrides: Overrides) -> Iterator[int]:
     """Takes the object over."""
     library = call.library
     try:
+        _check(overrides)
         for what in ("topology", "provider", "name"):
             value = getattr(overrides, what)
             if value is not None:
@@ -65,10 +79,25 @@ def _overridden(call: Call, config: int, overrides: Overrides) -> Iterator[int]:
         library.memories_config_free(config)
 
 
+def checked(config: Config) -> Config:
+    """A configuration, unless it is neither a mapping nor a path."""
+    if not isinstance(config, (Mapping, str, os.PathLike)):
+        raise TypeError(f"config must be a mapping or the path of a file, not {type(config).__name__}")
+    return config
+
+
+def as_document(config: Mapping[str, Any]) -> Mapping[str, Any]:
+    """What a file would have. A mapping with a topology is all of that, and any other is the part `config`."""
+    if "topology" not in config:
+        return {"config": config}
+    return {key: value for key, value in config.items() if value is not None}
+
+
 def _read(call: Call, config: Optional[Config]) -> int:
+    config = {} if config is None else checked(config)
     if isinstance(config, (str, os.PathLike)):
         return call.get("config_load", encode(config))
-    text = json.dumps({"config": config or {}}, allow_nan=False, default=_plain).encode()
+    text = json.dumps(as_document(config), allow_nan=False, default=_plain).encode()
     return call.get("config_parse", text, len(text), b"")
 
 

@@ -5,9 +5,9 @@ import subprocess
 from contextlib import suppress
 from typing import Any, Dict, Iterable, List, Mapping, Optional, Type, TypeVar
 
-from ._call import Document, Path
-from ._config import Changes, Config, Secrets
-from .errors import NotFound, error_of
+from ._call import Document, Path, Seconds, id_listener
+from ._config import Changes, Config, Secrets, as_document, checked
+from .errors import NotFound, invalid
 from .manager import DeploymentManager, LineCallback, LogCallback, Time
 
 Self = TypeVar("Self", bound="Deployment")
@@ -46,15 +46,15 @@ class Deployment:
         self._id = deployment_id
         self._knows_config = config is not None or deployment_id is None
         self._is_in_with = False
-        known: Document = {}
-        if isinstance(self.config, str):
-            known = self.manager.read_config(self.config)
-            self._take_topology(known["topology"], self.config)
+        said = self._read_config()
         record = self.manager._find_record(deployment_id) if deployment_id else None
         if record:
             self._take_topology(record["type"], record["id"])
-        self.provider: str = provider or (record or known).get("provider") or "local"
-        self.name: Optional[str] = name or known.get("name")
+        self.provider: str = provider or (record or said)["provider"] or "local"
+        self.name: Optional[str] = name or said["name"]
+        # What was taken from the configuration follows it, until the program sets something else.
+        given = {"provider": provider or record, "name": name}
+        self._taken = {key: getattr(self, key) for key in given if not given[key]}
 
     @classmethod
     def from_file(
@@ -69,14 +69,19 @@ class Deployment:
         """What a YAML or JSON file describes. Relative paths in it begin in its directory."""
         return cls(provider, file, name=name, secrets=secrets, manager=manager)
 
+    def _read_config(self) -> Document:
+        """The provider and the name that the configuration has now. Its topology has to be this object's."""
+        is_file = isinstance(self.config, (str, os.PathLike))
+        said = self.manager.read_config(self.config) if is_file else as_document(self.config or {})
+        self._take_topology(said.get("topology"), os.fspath(self.config) if is_file else "config")
+        return {"provider": said.get("provider"), "name": said.get("name")}
+
     def _take_topology(self, topology: Optional[str], whose: str) -> None:
         if self.topology is None:
             self.topology = topology
         elif topology not in (None, self.topology):
-            message = f"its topology is {topology}, not {self.topology}"
             hint = "use the class of its topology, or Deployment, which takes any"
-            details = {"code": "invalid", "where": whose, "message": message, "hint": hint}
-            raise error_of(details, f"{whose}: {message}\n  {hint}")
+            raise invalid(whose, f"its topology is {topology}, not {self.topology}", hint)
 
     def __repr__(self) -> str:
         """Without the configuration, which may have secrets, and without the status, which would take a call."""
@@ -105,7 +110,7 @@ class Deployment:
 
     @property
     def id(self) -> str:
-        """The deployment's id."""
+        """The deployment's id. Other threads have it as soon as `deploy` begins its work."""
         if self._id is None:
             raise RuntimeError("nothing is deployed yet: call deploy() first, or give deployment_id")
         return self._id
@@ -133,16 +138,24 @@ class Deployment:
         """Deploys the configuration. Called again, it makes another deployment."""
         if self._is_in_with:
             raise RuntimeError(f"`with` has deployed {self._id} already")
+        design, former = self._design(changes, secrets), self._id
+        listening = id_listener.set(lambda made: setattr(self, "_id", made))
         try:
-            result = self.manager.deploy(**self._design(changes, secrets), keep_on_failure=keep_on_failure, wait=wait)
+            result = self.manager.deploy(**design, keep_on_failure=keep_on_failure, wait=wait)
         except BaseException as problem:  # what is left of it can be resumed or deleted
-            self._id = getattr(problem, "deployment_id", None) or self._id
+            self._id = getattr(problem, "deployment_id", None) or former
             raise
+        finally:
+            id_listener.reset(listening)
         self._id = result["id"]
         self._knows_config = True
         return result
 
     def _design(self, changes: Optional[Changes], secrets: Optional[Secrets]) -> Dict[str, Any]:
+        said = self._read_config()
+        for key in [key for key, taken in self._taken.items() if said[key] and getattr(self, key) == taken]:
+            self._taken[key] = said[key]
+            setattr(self, key, said[key])
         return {
             "topology": self.topology,
             "provider": self.provider,
@@ -321,7 +334,7 @@ class Deployment:
 
     # ---- Looking ----
 
-    def wait_for(self, status: str = "running", *, timeout: Optional[int] = None) -> Document:
+    def wait_for(self, status: str = "running", *, timeout: Seconds = None) -> Document:
         """Returns the deployment as soon as it has this status."""
         return self.manager.wait_for_deployment(self.id, status, timeout=timeout)
 
@@ -421,6 +434,7 @@ class Deployment:
 
 def _own(config: Config) -> Config:
     """A copy of a mapping, or the path of a file, which stays right when the working directory changes."""
+    config = checked(config)
     if isinstance(config, (str, os.PathLike)):
         return os.path.join(os.getcwd(), config)
     return dict(config)

@@ -95,6 +95,12 @@ def error_of(details: Mapping[str, Any], text: Optional[str] = None) -> Memories
     return _CLASSES.get(details["code"], MemoriesError)(details, text)
 
 
+def invalid(where: str, message: str, hint: str) -> MemoriesError:
+    """An Invalid that this package has found itself, in the library's form."""
+    details = {"code": "invalid", "where": where, "message": message, "hint": hint}
+    return Invalid(details, f"{where}: {message}\n  {hint}")
+
+
 def _restore(details: Mapping[str, Any], text: str, others: List[MemoriesError]) -> MemoriesError:
     error = error_of(details, text)
     error.others = others

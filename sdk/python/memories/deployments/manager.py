@@ -11,7 +11,20 @@ from fnmatch import fnmatchcase
 from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, TypeVar, Union
 
 from . import _background
-from ._call import Call, Document, EventCallback, Path, Settings, encode, make_call, options_of, strings
+from ._call import (
+    Call,
+    Document,
+    EventCallback,
+    Path,
+    Seconds,
+    Settings,
+    encode,
+    find_record,
+    make_call,
+    options_of,
+    strings,
+    whole_seconds,
+)
 from ._config import (
     Changes,
     Config,
@@ -70,10 +83,11 @@ _OVER = ("running", "stopped", "deleted")
 class DeploymentManager:
     """All deployments of this user. A deployment is named by its id, its name, or an unambiguous beginning of its id.
 
-    A `config` is the path of a YAML or JSON file, or a mapping with what such a file has under `config`. Relative paths
-    in a file begin in its directory, all others in the working directory. `topology`, `provider` and `name` go before
-    those of a file. `changes` are single values, {"network.cidr": "10.1.0.0/16"}. `secrets` are the values of those
-    that the configuration refers to as secret:NAME: text, bytes, the Path of a file, or None for a new random one.
+    A `config` is the path of a YAML or JSON file, or a mapping: what such a file has under `config`, or all of it with
+    its `topology`, as from get_config. Relative paths in a file begin in its directory, all others in the working
+    directory. The arguments `topology`, `provider` and `name` go before those in it. `changes` are single values,
+    {"network.cidr": "10.1.0.0/16"}. `secrets` are the values of those that the configuration refers to as secret:NAME:
+    text, bytes, the Path of a file, or None for a new random one.
 
     Methods that change a deployment return it as a dictionary. With wait=False they return as soon as what they began
     is on its way, and the work goes on while the program does something else; neither the program nor a `with`
@@ -89,8 +103,8 @@ class DeploymentManager:
         *,
         state_dir: Optional[Path] = None,
         plugin_path: Optional[Path] = None,
-        timeout: int = 0,
-        busy_timeout: int = 0,
+        timeout: Seconds = 0,
+        busy_timeout: Seconds = 0,
         on_event: Optional[EventCallback] = None,
         isolate: Iterable[str] = (),
     ) -> None:
@@ -100,7 +114,8 @@ class DeploymentManager:
         "event", "text", "progress" (0 to 1) and others; without it, progress is shown when standard error is a
         terminal. isolate: plugins that are to run in processes of their own."""
         isolated = (isolate,) if isinstance(isolate, str) else tuple(isolate)
-        self._settings = Settings(state_dir, plugin_path, timeout, busy_timeout, on_event, isolated)
+        times = whole_seconds("timeout", timeout), whole_seconds("busy_timeout", busy_timeout)
+        self._settings = Settings(state_dir, plugin_path, *times, on_event, isolated)
 
     def __repr__(self) -> str:
         shown = {name: getattr(self._settings, name) for name in Settings._fields if name != "purpose"}
@@ -110,7 +125,7 @@ class DeploymentManager:
         return self
 
     def __exit__(self, *_problem: object) -> None:
-        _background.settle(self._settings)
+        _background.settle_all(self._settings)
 
     # ---- Configurations ----
 
@@ -300,17 +315,15 @@ class DeploymentManager:
         make_call(self._settings, work)
         return entries
 
-    def wait_for_deployment(
-        self, deployment: str, status: str = "running", *, timeout: Optional[int] = None
-    ) -> Document:
+    def wait_for_deployment(self, deployment: str, status: str = "running", *, timeout: Seconds = None) -> Document:
         """Returns the deployment as soon as it has this status, whoever works on it. timeout: seconds, in place of the
-        manager's."""
+        manager's; 0 is no limit."""
 
         def work(call: Call) -> Any:
             return call.document(call.get("wait", encode(deployment), encode(status)), "deployment")
 
-        settings = self._settings if timeout is None else self._settings._replace(timeout=timeout)
-        result: Document = make_call(settings, work)
+        seconds = self._settings.timeout if timeout is None else whole_seconds("timeout", timeout)
+        result: Document = make_call(self._settings._replace(timeout=seconds), work)
         return result
 
     # ---- On the nodes ----
@@ -327,7 +340,7 @@ class DeploymentManager:
         """How a program is run on a node, or in a container of a service: the words for subprocess, which gets its
         output and exit code, and gives it the input. Without a node it is the first that runs. tty: the input is a
         terminal."""
-        words: List[Path] = [command] if isinstance(command, str) else list(command)
+        words: List[Path] = [command] if isinstance(command, (str, os.PathLike)) else list(command)
         if not words:
             raise ValueError("there is no program in the command")
         flags = EXEC_INPUT | (EXEC_TERMINAL if tty else 0)
@@ -612,6 +625,8 @@ class DeploymentManager:
         wait: bool = False,
     ) -> Document:
         """Adds or takes away nodes. nodes: how many there shall be of each kind; worker_nodes=8 is {"worker": 8}."""
+        if isinstance(nodes, int):
+            raise TypeError(f"say which nodes there shall be {nodes} of, as in worker_nodes={nodes}")
         wanted = dict(nodes or {})
         if worker_nodes is not None:
             wanted["worker"] = worker_nodes
@@ -766,16 +781,12 @@ class DeploymentManager:
         return make_call(self._settings, work)
 
     def _find_record(self, deployment: str) -> Optional[Document]:
-        """The one deployment that may be meant. No plugin is needed for it."""
-        records: List[Document] = self._ask("records")
-        found = [one for one in records if deployment in (one["id"], one.get("name"))]
-        found = found or [one for one in records if one["id"].startswith(deployment)]
-        return found[0] if len(found) == 1 else None
+        return find_record(self._settings, deployment)
 
     def _deploy(self, call: Call, config: int, keep_on_failure: bool, wait_flag: int) -> int:
         name = call.library.memories_config_name(config)
         if name:
-            _background.wait_for_name(self._settings, name.decode())
+            _background.wait_for_name(self._settings, name.decode(), call)
         if call.is_cancelled:  # the library knows nothing of a Ctrl-C that came before its call
             raise error_of({"code": "cancelled", "message": "cancelled; nothing was deployed"})
         return call.get("deploy", config, (KEEP_ON_FAILURE if keep_on_failure else 0) | wait_flag)
