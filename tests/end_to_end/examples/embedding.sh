@@ -15,6 +15,10 @@ build site
 expect 2 "$test_dir/site"
 expect 1 "$test_dir/site" nothing.yaml
 contains "$err" "not-found: can't open nothing.yaml"
+printf 'topology: standalone\nconfig: {regoin: a, zoen: b}\n' >"$test_dir/wrong.yaml"
+expect 1 "$test_dir/site" "$test_dir/wrong.yaml"
+contains "$err" config.regoin
+contains "$err" config.zoen
 printf 'topology: standalone\nprovider: local\nconfig: {}\n' >"$test_dir/site.yaml"
 expect 0 "$test_dir/site" "$test_dir/site.yaml"
 contains "$out" 'is running
