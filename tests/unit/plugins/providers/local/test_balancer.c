@@ -59,7 +59,6 @@ static void plan(const char *members, const char *ports)
 {
     AUTO_FREE char *spec = spec_with(members, ports);
     deployed_plan(&shop, spec);
-    snprintf(address, sizeof address, "%s", json_get_string(json_get(shop.choices, "load_balancer"), "address"));
 }
 
 static const char *member_output(const char *node, const char *name)
@@ -82,6 +81,8 @@ static void deploy(int isolation, const char *members, const char *ports)
 {
     open_shop(isolation);
     plan(members, ports);
+    /* Only here: later on, the load's thread reads it. */
+    snprintf(address, sizeof address, "%s", json_get_string(json_get(shop.choices, "load_balancer"), "address"));
     deployed_create(&shop);
     deployed_batch(&shop, SLOT_CREATE, LOCAL_BALANCER_TYPE, MEMORIES_STATE_READY);
     deployed_batch(&shop, SLOT_CREATE, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY);
