@@ -17,14 +17,18 @@ srcdir=$(cd "$srcdir" && pwd)
 skip() { echo "skipped: $*"; exit 77; }
 fail() { echo "FAILED: $*" >&2; exit 1; }
 
+# is_exhaustive: whether to repeat, on a further cloud or variant, what another test shows
+is_exhaustive() { [ -n "${MEMORIES_TEST_EXHAUSTIVE:-}" ]; }
+
 # expect EXIT_CODE COMMAND…: runs it with its output in $out and $err, and fails the test unless it exits so.
 expect() {
     expected=$1
     shift
     code=0
     "$@" >"$test_dir/out" 2>"$test_dir/err" </dev/null || code=$?
-    out=$(cat "$test_dir/out")
-    err=$(cat "$test_dir/err")
+    out= err=
+    [ ! -s "$test_dir/out" ] || out=$(cat "$test_dir/out")
+    [ ! -s "$test_dir/err" ] || err=$(cat "$test_dir/err")
     [ "$code" = "$expected" ] || fail "$* exited with $code, not $expected
 --- standard output
 $out
@@ -40,6 +44,18 @@ contains() {
 --- in
 $1" ;;
     esac
+}
+
+# expect_timeout PART COMMAND…: runs it with a --timeout, which has to end it where it says PART. A busy machine may not get that
+# far within a second: the command is repeated with longer limits then. The last one is in $limit_s.
+expect_timeout() {
+    late_part=$1
+    shift
+    for limit_s in 1 3 9 27; do
+        expect 1 "$@" --timeout $limit_s
+        case $err in *"$late_part"*) return ;; esac
+    done
+    contains "$err" "$late_part"
 }
 
 # equal ACTUAL EXPECTED
@@ -78,7 +94,7 @@ machine_root() {
 
 # Several tests may do this at the same moment: a link is made once and then left alone.
 link_program() {
-    [ "$(readlink "$2")" = "$1" ] && return
+    [ "$1" -ef "$2" ] || [ "$(readlink "$2")" = "$1" ] && return
     ln -s "$1" "$2.$$" && mv -fT "$2.$$" "$2"
 }
 

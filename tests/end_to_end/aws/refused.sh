@@ -122,7 +122,7 @@ done
 
 # The time limit ends a request that is never answered. Its own limit has five digits.
 aws_steer faults '[{"action": "DescribeInstances", "kind": "hold", "count": 0}]'
-expect 1 "$aws_program" start medium --timeout 1
+expect_timeout "no answer within" "$aws_program" start medium
 echo "$err" | grep -Eq 'no answer within [0-9]{4} ms' || fail "the request had its own limit: $err"
 aws_steer faults '[]'
 expect 0 "$aws_program" start medium

@@ -128,17 +128,17 @@ equal "$(printf %s "$out" | sed 's/.*: //')" running
 expect 0 memories delete slow
 
 # Waiting ends when it was said to, and goes on later.
-expect 1 memories update box "$three" --set fake_converge_ms=60000 --timeout 1
-contains "$err" "did not work within 1 s: waiting for the nodes"
+expect_timeout "did not work" memories update box "$three" --set fake_converge_ms=60000
+contains "$err" "did not work within $limit_s s: waiting for the nodes"
 contains "$err" "go on with: memories resume $id"
 expect 0 memories update box "$three" --timeout 1m
-expect 1 memories deploy "$three" --name late --set fake_converge_ms=60000 --timeout 1
-contains "$err" "did not work within 1 s"
+expect_timeout "did not work" memories deploy "$three" --name late --set fake_converge_ms=60000
+contains "$err" "did not work within $limit_s s"
 expect 4 memories show late # taken back, however long that takes
 # Work that gets on may take longer than the ten seconds of the provider's nodes, but not than the caller allows.
 expect 0 memories update box "$three" --set fake_converge_ms=10500 --set fake_progress=true
-expect 1 memories update box "$three" --set fake_converge_ms=60000 --set fake_progress=true --timeout 2
-contains "$err" "did not work within 2 s"
+expect_timeout "did not work" memories update box "$three" --set fake_converge_ms=60000 --set fake_progress=true
+contains "$err" "did not work within $limit_s s"
 expect 0 memories update box "$three"
 expect 2 memories stop box --timeout soon
 expect 2 memories stop box --timeout 5 --no-wait

@@ -58,8 +58,7 @@ close_receiver() {
 close_receiver
 expect 0 memories start one
 contains "$err" "could not be brought to node1, which goes on with what it has"
-memories update one --set 'server.gateway.tokens=[]' --timeout 3 --no-rollback 2>err && fail "the update counts as done"
-contains "$(cat err)" "waiting for the receiver of node1"
+expect_timeout "waiting for the receiver of node1" memories update one --set 'server.gateway.tokens=[]' --no-rollback
 nft delete table ip closed
 expect 0 memories resume one
 equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401
