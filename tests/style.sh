@@ -1,6 +1,7 @@
 #!/bin/sh
 # style.sh - what of the habits in HACKING.md a machine can see, over all sources of the project
 cd "${srcdir:-.}" || exit 1
+export LC_ALL=C
 failed=0
 
 # rule TEXT LINES - fails for lines that are there
@@ -31,10 +32,8 @@ upward_includes() {
 
 # shellcheck disable=SC2086 # lists of words on purpose; no name here has a space
 {
-    rule "a file's first comment says what it is about" "$(for file in $sources; do
-        head -n 1 "$file" | grep -q '^/\*' || echo "$file"
-    done)"
-    rule "no end of line at the end of the file" "$(for file in $texts; do [ -z "$(tail -c 1 "$file")" ] || echo "$file"; done)"
+    rule "a file's first comment says what it is about" "$(awk '!/^\/\*/ { print FILENAME } { nextfile }' $sources)"
+    rule "no end of line at the end of the file" "$(grep -lPz '[^\n]\z' $texts)"
     rule "tabs" "$(grep -nP '\t' $sources)"
     rule "words that HACKING.md has others for" "$(grep -niE 'anew|remake|let[ _]go\b|to be had|\bsight|ticket' $product)"
     rule "white space at the end of a line" "$(grep -nE '[[:space:]]$' $texts)"
