@@ -1406,11 +1406,14 @@ static void restart(void)
     store = NULL;
 }
 
-/* After a death, the step is run again and those behind it too (goes on), or everything is deleted. */
+/* After a death, the step is run again and those behind it too (goes on), or everything is deleted. The variants of the
+ * plain walk take every third point, as a rule: being odd, that has points before and after commits. */
 static void death_at_every_commit(bool gives_up, int polls)
 {
     bool ended = false;
-    int points = 0, step = getenv("MEMORIES_UNDER_VALGRIND") ? 5 : 1; /* there, every point would take minutes */
+    int points = 0, step = (gives_up || polls) && !getenv("MEMORIES_TEST_EXHAUSTIVE") ? 3 : 1;
+    if (getenv("MEMORIES_UNDER_VALGRIND")) /* there, every point would take minutes */
+        step = 5;
     for (int n = 1; !ended; n += step) {
         restart();
         cloud->polls = polls;

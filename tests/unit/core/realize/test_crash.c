@@ -342,19 +342,20 @@ static const struct {
     const char *name;
     enum operation operation;
     enum operation finished_by;
+    bool is_repeated; /* tests/end_to_end/commands/crash.sh takes it too, with the local provider */
 } walks[] = {
-    { "deploy, resume", DEPLOY, RESUME },
-    { "deploy, delete", DEPLOY, DELETE },
-    { "update, resume", UPDATE, RESUME },
-    { "stop, resume", STOP, RESUME },
-    { "start, resume", START, RESUME },
-    { "delete, resume", DELETE, RESUME },
-    { "delete, delete", DELETE, DELETE },
-    { "update, delete", UPDATE, DELETE },
-    { "scale up, resume", SCALE_UP, RESUME },
-    { "scale down, resume", SCALE_DOWN, RESUME },
-    { "scale down, back", SCALE_DOWN, SCALE_BACK },
-    { "heal, resume", HEAL, RESUME },
+    { "deploy, resume", DEPLOY, RESUME, true },
+    { "deploy, delete", DEPLOY, DELETE, true },
+    { "update, resume", UPDATE, RESUME, false },
+    { "stop, resume", STOP, RESUME, true },
+    { "start, resume", START, RESUME, true },
+    { "delete, resume", DELETE, RESUME, true },
+    { "delete, delete", DELETE, DELETE, false },
+    { "update, delete", UPDATE, DELETE, true },
+    { "scale up, resume", SCALE_UP, RESUME, false },
+    { "scale down, resume", SCALE_DOWN, RESUME, false },
+    { "scale down, back", SCALE_DOWN, SCALE_BACK, false },
+    { "heal, resume", HEAL, RESUME, false },
 };
 
 static bool is_scaling(enum operation operation)
@@ -365,7 +366,9 @@ static bool is_scaling(enum operation operation)
 START_TEST(every_point_can_be_survived)
 {
     enum operation operation = walks[_i].operation, finished_by = walks[_i].finished_by;
-    int step = getenv("MEMORIES_UNDER_VALGRIND") ? 5 : 1; /* there, every point would take a quarter of an hour */
+    int step = walks[_i].is_repeated && !getenv("MEMORIES_TEST_EXHAUSTIVE") ? 3 : 1;
+    if (getenv("MEMORIES_UNDER_VALGRIND")) /* there, every point would take a quarter of an hour */
+        step = 5;
     int point = 1, code;
     prepare(operation);
     for (;; point += step) {
