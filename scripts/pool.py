@@ -2,13 +2,13 @@
 
 usage: pool.py [--alone] RESULTS <QUEUE
 
-QUEUE has lines of LIST TEST BUILD; tests begin in this order, by BUILD/tests/run. Each leaves a .log and a .trs file
-as under `make check`, and a line of RESULT WALL_S PROCESSOR_S LIST TEST BUILD in the file RESULTS.
+QUEUE has lines of LIST TEST BUILD, the longest first; each is run by BUILD/tests/run, and leaves a .log and a .trs
+file as under `make check`, and a line of RESULT WALL_S PROCESSOR_S LIST TEST BUILD in the file RESULTS.
 
-Most tests wait for much of their time, and some for nearly all of it. So two for each processor always run, and while
-processors are idle all the same, further ones begin. A test of the list "system" has dozens of processes that get busy
-all at once: of these, one more than there are processors run at most, and one more than twice as many when no others
-are left to begin. With --alone one test runs at a time.
+The long tests, at the head of the queue, wait for much of their time, and are busy in bursts: three for each processor
+always run. The short ones at its end hardly wait. They fill the gaps: one begins whenever processors are idle. A test
+of the list "system" has dozens of processes that get busy all at once: of these, one more than there are processors run
+at most, and one more than twice as many when no others are left to begin. With --alone one test runs at a time.
 """
 import ctypes
 import os
@@ -19,10 +19,10 @@ import time
 from dataclasses import dataclass, field
 from typing import TextIO
 
-PLACES_PER_PROCESSOR = 2
-PLACES_PER_PROCESSOR_MAX = 5  # tests that wait now may all have work later
-IDLE_SHARE_MIN = 0.15
-IDLE_PERIOD_S = 0.5
+PLACES_PER_PROCESSOR = 3
+FILLERS_PER_PROCESSOR = 2  # at most: tests that wait now may all have work later
+IDLE_SHARE_MIN = 0.1
+IDLE_PERIOD_S = 0.25
 LINGER_S = 0.5
 PR_SET_CHILD_SUBREAPER = 36
 RESULTS = {0: "PASS", 77: "SKIP", 99: "ERROR"}
@@ -34,6 +34,7 @@ class Test:
     name: str
     directory: str
     began: float = field(default=0, init=False)
+    is_filler: bool = field(default=False, init=False)
 
     def path(self, suffix: str) -> str:
         return os.path.join(self.directory, self.name.removesuffix(".sh") + suffix)
@@ -113,18 +114,23 @@ def record(test: Test, code: int, processor_s: float, results: TextIO) -> None:
     print(f"{result}: {test.name}", flush=True)
 
 
-def choose(queue: list[Test], running: list[Test], processors: int) -> Test | None:
-    """The test that is the next to begin, if any may."""
-    other = next((test for test in queue if test.list_name != "system"), None)
-    system_max = (1 if other else PLACES_PER_PROCESSOR) * processors + 1
-    return queue[0] if queue and sum(test.list_name == "system" for test in running) < system_max else other
+def choose(queue: list[Test], running: list[Test], processors: int, is_idle: bool) -> Test | None:
+    """The test that is to begin now, if any."""
+    others = [test for test in queue if test.list_name != "system"]
+    fillers = sum(test.is_filler for test in running)
+    if len(running) - fillers < PLACES_PER_PROCESSOR * processors:
+        system_max = (1 if others else 2) * processors + 1
+        has_room = sum(test.list_name == "system" for test in running) < system_max
+        return next(iter(queue if has_room else others), None)
+    if not (is_idle and others and fillers < FILLERS_PER_PROCESSOR * processors):
+        return None
+    others[-1].is_filler = True
+    return others[-1]
 
 
 def run(queue: list[Test], alone: bool, results: TextIO) -> int:
     """Returns the number of the signal that has ended the run early, or 0."""
     processors = os.sched_getaffinity(0)
-    places = 1 if alone else PLACES_PER_PROCESSOR * len(processors)
-    places_max = 1 if alone else PLACES_PER_PROCESSOR_MAX * len(processors)
     meter = IdleMeter(processors)
     running: dict[int, Test] = {}
     signals: list[int] = []
@@ -132,9 +138,8 @@ def run(queue: list[Test], alone: bool, results: TextIO) -> int:
         signal.signal(number, lambda number, _: signals.append(number))
 
     while (queue or running) and not signals:
-        test = choose(queue, list(running.values()), len(processors))
-        is_idle = meter.has_room()
-        if test and len(running) < (places_max if is_idle else places):
+        test = choose(queue, list(running.values()), len(processors), meter.has_room())
+        if test and not (alone and running):
             queue.remove(test)
             running[start(test)] = test
             continue

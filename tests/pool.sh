@@ -44,19 +44,31 @@ queue first.sh second.sh
 expect 0 pool
 equal "$(grep -c '^PASS ' "$test_dir/results")" 2
 
-# System tests leave places to the others: the last of these waits for one to end, and they wait for a plain one.
+# With no others left, more system tests run: the first ones wait for the last.
 list=system
-# shellcheck disable=SC2046 # words
-queue $(seq -f held%g 0 "$(nproc)") last.sh
-echo "plain tests/passing.sh $build" >>"$test_dir/queue"
-expect 0 pool
-equal "$(grep -e passing -e last "$build/tests/begun" | paste -s -d ' ')" "tests/passing.sh tests/last.sh"
-
-# With no others left, more of them run.
-rm "$build/tests/begun"
 # shellcheck disable=SC2046 # words
 queue $(seq -f held%g 0 "$(nproc)") passing.sh
 expect 0 pool
+
+# chosen NAMES: which tests of this queue run on one processor, in the order of their beginning: at first, once it is idle, and
+# after the first one has ended. Capitals are system tests.
+chosen() {
+    PYTHONPATH="$srcdir/scripts" python3 -B -c 'import pool, sys
+queue, running = [pool.Test("system" if name.isupper() else "plain", name, "") for name in sys.argv[1]], []
+def fill(is_idle):
+    while test := pool.choose(queue, running, 1, is_idle):
+        queue.remove(test)
+        running.append(test)
+    return "".join(test.name for test in running)
+at_first, when_idle = fill(False), fill(True)
+del running[0]
+print(at_first, when_idle, fill(False))' "$1"
+}
+
+# Idle processors get the shortest tests, and these take no places from the long ones.
+equal "$(chosen abcdefgh)" "abc abchg bchgd"
+# System tests leave places to the others, and fill no gaps.
+equal "$(chosen ABCDef)" "ABe ABef BefC"
 
 queue endless.sh never.sh
 python3 "$srcdir/scripts/pool.py" --alone "$test_dir/results" <"$test_dir/queue" &
