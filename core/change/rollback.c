@@ -73,10 +73,9 @@ static void advise_corrected(const struct session *session, memories_error **err
         free(STEAL(one->deployment_id));
     }
     AUTO_FREE char *kept = STEAL((*error)->hint);
-    error_hint(
-        error,
-        "%s%s%s is back at the configuration that worked before, and works; correct the new one and update again",
-        kept ? kept : "", kept ? "; " : "", session->id);
+    bool says_so = kept && !strncmp(kept, "correct ", strlen("correct "));
+    error_hint(error, "%s%s%s is back at the configuration that worked before, and works%s", kept ? kept : "",
+               kept ? "; " : "", session->id, says_so ? "" : "; correct the new one and update again");
 }
 
 /* A configuration that has worked may fail now because of the data: a new version may have migrated them. */

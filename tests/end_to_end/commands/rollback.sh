@@ -77,6 +77,7 @@ expect 0 memories status work --exit-code
 # A health check that never passes ends the update when the start period is over.
 expect 1 memories update work --set 'workload.health={port: 9, start_period_s: 0}'
 contains "$err" "workload on node1 runs, but does not work within its start period"
+case $err in *"correct the "*"correct the "*) fail "the advice is given twice: $err" ;; esac
 contains "$err" ":9: "
 equal "$(memories export work)" "$before"
 
