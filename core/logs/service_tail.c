@@ -67,7 +67,9 @@ static char *read_last_lines(struct session *session, const char *service)
     /* A topology without timestamps can't select one service either. */
     if (!service_logs_has(session) || !json_get_bool(session->topology->description, "log_timestamps", false))
         return NULL;
-    const struct log_request wanted = { .lines = LINES_SHOWN, .timestamps = true, .service = service };
+    const struct log_request wanted = {
+        .lines = LINES_SHOWN, .timestamps = true, .service = service, .one_task = true
+    };
     struct words taken = { .text = TEXT_INIT };
     AUTO_SERVICE_LOGS struct service_logs services = { 0 };
     AUTO_ERROR memories_error *ignored = NULL; /* an error or a status is still useful without the lines */

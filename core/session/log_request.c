@@ -11,6 +11,8 @@ int log_request_write(const struct log_request *wanted, json_object *request)
     failed |= json_set_bool(request, "timestamps", true);
     if (wanted->service)
         failed |= json_set_string(request, "service", wanted->service);
+    if (wanted->one_task)
+        failed |= json_set_bool(request, "one_task", true);
     if (wanted->since_ms)
         failed |= json_set_int(request, "since_ms", wanted->since_ms);
     if (wanted->until_ms)

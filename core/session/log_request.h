@@ -13,6 +13,7 @@ struct log_request {
     bool follow;
     bool timestamps;            /* each line begins with its time; only then the members below have a meaning */
     const char *service;        /* NULL: all services */
+    bool one_task;              /* of `service`, only the task that tells best why it does not work */
     int64_t since_ms, until_ms; /* 0: no limit */
 };
 

@@ -30,6 +30,7 @@ struct reading {
     json_object *next;          /* the same for the next one */
     bool has_times;             /* each line begins with its time; the members below are for this only */
     const char *service;        /* NULL: all */
+    bool wants_one_task;        /* of that service */
     int64_t since_ms, until_ms; /* 0: no bound */
     bool stopped;               /* nobody listens any more */
     bool is_partial;            /* a node or a container did not answer */
@@ -204,9 +205,11 @@ static int32_t read_output(struct output *output, const char *id, bool has_all,
     return code;
 }
 
-static int32_t read_container(struct reading *reading, const struct swarm_node *node, json_object *container,
-                              const char *id)
+static int32_t read_container(struct reading *reading, const struct swarm_node *node, json_object *container)
 {
+    const char *id = json_get_string(container, "Id");
+    if (!id || id[strspn(id, "0123456789abcdef")])
+        return MEMORIES_OK;
     const struct memories_http_response *response = NULL;
     struct output output = { .reading = reading, .node = node, .container = container };
     bool is_counted = reading->until_ms && reading->lines && !reading->cursor;
@@ -246,12 +249,54 @@ static int32_t read_node(struct reading *reading, const struct swarm_node *node,
     int32_t code = MEMORIES_OK;
     for (size_t i = json_count(containers); !code && i-- > 0 && !reading->stopped;) {
         json_object *container = json_at(containers, i);
-        const char *id = json_get_string(container, "Id");
-        if (id && !id[strspn(id, "0123456789abcdef")] && is_wanted(reading, container))
-            code = read_container(reading, node, container, id);
+        if (is_wanted(reading, container))
+            code = read_container(reading, node, container);
     }
     return code;
 }
+
+/* ---- One task ---- */
+
+struct choice {
+    json_object *container; /* borrowed; NULL: none */
+    size_t node;
+};
+
+static bool says(json_object *object, const char *key, const char *text)
+{
+    const char *found = json_get_string(object, key);
+    return found && text && !strcmp(found, text);
+}
+
+/* The service's newest container; with `like`, the newest of that one's image that has ended.
+ * lists: the containers of each node. */
+static struct choice find_newest(const struct reading *reading, json_object *lists, json_object *like)
+{
+    struct choice newest = { 0 };
+    for (size_t node = 0; node < json_count(lists); node++) {
+        for (size_t i = 0; i < json_count(json_at(lists, node)); i++) {
+            json_object *one = json_at(json_at(lists, node), i);
+            if (!says(json_get_object(one, "Labels"), SERVICE_LABEL, reading->service) ||
+                (like && !(says(one, "State", "exited") && says(one, "ImageID", json_get_string(like, "ImageID")))))
+                continue;
+            if (!newest.container || json_get_int(one, "Created", 0) > json_get_int(newest.container, "Created", 0))
+                newest = (struct choice){ one, node };
+        }
+    }
+    return newest;
+}
+
+/* Why a service fails is told by a task of its newest version that has ended: the next one may not have got so far. */
+static int32_t read_one_task(struct reading *reading, json_object *lists)
+{
+    struct choice newest = find_newest(reading, lists, NULL);
+    if (!newest.container)
+        return MEMORIES_OK;
+    struct choice ended = find_newest(reading, lists, newest.container), chosen = ended.container ? ended : newest;
+    return read_container(reading, &reading->swarm->nodes[chosen.node], chosen.container);
+}
+
+/* ---- All nodes ---- */
 
 /* Where the logs ended of nodes that do not answer now: they would be read from their beginning in a later call. */
 static void keep_places(struct reading *reading)
@@ -266,7 +311,8 @@ static int32_t read_nodes(struct reading *reading)
 {
     static const char path[] = "/containers/json?all=1&filters=%7B%22label%22%3A%5B%22" SERVICE_LABEL "%22%5D%7D";
     struct swarm *swarm = reading->swarm;
-    int32_t code = MEMORIES_OK;
+    AUTO_JSON json_object *lists = json_object_new_array();
+    int32_t code = lists ? MEMORIES_OK : plugin_no_memory(swarm->call);
     for (size_t i = 0; !code && i < swarm->count && !reading->stopped; i++) {
         const struct swarm_node *node = &swarm->nodes[i];
         const struct memories_http_response *response = NULL;
@@ -279,9 +325,13 @@ static int32_t read_nodes(struct reading *reading)
         AUTO_JSON json_object *containers =
             !code && response->status == 200 ? json_tokener_parse(response->body) : NULL;
         reading->is_partial |= !containers;
-        if (!code)
+        if (reading->wants_one_task)
+            reading->failed |= json_object_array_put_idx(lists, i, json_ref(containers));
+        else if (!code)
             code = read_node(reading, node, containers);
     }
+    if (!code && reading->wants_one_task)
+        code = read_one_task(reading, lists);
     if (reading->is_partial && reading->cursor)
         keep_places(reading);
     return code;
@@ -302,6 +352,7 @@ int32_t swarmed_service_logs(struct memories_call *call, const char *request)
                                .has_times = json_get_bool(swarm.request, "timestamps", false) };
     if (reading.has_times) {
         reading.service = json_get_string(swarm.request, "service");
+        reading.wants_one_task = reading.service && json_get_bool(swarm.request, "one_task", false);
         reading.since_ms = json_get_int(swarm.request, "since_ms", 0);
         reading.until_ms = json_get_int(swarm.request, "until_ms", 0);
     }

@@ -455,6 +455,41 @@ START_TEST(logs_of_an_engine_that_was_away_go_on)
 }
 END_TEST
 
+#define CONTAINER(id, service, image, state, created)                                                        \
+    "{\"Id\":\"" id "\",\"Labels\":{\"com.docker.swarm.service.name\":\"" service "\"},\"ImageID\":\"" image \
+    "\",\"State\":\"" state "\",\"Created\":" #created "}"
+
+/* user_data: the list of containers */
+static struct fake_response engine_with_tasks(const struct memories_http_request *request, void *user_data)
+{
+    if (strstr(request->url, "/containers/json"))
+        return (struct fake_response){ .status = 200, .body = user_data };
+    return engine_with_logs(request, NULL);
+}
+
+static void assert_one_task(const char *containers, const char *id)
+{
+    fake_host_set_http(engine_with_tasks, (void *)containers);
+    swarmed_set_request("{'lines':5,'timestamps':true,'service':'web','one_task':true}");
+    json_object *cursor = json_get_object(swarmed_call(swarmed->service_logs), "cursor");
+    ck_assert_int_eq(json_object_object_length(cursor), id ? 1 : 0);
+    ck_assert(!id || json_get(cursor, id));
+}
+
+START_TEST(one_task_is_the_last_that_has_ended_of_the_newest_version)
+{
+    swarmed_open(1, 1, "");
+    assert_one_task(
+        "[" CONTAINER("f", "webshop", "v3", "exited", 9) "," CONTAINER("d", "web", "v2", "running", 4) "," CONTAINER(
+            "c", "web", "v2", "exited", 3) "," CONTAINER("b", "web", "v2", "exited", 2) "," CONTAINER("a", "web", "v1",
+                                                                                                      "exited", 1) "]",
+        "c");
+    assert_one_task("[" CONTAINER("b", "web", "v2", "running", 2) "," CONTAINER("a", "web", "v1", "exited", 1) "]",
+                    "b");
+    assert_one_task("[]", NULL);
+}
+END_TEST
+
 START_TEST(what_containers_print_has_its_time)
 {
     swarmed_open(1, 1, "");
@@ -512,6 +547,7 @@ int main(void)
     tcase_add_test(test_case, a_task_that_keeps_ending_does_not_count_while_it_is_up);
     tcase_add_test(test_case, a_service_tells_that_its_update_has_stopped);
     tcase_add_test(test_case, what_containers_print_is_told);
+    tcase_add_test(test_case, one_task_is_the_last_that_has_ended_of_the_newest_version);
     tcase_add_test(test_case, logs_of_an_engine_that_was_away_go_on);
     tcase_add_test(test_case, what_containers_print_has_its_time);
     tcase_add_test(test_case, a_request_without_nodes_is_a_defect);
