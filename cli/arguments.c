@@ -423,12 +423,8 @@ int arguments_read(struct program *program, int argc, char **argv)
     if (first >= argc)
         return report_usage(program, "a command is needed");
     program->command = command_find(argv[first]);
-    if (!program->command) {
-        const struct command *meant = command_suggest(argv[first]);
-        if (meant)
-            return report_usage(program, "unknown command \"%s\": did you mean \"%s\"?", argv[first], meant->name);
-        return report_usage(program, "unknown command \"%s\"", argv[first]);
-    }
+    if (!program->command)
+        return help_refuse_command(program, "unknown command", argv[first]);
     return read_command(program, argc - first, argv + first);
 }
 

@@ -42,6 +42,7 @@ enum words {
     WORDS_RELEASE,
     WORDS_STATUS,
     WORDS_CONDITION, /* "status=running" */
+    WORDS_ASSIGNMENT, /* "network.cidr=10.0.0.0/16" */
     WORDS_TOPOLOGY,
     WORDS_PROVIDER,
     WORDS_METRIC,
@@ -168,6 +169,8 @@ extern const struct command commands[];
 extern const size_t command_count;
 /* The options that can stand before the command. */
 extern const struct option_set program_options;
+/* Those of them that serve authors of plugins. Only the program's own help lists them. */
+extern const struct option_set author_options;
 /* For each release after the first, the options that it has added to existing commands: the newest first. They give
  * way when an abbreviation fits an older option too. */
 extern const struct option_set added_options[];
@@ -175,8 +178,6 @@ extern const size_t added_options_count;
 
 /* NULL if there is no such command. */
 const struct command *command_find(const char *name);
-/* The command that was probably meant, or NULL. */
-const struct command *command_suggest(const char *name);
 /* The options that it shares with other commands, and all that it takes. */
 struct option_set command_common_options(const struct command *command);
 struct option_set command_options(const struct command *command);

@@ -8,6 +8,7 @@
 #include "cli/report.h"
 #include "cli/screen.h"
 #include "cli/work.h"
+#include "common/wrap.h"
 
 struct listener {
     struct program *program;
@@ -21,13 +22,13 @@ static int64_t member_int(json_object *decision, const char *key)
     return json_object_object_get_ex(decision, key, &value) ? json_object_get_int64(value) : 0;
 }
 
-static void print_percent(json_object *decision, const char *key)
+static void print_percent(FILE *out, json_object *decision, const char *key)
 {
     json_object *value;
     if (json_object_object_get_ex(decision, key, &value) && value)
-        printf("%.4g %%", json_object_get_double(value));
+        fprintf(out, "%.4g %%", json_object_get_double(value));
     else
-        putchar('-');
+        fputc('-', out);
 }
 
 /* "2026-02-25T12:34:56Z  cpu 91.3 % (target 70 %)  worker 5 -> 7  up: the load is above the target" */
@@ -36,18 +37,21 @@ static void print_decision(json_object *decision, const char *action)
     const char *at = document_string(decision, "at"), *group = document_string(decision, "group");
     const char *reason = document_string(decision, "reason");
     int64_t count = member_int(decision, "count"), wanted = member_int(decision, "wanted");
-    printf("%s  cpu ", at ? at : "-");
-    print_percent(decision, "utilization");
-    fputs(" (target ", stdout);
-    print_percent(decision, "target");
-    fputs(")  ", stdout);
-    text_put(stdout, group ? group : "nodes");
-    printf(" %lld", (long long)count);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    fprintf(out, "%s  cpu ", at ? at : "-");
+    print_percent(out, decision, "utilization");
+    fputs(" (target ", out);
+    print_percent(out, decision, "target");
+    fputs(")  ", out);
+    text_put(out, group ? group : "nodes");
+    fprintf(out, " %lld", (long long)count);
     if (wanted != count)
-        printf(" -> %lld", (long long)wanted);
-    printf("  %s%s: ", action, member_int(decision, "dry_run") ? " (dry run)" : "");
-    text_put(stdout, reason ? reason : "-");
-    putchar('\n');
+        fprintf(out, " -> %lld", (long long)wanted);
+    fprintf(out, "  %s%s: ", action, member_int(decision, "dry_run") ? " (dry run)" : "");
+    text_put(out, reason ? reason : "-");
+    fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 /* Whether the decision differs from the last one: other numbers of nodes, or another reason. */

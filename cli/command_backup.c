@@ -5,20 +5,26 @@
 #include <unistd.h>
 
 #include "cli/command.h"
+#include "cli/confirm.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "cli/screen.h"
+#include "cli/when.h"
 #include "cli/work.h"
+#include "common/wrap.h"
 
 static void print_kept(json_object *kept)
 {
     for (size_t i = 0; kept && i < json_object_array_length(kept); i++) {
         json_object *file = json_object_array_get_idx(kept, i);
-        fputs("Keep Too: ", stdout);
-        text_put(stdout, document_string(file, "path"));
-        fputs(" (", stdout);
-        text_put(stdout, document_string(file, "why"));
-        puts(")");
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        fputs("Keep Too: ", out);
+        text_put(out, document_string(file, "path"));
+        fputs(" (", out);
+        text_put(out, document_string(file, "why"));
+        fputs(")\n", out);
+        wrap_end(&wrap);
     }
 }
 
@@ -66,8 +72,21 @@ static int back_up(struct program *program, const char *passphrase)
     return code;
 }
 
+static bool confirms_replacing(const struct program *program, const char *path)
+{
+    struct stat file;
+    char written[WHEN_TEXT_BYTES];
+    if (!confirm_can_ask(program) || is_standard_output(path) || stat(path, &file) || !S_ISREG(file.st_mode) ||
+        !file.st_size)
+        return true;
+    when_format(file.st_mtime, written);
+    return confirm_ask("replace %s, which was written at %s?", path, written);
+}
+
 int run_backup(struct program *program)
 {
+    if (!confirms_replacing(program, program->settings.arguments[1]))
+        return report_problem(program, EXIT_FAILED, "name another file", "no backup was made");
     char *passphrase = NULL;
     int code = program_open(program) ? passphrase_for_writing(program, &passphrase) : EXIT_FAILED;
     if (code == EXIT_OK)

@@ -6,6 +6,7 @@
 #include "cli/configuration.h"
 #include "cli/report.h"
 #include "cli/screen.h"
+#include "common/wrap.h"
 
 static bool is_well(json_object *report)
 {
@@ -19,18 +20,18 @@ static void print_check(json_object *check)
     const char *status = document_string(check, "status"), *hint = document_string(check, "hint");
     const char *name = document_string(check, "name"), *text = document_string(check, "text");
     bool is_bad = !status || strcmp(status, "ok") != 0;
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
     if (is_bad)
-        printf("%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
-               screen_colour(stdout, COLOUR_NONE));
-    text_put(stdout, name ? name : "-");
-    fputs(": ", stdout);
-    text_put(stdout, text ? text : "-");
-    putchar('\n');
-    if (!hint)
-        return;
-    fputs("  ", stdout);
-    text_put(stdout, hint);
-    putchar('\n');
+        fprintf(out, "%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
+                screen_colour(stdout, COLOUR_NONE));
+    text_put(out, name ? name : "-");
+    fputs(": ", out);
+    text_put(out, text ? text : "-");
+    fputc('\n', out);
+    wrap_end(&wrap);
+    if (hint)
+        text_put_line(stdout, "  ", hint);
 }
 
 static void print_report(json_object *report)

@@ -6,6 +6,7 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/screen.h"
+#include "common/wrap.h"
 
 static json_object *member(json_object *object, const char *key)
 {
@@ -15,48 +16,48 @@ static json_object *member(json_object *object, const char *key)
 }
 
 /* "agent: replacing node2, which has been lost for 2m" */
-static void print_remark(json_object *detail)
+static void print_remark(FILE *out, json_object *detail)
 {
-    text_put(stdout, document_string(detail, "program"));
-    fputs(": ", stdout);
-    text_put(stdout, document_string(detail, "text"));
-    putchar('\n');
+    text_put(out, document_string(detail, "program"));
+    fputs(": ", out);
+    text_put(out, document_string(detail, "text"));
+    fputc('\n', out);
 }
 
 /* The text of an event: "node/node1: done" for an operation of the engine, the message of an error, or otherwise who
  * has done it, and to which keys. */
-static void print_entry(json_object *entry)
+static void print_entry(FILE *out, json_object *entry)
 {
     json_object *detail = member(entry, "detail"), *error = member(detail, "error");
     const char *at = document_string(entry, "at"), *event = document_string(entry, "event");
     const char *key = document_string(detail, "key"), *state = document_string(detail, "state");
     const char *actor = document_string(entry, "actor"), *message = document_string(error ? error : detail, "message");
-    printf("%s  ", at ? at : "-");
+    fprintf(out, "%s  ", at ? at : "-");
     if (event && !strcmp(event, "remark") && document_string(detail, "program") && document_string(detail, "text")) {
-        print_remark(detail);
+        print_remark(out, detail);
         return;
     }
-    text_put(stdout, event ? event : "-");
+    text_put(out, event ? event : "-");
     if (key) {
-        putchar(' ');
-        text_put(stdout, key);
-        printf(": %s", !state ? "-" : !strcmp(state, "intent") ? "begun" : state);
+        fputc(' ', out);
+        text_put(out, key);
+        fprintf(out, ": %s", !state ? "-" : !strcmp(state, "intent") ? "begun" : state);
     } else if (actor) {
-        fputs(" by ", stdout);
-        text_put(stdout, actor);
+        fputs(" by ", out);
+        text_put(out, actor);
     }
     if (member(detail, "release"))
-        printf(": to release %lld", (long long)json_object_get_int64(member(detail, "release")));
+        fprintf(out, ": to release %lld", (long long)json_object_get_int64(member(detail, "release")));
     json_object *keys = document_array(detail, "changed_keys");
     for (size_t i = 0; keys && i < json_object_array_length(keys); i++) {
-        fputs(i ? ", " : ": ", stdout);
-        text_put(stdout, json_object_get_string(json_object_array_get_idx(keys, i)));
+        fputs(i ? ", " : ": ", out);
+        text_put(out, json_object_get_string(json_object_array_get_idx(keys, i)));
     }
     if (message) {
-        fputs(": ", stdout);
-        text_put(stdout, message);
+        fputs(": ", out);
+        text_put(out, message);
     }
-    putchar('\n');
+    fputc('\n', out);
 }
 
 struct printer {
@@ -70,12 +71,15 @@ static int on_entry(const char *text, void *user_data)
     struct printer *printer = user_data;
     interrupt_repeat();
     json_object *entry = printer->json ? NULL : json_tokener_parse(text);
-    if (entry)
-        print_entry(entry);
-    else if (printer->follows)
+    if (entry) {
+        struct wrap wrap;
+        print_entry(wrap_begin(&wrap, stdout, WRAP_MESSAGE), entry);
+        wrap_end(&wrap);
+    } else if (printer->follows) {
         puts(text);
-    else
+    } else {
         printf("%s%s", printer->count ? ",\n" : "[", text);
+    }
     json_object_put(entry);
     printer->count++;
     return printer->follows && fflush(stdout) != 0; /* non-zero when nobody reads the output any more */

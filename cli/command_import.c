@@ -4,6 +4,7 @@
 
 #include "cli/report.h"
 #include "cli/screen.h"
+#include "common/wrap.h"
 
 static bool says_the_same(json_object *one, json_object *other)
 {
@@ -15,20 +16,23 @@ static bool says_the_same(json_object *one, json_object *other)
 static void print_alike(json_object *notes, size_t first)
 {
     json_object *note = json_object_array_get_idx(notes, first);
-    fprintf(stderr, "memories: %snote:%s ", screen_colour(stderr, COLOUR_YELLOW), screen_colour(stderr, COLOUR_NONE));
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+    fprintf(out, "memories: %snote:%s ", screen_colour(stderr, COLOUR_YELLOW), screen_colour(stderr, COLOUR_NONE));
     for (size_t i = first; i < json_object_array_length(notes); i++) {
         json_object *other = json_object_array_get_idx(notes, i);
         if (!document_string(other, "key") || !says_the_same(note, other))
             continue;
-        fputs(i > first ? ", " : "", stderr);
-        text_put(stderr, document_string(other, "key"));
+        fputs(i > first ? ", " : "", out);
+        text_put(out, document_string(other, "key"));
         json_object_object_del(other, "key");
     }
-    fputs(": ", stderr);
-    text_put(stderr, document_string(note, "text"));
-    fputs("\n  hint: ", stderr);
-    text_put(stderr, document_string(note, "hint"));
-    fputc('\n', stderr);
+    fputs(": ", out);
+    text_put(out, document_string(note, "text"));
+    fputs("\n  hint: ", out);
+    text_put(out, document_string(note, "hint"));
+    fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 static int print_import(struct program *program, const char *text)

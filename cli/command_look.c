@@ -11,6 +11,7 @@
 #include "cli/services.h"
 #include "cli/table.h"
 #include "cli/when.h"
+#include "common/wrap.h"
 
 static int print_table(const struct program *program, struct table *table, int status)
 {
@@ -131,7 +132,9 @@ static int print_audit(const struct program *program, json_object *audit)
 
 static void print_interrupted(const char *id)
 {
-    printf("Interrupted: \"memories resume %s\" finishes what was begun, \"memories delete %s\" removes it\n", id, id);
+    wrap_printf(stdout,
+                "Interrupted: \"memories resume %s\" finishes what was begun, \"memories delete %s\" removes it\n", id,
+                id);
 }
 
 /* Prints which process works on the deployment, and why if it has a purpose. */
@@ -141,20 +144,23 @@ static void print_holder(json_object *json)
     json_object_object_get_ex(json, "holder", &holder);
     if (!holder || !json_object_object_get_ex(holder, "pid", &pid))
         return;
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
     if (document_string(holder, "reason")) {
-        fputs("In progress: the ", stdout);
-        text_put(stdout, document_string(holder, "program"));
-        fputs(" is ", stdout);
-        text_put(stdout, document_string(holder, "reason"));
-        printf(" (process %lld, since %s)\n", (long long)json_object_get_int64(pid), document_string(holder, "since"));
-        return;
+        fputs("In progress: the ", out);
+        text_put(out, document_string(holder, "program"));
+        fputs(" is ", out);
+        text_put(out, document_string(holder, "reason"));
+        fprintf(out, " (process %lld, since %s)\n", (long long)json_object_get_int64(pid),
+                document_string(holder, "since"));
+    } else {
+        fprintf(out, "In progress: process %lld of ", (long long)json_object_get_int64(pid));
+        text_put(out, document_string(holder, "user"));
+        fputc('@', out);
+        text_put(out, document_string(holder, "host"));
+        fprintf(out, " changes it since %s\n", document_string(holder, "since"));
     }
-    fputs("In progress: process ", stdout);
-    printf("%lld of ", (long long)json_object_get_int64(pid));
-    text_put(stdout, document_string(holder, "user"));
-    putchar('@');
-    text_put(stdout, document_string(holder, "host"));
-    printf(" changes it since %s\n", document_string(holder, "since"));
+    wrap_end(&wrap);
 }
 
 static int print_details(const struct program *program, const memories_deployment *deployment)
@@ -347,16 +353,16 @@ static void print_warnings(json_object *status)
 }
 
 /* "Last lines of web on node1:", or without the node for a service of a swarm. */
-static void print_title(const char *what, json_object *entry)
+static void print_title(FILE *out, const char *what, json_object *entry)
 {
     const char *node = document_string(entry, "node");
-    printf("\nLast %s of ", what);
-    text_put(stdout, document_string(entry, "name"));
+    fprintf(out, "\nLast %s of ", what);
+    text_put(out, document_string(entry, "name"));
     if (node) {
-        fputs(" on ", stdout);
-        text_put(stdout, node);
+        fputs(" on ", out);
+        text_put(out, node);
     }
-    putchar(':');
+    fputc(':', out);
 }
 
 /* key: the member with the time, in milliseconds since 1970. */
@@ -366,12 +372,15 @@ static void print_last_time(const char *what, json_object *entry, const char *ke
     char text[WHEN_TEXT_BYTES];
     if (!seconds || !when_format(seconds, text))
         return;
-    print_title(what, entry);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    print_title(out, what, entry);
     int64_t endings = json_object_get_int64(json_object_object_get(entry, "endings"));
-    printf(" %s", text);
+    fprintf(out, " %s", text);
     if (endings > 1)
-        printf(" (its containers have ended at least %lld times)", (long long)endings);
-    putchar('\n');
+        fprintf(out, " (its containers have ended at least %lld times)", (long long)endings);
+    fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 /* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */
@@ -384,7 +393,7 @@ static void print_troubles(json_object *entries)
         print_last_time("failure", entry, "failed_ms");
         if (!lines)
             continue;
-        print_title("lines", entry);
+        print_title(stdout, "lines", entry);
         putchar('\n');
         print_lines(stdout, lines);
     }
@@ -432,8 +441,12 @@ static int print_status(const struct program *program, const memories_cluster_st
     if (!json)
         return EXIT_FAILED;
     const char *leader = memories_cluster_status_leader(status);
-    puts("Cluster Status:");
-    if (json_object_object_get_ex(json, "leader", NULL)) /* only the topology consensus has a leader, and not always */
+    bool is_cluster = json_object_object_get_ex(json, "leader", NULL); /* null while it has none */
+    if (is_cluster || !print_is_for_person())
+        puts("Cluster Status:");
+    else
+        print_field("Deployment ID", document_string(json, "deployment_id"));
+    if (is_cluster)
         print_field("Leader", leader ? leader : "none");
     print_known(json, "Term", "term", memories_cluster_status_term(status));
     print_known(json, "Committed Index", "committed_index", memories_cluster_status_committed_index(status));

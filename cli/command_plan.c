@@ -10,6 +10,7 @@
 #include "cli/report.h"
 #include "cli/screen.h"
 #include "cli/table.h"
+#include "common/wrap.h"
 
 /* Prints the notes of a document to standard error. */
 static void print_notes(json_object *document)
@@ -19,14 +20,17 @@ static void print_notes(json_object *document)
         json_object *note = json_object_array_get_idx(notes, i);
         const char *where = document_string(note, "where"), *text = document_string(note, "text");
         bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
-        fprintf(stderr, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW), is_warning ? "warning" : "note",
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+        fprintf(out, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW), is_warning ? "warning" : "note",
                 screen_colour(stderr, COLOUR_NONE));
         if (where) {
-            text_put(stderr, where);
-            fputs(": ", stderr);
+            text_put(out, where);
+            fputs(": ", out);
         }
-        text_put(stderr, text ? text : "");
-        fputc('\n', stderr);
+        text_put(out, text ? text : "");
+        fputc('\n', out);
+        wrap_end(&wrap);
     }
 }
 
@@ -136,9 +140,12 @@ static void print_changes(json_object *changes, const char *indent, const char *
     for (size_t i = 0; changes && i < json_object_array_length(changes); i++) {
         if (is_true(json_object_array_get_idx(changes, i), "repeated"))
             continue;
-        printf("%s%s", indent, more);
-        text_put(stdout, document_string(json_object_array_get_idx(changes, i), "text"));
-        putchar('\n');
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, text_columns(indent) + text_columns(more) + 2);
+        fprintf(out, "%s%s", indent, more);
+        text_put(out, document_string(json_object_array_get_idx(changes, i), "text"));
+        fputc('\n', out);
+        wrap_end(&wrap);
         print_files(json_object_array_get_idx(changes, i));
     }
 }
@@ -160,15 +167,15 @@ static void tree_print_below(const struct tree *tree, size_t first, const char *
     }
 }
 
-static void print_names(json_object *names, const char *before, const char *after)
+static void print_names(FILE *out, json_object *names, const char *before, const char *after)
 {
     size_t count = names ? json_object_array_length(names) : 0;
     for (size_t i = 0; i < count; i++) {
-        fputs(i ? ", " : before, stdout);
-        text_put(stdout, json_object_get_string(json_object_array_get_idx(names, i)));
+        fputs(i ? ", " : before, out);
+        text_put(out, json_object_get_string(json_object_array_get_idx(names, i)));
     }
     if (count)
-        fputs(after, stdout);
+        fputs(after, out);
 }
 
 /* "change service web: image, env.LEVEL; its tasks are replaced" */
@@ -177,41 +184,45 @@ static void print_services(json_object *plan)
     json_object *services = document_array(plan, "services");
     for (size_t i = 0; services && i < json_object_array_length(services); i++) {
         json_object *service = json_object_array_get_idx(services, i);
-        printf("%s service ", document_string(service, "change"));
-        text_put(stdout, document_string(service, "service"));
-        print_names(document_array(service, "inputs"), ": ", "");
-        puts(is_true(service, "restarts") ? "; its tasks are replaced" : "");
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        fprintf(out, "%s service ", document_string(service, "change"));
+        text_put(out, document_string(service, "service"));
+        print_names(out, document_array(service, "inputs"), ": ", "");
+        fputs(is_true(service, "restarts") ? "; its tasks are replaced\n" : "\n", out);
+        wrap_end(&wrap);
         print_changes(document_array(service, "changes"), "", "   ");
     }
 }
 
 /* "restart node1, then node2, then node3". Nodes that restart in the same turn are separated by commas. */
-static void print_restarts(json_object *plan)
+static void print_restarts(FILE *out, json_object *plan)
 {
     json_object *restarts = document_array(plan, "restarts"), *turn = NULL;
     for (size_t i = 0; restarts && i < json_object_array_length(restarts); i++) {
         json_object *restart = json_object_array_get_idx(restarts, i), *before = turn;
         json_object_object_get_ex(restart, "turn", &turn);
-        fputs(!i ? "restart " : json_object_equal(turn, before) ? ", " : ", then ", stdout);
-        text_put(stdout, document_string(restart, "node"));
+        fputs(!i ? "restart " : json_object_equal(turn, before) ? ", " : ", then ", out);
+        text_put(out, document_string(restart, "node"));
     }
     if (turn)
-        putchar('\n');
+        fputc('\n', out);
 }
 
 /* Prints which data are lost. It says so in words too, because not everybody sees red. */
-static void print_losses(json_object *losses, const char *what)
+static void print_losses(FILE *out, json_object *losses, const char *what)
 {
     for (size_t i = 0; losses && i < json_object_array_length(losses); i++) {
         json_object *loss = json_object_array_get_idx(losses, i);
-        printf("%s%s%s: ", screen_colour(stdout, COLOUR_RED), what, screen_colour(stdout, COLOUR_NONE));
-        text_put(stdout, document_string(loss, "node"));
-        print_names(document_array(loss, "paths"), " (", ")");
-        printf(": %s; ", document_string(loss, "reason"));
+        fprintf(out, "%s%s%s: ", screen_colour(stdout, COLOUR_RED), what, screen_colour(stdout, COLOUR_NONE));
+        text_put(out, document_string(loss, "node"));
+        print_names(out, document_array(loss, "paths"), " (", ")");
+        fprintf(out, ": %s; ", document_string(loss, "reason"));
         if (is_true(loss, "left_behind"))
-            puts("the data stay there, unused and in no backup");
+            fputs("the data stay there, unused and in no backup\n", out);
         else
-            printf("this %scan't be undone%s\n", screen_colour(stdout, COLOUR_RED), screen_colour(stdout, COLOUR_NONE));
+            fprintf(out, "this %scan't be undone%s\n", screen_colour(stdout, COLOUR_RED),
+                    screen_colour(stdout, COLOUR_NONE));
     }
 }
 
@@ -228,13 +239,29 @@ static void print_keys(json_object *plan)
         puts("ship the version on record, which the nodes do not run yet");
 }
 
+static bool has_items(json_object *plan, const char *member)
+{
+    json_object *items = document_array(plan, member);
+    return items && json_object_array_length(items);
+}
+
+/* Operations are those on resources. A change of services or keys needs none, and "0 operations" would deny it. */
+static void print_heading(json_object *plan, size_t operations)
+{
+    const char *id = document_string(plan, "deployment_id");
+    bool changes = is_true(plan, "has_effect") || has_items(plan, "config_changes") || has_items(plan, "services");
+    if (operations || !print_is_for_person())
+        printf("Plan for %s: %zu operation%s\n", id ? id : "-", operations, operations == 1 ? "" : "s");
+    else
+        printf("Plan for %s:%s\n", id ? id : "-", changes ? "" : " no changes");
+}
+
 int print_plan(struct program *program, json_object *plan)
 {
     static const struct branches unicode = { "├─ ", "└─ ", "│  ", "   " }, ascii = { "|- ", "`- ", "|  ", "   " };
     json_object *operations = document_array(plan, "operations");
-    const char *id = document_string(plan, "deployment_id");
     size_t count = operations ? json_object_array_length(operations) : 0;
-    printf("Plan for %s: %zu operation%s\n", id ? id : "-", count, count == 1 ? "" : "s");
+    print_heading(plan, count);
     struct tree tree = { 0 };
     int code = EXIT_OK;
     if (operations && tree_build(&tree, operations))
@@ -245,9 +272,12 @@ int print_plan(struct program *program, json_object *plan)
     print_keys(plan);
     print_changes(document_array(plan, "settings"), "change ", "");
     print_services(plan);
-    print_restarts(plan);
-    print_losses(document_array(plan, "data_loss"), "data will be lost");
-    print_losses(document_array(plan, "deleted_data"), "data will be deleted");
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    print_restarts(out, plan);
+    print_losses(out, document_array(plan, "data_loss"), "data will be lost");
+    print_losses(out, document_array(plan, "deleted_data"), "data will be deleted");
+    wrap_end(&wrap);
     print_notes(plan);
     return code;
 }
@@ -290,14 +320,9 @@ static int print_calls(struct program *program, json_object *plan)
     if (table_print(table, -1))
         return report_no_memory(program);
     const char *more = document_string(estimate, "more");
-    printf("\nCalls: %lld%s%s\n", (long long)json_object_get_int64(total), more ? ", and " : "", more ? more : "");
+    wrap_printf(stdout, "\nCalls: %lld%s%s\n", (long long)json_object_get_int64(total), more ? ", and " : "",
+                more ? more : "");
     return EXIT_OK;
-}
-
-static bool has_items(json_object *plan, const char *member)
-{
-    json_object *items = document_array(plan, member);
-    return items && json_object_array_length(items);
 }
 
 /* Whether a single argument is a file. If it is not, it has to be a deployment. */

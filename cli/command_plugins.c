@@ -6,6 +6,7 @@
 #include "cli/report.h"
 #include "cli/screen.h"
 #include "cli/table.h"
+#include "common/wrap.h"
 
 static int print_plugins(const struct program *program, json_object *plugins)
 {
@@ -37,19 +38,19 @@ static void print_refusals(json_object *plugins)
         if (!message)
             message = json_object_get_string(error);
         putchar('\n');
-        text_put(stdout, path ? path : "-");
-        fputs(": ", stdout);
-        text_put(stdout, message);
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        text_put(out, path ? path : "-");
+        fputs(": ", out);
+        text_put(out, message);
         if (cause) {
-            fputs(": ", stdout);
-            text_put(stdout, cause);
+            fputs(": ", out);
+            text_put(out, cause);
         }
-        putchar('\n');
-        if (hint) {
-            fputs("  ", stdout);
-            text_put(stdout, hint);
-            putchar('\n');
-        }
+        fputc('\n', out);
+        wrap_end(&wrap);
+        if (hint)
+            text_put_line(stdout, "  ", hint);
     }
 }
 

@@ -6,6 +6,11 @@
 #include "cli/report.h"
 #include "cli/services.h"
 #include "cli/table.h"
+#include "common/cleanup.h"
+#include "common/json.h"
+
+/* Of a service's addresses, and of its nodes. */
+enum { SHOWN_MAX = 6 };
 
 static void add_number(struct table *table, json_object *service, const char *key)
 {
@@ -13,32 +18,72 @@ static void add_number(struct table *table, json_object *service, const char *ke
     table_add(table, json_object_object_get_ex(service, key, &number) ? json_object_get_string(number) : NULL);
 }
 
-/* "10.0.0.4:8000 +2": the first address, and the number of others. */
-static void add_addresses(struct table *table, json_object *service)
+/* "10.0.0.4:8000 10.0.0.5:8000 +2": the first `shown` strings of an array, and the number of the others. */
+static void add_some(struct table *table, json_object *strings, size_t shown)
 {
-    json_object *addresses = document_array(service, "addresses");
-    size_t count = addresses ? json_object_array_length(addresses) : 0;
-    const char *first = count ? json_object_get_string(json_object_array_get_idx(addresses, 0)) : NULL;
-    char text[300];
-    if (first && count > 1)
-        snprintf(text, sizeof text, "%s +%zu", first, count - 1);
-    table_add(table, first && count > 1 ? text : first);
+    AUTO_FREE char *text = NULL;
+    size_t count = json_count(strings), length;
+    FILE *stream = count && shown ? open_memstream(&text, &length) : NULL;
+    if (stream) {
+        for (size_t i = 0; i < count && i < shown; i++)
+            fprintf(stream, "%s%s", i ? " " : "", json_object_get_string(json_object_array_get_idx(strings, i)));
+        if (count > shown)
+            fprintf(stream, " +%zu", count - shown);
+        fclose(stream);
+    }
+    table_add(table, text);
 }
 
-int services_print(const struct program *program, json_object *services)
+/* The names of the nodes that have tasks of a service, each once. A new array. */
+static json_object *nodes_of(json_object *service)
 {
-    static const char *const headings[] = { "NAME", "REPLICAS", "RUNNING", "STATUS", "ADDRESSES", "MESSAGE", NULL };
-    static const int droppable[] = { 1, 4, -1 }; /* a degraded service has its replicas in its status too */
+    json_object *tasks = document_array(service, "tasks"), *nodes = json_object_new_array();
+    AUTO_JSON json_object *seen = json_object_new_object();
+    for (size_t i = 0; i < json_count(tasks); i++) {
+        const char *node = document_string(json_object_array_get_idx(tasks, i), "node");
+        if (node && !json_get(seen, node) && !json_set_bool(seen, node, true))
+            json_add_string(nodes, node);
+    }
+    return nodes;
+}
+
+static struct table *tabulate(json_object *services, size_t addresses_shown, size_t nodes_shown)
+{
+    static const char *const headings[] = { "NAME",      "REPLICAS", "RUNNING", "STATUS",
+                                            "ADDRESSES", "NODES",    "MESSAGE", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_object_array_length(services); i++) {
+    for (size_t i = 0; i < json_count(services); i++) {
         json_object *service = json_object_array_get_idx(services, i);
+        AUTO_JSON json_object *nodes = nodes_of(service);
         table_add(table, document_string(service, "name"));
         add_number(table, service, "replicas");
         add_number(table, service, "running");
         table_add(table, document_string(service, "status"));
-        add_addresses(table, service);
+        add_some(table, document_array(service, "addresses"), addresses_shown);
+        add_some(table, nodes, nodes_shown);
         table_add(table, document_string(service, "message"));
     }
+    return table;
+}
+
+/* With as many addresses as the terminal has room for, and then as many nodes. */
+static struct table *tabulate_to_fit(json_object *services)
+{
+    for (size_t addresses = SHOWN_MAX; addresses; addresses--) {
+        for (size_t nodes = SHOWN_MAX; nodes; nodes--) {
+            struct table *table = tabulate(services, addresses, nodes);
+            if (table_fits(table))
+                return table;
+            table_free(table);
+        }
+    }
+    return tabulate(services, 1, 1);
+}
+
+int services_print(const struct program *program, json_object *services)
+{
+    static const int droppable[] = { 1, 5, 4, -1 }; /* a degraded service has its replicas in its status too */
+    struct table *table = print_is_for_person() ? tabulate_to_fit(services) : tabulate(services, 1, 0);
     table_may_fold(table);
     table_may_drop(table, droppable);
     return table_print(table, 3) == 0 ? EXIT_OK : report_no_memory(program);

@@ -11,6 +11,7 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/screen.h"
+#include "common/wrap.h"
 
 static json_object *member(json_object *object, const char *key)
 {
@@ -35,8 +36,10 @@ static void print_cost(FILE *stream, json_object *offer)
     fprintf(stream, "After %ld minute%s at the latest it is removed.\n", minutes, minutes == 1 ? "" : "s");
 }
 
-static void print_offer(FILE *stream, json_object *offer)
+static void print_offer(json_object *offer)
 {
+    struct wrap wrap;
+    FILE *stream = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
     json_object *resources = document_array(offer, "resources");
     fputs("A trial makes the deployment ", stream);
     text_put(stream, document_string(offer, "name"));
@@ -48,6 +51,7 @@ static void print_offer(FILE *stream, json_object *offer)
     }
     fputs(".\nIt stops, starts and changes it, and removes all of it again.\n", stream);
     print_cost(stream, offer);
+    wrap_end(&wrap);
 }
 
 /* Nothing is created without a yes, from a person or on the command line. */
@@ -55,11 +59,11 @@ static int confirm(struct program *program, json_object *offer)
 {
     if (program_has(program, OPTION_YES)) {
         if (!program_has(program, OPTION_JSON) && !program_has(program, OPTION_QUIET))
-            print_offer(stderr, offer);
+            print_offer(offer);
         return EXIT_OK;
     }
     if (!program_has(program, OPTION_JSON))
-        print_offer(stderr, offer);
+        print_offer(offer);
     if (confirm_can_ask(program) && confirm_ask("go on?"))
         return EXIT_OK;
     return report_problem(program, EXIT_FAILED, "add --yes to let it", "nothing was made");
@@ -73,21 +77,20 @@ static void print_step(json_object *step)
     const char *name = document_string(step, "name");
     json_object *error = member(step, "error");
     bool is_ok = status && !strcmp(status, "ok");
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
     if (!is_ok)
-        printf("%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
-               screen_colour(stdout, COLOUR_NONE));
-    text_put(stdout, name ? name : "-");
-    fputs(": ", stdout);
-    text_put(stdout, text ? text : "-");
-    printf(" (%.1f s)\n", (double)json_object_get_int64(member(step, "ms")) / 1000);
+        fprintf(out, "%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
+                screen_colour(stdout, COLOUR_NONE));
+    text_put(out, name ? name : "-");
+    fputs(": ", out);
+    text_put(out, text ? text : "-");
+    fprintf(out, " (%.1f s)\n", (double)json_object_get_int64(member(step, "ms")) / 1000);
+    wrap_end(&wrap);
     const char *const parts[] = { document_string(error, "cause"), document_string(error, "hint") };
-    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
-        if (!parts[i])
-            continue;
-        fputs("  ", stdout);
-        text_put(stdout, parts[i]);
-        putchar('\n');
-    }
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
+        if (parts[i])
+            text_put_line(stdout, "  ", parts[i]);
 }
 
 static void print_found(json_object *found)
@@ -96,11 +99,8 @@ static void print_found(json_object *found)
     const char *removes = document_string(found, "remove_with");
     for (size_t i = 0; steps && i < json_object_array_length(steps); i++)
         print_step(json_object_array_get_idx(steps, i));
-    if (!removes)
-        return;
-    fputs("Something is left. Remove it with: ", stdout);
-    text_put(stdout, removes);
-    putchar('\n');
+    if (removes)
+        text_put_line(stdout, "Something is left. Remove it with: ", removes);
 }
 
 /* Creates the file for the report before the trial begins, so that an error shows at once. */

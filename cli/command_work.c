@@ -11,18 +11,22 @@
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "cli/work.h"
+#include "common/wrap.h"
 
 typedef const char *node_fn(const memories_deployment *deployment, size_t index);
 
 /* "Label: a, b, c"; prints nothing if there are no nodes. */
 static void print_nodes(const char *label, const memories_deployment *deployment, size_t count, node_fn *node)
 {
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
     for (size_t i = 0; i < count; i++) {
         const char *name = node(deployment, i);
-        printf("%s%s%s", i ? ", " : label, i ? "" : ": ", name ? name : "-");
+        fprintf(out, "%s%s%s", i ? ", " : label, i ? "" : ": ", name ? name : "-");
     }
     if (count)
-        putchar('\n');
+        fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 /* Prints the fields of the topology that print_deployment does not print. */
@@ -66,11 +70,13 @@ static int print_outcome(struct program *program, const memories_deployment *dep
         return print_json(program, memories_deployment_json(deployment));
     if (!done)
         return print_deployment(program, deployment);
-    if (work_is_over(deployment))
-        printf("%s deployment %s: %s\n", done, memories_deployment_id(deployment),
-               memories_deployment_status(deployment));
+    const char *id = memories_deployment_id(deployment), *status = memories_deployment_status(deployment);
+    if (!work_is_over(deployment))
+        wrap_printf(stdout, "Deployment %s: %s\n", id, status);
+    else if (print_is_for_person() && !strcasecmp(done, status))
+        wrap_printf(stdout, "%s deployment %s\n", done, id);
     else
-        printf("Deployment %s: %s\n", memories_deployment_id(deployment), memories_deployment_status(deployment));
+        wrap_printf(stdout, "%s deployment %s: %s\n", done, id, status);
     return EXIT_OK;
 }
 
@@ -318,34 +324,44 @@ int run_resume(struct program *program)
 
 /* ---- delete ---- */
 
-/* If `id` is only the beginning of a deployment's id: the whole id, to be freed. Otherwise NULL. */
-static char *named_by_beginning(struct program *program, const char *id)
+/* The deployment with this id or name, or else the only one whose id begins so. NULL: the library will refuse it. */
+static const memories_deployment *find_named(const memories_deployment_list *list, const char *word)
 {
-    memories_deployment_list *list = memories_list(program->context, NULL);
-    char *found = NULL;
-    bool whole = false; /* if several deployments fit, the library refuses */
-    for (size_t i = 0; !whole && i < memories_deployment_list_count(list); i++) {
+    const memories_deployment *found = NULL;
+    size_t beginnings = 0;
+    for (size_t i = 0; i < memories_deployment_list_count(list); i++) {
         const memories_deployment *one = memories_deployment_list_at(list, i);
-        const char *name = memories_deployment_name(one), *its_id = memories_deployment_id(one);
-        bool begins_so = strncmp(its_id, id, strlen(id)) == 0;
-        whole = strcmp(its_id, id) == 0 || (name && strcmp(name, id) == 0) || (begins_so && found);
-        if (!whole && begins_so &&
-            asprintf(&found, "%s%s%s%s", its_id, name ? " (" : "", name ? name : "", name ? ")" : "") < 0)
-            found = NULL;
+        const char *name = memories_deployment_name(one), *id = memories_deployment_id(one);
+        if (!strcmp(id, word) || (name && !strcmp(name, word)))
+            return one;
+        if (!strncmp(id, word, strlen(word)) && !beginnings++)
+            found = one;
     }
-    memories_deployment_list_free(list);
-    if (!whole)
-        return found;
-    free(found);
-    return NULL;
+    return beginnings == 1 ? found : NULL;
 }
 
-/* Asks for confirmation, but only on a terminal: scripts mean what they say. */
-static bool confirms_delete(struct program *program, const char *id)
+/* list: NULL if it could not be read. */
+static bool confirms_deleting(const memories_deployment_list *list, const char *word)
 {
-    char *found = confirm_can_ask(program) ? named_by_beginning(program, id) : NULL;
-    bool confirmed = !found || confirm_ask("delete %s with all its data?", found);
-    free(found);
+    const memories_deployment *found = list ? find_named(list, word) : NULL;
+    if (list && !found)
+        return true;
+    const char *id = found ? memories_deployment_id(found) : word;
+    const char *name = found ? memories_deployment_name(found) : NULL;
+    return name ? confirm_ask("delete %s (%s) with all its data?", id, name)
+                : confirm_ask("delete %s with all its data?", id);
+}
+
+/* All questions come before the first deletion. */
+static bool confirms_delete(struct program *program)
+{
+    if (!confirm_can_ask(program))
+        return true;
+    memories_deployment_list *list = memories_list(program->context, NULL);
+    bool confirmed = true;
+    for (unsigned i = 0; confirmed && i < program->settings.argument_count; i++)
+        confirmed = confirms_deleting(list, program->settings.arguments[i]);
+    memories_deployment_list_free(list);
     return confirmed;
 }
 
@@ -353,8 +369,8 @@ int run_delete(struct program *program)
 {
     if (!program_open(program))
         return EXIT_FAILED;
-    for (unsigned i = 0; i < program->settings.argument_count; i++)
-        if (!confirms_delete(program, program->settings.arguments[i]))
-            return report_problem(program, EXIT_FAILED, "name it whole, or add --yes", "nothing was deleted");
+    if (!confirms_delete(program))
+        return report_problem(program, EXIT_FAILED, "`memories stop` switches it off and keeps its data",
+                              "nothing was deleted");
     return change(program, memories_delete, "Deleted");
 }

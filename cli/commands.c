@@ -8,7 +8,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_TOPOLOGY] = { "topology", "NAME", "use this topology, whatever the file says", WORDS_TOPOLOGY, 't' },
     [OPTION_PROVIDER] = { "provider", "NAME", "use this provider, whatever the file says", WORDS_PROVIDER, 'p' },
     [OPTION_NAME] = { "name", "NAME", "a name for the deployment, usable instead of its id", WORDS_NONE, 'n' },
-    [OPTION_SET] = { "set", "PATH=VALUE", "change one value of the configuration (repeatable)", WORDS_NONE, 's' },
+    [OPTION_SET] = { "set", "PATH=VALUE", "change one value of the configuration (repeatable)", WORDS_ASSIGNMENT, 's' },
     [OPTION_SECRET] = { "secret", "NAME=FILE", "the value of secret:NAME (- is standard input; without =FILE a new random one)",
                         WORDS_NONE, 0 },
     [OPTION_REVEAL] = { "reveal", "NAME", "print the value of this secret, and nothing else", WORDS_NONE, 0 },
@@ -104,9 +104,9 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 };
 
 #define BASIC_OPTIONS OPTION(STATE_DIR), OPTION(PLUGIN_PATH), OPTION(HELP)
-#define COMMON_OPTIONS \
-    BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), OPTION(ISOLATE), OPTION(TRACE_PLUGIN), \
-        OPTION(TRACE_FILE), OPTION(FAULT)
+#define AUTHOR_OPTIONS OPTION(ISOLATE), OPTION(TRACE_PLUGIN), OPTION(TRACE_FILE), OPTION(FAULT)
+#define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
+const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
 const struct option_set added_options[] = { { OPTION(REVEAL_VALUES) }, { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
@@ -432,7 +432,7 @@ const struct command commands[] = {
         .name = "delete",
         .arguments = "ID...",
         .summary = "Delete a deployment with everything that belongs to it, also its data",
-        .details = "On a terminal it asks first when ID is only the beginning of an id.",
+        .details = "On a terminal it asks first.",
         .options = { WORK_OPTIONS, OPTION(YES) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
@@ -445,8 +445,9 @@ const struct command commands[] = {
         .summary = "Write a deployment's data and configuration to a file",
         .details = "A consensus cluster goes on working; services whose files are read are off for that time. FILE may "
                    "be - for standard output. A sealed backup needs only its passphrase on another machine. With "
-                   "--allow-data-loss a backup without data may replace one that has some.",
-        .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(EVENTS) },
+                   "--allow-data-loss a backup without data may replace one that has some. On a terminal it asks before "
+                   "it replaces a file.",
+        .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(YES), OPTION(EVENTS) },
         .arguments_min = 2,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
@@ -540,44 +541,4 @@ struct option_set command_options(const struct command *command)
     for (int id = 0; id < OPTION_COUNT; id++)
         options.has[id] |= command->options.has[id];
     return options;
-}
-
-/* The Levenshtein distance, for words shorter than `limit`; otherwise `limit`. */
-static unsigned distance(const char *a, const char *b)
-{
-    enum { limit = 16 };
-    unsigned row[limit];
-    size_t a_length = strlen(a), b_length = strlen(b);
-    if (a_length >= limit || b_length >= limit)
-        return limit;
-    for (unsigned j = 0; j <= b_length; j++)
-        row[j] = j;
-    for (size_t i = 1; i <= a_length; i++) {
-        unsigned diagonal = row[0];
-        row[0] = (unsigned)i;
-        for (size_t j = 1; j <= b_length; j++) {
-            unsigned best = diagonal + (a[i - 1] != b[j - 1]);
-            if (row[j] + 1 < best)
-                best = row[j] + 1;
-            if (row[j - 1] + 1 < best)
-                best = row[j - 1] + 1;
-            diagonal = row[j];
-            row[j] = best;
-        }
-    }
-    return row[b_length];
-}
-
-const struct command *command_suggest(const char *name)
-{
-    const struct command *nearest = NULL;
-    unsigned nearest_distance = 3;
-    for (size_t i = 0; i < command_count; i++) {
-        unsigned d = distance(name, commands[i].name);
-        if (d < nearest_distance) {
-            nearest = &commands[i];
-            nearest_distance = d;
-        }
-    }
-    return nearest;
 }

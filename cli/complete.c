@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/complete_set.h"
 #include "cli/report.h"
 
 /* The statuses that memories_wait takes, and those that `memories list` shows. */
@@ -136,6 +137,15 @@ static void offer_releases(memories_context *context, const char *id, const char
     memories_free(text);
 }
 
+/* path: as for complete_set. */
+static void offer_assignments(struct program *program, const char *prefix, const char *path, const char *typed)
+{
+    memories_context *context = quiet_context(program);
+    if (context)
+        complete_set(program, context, prefix, path, typed);
+    memories_context_free(context);
+}
+
 /* Offers the words that only the library knows. */
 static void offer_from_library(struct program *program, enum words kind, const char *prefix, const char *typed)
 {
@@ -180,6 +190,9 @@ static void offer_words(struct program *program, enum words kind, const char *pr
     case WORDS_CONDITION:
         offer_conditions(prefix, typed);
         break;
+    case WORDS_ASSIGNMENT:
+        offer_assignments(program, prefix, NULL, typed);
+        break;
     default:
         offer_from_library(program, kind, prefix, typed);
         break;
@@ -210,6 +223,12 @@ static void keep(struct program *program, int option, const char *value)
         program->settings.state_dir = value;
     if (option == OPTION_PLUGIN_PATH)
         program->settings.plugin_path = value;
+    if (option == OPTION_TOPOLOGY)
+        program->settings.topology = value;
+    if (option == OPTION_PROVIDER)
+        program->settings.provider = value;
+    if (option == OPTION_DEPLOYMENT)
+        program->settings.deployment = value;
 }
 
 /* Bash splits a word at each "=", which becomes a word of its own: --for=status=running is five words. */
@@ -231,9 +250,10 @@ static unsigned words_max(const struct command *command)
 
 /* Where on the command line a word stands. */
 struct place {
-    int option;    /* the last option with a value, or OPTION_COUNT if another word has come since */
-    bool is_value; /* the word is that value, or a part of it */
-    bool is_rest;  /* the value has begun before, and has had a "=" */
+    int option;       /* the last option with a value, or OPTION_COUNT if another word has come since */
+    bool is_value;    /* the word is that value, or a part of it */
+    bool is_rest;     /* the value has begun before, and has had a "=" */
+    const char *part; /* of the value, the last one before the word */
 };
 
 static void read_option(struct program *program, const char *word, struct place *place)
@@ -257,6 +277,7 @@ static bool read_word(struct program *program, char *word, struct place *place)
     if (place->is_value) {
         keep(program, place->option, word);
         place->is_value = false;
+        place->part = word;
         return true;
     }
     *place = (struct place){ .option = OPTION_COUNT };
@@ -276,6 +297,8 @@ static void offer_at_value(struct program *program, struct place place, const ch
         offer_words(program, kind, "", typed);
     else if (kind == WORDS_CONDITION)
         offer_each("", typed, awaited_statuses);
+    else if (kind == WORDS_ASSIGNMENT && place.part)
+        offer_assignments(program, "", place.part, typed);
 }
 
 static void offer_value(struct program *program, int option, const char *value)

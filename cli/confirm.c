@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "cli/screen.h"
+#include "common/wrap.h"
 
 static FILE *terminal; /* NULL: answers come from standard input */
 
@@ -44,9 +45,12 @@ bool confirm_ask(const char *format, ...)
     va_end(arguments);
     if (length < 0)
         return false;
-    fputs("memories: ", stderr);
-    text_put(stderr, question);
-    fputs(" [y/N] ", stderr);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+    fputs("memories: ", out);
+    text_put(out, question);
+    fputs(" [y/N] ", out);
+    wrap_end(&wrap);
     free(question);
     return read_yes();
 }

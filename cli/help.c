@@ -6,58 +6,87 @@
 
 #include "cli/report.h"
 #include "cli/screen.h"
+#include "cli/suggest.h"
+#include "common/wrap.h"
 
 enum { HELP_COLUMN = 30 };
 
-static void print_heading(const char *text)
+static void print_heading(FILE *out, const char *text)
 {
-    printf("\n%s%s%s\n", screen_colour(stdout, COLOUR_BOLD), text, screen_colour(stdout, COLOUR_NONE));
+    fprintf(out, "\n%s%s%s\n", screen_colour(stdout, COLOUR_BOLD), text, screen_colour(stdout, COLOUR_NONE));
 }
 
-static void print_option(const struct option_description *option)
+static void print_option(FILE *out, const struct option_description *option)
 {
     char left[64];
     char letter[] = { '-', option->letter, ',', '\0' };
     snprintf(left, sizeof left, "  %3s --%s%s%s", option->letter ? letter : "", option->name,
              option->argument ? " " : "", option->argument ? option->argument : "");
     if (strlen(left) + 2 > HELP_COLUMN)
-        printf("%s\n%*s", left, HELP_COLUMN, "");
+        fprintf(out, "%s\n%*s", left, HELP_COLUMN, "");
     else
-        printf("%-*s", HELP_COLUMN, left);
-    printf("%s\n", option->help);
+        fprintf(out, "%-*s", HELP_COLUMN, left);
+    fprintf(out, "%s\n", option->help);
 }
 
-static void print_options(const char *heading, struct option_set options)
+static void print_options(FILE *out, const char *heading, struct option_set options)
 {
     if (!memchr(options.has, true, sizeof options.has))
         return;
-    print_heading(heading);
+    print_heading(out, heading);
     for (int id = 0; id < OPTION_COUNT; id++)
         if (options.has[id])
-            print_option(&option_descriptions[id]);
+            print_option(out, &option_descriptions[id]);
+}
+
+static struct option_set without_author_options(struct option_set options)
+{
+    for (int id = 0; id < OPTION_COUNT; id++)
+        options.has[id] &= !author_options.has[id];
+    return options;
 }
 
 void help_program(void)
 {
-    puts("Usage: memories [OPTION]... COMMAND [ARGUMENT]...\n"
-         "Deploy services on this machine or in a cloud, and look after them.");
-    print_heading("Commands:");
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_HELP);
+    fputs("Usage: memories [OPTION]... COMMAND [ARGUMENT]...\n"
+          "Deploy services on this machine or in a cloud, and look after them.\n",
+          out);
+    print_heading(out, "Commands:");
     for (size_t i = 0; i < command_count; i++)
-        printf("  %-10s %s\n", commands[i].name, commands[i].summary);
-    print_options("Options:", program_options);
-    puts("\n\"memories COMMAND --help\" explains a command; memories(1) explains everything.\n"
-         "ID is a deployment's id, its name, or the beginning of its id.");
+        fprintf(out, "  %-10s  %s\n", commands[i].name, commands[i].summary);
+    print_options(out, "Options:", without_author_options(program_options));
+    print_options(out, "Options for authors of plugins:", author_options);
+    fputs("\n\"memories COMMAND --help\" explains a command; memories(1) explains everything.\n"
+          "ID is a deployment's id, its name, or the beginning of its id.\n",
+          out);
+    wrap_end(&wrap);
 }
 
 void help_command(const struct command *command)
 {
-    printf("Usage: memories %s [OPTION]...%s%s\n%s.\n", command->name, *command->arguments ? " " : "",
-           command->arguments, command->summary);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_HELP);
+    fprintf(out, "Usage: memories %s [OPTION]...%s%s\n%s.\n", command->name, *command->arguments ? " " : "",
+            command->arguments, command->summary);
     if (*command->details)
-        printf("%s\n", command->details);
-    print_options("Options:", command->options);
-    print_options("Common options:", command_common_options(command));
-    printf("\nSee also: man memories-%s\n", command->name);
+        fprintf(out, "%s\n", command->details);
+    print_options(out, "Options:", command->options);
+    print_options(out, "Common options:", without_author_options(command_common_options(command)));
+    fprintf(out, "\nSee also: man memories-%s\n", command->name);
+    wrap_end(&wrap);
+}
+
+int help_refuse_command(const struct program *program, const char *problem, const char *typed)
+{
+    struct suggestion meant = suggest_commands(typed);
+    if (meant.second)
+        return report_usage(program, "%s \"%s\": did you mean \"%s\" or \"%s\"?", problem, typed, meant.first,
+                            meant.second);
+    if (meant.first)
+        return report_usage(program, "%s \"%s\": did you mean \"%s\"?", problem, typed, meant.first);
+    return report_usage(program, "%s \"%s\"", problem, typed);
 }
 
 static json_object *options_json(struct option_set options)
@@ -110,7 +139,7 @@ int run_help(struct program *program)
         const char *name = program->settings.arguments[0];
         command = command_find(name);
         if (!command)
-            return report_usage(program, "there is no command \"%s\"", name);
+            return help_refuse_command(program, "there is no command", name);
     }
     if (program_has(program, OPTION_JSON))
         return print_help_json(program, command);

@@ -11,6 +11,8 @@
 #include "cli/report.h"
 #include "cli/screen.h"
 #include "common/condition.h"
+#include "common/fnv.h"
+#include "common/wrap.h"
 
 enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2 };
 
@@ -47,18 +49,38 @@ static void print_elapsed(FILE *stream, int64_t ms)
 
 /* ---- The region ---- */
 
-static void print_bar(FILE *stream, unsigned width, uint64_t done, uint64_t total)
+/* The cells of a bar that are filled. */
+struct stretch {
+    unsigned from, to;
+};
+
+/* When all that can be counted is done and the work goes on, nobody knows for how long: a piece moves to and fro. */
+static struct stretch find_stretch(const struct progress *progress, unsigned width)
 {
-    unsigned filled = (unsigned)(width * (done < total ? done : total) / total);
+    uint64_t done = progress->bytes_total ? progress->bytes_done : progress->done;
+    uint64_t total = progress->bytes_total ? progress->bytes_total : progress->total;
+    if (done < total)
+        return (struct stretch){ 0, (unsigned)(width * done / total) };
+    unsigned length = width / 5, way = width - length, step = progress->spin % (2 * way);
+    unsigned from = step < way ? step : 2 * way - step;
+    return (struct stretch){ from, from + length };
+}
+
+static void print_cells(FILE *stream, unsigned count, enum colour colour, const char *cell)
+{
+    fputs(screen_colour(stderr, colour), stream);
+    for (unsigned i = 0; i < count; i++)
+        fputs(cell, stream);
+    fputs(screen_colour(stderr, COLOUR_NONE), stream);
+}
+
+static void print_bar(FILE *stream, unsigned width, struct stretch filled)
+{
+    const char *empty = screen_unicode() ? "─" : " ";
     fputs(screen_unicode() ? "" : "[", stream);
-    fputs(screen_colour(stderr, COLOUR_GREEN), stream);
-    for (unsigned i = 0; i < filled; i++)
-        fputs(screen_unicode() ? "━" : "=", stream);
-    fputs(screen_colour(stderr, COLOUR_NONE), stream);
-    fputs(screen_colour(stderr, COLOUR_DIM), stream);
-    for (unsigned i = filled; i < width; i++)
-        fputs(screen_unicode() ? "─" : " ", stream);
-    fputs(screen_colour(stderr, COLOUR_NONE), stream);
+    print_cells(stream, filled.from, COLOUR_DIM, empty);
+    print_cells(stream, filled.to - filled.from, COLOUR_GREEN, screen_unicode() ? "━" : "=");
+    print_cells(stream, width - filled.to, COLOUR_DIM, empty);
     fputs(screen_unicode() ? "" : "]", stream);
 }
 
@@ -72,7 +94,7 @@ static unsigned draw_head(struct progress *progress, FILE *stream, unsigned colu
     FILE *tail_stream = open_memstream(&tail, &tail_bytes);
     if (!tail_stream)
         return 0;
-    if (progress->total && !progress->bytes_total)
+    if (progress->done < progress->total && !progress->bytes_total)
         fprintf(tail_stream, "  %u of %u", progress->done, progress->total);
     fputs("  ", tail_stream);
     print_elapsed(tail_stream, now_ms() - progress->began_ms);
@@ -91,10 +113,7 @@ static unsigned draw_head(struct progress *progress, FILE *stream, unsigned colu
     used += text_fit(stream, progress->phase, columns > fixed ? columns - fixed : 0);
     if (bar) {
         fputs("  ", stream);
-        if (progress->bytes_total)
-            print_bar(stream, bar, progress->bytes_done, progress->bytes_total);
-        else
-            print_bar(stream, bar, progress->done, progress->total);
+        print_bar(stream, bar, find_stretch(progress, bar));
         used += bar_columns;
     }
     used += text_fit(stream, tail, columns > used ? columns - used : 0);
@@ -162,8 +181,11 @@ static void paint(struct progress *progress, const char *line, bool region)
     if (!stream)
         return; /* without memory nothing is drawn, and the work goes on */
     draw_erase(progress, stream);
-    if (line)
-        fprintf(stream, "%s\n", line);
+    if (line) {
+        /* lines of JSON stay whole */
+        wrap_text(stream, line, progress->json ? 0 : wrap_columns(stderr), WRAP_MESSAGE);
+        fputc('\n', stream);
+    }
     if (region)
         draw_region(progress, stream);
     fclose(stream);
@@ -201,22 +223,43 @@ static void *painter_main(void *user_data)
     return NULL;
 }
 
-static void put_line(struct progress *progress, const char *line, int64_t now)
+/* ---- Plain lines ---- */
+
+/* What an event says about something that is waited for, without the time. 0 for other events. */
+static uint64_t gist_of(const struct memories_event *event)
 {
-    fprintf(stderr, "%s\n", line);
+    if (event->kind != MEMORIES_EVENT_PROGRESS || !event->text)
+        return 0;
+    return (uint64_t)fnv1a_32(event->key ? event->key : "") << 32 | fnv1a_32(event->text);
+}
+
+/* A program that keeps ending goes through the same few states for minutes. Each is told once in a phase. */
+static bool was_told(const struct progress *progress, uint64_t gist)
+{
+    for (size_t i = 0; gist && i < progress->told_count && i < PROGRESS_TOLD_MAX; i++)
+        if (progress->told[i] == gist)
+            return true;
+    return false;
+}
+
+static void put_line(struct progress *progress, const char *line, uint64_t gist, int64_t now)
+{
+    wrap_printf(stderr, "%s\n", line);
+    if (gist)
+        progress->told[progress->told_count++ % PROGRESS_TOLD_MAX] = gist;
     progress->last_line_ms = now;
     free(progress->held);
     progress->held = NULL;
 }
 
-/* For plain lines: prints a line that had to wait, if no other one has come. */
+/* Prints a line that had to wait, if no other one has come. */
 static void *teller_main(void *user_data)
 {
     struct progress *progress = user_data;
     pthread_mutex_lock(&progress->lock);
     while (!progress->stop) {
         if (progress->held && now_ms() - progress->last_line_ms >= LINE_MS)
-            put_line(progress, progress->held, now_ms());
+            put_line(progress, progress->held, progress->held_gist, now_ms());
         wait_frame(progress);
     }
     pthread_mutex_unlock(&progress->lock);
@@ -253,7 +296,7 @@ static void print_failures(struct progress *progress, const memories_error *erro
 {
     for (size_t i = 0; i < progress->failure_count; i++) {
         if (!has_reason(error, progress->failures[i].text))
-            fprintf(stderr, "%s\n", progress->failures[i].line);
+            wrap_printf(stderr, "%s\n", progress->failures[i].line);
         free(progress->failures[i].line);
         free(progress->failures[i].text);
     }
@@ -308,6 +351,7 @@ void progress_begin(struct progress *progress, const char *title)
 {
     progress->running = true;
     progress->done = progress->total = 0;
+    progress->told_count = 0;
     progress->title = title;
     copy_text(progress->phase, title);
     progress->began_ms = progress->last_line_ms = now_ms(); /* work that ends within this time needs no line */
@@ -396,6 +440,7 @@ static void note(struct progress *progress, const struct memories_event *event)
     if (tells_of_change(event))
         return;
     if (event->kind == MEMORIES_EVENT_PHASE) {
+        progress->told_count = 0;
         copy_text(progress->phase, event->text);
         progress->doing[0] = '\0';
         progress->gathering = event->operation && strcmp(event->operation, "converge") == 0;
@@ -493,7 +538,8 @@ static void show(struct progress *progress, const struct memories_event *event)
         return;
     }
     int64_t now = now_ms();
-    if (progress->json || !worth_line(progress, event))
+    uint64_t gist = progress->verbose ? 0 : gist_of(event);
+    if (progress->json || !worth_line(progress, event) || was_told(progress, gist))
         return;
     char *line = line_of(progress, event, now);
     if (line && reason_waits(progress, event) && keep_failure(progress, line, event->text)) {
@@ -507,12 +553,13 @@ static void show(struct progress *progress, const struct memories_event *event)
     if (can_wait(progress, event, now)) {
         free(progress->held);
         progress->held = line;
+        progress->held_gist = gist;
         return;
     }
     if (progress->painting)
         paint(progress, line, true);
     else
-        put_line(progress, line, now);
+        put_line(progress, line, gist, now);
     free(line);
 }
 

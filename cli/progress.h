@@ -2,7 +2,7 @@
  * progress.h - shows on standard error what the library is doing
  *
  * There are four ways, chosen at the start: a region at the bottom of a terminal that is drawn ten times a second;
- * plain lines, at most one a second; lines of JSON; or nothing. Notes are printed in each of them.
+ * plain lines, at most one a second and none twice; lines of JSON; or nothing. Notes are printed in each of them.
  *
  * A failed operation is named at once. Its reason is printed at the end, unless the command's error has it too.
  *
@@ -18,7 +18,7 @@
 
 #include <memories/memories.h>
 
-enum { PROGRESS_SLOTS = 4, PROGRESS_TEXT_MAX = 160 };
+enum { PROGRESS_SLOTS = 4, PROGRESS_TEXT_MAX = 160, PROGRESS_TOLD_MAX = 64 };
 
 /* An operation that is being done, which is shown on a line of its own. */
 struct progress_slot {
@@ -47,6 +47,8 @@ struct progress {
     struct progress_slot slots[PROGRESS_SLOTS];
 
     char *held; /* a line that has to wait, because the last one was printed a moment ago; owned */
+    uint64_t held_gist, told[PROGRESS_TOLD_MAX]; /* hashes: of that line, and of the last ones that were printed */
+    size_t told_count;
     struct progress_failure *failures; /* owned, with their strings */
     size_t failure_count;
 

@@ -13,6 +13,7 @@
 #include "cli/interrupt.h"
 #include "cli/screen.h"
 #include "common/utf8.h"
+#include "common/wrap.h"
 
 enum { JSON_FORM = JSON_C_TO_STRING_NOSLASHESCAPE, DEPTH_MAX = 128 };
 
@@ -36,16 +37,14 @@ static int exit_code_of(const struct program *program, const memories_error *err
     }
 }
 
-static void begin_line(void)
+static void begin_line(FILE *out)
 {
-    fprintf(stderr, "%smemories:%s ", screen_colour(stderr, COLOUR_RED), screen_colour(stderr, COLOUR_NONE));
+    fprintf(out, "%smemories:%s ", screen_colour(stderr, COLOUR_RED), screen_colour(stderr, COLOUR_NONE));
 }
 
 static void print_hint(const char *hint)
 {
-    fputs("  ", stderr);
-    text_put(stderr, hint);
-    fputc('\n', stderr);
+    text_put_line(stderr, "  ", hint);
 }
 
 void print_lines(FILE *stream, const char *lines)
@@ -65,25 +64,28 @@ static void print_one(const memories_error *error)
 {
     const char *where = memories_error_where(error), *cause = memories_error_cause(error);
     const char *request = memories_error_request_id(error), *hint = memories_error_hint(error);
-    begin_line();
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+    begin_line(out);
     if (where) {
-        fputs(screen_colour(stderr, COLOUR_BOLD), stderr);
-        text_put(stderr, where);
-        fprintf(stderr, ":%s ", screen_colour(stderr, COLOUR_NONE));
+        fputs(screen_colour(stderr, COLOUR_BOLD), out);
+        text_put(out, where);
+        fprintf(out, ":%s ", screen_colour(stderr, COLOUR_NONE));
     }
-    text_put(stderr, memories_error_message(error));
+    text_put(out, memories_error_message(error));
     if (cause) {
-        fputs(": ", stderr);
-        text_put(stderr, cause);
+        fputs(": ", out);
+        text_put(out, cause);
     }
     if (memories_error_http_status(error))
-        fprintf(stderr, " (HTTP %d)", memories_error_http_status(error));
+        fprintf(out, " (HTTP %d)", memories_error_http_status(error));
     if (request) {
-        fputs(" (request id ", stderr);
-        text_put(stderr, request);
-        fputc(')', stderr);
+        fputs(" (request id ", out);
+        text_put(out, request);
+        fputc(')', out);
     }
-    fputc('\n', stderr);
+    fputc('\n', out);
+    wrap_end(&wrap);
     print_lines(stderr, memories_error_output(error));
     if (hint)
         print_hint(hint);
@@ -108,7 +110,7 @@ static void print_next_steps(const memories_error *error)
     for (const memories_error *one = error; one; one = memories_error_next(one))
         if (memories_error_hint(one) && has_word(memories_error_hint(one), id))
             return;
-    fprintf(stderr, "  memories resume %s    finishes it\n  memories delete %s    removes it\n", id, id);
+    wrap_printf(stderr, "  memories resume %s    finishes it\n  memories delete %s    removes it\n", id, id);
 }
 
 static void print_error_json(json_object *error)
@@ -156,9 +158,12 @@ static int report_formatted(const struct program *program, int exit_code, const 
             json_object_object_add(json, "hint", json_object_new_string(hint));
         print_error_json(json);
     } else {
-        begin_line();
-        text_put(stderr, text);
-        fputc('\n', stderr);
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+        begin_line(out);
+        text_put(out, text);
+        fputc('\n', out);
+        wrap_end(&wrap);
         if (hint)
             print_hint(hint);
     }
@@ -198,22 +203,33 @@ void report_advice(const struct program *program, const char *format, ...)
 {
     if (program_has(program, OPTION_QUIET) || program_has(program, OPTION_JSON))
         return;
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
     va_list arguments;
     va_start(arguments, format);
-    vfprintf(stderr, format, arguments);
+    vfprintf(out, format, arguments);
     va_end(arguments);
-    fputc('\n', stderr);
+    fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 /* ---- Results ---- */
+
+bool print_is_for_person(void)
+{
+    return isatty(STDOUT_FILENO);
+}
 
 void print_field(const char *label, const char *value)
 {
     if (!value)
         return;
-    printf("%s: ", label);
-    text_put(stdout, value);
-    putchar('\n');
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    fprintf(out, "%s: ", label);
+    text_put(out, value);
+    fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 void print_count(const char *label, uint64_t value)
@@ -229,23 +245,23 @@ static bool is_among(const char *const *names, const char *name)
 }
 
 /* Prints "Primary Node" for primary_node. */
-static void print_label(const char *name)
+static void print_label(FILE *out, const char *name)
 {
     char *label = strdup(name);
     for (char *at = label; at && *at; at++) {
         bool begins = at == label || at[-1] == ' ';
         *at = (char)(*at == '_' ? ' ' : begins && *at >= 'a' && *at <= 'z' ? *at - 'a' + 'A' : *at);
     }
-    text_put(stdout, label ? label : name);
+    text_put(out, label ? label : name);
     free(label);
 }
 
 /* Prints a string as it is, and everything else as JSON. */
-static void print_value(json_object *value)
+static void print_value(FILE *out, json_object *value)
 {
-    text_put(stdout, json_object_is_type(value, json_type_string)
-                         ? json_object_get_string(value)
-                         : json_object_to_json_string_ext(value, JSON_C_TO_STRING_NOSLASHESCAPE));
+    text_put(out, json_object_is_type(value, json_type_string)
+                      ? json_object_get_string(value)
+                      : json_object_to_json_string_ext(value, JSON_C_TO_STRING_NOSLASHESCAPE));
 }
 
 void print_other_fields(json_object *json, const char *const *known)
@@ -255,12 +271,15 @@ void print_other_fields(json_object *json, const char *const *known)
         size_t count = is_list ? json_object_array_length(value) : 1;
         if (!value || !count || is_among(known, name))
             continue;
-        print_label(name);
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        print_label(out, name);
         for (size_t i = 0; i < count; i++) {
-            fputs(i ? ", " : ": ", stdout);
-            print_value(is_list ? json_object_array_get_idx(value, i) : value);
+            fputs(i ? ", " : ": ", out);
+            print_value(out, is_list ? json_object_array_get_idx(value, i) : value);
         }
-        putchar('\n');
+        fputc('\n', out);
+        wrap_end(&wrap);
     }
 }
 
@@ -276,7 +295,7 @@ int print_json_indented(const struct program *program, json_object *json)
 
 int print_json_object(const struct program *program, json_object *json)
 {
-    return isatty(STDOUT_FILENO) ? print_json_indented(program, json) : print_json_form(program, json, JSON_FORM);
+    return print_is_for_person() ? print_json_indented(program, json) : print_json_form(program, json, JSON_FORM);
 }
 
 int print_json(const struct program *program, const char *text)

@@ -25,6 +25,8 @@ int report_no_memory(const struct program *program);
 /* Prints one line of advice to standard error, unless there is --quiet or --json. */
 void report_advice(const struct program *program, const char *format, ...) PRINTF_LIKE(2, 3);
 
+/* Whether results go to a terminal. Elsewhere a program may read them, so their form stays from release to release. */
+bool print_is_for_person(void);
 /* Prints "Label: value" to standard output; nothing if value is NULL. */
 void print_field(const char *label, const char *value);
 /* Prints each line of a text, indented. */

@@ -10,6 +10,8 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include "common/wrap.h"
+
 static bool unicode, terminal_capable;
 static bool has_colours[STDERR_FILENO + 1]; /* for each descriptor: determined once, and not for each line of a log */
 
@@ -157,6 +159,16 @@ unsigned text_fit(FILE *stream, const char *text, unsigned columns)
 void text_put(FILE *stream, const char *text)
 {
     put_columns(stream, text, UINT_MAX);
+}
+
+void text_put_line(FILE *stream, const char *lead, const char *text)
+{
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stream, WRAP_MESSAGE);
+    fputs(lead, out);
+    text_put(out, text);
+    fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 /* The length of a sequence that sets a colour ("\033[1;31m"), or 0. */

@@ -47,6 +47,9 @@ unsigned text_columns(const char *text);
 unsigned text_fit(FILE *stream, const char *text, unsigned columns);
 /* Writes a whole text, without control characters. */
 void text_put(FILE *stream, const char *text);
+/* Writes a line of a message: `lead` as it is, then the text without control characters. On a terminal it is broken
+ * between words. */
+void text_put_line(FILE *stream, const char *lead, const char *text);
 /* Writes the output of a program. Tabs and colours stay, all other control characters are removed. */
 void text_put_output(FILE *stream, const char *bytes, size_t count);
 /* Writes `count` spaces. */

@@ -83,6 +83,11 @@ static unsigned width_of(const struct table *table)
     return width;
 }
 
+bool table_fits(const struct table *table)
+{
+    return !table || !isatty(STDOUT_FILENO) || width_of(table) <= screen_columns(stdout);
+}
+
 static void fit(struct table *table)
 {
     unsigned columns = isatty(STDOUT_FILENO) ? screen_columns(stdout) : 0;
@@ -114,11 +119,8 @@ static void print_row(const struct table *table, const char *const *cells, int s
 
 static void print_folded(const char *text)
 {
-    if (!text || !*text)
-        return;
-    text_pad(stdout, 2);
-    text_put(stdout, text);
-    putchar('\n');
+    if (text && *text)
+        text_put_line(stdout, "  ", text);
 }
 
 static void print_rows(const struct table *table, int status)
@@ -140,9 +142,16 @@ int table_print(struct table *table, int status)
         fit(table);
         print_rows(table, status);
     }
+    table_free(table);
+    return result;
+}
+
+void table_free(struct table *table)
+{
+    if (!table)
+        return;
     for (size_t i = 0; i < table->count; i++)
         free(table->cells[i]);
     free(table->cells);
     free(table);
-    return result;
 }

@@ -2,6 +2,7 @@
 #ifndef CLI_TABLE_H
 #define CLI_TABLE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct table;
@@ -15,8 +16,11 @@ void table_may_drop(struct table *table, const int *columns);
 /* The last column has long texts. If the terminal is too narrow, each goes to a line of its own below its row, before
  * any column is left out. */
 void table_may_fold(struct table *table);
+/* Whether all columns have room side by side. In a file or a pipe they always have. */
+bool table_fits(const struct table *table);
 /* Prints the table without columns that are empty in every row, and frees it. status: the column whose words get a
  * colour, or -1. Returns 0, or -1 without memory; then nothing was printed. */
 int table_print(struct table *table, int status);
+void table_free(struct table *table);
 
 #endif

@@ -1,7 +1,7 @@
 # What core and plugins share: headers alone, but for the next.
 noinst_HEADERS = common/cleanup.h common/condition.h common/encoding.h common/fnv.h common/gateway.h \
 	common/hex.h common/json.h common/memory_file.h common/names.h common/path.h common/spawn.h common/specifiers.h \
-	common/state.h common/utf8.h common/write.h
+	common/state.h common/utf8.h common/wrap.h common/write.h
 
 # The only code that knows the configured directories. Each program, library and plugin that asks for them has a copy.
 noinst_LTLIBRARIES += common/libinstallation.la

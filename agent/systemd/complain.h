@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "agent/base/text.h"
+#include "common/wrap.h"
 
 /* Writes a line to standard error, and returns false. */
 PRINTF_LIKE(1, 2) static inline bool complain(const char *format, ...)
@@ -13,9 +14,12 @@ PRINTF_LIKE(1, 2) static inline bool complain(const char *format, ...)
     va_list arguments;
     va_start(arguments, format);
     fflush(stdout);
-    fputs("memories-agent: ", stderr);
-    vfprintf(stderr, format, arguments);
-    fputs("\n", stderr);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+    fputs("memories-agent: ", out);
+    vfprintf(out, format, arguments);
+    fputs("\n", out);
+    wrap_end(&wrap);
     va_end(arguments);
     return false;
 }

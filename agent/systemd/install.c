@@ -12,6 +12,7 @@
 #include "agent/systemd/manager.h"
 #include "common/cleanup.h"
 #include "common/json.h"
+#include "common/wrap.h"
 #include "server/base/buffer.h"
 #include "server/program/text_file.h"
 
@@ -170,11 +171,11 @@ int install_unit(const struct settings *settings, json_object *options)
         go_back(&installation);
         return EXIT_FAILURE;
     }
-    printf("%s %s\nThe agent looks after the deployments of %s.\nIts log: journalctl %s %s\n",
-           installation.former_text ? "Replaced" : "Installed", unit->path, settings->state_dir,
-           unit->is_system ? "--unit" : "--user-unit", unit->name);
+    wrap_printf(stdout, "%s %s\nThe agent looks after the deployments of %s.\nIts log: journalctl %s %s\n",
+                installation.former_text ? "Replaced" : "Installed", unit->path, settings->state_dir,
+                unit->is_system ? "--unit" : "--user-unit", unit->name);
     if (!unit->is_system && !manager_lingers() && manager_enable_lingering())
-        puts("Lingering is now enabled for this user, so that the agent runs without a login.");
+        wrap_printf(stdout, "Lingering is now enabled for this user, so that the agent runs without a login.\n");
     tell_withheld(&installation);
     return EXIT_SUCCESS;
 }
@@ -188,13 +189,13 @@ int uninstall_unit(const struct settings *settings)
     if (!unit_init(&unit, settings->state_dir) || !read_file(&unit, &text))
         return EXIT_FAILURE;
     if (!text) {
-        printf("No unit is installed for %s: there is no %s.\n", settings->state_dir, unit.path);
+        wrap_printf(stdout, "No unit is installed for %s: there is no %s.\n", settings->state_dir, unit.path);
         return EXIT_SUCCESS;
     }
     if (!manager_check(&unit) || !take_away(&unit))
         return EXIT_FAILURE;
-    printf("Removed %s\nThe deployments go on running, but nobody looks after them.\n", unit.path);
+    wrap_printf(stdout, "Removed %s\nThe deployments go on running, but nobody looks after them.\n", unit.path);
     if (access(unit.environment_path, F_OK) == 0)
-        printf("Your %s is left as it is.\n", unit.environment_path);
+        wrap_printf(stdout, "Your %s is left as it is.\n", unit.environment_path);
     return EXIT_SUCCESS;
 }

@@ -18,6 +18,8 @@ _memories()
     for line in "${candidates[@]}"; do
         [[ $line != *$'\t'* ]] || COMPREPLY+=("${line%%$'\t'*}")
     done
+    # The path of --set goes on behind these.
+    [[ ${#COMPREPLY[@]} != 1 || ${candidates[0]} != *[.=]$'\t'* ]] || compopt -o nospace
 }
 
 complete -F _memories memories

@@ -3,8 +3,8 @@
 
 _memories()
 {
-    local line failed=1
-    local -a lines described
+    local line entry failed=1
+    local -a lines described unfinished
     lines=("${(@f)$("${words[1]}" __complete "${(@)words[2,CURRENT]}" 2>/dev/null)}")
     case ${lines[1]} in
     :files)
@@ -15,9 +15,13 @@ _memories()
         ;;
     esac
     for line in "${lines[@]}"; do
-        [[ $line == *$'\t'* ]] && described+=("${${line%%$'\t'*}//:/\\:}:${line#*$'\t'}")
+        [[ $line == *$'\t'* ]] || continue
+        entry="${${line%%$'\t'*}//:/\\:}:${line#*$'\t'}"
+        # The path of --set goes on behind these.
+        if [[ ${line%%$'\t'*} == *[.=] ]]; then unfinished+=("$entry"); else described+=("$entry"); fi
     done
     (( $#described )) && _describe -t memories memories described && failed=0
+    (( $#unfinished )) && _describe -t keys key unfinished -S '' && failed=0
     return failed
 }
 

@@ -6,6 +6,7 @@
 
 #include "cli/screen.h"
 #include "cli/table.h"
+#include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -18,26 +19,29 @@
 
 /* ---- For people -------------------------------------------------------------------------------------------------- */
 
-static void put(const char *text)
+static void put(FILE *stream, const char *text)
 {
     if (text)
-        text_put(stdout, text);
+        text_put(stream, text);
 }
 
 static void print_heading(json_object *document)
 {
     json_object *plugin = json_get_object(document, "plugin");
-    put(json_get_string(document, "file"));
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    put(out, json_get_string(document, "file"));
     if (plugin) {
-        printf(": %s ", json_get_string(plugin, "kind"));
-        put(json_get_string(plugin, "name"));
-        putchar(' ');
-        put(json_get_string(plugin, "version"));
-        printf(", plugin ABI %s (needs %s), %s\n\n", json_get_string(plugin, "abi"), json_get_string(plugin, "needs"),
-               json_get_string(plugin, "threads"));
+        fprintf(out, ": %s ", json_get_string(plugin, "kind"));
+        put(out, json_get_string(plugin, "name"));
+        fputc(' ', out);
+        put(out, json_get_string(plugin, "version"));
+        fprintf(out, ", plugin ABI %s (needs %s), %s\n\n", json_get_string(plugin, "abi"),
+                json_get_string(plugin, "needs"), json_get_string(plugin, "threads"));
     } else {
-        puts("\n");
+        fputs("\n\n", out);
     }
+    wrap_end(&wrap);
 }
 
 static int print_slots(json_object *slots)
@@ -56,6 +60,7 @@ static int print_slots(json_object *slots)
         table_add(table, present ? "yes" : "no");
         table_add(table, present ? NULL : json_get_string(slot, "without"));
     }
+    table_may_fold(table);
     int failed = table_print(table, 2);
     putchar('\n');
     return failed;
@@ -72,6 +77,7 @@ static int print_cases(json_object *cases)
         table_add(table, !strcmp(outcome, "passed") ? "ok" : !strcmp(outcome, "inapplicable") ? "n/a" : outcome);
         table_add(table, json_get_string(one, "title"));
     }
+    table_may_fold(table);
     return table_print(table, 1);
 }
 
@@ -79,19 +85,19 @@ static void print_finding(const char *case_name, json_object *finding)
 {
     bool failure = !strcmp(json_get_string(finding, "severity"), "failure");
     const char *slot = json_get_string(finding, "slot"), *hint = json_get_string(finding, "hint");
-    printf("\n%s%s%s %s: ", screen_colour(stdout, failure ? COLOUR_RED : COLOUR_YELLOW), failure ? "failed" : "advice",
-           screen_colour(stdout, COLOUR_NONE), case_name);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    fprintf(out, "\n%s%s%s %s: ", screen_colour(stdout, failure ? COLOUR_RED : COLOUR_YELLOW),
+            failure ? "failed" : "advice", screen_colour(stdout, COLOUR_NONE), case_name);
     if (slot) {
-        put(slot);
-        fputs(": ", stdout);
+        put(out, slot);
+        fputs(": ", out);
     }
-    put(json_get_string(finding, "message"));
-    putchar('\n');
-    if (hint) {
-        fputs("  ", stdout);
-        put(hint);
-        putchar('\n');
-    }
+    put(out, json_get_string(finding, "message"));
+    fputc('\n', out);
+    wrap_end(&wrap);
+    if (hint)
+        text_put_line(stdout, "  ", hint);
 }
 
 static void print_findings(json_object *cases)
@@ -102,9 +108,12 @@ static void print_findings(json_object *cases)
         for (size_t n = 0; n < json_count(findings); n++)
             print_finding(json_get_string(one, "name"), json_object_array_get_idx(findings, n));
         if (reason && !strcmp(json_get_string(one, "outcome"), "skipped")) {
-            printf("\nskipped %s: ", json_get_string(one, "name"));
-            put(reason);
-            putchar('\n');
+            struct wrap wrap;
+            FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+            fprintf(out, "\nskipped %s: ", json_get_string(one, "name"));
+            put(out, reason);
+            fputc('\n', out);
+            wrap_end(&wrap);
         }
     }
 }
@@ -159,7 +168,7 @@ static void print_tap(json_object *document)
                json_get_string(one, "title"));
         if (reason) {
             fputs(" # SKIP ", stdout);
-            put(reason); /* without newlines */
+            put(stdout, reason); /* without newlines */
         }
         putchar('\n');
         print_diagnostics(json_get_array(one, "findings"));

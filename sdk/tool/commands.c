@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/screen.h"
+#include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/config/suggest.h"
 #include "sdk/tool/tool.h"
@@ -78,9 +79,9 @@ const size_t tool_command_count = ARRAY_COUNT(tool_commands);
 
 enum { HELP_COLUMN = 32 };
 
-static void print_options(uint64_t options)
+static void print_options(FILE *out, uint64_t options)
 {
-    printf("\n%sOptions:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
+    fprintf(out, "\n%sOptions:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
     for (int id = 0; id < TOOL_OPTION_COUNT; id++) {
         const struct tool_option *option = &tool_options[id];
         char left[64], letter[] = { '-', option->letter, ',', '\0' };
@@ -89,29 +90,38 @@ static void print_options(uint64_t options)
         snprintf(left, sizeof left, "  %3s --%s%s%s", option->letter ? letter : "", option->name,
                  option->argument && option->argument[0] != '[' ? " " : "", option->argument ? option->argument : "");
         if (strlen(left) + 2 > HELP_COLUMN)
-            printf("%s\n%*s", left, HELP_COLUMN, "");
+            fprintf(out, "%s\n%*s", left, HELP_COLUMN, "");
         else
-            printf("%-*s", HELP_COLUMN, left);
-        printf("%s\n", option->help);
+            fprintf(out, "%-*s", HELP_COLUMN, left);
+        fprintf(out, "%s\n", option->help);
     }
 }
 
 static void help_command(const struct tool_command *command)
 {
-    printf("Usage: memories-plugin %s [OPTION]... %s\n%s.\n", command->name, command->arguments, command->summary);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_HELP);
+    fprintf(out, "Usage: memories-plugin %s [OPTION]... %s\n%s.\n", command->name, command->arguments,
+            command->summary);
     if (*command->details)
-        printf("%s\n", command->details);
-    print_options(command->options | TOOL_OPTION(HELP));
+        fprintf(out, "%s\n", command->details);
+    print_options(out, command->options | TOOL_OPTION(HELP));
+    wrap_end(&wrap);
 }
 
 static void help_program(void)
 {
-    puts("Usage: memories-plugin COMMAND [OPTION]... ARGUMENT...\nFor authors and packagers of plugins for memories.");
-    printf("\n%sCommands:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_HELP);
+    fputs(
+        "Usage: memories-plugin COMMAND [OPTION]... ARGUMENT...\nFor authors and packagers of plugins for memories.\n",
+        out);
+    fprintf(out, "\n%sCommands:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
     for (size_t i = 0; i < tool_command_count; i++)
-        printf("  %-8s %s\n", tool_commands[i].name, tool_commands[i].summary);
-    print_options(PROGRAM_OPTIONS);
-    puts("\n\"memories-plugin COMMAND --help\" explains a command; memories-plugin(1) explains everything.");
+        fprintf(out, "  %-7s  %s\n", tool_commands[i].name, tool_commands[i].summary);
+    print_options(out, PROGRAM_OPTIONS);
+    fputs("\n\"memories-plugin COMMAND --help\" explains a command; memories-plugin(1) explains everything.\n", out);
+    wrap_end(&wrap);
 }
 
 /* ---- The command line -------------------------------------------------------------------------------------------- */

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "cli/screen.h"
+#include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -454,15 +455,15 @@ static void print_problems(json_object *problems)
 {
     for (size_t i = 0; i < json_count(problems); i++) {
         json_object *problem = json_object_array_get_idx(problems, i);
-        printf("  %s%s%s: ", screen_colour(stdout, COLOUR_RED), json_get_string(problem, "failure"),
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        fprintf(out, "  %s%s%s: ", screen_colour(stdout, COLOUR_RED), json_get_string(problem, "failure"),
                screen_colour(stdout, COLOUR_NONE));
-        text_put(stdout, json_get_string(problem, "message"));
-        putchar('\n');
-        if (json_get_string(problem, "hint")) {
-            fputs("    ", stdout);
-            text_put(stdout, json_get_string(problem, "hint"));
-            putchar('\n');
-        }
+        text_put(out, json_get_string(problem, "message"));
+        fputc('\n', out);
+        wrap_end(&wrap);
+        if (json_get_string(problem, "hint"))
+            text_put_line(stdout, "    ", json_get_string(problem, "hint"));
     }
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/screen.h"
+#include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -149,12 +150,15 @@ static void print_configuration(json_object *description)
     json_object_object_foreach(properties, name, property) {
         AUTO_FREE char *takes = what_it_takes(property);
         const char *says = json_get_string(property, "description");
-        printf("  %s (%s)", name, takes ? takes : "");
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        fprintf(out, "  %s (%s)", name, takes ? takes : "");
         if (says) {
-            fputs(": ", stdout);
-            text_put(stdout, says);
+            fputs(": ", out);
+            text_put(out, says);
         }
-        putchar('\n');
+        fputc('\n', out);
+        wrap_end(&wrap);
     }
 }
 
@@ -170,8 +174,8 @@ static int print_people(const struct dump *dump)
     tool_print_field("Summary", json_get_string(dump->description, "summary"));
     tool_print_field("Built for plugin ABI", json_get_string(dump->metadata, "abi"));
     tool_print_field("Needs plugin ABI", json_get_string(dump->metadata, "needs"));
-    printf("This memories: plugin ABI %u.%u, ", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
-    puts(dump->unfit ? memories_error_message(dump->unfit) : "which fits");
+    wrap_printf(stdout, "This memories: plugin ABI %u.%u, %s\n", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR,
+                dump->unfit ? memories_error_message(dump->unfit) : "which fits");
     tool_print_field("Libraries", libraries);
     tool_print_field("Resource types", types);
     print_configuration(dump->description);

@@ -1,10 +1,10 @@
 /* output.c - prints errors and results, for people or as JSON */
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "cli/screen.h"
+#include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -13,10 +13,8 @@
 
 static void print_line(const char *text)
 {
-    fprintf(stderr, "%smemories-plugin:%s ", screen_colour(stderr, COLOUR_RED), screen_colour(stderr, COLOUR_NONE));
-    for (const char *end; (end = strchr(text, '\n')); text = end + 1)
-        fprintf(stderr, "%.*s\n", (int)(end - text), text);
-    fprintf(stderr, "%s\n", text);
+    wrap_printf(stderr, "%smemories-plugin:%s %s\n", screen_colour(stderr, COLOUR_RED),
+                screen_colour(stderr, COLOUR_NONE), text);
 }
 
 int tool_report(const struct tool_request *request, memories_error *error)
@@ -60,9 +58,12 @@ void tool_print_field(const char *label, const char *value)
 {
     if (!value || !*value)
         return;
-    printf("%s: ", label);
-    text_put(stdout, value);
-    putchar('\n');
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    fprintf(out, "%s: ", label);
+    text_put(out, value);
+    fputc('\n', out);
+    wrap_end(&wrap);
 }
 
 int tool_print_json(const struct tool_request *request, json_object *json)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "common/wrap.h"
 #include "server/base/failure.h"
 #include "server/main/directories.h"
 #include "server/main/serve.h"
@@ -50,6 +51,6 @@ int main(int count, char **arguments)
     options_parse(count, arguments, &options);
     if (!act(&options, &problem))
         return EXIT_SUCCESS;
-    fprintf(stderr, "memories-server: %s\n", problem.message);
+    wrap_printf(stderr, "memories-server: %s\n", problem.message);
     return EXIT_FAILURE;
 }

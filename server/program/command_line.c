@@ -10,6 +10,7 @@
 #include <memories/version.h>
 
 #include "common/cleanup.h"
+#include "common/wrap.h"
 
 #define EXIT_USAGE 2
 
@@ -26,9 +27,12 @@ void wrong_usage(const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    fprintf(stderr, "%s: ", program_invocation_short_name);
-    vfprintf(stderr, format, arguments);
-    fputs("\n", stderr);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+    fprintf(out, "%s: ", program_invocation_short_name);
+    vfprintf(out, format, arguments);
+    fputs("\n", out);
+    wrap_end(&wrap);
     va_end(arguments);
     point_to_help();
 }
@@ -95,7 +99,7 @@ void command_line_read(const struct command_line *line, int count, char **argume
             apply(&line->rules[found - FOUND_RULE], optarg);
     }
     if (help)
-        fputs(line->usage, stdout);
+        wrap_text(stdout, line->usage, wrap_columns(stdout), WRAP_HELP);
     else if (version)
         printf("%s %s\n", line->program, MEMORIES_VERSION);
     if (help || version)

@@ -44,6 +44,16 @@ start"
     equal "$(bash_offers memories plan x gr)" ""
     equal "$(bash_offers memories update --set a = b gr)" "größe"
     equal "$(bash_offers memories update --set a =)" ""
+    equal "$(bash_offers memories update x --set '' | xargs)" "local_key= network. circle= services="
+    equal "$(bash_offers memories deploy here/consensus.yaml -p aws --set a)" "aws_key="
+    equal "$(bash_offers memories doctor gcp --set = g)" "gcp_key="
+    equal "$(bash_offers memories deploy --set config.network.c)" "config.network.cidr="
+    equal "$(bash_offers memories plan x -s 'services[0].m')" "services[0].mode="
+    equal "$(bash_offers memories plan x -s 'services[0].mode' = g)" "global"
+    equal "$(bash_offers memories plan x --set = network.nat = | xargs)" "true false"
+    equal "$(bash_offers memories plan x --set circle.)$(bash_offers memories plan x --set 'nothing[.')" ""
+    equal "$(memories __complete update x --set=network.nat=t)" "$(printf -- '--set=network.nat=true\t')"
+    equal "$(memories __complete update x --set network.c)" "$(printf 'network.cidr=\tThe block')"
     equal "$(bash_offers memories logs x --service w)" "web"
     equal "$(bash_offers memories restart x --service = d)" "db"
     equal "$(bash_offers memories exec x --service w)" "web"
@@ -68,7 +78,7 @@ if type zsh >/dev/null 2>&1; then
     # The completion system itself needs a terminal: its functions are stood in for.
     zsh_offers() {
         zsh -f -c '
-            _describe() { eval "print -l -- \${(@)$4}" }
+            _describe() { eval "print -l -- \${(@)$4} $5" }
             _files() { print files $1 }
             words=("$@")
             CURRENT=$#
@@ -76,6 +86,8 @@ if type zsh >/dev/null 2>&1; then
     }
     equal "$(zsh_offers memories help up)" "update:Change a deployment to what a configuration file describes"
     contains "$(zsh_offers memories stop cons)" "consensus-local-20260225-123456:größe: consensus on local, running"
+    equal "$(zsh_offers memories update x --set net)" "network.:
+-S"
     equal "$(zsh_offers memories deploy '')" "files"
     equal "$(zsh_offers memories plan gr)" "files
 größe:consensus-local-20260225-123456"

@@ -177,6 +177,20 @@ static void loud(memories_context *context)
             .kind = MEMORIES_EVENT_FAILED, .key = "node/node2", .text = "no \033[31mroom\a", .done = 1, .total = 3 });
 }
 
+/* All operations are done, and a program keeps ending. Each state lasts long enough to get a line. */
+static void looping(memories_context *context)
+{
+    phase(context, "converge", "waiting");
+    for (int i = 0; i < 3; i++) {
+        fake_emit(context, (struct memories_event){ .kind = MEMORIES_EVENT_PROGRESS,
+                                                    .text = i % 2 ? "web has just started" : "web has ended",
+                                                    .done = 4,
+                                                    .total = 4 });
+        fake_nap_ms(600);
+        fake_nap_ms(600);
+    }
+}
+
 int fake_play(memories_context *context, const char *scenario, memories_error **error)
 {
     context->began_ms = clock_monotonic_ms();
@@ -213,6 +227,8 @@ int fake_play(memories_context *context, const char *scenario, memories_error **
         return fake_work(context, !strcmp(scenario, "slow"), error);
     if (!strcmp(scenario, "loud"))
         loud(context);
+    if (!strcmp(scenario, "looping"))
+        looping(context);
     return 0;
 }
 
@@ -407,7 +423,13 @@ char *memories_schema(memories_context *context, const char *topology, const cha
 {
     if (fake_play(context, topology, error))
         return NULL;
-    return text_format("{\"title\":\"%s on %s\"}", topology, provider);
+    return text_format(
+        "{\"title\":\"%s on %s\",\"properties\":{\"config\":{\"properties\":{\"%s_key\":{},"
+        "\"network\":{\"$ref\":\"#/$defs/network\"},\"circle\":{\"$ref\":\"#/properties/config/properties/circle\"},"
+        "\"services\":{\"items\":{\"properties\":{\"mode\":{\"enum\":[\"replicated\",\"global\"]}}}}}}},"
+        "\"$defs\":{\"network\":{\"properties\":{\"cidr\":{\"description\":\"The\\nblock\"},"
+        "\"nat\":{\"type\":\"boolean\"}}}}}",
+        topology, provider, provider);
 }
 
 char *memories_plan_update(memories_context *context, const char *id, const memories_config *config,
@@ -416,6 +438,9 @@ char *memories_plan_update(memories_context *context, const char *id, const memo
     (void)config;
     if (fake_play(context, id, error))
         return NULL;
+    if (!strcmp(id, "swarm"))
+        return strdup("{\"deployment_id\":\"" SWARM_ID "\",\"operations\":[],\"has_effect\":true,"
+                      "\"services\":[{\"service\":\"web\",\"change\":\"change\",\"inputs\":[\"image\"]}]}");
     return strdup("{\"deployment_id\":\"" ID "\",\"operations\":[],\"notes\":[]}");
 }
 

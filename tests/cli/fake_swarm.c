@@ -106,7 +106,8 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
 
 const char *const fake_services =
     "[{\"name\":\"memories-api\",\"replicas\":3,\"running\":3,\"status\":\"running\",\"message\":null,"
-    "\"addresses\":[\"100.64.0.12:8000\",\"100.64.0.13:8000\",\"100.64.0.14:8000\"]},"
+    "\"addresses\":[\"100.64.0.12:8000\",\"100.64.0.13:8000\",\"100.64.0.14:8000\"],"
+    "\"tasks\":[{\"node\":\"worker-1\"},{\"node\":\"worker-2\"},{\"node\":\"worker-1\"}]},"
     "{\"name\":\"memories-db\",\"replicas\":1,\"running\":0,\"status\":\"starting\","
     "\"message\":\"no suitable node\",\"addresses\":[]},"
     "{\"name\":\"memories-worker\",\"replicas\":5,\"running\":4,\"status\":\"degraded (4 of 5)\","

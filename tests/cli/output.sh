@@ -262,6 +262,8 @@ expect 0 "$m" recover x x
 equal "$out" "Recovered deployment consensus-local-20260225-123456: running"
 expect 4 "$m" plan missing
 contains "$err" 'there is neither a file nor a deployment "missing"'
+expect 0 "$m" plan swarm
+contains "$out" ": 0 operations"
 expect 0 "$m" plan x --deployment x
 contains "$out" "0 operations"
 
@@ -335,6 +337,9 @@ expect 0 "$m" deploy loud --quiet
 equal "$err" "memories: note: an even number of members"
 expect 0 "$m" deploy loud --verbose
 contains "$err" "plugin says something"
+expect 0 "$m" deploy looping
+[ "$(printf '%s\n' "$err" | grep -c 'web has ended')" -le 1 ] || fail "a state is told twice: $err"
+contains "$err" "web has "
 
 # --json: one document on standard output, only lines of JSON on standard error.
 type python3 >/dev/null 2>&1 || skip "the rest: python3 is not here to read JSON"

@@ -6,7 +6,9 @@ import re
 import select
 import signal
 import struct
+import subprocess
 import sys
+import tempfile
 import termios
 import time
 import unicodedata
@@ -86,7 +88,8 @@ def frames(text):
 
 
 def check_region():
-    for columns, environment in ((100, {}), (60, {}), (30, {}), (12, {}), (60, {"LC_ALL": "C"}), (60, {"NO_COLOR": "1"})):
+    for columns, environment in ((100, {}), (60, {}), (30, {}), (12, {}),
+                                 (60, {"LC_ALL": "C"}), (60, {"NO_COLOR": "1"})):
         began = time.monotonic()
         text, code = run(["deploy", "slow"], columns, environment=environment)
         seconds = time.monotonic() - began
@@ -170,7 +173,7 @@ def check_interrupt():
 
 def check_autoscale():
     """Decisions and progress are lines on one screen; Ctrl-C ends the loop, and cuts a scaling."""
-    text, code = run(["autoscale", "x"], keys=[("something else", INTERRUPT)])
+    text, code = run(["autoscale", "x"], columns=120, keys=[("something else", INTERRUPT)])
     assert code == 0 and "\x1b[J" not in text, (code, text)
     text, code = run(["autoscale", "slow"], 100, keys=[("creating", INTERRUPT)])
     assert code == 6 and "-> 7" in text and "memories resume consensus-local" in text, (code, text)
@@ -190,7 +193,7 @@ def check_list():
 
 def check_folded():
     """A message that does not fit beside its row stands below it."""
-    for columns, is_folded in ((120, False), (60, True)):
+    for columns, is_folded in ((130, False), (60, True)):
         text, code = run(["services", "swarm"], columns, environment={"NO_COLOR": "1"})
         Screen(columns).feed(text)  # nothing wraps
         assert code == 0 and "no suitable node" in text, text
@@ -200,14 +203,70 @@ def check_folded():
     assert "\n  no answer" in text, text
 
 
+def check_services():
+    """A wider terminal has more addresses and nodes."""
+    for columns, cells in ((160, "100.64.0.13:8000 100.64.0.14:8000  worker-1 worker-2  "),
+                           (115, ":8000 +2  worker-1 w"),
+                           (90, ":8000 +2  worker-1 +1")):
+        text, _ = run(["services", "swarm"], columns, environment={"NO_COLOR": "1"})
+        Screen(columns).feed(text)  # nothing wraps
+        assert cells in text, text
+
+
+def check_words():
+    """Help and messages fit, and have the words that a pipe gets."""
+    for arguments in (["--help"], ["deploy", "--help"], ["logs", "--help"], ["deploy", "several"], ["events", "x"],
+                      ["doctor", "local", "--trial", "--yes", "--report", os.devnull]):
+        piped = subprocess.run([program] + arguments, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        for columns in (44, 80):
+            screen = Screen(columns)
+            screen.feed(run(arguments, columns)[0])  # nothing wraps
+            assert sorted(screen.text().split()) == sorted(piped.stdout.split()), screen.text()
+    text, _ = run(["deploy", "unhealed"], 40)
+    assert "replace it with:\r\n    memories heal consensus-local-20260225-123456\r\n" in text, text
+
+
+def check_results():
+    """What would mislead a person is left to pipes."""
+    for arguments, expected in ((["stop", "x"], "Stopped deployment consensus-local-20260225-123456\r\n"),
+                                (["start", "x"], "-123456: running\r\n"),
+                                (["status", "alone"], "Deployment ID: consensus-local-20260225-123456\r\nStatus:"),
+                                (["status", "stopped"], "Cluster Status:"),
+                                (["plan", "x"], "-123456: no changes\r\n"),
+                                (["plan", "swarm"], "-123456:\r\nchange service web: image")):
+        text, code = run(arguments, 80)
+        assert code == 0 and expected in text, text
+
+
+def check_bar():
+    """Work that goes on after the last operation has neither a full bar nor a full count."""
+    text, _ = run(["deploy", "looping"], 80)
+    assert "━" in text and "━" * 20 not in text and "4 of 4" not in text, text
+
+
 def check_delete():
-    """A person who names a deployment by the beginning of its id is asked."""
-    for typed, expected, words in ((b"n\n", 1, "nothing was deleted"), (b"y\n", 0, "Deleted deployment")):
-        text, code = run(["delete", "consensus-l"], 200, keys=[("[y/N]", typed)])
+    """A person is asked, however the deployment is named."""
+    for word, typed, expected, words in (("consensus-l", b"n\n", 1, "nothing was deleted"),
+                                         ("consensus-local-20260225-123456", b"\n", 1, "nothing was deleted"),
+                                         ("größe", b"y\n", 0, "Deleted deployment")):
+        text, code = run(["delete", word], 200, keys=[("[y/N]", typed)])
         assert code == expected and words in text and "delete consensus-local-20260225-123456 (gr" in text, (code, text)
-    for arguments in (["consensus-l", "-y"], ["consensus-local-20260225-123456"], ["größe"]):
+    text, code = run(["delete", "größe", "stand"], 200, keys=[("[y/N]", b"y\n"), ("[y/N]", b"n\n")])
+    assert code == 1 and "Deleted" not in text, text
+    for arguments, expected in ((["größe", "-y"], 0), (["größe", "--json"], 0), (["missing"], 4)):
         text, code = run(["delete"] + arguments)
-        assert code == 0 and "[y/N]" not in text, (code, text)
+        assert code == expected and "[y/N]" not in text, (code, text)
+
+
+def check_backup():
+    """A person is asked before a file with content is replaced."""
+    with tempfile.NamedTemporaryFile(buffering=0) as file:
+        assert run(["backup", "x", file.name])[1] == 0
+        file.write(b"older")
+        for typed, expected, words in ((b"n\n", 1, "no backup was made"), (b"y\n", 0, "Bytes: 7")):
+            text, code = run(["backup", "x", file.name], 200, keys=[("[y/N]", typed)])
+            assert code == expected and words in text and f"replace {file.name}" in text, (code, text)
+        assert run(["backup", "x", file.name, "--yes"])[1] == 0
 
 
 def check_heal():
@@ -241,6 +300,7 @@ def check_signal():
 
 
 for check in (check_region, check_narrowed, check_plain, check_lines_above, check_interrupt, check_autoscale,
-              check_list, check_folded, check_delete, check_heal, check_signal):
+              check_list, check_folded, check_services, check_words, check_results, check_bar, check_delete,
+              check_backup, check_heal, check_signal):
     check()
     print(f"ok: {check.__name__}")

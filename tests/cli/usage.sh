@@ -17,6 +17,9 @@ wrong() {
 }
 wrong 'a command is needed'
 wrong 'unknown command "depoly": did you mean "deploy"?' depoly x
+wrong 'unknown command "ps": did you mean "list" or "services"?' ps
+wrong 'unknown command "destroy": did you mean "delete"?' destroy x
+wrong 'there is no command "ssh": did you mean "exec"?' help ssh
 wrong 'unknown command "frobnicate"' frobnicate
 wrong 'unknown option --bogus' --bogus list
 wrong 'unknown option --bogus' list --bogus
@@ -63,6 +66,12 @@ contains "$err" '--plot and --json exclude each other'
 wrong '--spec and --resources exclude each other' plan x --spec --resources
 wrong '--quiet and --events exclude each other' deploy x --events -q
 
+# A message is never broken within one of them.
+verbs=$(sed -n '/define WRAP_VERBS/,/define WRAP_PROGRAMS/p' "$srcdir/common/wrap.h" | tr '"' ' ')
+for command in $commands; do
+    contains "$verbs" " $command "
+done
+
 # Every command explains itself, in three ways that agree.
 for command in $commands; do
     expect 0 "$m" "$command" --help
@@ -74,10 +83,14 @@ for command in $commands; do
     expect 0 "$m" help "$command"
     equal "$out" "$help"
     for option in $("$m" __complete "$command" -- | cut -f 1); do
-        contains "$help" "$option"
+        case $option in
+        --isolate | --trace-* | --fault) case $help in *"$option"*) fail "$command --help has $option" ;; esac ;;
+        *) contains "$help" "$option" ;;
+        esac
     done
 done
 expect 0 "$m" --help
+contains "${out#*Options for authors of plugins:}" "--fault"
 for command in $commands; do
     contains "$out" "  $command "
 done

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "common/wrap.h"
 #include "server/base/failure.h"
 #include "server/http/relayed.h"
 #include "server/program/sockets.h"
@@ -25,6 +26,6 @@ int main(int count, char **arguments)
     options_parse(count, arguments, &options);
     if (!(options.probe ? probe : options.check ? check_settings : serve)(&options, &problem))
         return EXIT_SUCCESS;
-    fprintf(stderr, "memories-worker: %s\n", problem.message);
+    wrap_printf(stderr, "memories-worker: %s\n", problem.message);
     return EXIT_FAILURE;
 }

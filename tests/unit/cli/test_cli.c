@@ -7,6 +7,7 @@
 #include "cli/plot.h"
 #include "cli/screen.h"
 #include "cli/when.h"
+#include "common/wrap.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 enum { NOW = 1772022896 }; /* 2026-02-25T12:34:56Z */
@@ -295,6 +296,53 @@ START_TEST(chart_of_one_value)
 }
 END_TEST
 
+static char *wrapped(const char *text, size_t columns, size_t least)
+{
+    char *result;
+    size_t length;
+    FILE *stream = open_memstream(&result, &length);
+    wrap_text(stream, text, columns, least);
+    fclose(stream);
+    return result;
+}
+
+START_TEST(lines_break_between_words_and_around_commands)
+{
+    static const struct {
+        size_t least;
+        const char *text; /* "|" is a space at which it breaks, and "~" is indentation that is added */
+    } cases[] = {
+        { WRAP_HELP, "twenty-four columns long\n\nand one more than that|xy\n" },
+        { WRAP_MESSAGE, "memories can't log in to|~~~~the node [y/N] " },
+        { WRAP_MESSAGE, "\033[31mmemories:\033[0m größer, größer|~~~~x" },
+        { WRAP_MESSAGE, "it is in|~~~~/a/path/that/is/longer/than/a/row|~~~~now" },
+        { WRAP_HELP, "  --port N  the port to|~~~~~~~~~~~~listen on" },
+        { WRAP_HELP, "  --longer-one  leaves|~~~~~~~~too little room" },
+        { WRAP_MESSAGE, "  go on with:|~~~~memories resume web;|~~~~or not" },
+        { WRAP_MESSAGE, "  make it with|~~~~`docker save -o x`,|~~~~first" },
+        { WRAP_MESSAGE, "there is none;|~~~~\"memories list -v\"|~~~~shows all" },
+        { WRAP_MESSAGE, "bring it back|~~~~(memories start web)|~~~~first" },
+        { WRAP_MESSAGE, "  grant it with:|~~~~az role add --role \"a, b\" --scope x;|~~~~then wait" },
+        { WRAP_MESSAGE, "the provider aws has no|~~~~such region" },
+        { WRAP_MESSAGE, "a ` that is never closed|~~~~is a word" },
+    };
+    screen_setup();
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        char text[128] = "", expected[128] = "";
+        for (const char *at = cases[i].text; *at; at++) {
+            if (*at != '~')
+                text[strlen(text)] = *at == '|' ? ' ' : *at;
+            expected[strlen(expected)] = *at == '|' ? '\n' : *at == '~' ? ' ' : *at;
+        }
+        char *narrow = wrapped(text, 24, cases[i].least), *piped = wrapped(text, 0, cases[i].least);
+        ck_assert_str_eq(narrow, expected);
+        ck_assert_str_eq(piped, text);
+        free(narrow);
+        free(piped);
+    }
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("cli");
@@ -310,6 +358,7 @@ int main(void)
     tcase_add_test(tests, chart_with_a_gap);
     tcase_add_test(tests, chart_in_braille);
     tcase_add_test(tests, chart_of_one_value);
+    tcase_add_test(tests, lines_break_between_words_and_around_commands);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
