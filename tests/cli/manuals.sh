@@ -8,10 +8,12 @@ man=$srcdir/docs/man
 page() { sed -e 's/\\-/-/g' -e 's/\\f[A-Z]//g' -e 's/"//g' "$man/$1"; }
 # The options a page describes: those behind .TP.
 described() { page "$1" | grep -A 1 '^\.TP' | grep -o -e '--[a-z][a-z-]*' | sort -u; }
+# Those for which it refers to memories(1).
 common() { page "$1" | sed -n '/^\.SH COMMON OPTIONS/,/^\.SH/p' | grep -o -e '--[a-z][a-z-]*'; }
 
 program=$(described memories.1)
-for option in $("$m" __complete -- | cut -f 1); do
+of_all=$("$m" __complete -- | cut -f 1)
+for option in $of_all; do
     contains "$program" "$option"
 done
 
@@ -19,7 +21,13 @@ for command in $("$m" __complete '' | cut -f 1); do
     [ -f "$man/memories-$command.1" ] || fail "there is no man page of $command"
     contains "$(page memories.1)" "memories-$command"
     has=$("$m" __complete "$command" -- | cut -f 1 | sort -u)
-    shared=$(common "memories-$command.1") || shared=$(common memories-list.1)
+    shared=$(common "memories-$command.1") || true
+    for option in $shared; do
+        contains "$program" "$option"
+    done
+    if grep -q 'the options of every command' "$man/memories-$command.1"; then
+        shared=$(printf '%s\n%s\n' "$shared" "$of_all" | grep -vx -e --version)
+    fi
     tells=$(printf '%s\n%s\n' "$(described "memories-$command.1")" "$shared" | sed '/^$/d' | sort -u)
     equal "memories-$command.1:
 $tells" "memories-$command.1:
