@@ -21,6 +21,7 @@ sdk_memories_plugin_SOURCES = \
 	sdk/tool/check.c \
 	sdk/tool/child.c sdk/tool/child.h \
 	sdk/tool/commands.c \
+	sdk/tool/debian.c sdk/tool/debian.h \
 	sdk/tool/doctor.c \
 	sdk/tool/dump.c \
 	sdk/tool/elf.c sdk/tool/elf.h \
@@ -39,6 +40,11 @@ sdk_memories_plugin_LDFLAGS = $(AM_LDFLAGS) -Wl,--export-dynamic-symbol=clock_ge
 kitdir = $(pkgdatadir)
 nobase_dist_kit_DATA = \
 	sdk/templates/common/configure.ac \
+	sdk/templates/common/debian/changelog \
+	sdk/templates/common/debian/control \
+	sdk/templates/common/debian/copyright \
+	sdk/templates/common/debian/rules \
+	sdk/templates/common/debian/source/format \
 	sdk/templates/common/dot-gitignore \
 	sdk/templates/common/json.h \
 	sdk/templates/common/plain.mk \

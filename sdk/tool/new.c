@@ -2,8 +2,8 @@
  * new.c - the command new: creates the project of a new plugin from templates
  *
  * A template is a directory of files. Some words in the files and in their names are replaced: @NAME@ (in file names:
- * NAME), @KIND@, @DATE@. If a file name begins with "dot-", it gets a dot instead. Files for both kinds are in
- * `common`.
+ * NAME), and the others of fill_in. If a file name begins with "dot-", it gets a dot instead. Files for both kinds are
+ * in `common`.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -19,6 +19,7 @@
 #include "core/base/file.h"
 #include "core/base/text.h"
 #include "core/loader/name.h"
+#include "sdk/tool/debian.h"
 #include "sdk/tool/tool.h"
 
 #define TEMPLATE_BYTES_MAX (1u << 20)
@@ -28,7 +29,8 @@ struct project {
     const char *name;
     const char *directory;
     const char *templates;
-    char date[CLOCK_TEXT_BYTES];
+    const char *debian_name, *maintainer;
+    char date[CLOCK_TEXT_BYTES], year[sizeof "YYYY"], mail_date[DEBIAN_DATE_BYTES];
 };
 
 /* A copy of `text` with the words replaced. NULL without memory. */
@@ -36,7 +38,15 @@ static char *fill_in(const struct project *project, const char *text)
 {
     const struct {
         const char *word, *value;
-    } words[] = { { "@NAME@", project->name }, { "@KIND@", project->kind }, { "@DATE@", project->date } };
+    } words[] = {
+        { "@NAME@", project->name },
+        { "@KIND@", project->kind },
+        { "@DATE@", project->date },
+        { "@YEAR@", project->year },
+        { "@DEBIAN_NAME@", project->debian_name },
+        { "@MAINTAINER@", project->maintainer },
+        { "@MAIL_DATE@", project->mail_date },
+    };
     struct text filled = TEXT_INIT;
     while (*text) {
         size_t plain = strcspn(text, "@"), i = 0;
@@ -69,8 +79,7 @@ static int copy_file(const struct project *project, const char *from, const char
     if (!template)
         return MEMORIES_FAILED;
     AUTO_FREE char *content = fill_in(project, template);
-    const char *dot = strrchr(to, '.');
-    mode_t mode = dot && !strcmp(dot, ".sh") ? 0755 : 0644;
+    mode_t mode = !strncmp(template, "#!", 2) ? 0755 : 0644;
     return content ? file_write(to, content, strlen(content), mode, false, error) : error_no_memory(error);
 }
 
@@ -150,11 +159,17 @@ int tool_new(const struct tool_request *request)
                                  "to 31, the first a letter",
                                  project.name);
     AUTO_FREE char *directory = text_format("%s-%s", project.kind, project.name);
-    if (!directory)
+    AUTO_FREE char *debian_name = debian_package_name(project.kind, project.name);
+    AUTO_FREE char *maintainer = debian_name ? debian_maintainer(debian_name) : NULL;
+    if (!directory || !maintainer)
         return tool_report_no_memory(request);
+    project.debian_name = debian_name;
+    project.maintainer = maintainer;
+    debian_date(clock_now_ms(), project.mail_date);
     if (!project.directory)
         project.directory = directory;
     clock_format(clock_now_ms(), 0, project.date);
+    memcpy(project.year, project.date, sizeof project.year - 1);
     project.date[strcspn(project.date, "T")] = '\0';
     memories_error *error = NULL;
     if (make_project(&project, &error))

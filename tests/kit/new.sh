@@ -29,7 +29,7 @@ contains "$out" "provider-box holds the provider box"
 expect 0 memories-plugin new topology duo -d deep
 contains "$out" "deep holds the topology duo"
 for directory in provider-box deep; do
-    if grep -r -e '@[A-Z]*@' "$directory" || find "$directory" -name '*NAME*' -o -name 'dot-*' | grep .; then
+    if grep -r -e '@[A-Z_]*@' "$directory" || find "$directory" -name '*NAME*' -o -name 'dot-*' | grep .; then
         fail "a word was not replaced in $directory"
     fi
     [ -x "$directory/tests/check.sh" ] || fail "tests/check.sh can't be run"
