@@ -1,5 +1,5 @@
 # What core and plugins share: headers alone, but for the next.
-noinst_HEADERS = common/cleanup.h common/condition.h common/encoding.h common/fnv.h common/gateway.h \
+noinst_HEADERS = common/architecture.h common/cleanup.h common/condition.h common/encoding.h common/fnv.h common/gateway.h \
 	common/hex.h common/json.h common/memory_file.h common/names.h common/path.h common/spawn.h common/specifiers.h \
 	common/state.h common/utf8.h common/wrap.h common/write.h
 

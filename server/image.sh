@@ -1,10 +1,11 @@
 #!/bin/sh
 # image.sh - an image of one static program, as an archive that `docker load` takes
 #
-#   image.sh [--with OTHER] PROGRAM OUTPUT NAME:TAG [ARGUMENT...]
+#   image.sh [--with OTHER | --haproxy-of-node] PROGRAM OUTPUT NAME:TAG [ARGUMENT...]
 #
 # The program gets the ARGUMENTs where a container is given none. They may not hold quotes or backslashes.
 # OTHER is a program of this machine. It lies beside the first, and brings its libraries and their packages' licenses.
+# --haproxy-of-node: a label asks for the node's /usr to be mounted, and links lead to the libraries in there.
 #
 # No base image, no registry, no engine. The same files give the same bytes: times, owners and order are fixed. The
 # format is that of `docker save` (github.com/moby/docker-image-spec, v1.2): layers as tar files, and a configuration
@@ -12,11 +13,11 @@
 set -eu
 umask 022 # modes of what is made here are part of the image
 . "$(dirname "$0")/gather.sh"
-other=
-if [ "$1" = --with ]; then
-    other=$2
-    shift 2
-fi
+other= labels=
+case $1 in
+--with) other=$2 && shift 2 ;;
+--haproxy-of-node) labels=',"Labels":{"memories.haproxy":"node"}' && shift ;;
+esac
 program=$1 output=$2 reference=$3
 name=$(basename "$program")
 shift 3
@@ -26,9 +27,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 archive() { tar --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 --format=ustar -C "$1" -cf "$2" "$3"; }
 digest() { sha256sum "$1" | cut -d ' ' -f 1; }
-case $(uname -m) in
-x86_64) architecture=amd64 ;;
-aarch64) architecture=arm64 ;;
+case $(od -A n -t x1 -j 18 -N 2 "$program") in # e_machine of the ELF header
+' 3e 00') architecture=amd64 ;;
+' b7 00') architecture=arm64 ;;
 *) architecture=$(uname -m) ;;
 esac
 
@@ -41,13 +42,17 @@ if [ -n "$other" ]; then
     [ -z "$libraries" ] || add_libraries "$work/root" "$other" $libraries
     add_licenses "$work/root" "$other" $libraries
 fi
+if [ -n "$labels" ]; then
+    mkdir "$work/root/usr"
+    ln -s usr/lib usr/lib64 "$work/root/"
+fi
 chmod 1777 "$work/root/tmp"
 archive "$work/root" "$work/layer.tar" .
 layer=$(digest "$work/layer.tar")
 mkdir "$work/image/$layer"
 mv "$work/layer.tar" "$work/image/$layer/layer.tar"
 cat >"$work/config" <<END
-{"architecture":"$architecture","os":"linux","created":"1970-01-01T00:00:00Z","config":{"Entrypoint":["/$name"],"Cmd":[$words],"Env":["PATH=/"],"WorkingDir":"/"},"rootfs":{"type":"layers","diff_ids":["sha256:$layer"]},"history":[{"created":"1970-01-01T00:00:00Z","created_by":"$name"}]}
+{"architecture":"$architecture","os":"linux","created":"1970-01-01T00:00:00Z","config":{"Entrypoint":["/$name"],"Cmd":[$words],"Env":["PATH=/"],"WorkingDir":"/"$labels},"rootfs":{"type":"layers","diff_ids":["sha256:$layer"]},"history":[{"created":"1970-01-01T00:00:00Z","created_by":"$name"}]}
 END
 id=$(digest "$work/config")
 mv "$work/config" "$work/image/$id.json"

@@ -248,8 +248,18 @@ static json_object *topology_request(const char *deployment, json_object *config
                : STEAL(request);
 }
 
+static int add_packages(json_object *nodes, json_object *packages)
+{
+    int failed = 0;
+    for (size_t i = 0; !failed && json_count(packages) && i < json_count(nodes); i++) {
+        json_object *bootstrap = json_ensure_object(json_object_array_get_idx(nodes, i), "bootstrap");
+        failed = json_add_all(json_ensure_array(bootstrap, "packages"), packages);
+    }
+    return failed;
+}
+
 /* `plan` may read no file. So what files say gets into the spec by a call of its own. */
-static int pin(const memories_context *context, const struct plugin *topology,
+static int pin(const memories_context *context, const struct plugin *topology, const struct plugin *provider,
                const struct call_environment *environment, struct blueprint *blueprint, memories_error **error)
 {
     static const char *const members[] = { "pinned", "executables" };
@@ -260,6 +270,7 @@ static int pin(const memories_context *context, const struct plugin *topology,
     json_object *kept = blueprint->is_new_config ? NULL : json_get_object(blueprint->earlier, "pinned");
     if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", environment->deployment) ||
         json_set_bool(request, "pin", true) || json_set(request, "spec", json_ref(blueprint->spec)) ||
+        json_set_string(request, "architecture", architecture_expected(blueprint->spec, provider->description)) ||
         json_set(request, "pinned", json_ref(kept)) || (context && packing_tell_files(context, request)))
         return error_no_memory(error);
     int failed =
@@ -268,6 +279,8 @@ static int pin(const memories_context *context, const struct plugin *topology,
         if (json_get(answer, members[i]) &&
             json_set(blueprint->spec, members[i], json_ref(json_get(answer, members[i]))))
             failed = error_no_memory(error);
+    if (!failed && add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")))
+        failed = error_no_memory(error);
     return failed ? failed : document_check(schema_spec, blueprint->spec, topology, "spec", error);
 }
 
@@ -299,7 +312,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
         config_locate(config, error ? *error : NULL);
         return failed;
     }
-    failed = pin(context, topology, environment, blueprint, error);
+    failed = pin(context, topology, provider, environment, blueprint, error);
     if (failed)
         return failed;
     if (secret_values_check(blueprint->spec, blueprint->secrets, error) ||
@@ -404,7 +417,7 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
     if (!failed && note_kept(blueprint))
         failed = error_no_memory(error);
     if (!failed && is_new_design)
-        failed = architecture_check(blueprint->spec, provider->description, blueprint->choices, error);
+        failed = architecture_check(blueprint->spec, provider->description, blueprint->choices, blueprint->notes, error);
     if (!failed)
         failed = lower(provider, instance, environment, blueprint, NULL, error);
     return failed ? failed

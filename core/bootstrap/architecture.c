@@ -5,9 +5,13 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "common/architecture.h"
+#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/base/text.h"
 #include "core/bootstrap/gateway.h"
+#include "core/bootstrap/server.h"
 
 struct knowledge {
     json_object *rules;  /* "architecture" of the provider's description */
@@ -47,6 +51,32 @@ static const char *architecture_of(const struct knowledge *known, json_object *n
     return asked ? asked : type ? by_machine_type(known->rules, type) : json_get_string(known->rules, "default");
 }
 
+static struct knowledge gather_knowledge(json_object *description, json_object *choices)
+{
+    json_object *rules = json_get_object(description, "architecture");
+    return (struct knowledge){ .rules = rules,
+                               .chosen = json_get_object(choices, "nodes"),
+                               .own = json_get_bool(rules, "of_this_machine", false) ? own_architecture() : NULL };
+}
+
+const char *architecture_expected(json_object *spec, json_object *description)
+{
+    const struct knowledge known = gather_knowledge(description, NULL);
+    json_object *nodes = json_get_array(spec, "nodes");
+    const char *shared = NULL;
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        const char *architecture = architecture_of(&known, json_object_array_get_idx(nodes, i));
+        if (!architecture)
+            architecture = json_get_string(known.rules, "default");
+        if (!architecture || (shared && strcmp(architecture, shared)))
+            return NULL;
+        shared = architecture;
+    }
+    return shared;
+}
+
+/* ---- What the topology brings ---- */
+
 static bool is_unset_or_same(json_object *executable, const char *key, json_object *value)
 {
     return !json_get(executable, key) || json_equal(json_get(executable, key), value);
@@ -76,8 +106,11 @@ static int refuse(const struct knowledge *known, json_object *node, json_object 
     error_set(error, MEMORIES_INVALID, "%s is for %s processors, and %s is %s", json_get_string(executable, "what"),
               needs, known->own ? "this machine" : json_get_string(node, "name"), has);
     error_where(error, "%s", json_get_string(executable, "where"));
+    const char *hint = json_get_string(executable, "hint");
     if (known->own)
         error_hint(error, "use one that was built for %s", has);
+    else if (hint)
+        error_hint(error, "%s, or choose a machine type or hardware.cpu.architecture with %s", hint, needs);
     else
         error_hint(error,
                    "use one that was built for %s, or choose a machine type or hardware.cpu.architecture with %s", has,
@@ -85,41 +118,102 @@ static int refuse(const struct knowledge *known, json_object *node, json_object 
     return MEMORIES_INVALID;
 }
 
-/* A shipped gateway is a program of this installation. */
-static int check_gateways(const struct knowledge *known, json_object *nodes, memories_error **error)
+static int check_executables(const struct knowledge *known, json_object *spec, memories_error **error)
 {
-    const char *needs = own_architecture();
-    for (size_t i = 0; needs && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
-        const char *has = gateway_is_wanted(node) ? architecture_of(known, node) : NULL;
-        if (!has || !strcmp(has, needs))
-            continue;
-        error_set(error, MEMORIES_INVALID, "the gateway of this installation is for %s processors, and %s is %s", needs,
-                  json_get_string(node, "name"), has);
-        error_where(error, "config.network.load_balancer");
-        error_hint(error,
-                   "choose a machine type or hardware.cpu.architecture with %s, or run memories on an %s machine",
-                   needs, has);
-        return MEMORIES_INVALID;
+    json_object *executables = json_get_array(spec, "executables");
+    for (size_t i = 0; i < json_count(executables); i++) {
+        json_object *executable = json_object_array_get_idx(executables, i);
+        json_object *misfit = find_misfit(known, json_get_array(spec, "nodes"), executable);
+        if (misfit)
+            return refuse(known, misfit, executable, error);
     }
     return 0;
 }
 
-int architecture_check(json_object *spec, json_object *description, json_object *choices, memories_error **error)
+/* ---- What the core ships ---- */
+
+static json_object *server_of(json_object *node)
 {
-    struct knowledge known = { .rules = json_get_object(description, "architecture"),
-                               .chosen = json_get_object(choices, "nodes") };
-    if (json_get_bool(known.rules, "of_this_machine", false)) {
-        known.own = own_architecture();
-        if (!known.own)
-            return 0;
+    return json_get_object(json_get(node, "bootstrap"), "memories_server");
+}
+
+static bool wants_server(json_object *node)
+{
+    return server_of(node);
+}
+
+static bool wants_worker(json_object *node)
+{
+    return json_get(server_of(node), "worker");
+}
+
+static const struct shipped {
+    const char *what, *where, *program;
+    bool (*is_wanted)(json_object *node);
+    const char *stand_in; /* what the node does without it; NULL: it is needed */
+} shipped_programs[] = {
+    { "gateway", "config.network.load_balancer", SERVER_NAME, gateway_is_wanted, NULL },
+    { "worker", "config.server", WORKER_NAME "/" WORKER_NAME, wants_worker, NULL },
+    { "server", "config.server", SERVER_NAME, wants_server, "answers only /healthz and /v1/info" },
+};
+
+/* The first node that wants the program, and for whose processor the installation has none; NULL: all is well. */
+static json_object *find_unserved(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
+                                  const char *built_for)
+{
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        const char *has = shipped->is_wanted(node) ? architecture_of(known, node) : NULL;
+        if (has && strcmp(has, built_for) && !architecture_has(has, shipped->program))
+            return node;
     }
-    json_object *executables = json_get_array(spec, "executables");
-    for (size_t i = 0; i < json_count(executables); i++) {
-        json_object *executable = json_object_array_get_idx(executables, i);
-        json_object *misfit = find_misfit(&known, json_get_array(spec, "nodes"), executable);
-        if (misfit)
-            return refuse(&known, misfit, executable, error);
+    return NULL;
+}
+
+static int add_note(json_object *notes, const char *where, const char *text)
+{
+    json_object *note = json_object_new_object();
+    return json_add(notes, note) || json_set_string(note, "where", where) || json_set_string(note, "text", text);
+}
+
+static int check_shipped(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
+                         json_object *notes, memories_error **error)
+{
+    AUTO_FREE char *path = architecture_path(NULL, shipped->program);
+    if (!path)
+        return error_no_memory(error);
+    const char *built_for = architecture_of_program(path);
+    if (!built_for)
+        built_for = own_architecture();
+    json_object *node = built_for ? find_unserved(known, nodes, shipped, built_for) : NULL;
+    if (!node)
+        return 0;
+    const char *has = architecture_of(known, node);
+    AUTO_FREE char *problem = text_format("the %s of this installation is for %s processors, and %s is %s",
+                                          shipped->what, built_for, json_get_string(node, "name"), has);
+    AUTO_FREE char *hint = text_format("install the one for %s as docs/install.md tells, or choose a machine type or "
+                                       "hardware.cpu.architecture with %s",
+                                       has, built_for);
+    if (!problem || !hint)
+        return error_no_memory(error);
+    if (shipped->stand_in) {
+        AUTO_FREE char *text = text_format("%s, so it %s; %s", problem, shipped->stand_in, hint);
+        return !text || add_note(notes, shipped->where, text) ? error_no_memory(error) : 0;
     }
-    return check_gateways(&known, json_get_array(spec, "nodes"), error);
+    error_set(error, MEMORIES_INVALID, "%s", problem);
+    error_where(error, "%s", shipped->where);
+    error_hint(error, "%s", hint);
+    return MEMORIES_INVALID;
+}
+
+int architecture_check(json_object *spec, json_object *description, json_object *choices, json_object *notes,
+                       memories_error **error)
+{
+    const struct knowledge known = gather_knowledge(description, choices);
+    if (json_get_bool(known.rules, "of_this_machine", false))
+        return known.own ? check_executables(&known, spec, error) : 0;
+    int failed = check_executables(&known, spec, error);
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(shipped_programs); i++)
+        failed = check_shipped(&known, json_get_array(spec, "nodes"), &shipped_programs[i], notes, error);
+    return failed;
 }

@@ -1,4 +1,4 @@
-/* architecture.h - whether the nodes' processors can run a spec's `executables` (docs/documents.md) and gateways */
+/* architecture.h - whether the nodes' processors can run a spec's `executables`, and what the core ships */
 #ifndef CORE_BOOTSTRAP_ARCHITECTURE_H
 #define CORE_BOOTSTRAP_ARCHITECTURE_H
 
@@ -6,8 +6,13 @@
 
 #include <memories/memories.h>
 
-/* Fails with MEMORIES_INVALID if a node is known to have another architecture. description: the provider's. choices:
- * its choices; with NULL only what the description tells is known. */
-int architecture_check(json_object *spec, json_object *description, json_object *choices, memories_error **error);
+/* Fails with MEMORIES_INVALID if a node is known to have another architecture; for a server that has a stand-in it adds
+ * a note. description: the provider's. choices: its choices; with NULL only what the description tells is known. */
+int architecture_check(json_object *spec, json_object *description, json_object *choices, json_object *notes,
+                       memories_error **error);
+
+/* The architecture that all nodes will have, going by the provider's description. NULL: they differ, or it does not
+ * tell. Borrowed. */
+const char *architecture_expected(json_object *spec, json_object *description);
 
 #endif

@@ -1,9 +1,7 @@
 /* own_programs.c - the programs of this installation that shipments need, see own_programs.h */
 #include "core/realize/own_programs.h"
 
-#include <stdlib.h>
-
-#include "common/installation.h"
+#include "common/architecture.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -18,54 +16,68 @@ static bool needs_server(json_object *shipment)
     return shipment_is_server(shipment) || shipment_has_gateway(shipment);
 }
 
-/* Packs a file or folder of the installation. Returns the reference, a new string. */
-static char *pack_installed(struct own_programs *programs, const char *name, memories_context *context,
-                            memories_error **error)
+static int pack_once(struct own_programs *programs, const char *path, memories_context *context, memories_error **error)
 {
+    if (json_get(programs->packed, path))
+        return 0;
     if (!programs->intake && !(programs->intake = intake_open(context->state_dir, error)))
-        return NULL;
-    AUTO_FREE char *path = text_format("%s/%s", installed_images().path, name);
+        return MEMORIES_FAILED;
     AUTO_MANIFEST struct manifest manifest = { 0 };
     char digest[BUNDLE_DIGEST_BYTES];
     const struct tree tree = { path, true, context->state_dir, &context->cancel };
-    if (!path)
-        return error_null(error);
     if (pack_tree(&tree, programs->intake, &manifest, digest, error))
-        return NULL;
-    char *reference = text_format(BUNDLE_PREFIX "%s", digest);
-    return reference ? reference : error_null(error);
+        return MEMORIES_FAILED;
+    AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", digest);
+    return !reference || json_set_string(programs->packed, path, reference) ? error_no_memory(error) : 0;
 }
 
-int own_programs_pack(struct own_programs *programs, memories_context *context, json_object *nodes,
+/* name: of a file or folder of the installation. */
+static int pack_for_node(struct own_programs *programs, memories_context *context, json_object *choices,
+                         const char *node, const char *name, memories_error **error)
+{
+    const char *architecture = json_get_string(json_get(json_get(choices, "nodes"), node), "architecture");
+    AUTO_FREE char *path = architecture_path(architecture, name);
+    int failed = path ? pack_once(programs, path, context, error) : error_no_memory(error);
+    if (failed)
+        return failed;
+    json_object *of_node = json_ensure_object(programs->of_nodes, node);
+    return json_set(of_node, name, json_ref(json_get(programs->packed, path))) ? error_no_memory(error) : 0;
+}
+
+int own_programs_pack(struct own_programs *programs, memories_context *context, json_object *record,
                       memories_error **error)
 {
-    bool wants_server = false, wants_worker = false;
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *shipment = shipment_of(json_object_array_get_idx(nodes, i));
-        wants_server |= needs_server(shipment);
-        wants_worker |= shipment_has_worker(shipment);
+    json_object *nodes = record_nodes(record), *choices = json_get_object(record, "choices");
+    programs->packed = json_object_new_object();
+    programs->of_nodes = json_object_new_object();
+    int failed = programs->packed && programs->of_nodes ? 0 : error_no_memory(error);
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
+        const char *name = json_get_string(node, "name");
+        if (needs_server(shipment))
+            failed = pack_for_node(programs, context, choices, name, SERVER_NAME, error);
+        if (!failed && shipment_has_worker(shipment))
+            failed = pack_for_node(programs, context, choices, name, WORKER_NAME, error);
     }
-    if (wants_server && !(programs->server = pack_installed(programs, SERVER_NAME, context, error)))
-        return MEMORIES_FAILED;
-    if (wants_worker && !(programs->worker = pack_installed(programs, WORKER_NAME, context, error)))
-        return MEMORIES_FAILED;
-    return 0;
+    return failed;
 }
 
 void own_programs_close(struct own_programs *programs)
 {
     intake_close(programs->intake);
-    free(programs->server);
-    free(programs->worker);
+    json_object_put(programs->packed);
+    json_object_put(programs->of_nodes);
 }
 
-int own_programs_add(const struct own_programs *programs, json_object *shipment)
+int own_programs_add(const struct own_programs *programs, const char *node, json_object *shipment)
 {
-    if (shipment_has_worker(shipment) && json_set_string(shipment, "directory", programs->worker))
+    json_object *of_node = json_get(programs->of_nodes, node);
+    if (shipment_has_worker(shipment) && json_set_string(shipment, "directory", json_get_string(of_node, WORKER_NAME)))
         return MEMORIES_NO_MEMORY;
     if (!needs_server(shipment))
         return 0;
     json_object *file = json_object_new_object();
     return json_add(json_ensure_array(shipment, "files"), file) || json_set_string(file, "path", SERVER_SHIPPED_PATH) ||
-           json_set_string(file, "source", programs->server) || json_set_string(file, "mode", "0755");
+           json_set_string(file, "source", json_get_string(of_node, SERVER_NAME)) ||
+           json_set_string(file, "mode", "0755");
 }

@@ -144,7 +144,7 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
     AUTO_JSON json_object *settings = settings_of(shipment, session->provider);
     AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL;
     AUTO_FREE char *doing = text_format("bringing %s its files", name);
-    if (!settings || !doing || own_programs_add(delivery->programs, settings))
+    if (!settings || !doing || own_programs_add(delivery->programs, name, settings))
         return error_no_memory(error);
     delivery->settings = settings;
     delivery->began_ms = delivery->answered_ms = clock_monotonic_ms();
@@ -217,7 +217,7 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
     bool is_whole = true;
     int failed = wanted ? secrets_make_shipper(session->secrets, &shipper, error) : error_no_memory(error);
     if (!failed)
-        failed = own_programs_pack(&programs, session->context, record_nodes(session->record), error);
+        failed = own_programs_pack(&programs, session->context, session->record, error);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i);
         const char *name = json_get_string(node, "name");

@@ -10,6 +10,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/images/images.h \
 	plugins/topologies/swarmed/images/base_image.c \
 	plugins/topologies/swarmed/images/built_image.c \
+	plugins/topologies/swarmed/images/builtin.c \
 	plugins/topologies/swarmed/images/image.c \
 	plugins/topologies/swarmed/images/layers.c \
 	plugins/topologies/swarmed/images/old_images.c \

@@ -15,10 +15,10 @@ golden aws "$srcdir"/examples/standalone.yaml "$srcdir"/examples/custom-hardware
 printf '{region: us-west-2, workload: {command: [server, --advertise, "%%r:9000"], packages: [{name: server}]}}' >"$test_dir/config.yaml"
 expect 0 memories plan --topology standalone --provider aws "$test_dir/config.yaml"
 
-# The gateway that a node would be sent is a program for this machine.
+# The gateway that a node would be sent is a program for this machine, unless there is one for the node's processor.
 case $(uname -m) in x86_64) foreign=arm64 ;; *) foreign=x86_64 ;; esac
 echo "{region: us-west-2, hardware: {cpu: {architecture: $foreign}}, network: {load_balancer: true}}" >"$test_dir/config.yaml"
-expect 3 memories plan --topology standalone --provider aws "$test_dir/config.yaml"
+expect 3 env MEMORIES_IMAGE_DIR="$test_dir" memories plan --topology standalone --provider aws "$test_dir/config.yaml"
 contains "$err" "the gateway of this installation is for"
 
 # ---- Choices that are told ----

@@ -1,5 +1,5 @@
 #!/bin/sh
-# architecture.sh - an image for another processor than the nodes' is refused before anything is created
+# architecture.sh - nodes get the programs for their processor; others are refused before anything is created
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 cloud_alone
@@ -17,10 +17,10 @@ archive arm arm64
 archive mainframe s390x
 export MEMORIES_IMAGE_DIR="$test_dir"
 
-# swarm EXIT_CODE COMMAND PROVIDER KEYS
+# swarm EXIT_CODE COMMAND PROVIDER KEYS [OPTION]
 swarm() {
     printf '{swarm: {manager_nodes: 1, worker_nodes: 1}, %s}' "$4" >"$test_dir/swarm.yaml"
-    expect "$1" memories "$2" --topology swarmed --provider "$3" "$test_dir/swarm.yaml"
+    expect "$1" memories "$2" --topology swarmed --provider "$3" "$test_dir/swarm.yaml" ${5:+"$5"}
 }
 web() { echo "services: [{name: web, image: web, image_archive: $1.tar, ${2:-}}]"; }
 arm='hardware: {cpu: {architecture: arm64}}'
@@ -59,6 +59,52 @@ if [ "$(uname -m)" = x86_64 ]; then
     fi
 fi
 
+echo "what the core ships"
+# program PATH E_MACHINE: as much of one as a plan reads
+program() {
+    mkdir -p "$(dirname "$test_dir/$1")"
+    printf "\177ELF%14s$2\0%44s" '' '' >"$test_dir/$1"
+}
+rm -r "$test_dir/memories-server"
+program memories-server '\076'
+program memories-worker/memories-worker '\076'
+# one EXIT_CODE TOPOLOGY KEYS
+one() {
+    printf '{%s}' "$3" >"$test_dir/one.yaml"
+    expect "$1" memories validate --topology "$2" --provider aws "$test_dir/one.yaml"
+}
+balanced='network: {load_balancer: true}, server: {}'
+models='server: {models: [{name: large, url: "https://api.example.com/v1", model: large}]}'
+lacks() { case $1 in *"$2"*) fail "found: $2 in $1" ;; esac }
+for topology in standalone consensus; do
+    one 0 $topology "$arm, server: {}"
+    contains "$out$err" "is arm64, so it answers only /healthz and /v1/info; install the one for arm64"
+done
+one 3 consensus "$arm, $balanced"
+contains "$err" "the gateway of this installation is for x86_64 processors, and node1 is arm64"
+program arm64/memories-server '\267'
+one 0 consensus "$arm, $balanced"
+lacks "$out$err" arm64
+one 3 standalone "$arm, $models"
+contains "$err" "the worker of this installation is for x86_64 processors, and node1 is arm64"
+program memories-server '\267'
+one 3 consensus "$balanced"
+contains "$err" "the gateway of this installation is for arm64 processors, and node1 is x86_64"
+
+echo "a swarm gets the image for its processor, if it has one kind"
+sh "$srcdir/server/image.sh" --haproxy-of-node "$test_dir/arm64/memories-server" "$test_dir/arm64/memories-server.tar" \
+    memories-server:1 >"$test_dir/id"
+swarm 0 validate aws "$arm, $balanced"
+swarm 0 validate gcp 'machine_type: t2a-standard-1'
+swarm 0 validate azure 'vm_size: Standard_D2ps_v5'
+swarm 3 validate aws "$mixed"
+contains "$err" "give all nodes one kind of processor"
+swarm 3 validate aws "$arm, $models"
+contains "$err" "service memories-worker, which comes with memories, is for x86_64 processors, and worker-1 is arm64"
+program arm64/memories-worker/memories-worker '\267'
+swarm 0 validate aws "$arm, $models"
+one 0 standalone "$arm, $models"
+
 echo "the cloud knows the other types"
 start_aws
 swarm 0 validate aws "region: us-west-2, instance_type: t3.small, $(web mainframe)"
@@ -66,3 +112,10 @@ swarm 3 deploy aws "region: us-west-2, instance_type: t3.small, $(web mainframe)
 contains "$err" "is for s390x processors, and manager-1 is x86_64"
 cloud_is state '{}'
 swarm 0 plan aws "region: us-west-2, instance_type: m7g.large, $(web arm)"
+
+echo "only nodes whose image has no HAProxy install it"
+swarm 0 plan aws "region: us-west-2, instance_type: m7g.large" --json
+contains "$out" "{\"image_id\":\"$(sed 's/.* is //' "$test_dir/id")\",\"architecture\":\"arm64\",\"haproxy\":\"node\"}"
+contains "$out" '{"name":"haproxy","commands":["haproxy"]}'
+swarm 0 plan aws "region: us-west-2, instance_type: t3.small" --json
+lacks "$out" haproxy

@@ -32,8 +32,10 @@ contains "$err" "could not be brought to node1, which answers only /healthz and 
 contains "$err" "is for another processor"
 stands_in || fail "nothing stands in"
 
-echo "the real one, with a certificate for the public address"
-expect 0 memories start one
+echo "the real one from the directory of the node's processor, with a certificate for the public address"
+mkdir other/x86_64
+cp "$MEMORIES_IMAGE_DIR/memories-server" other/x86_64
+expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/other" memories start one
 connect one
 remember hail 'Hail on the maize'
 contains "$(plainly /v1/info)" '"node":"node1","role":"standalone"'

@@ -11,7 +11,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/installation.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"
@@ -51,9 +50,10 @@ const char *built_image_name(const struct swarm *swarm, json_object *service)
     return fingerprint ? plugin_format(swarm->call, REPOSITORY ":%s", fingerprint) : NULL;
 }
 
-static int32_t require_gdal(struct memories_call *call)
+static int32_t require_gdal(struct memories_call *call, json_object *request, json_object *service)
 {
-    const char *path = plugin_format(call, "%s/" WORKER_NAME "/has-gdal", installed_images().path);
+    const char *root = builtin_path(call, request, service, WORKER_NAME);
+    const char *path = root ? plugin_format(call, "%s/has-gdal", root) : NULL;
     if (!path || !access(path, F_OK))
         return path ? MEMORIES_OK : plugin_no_memory(call);
     return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.server.sources",
@@ -68,12 +68,12 @@ int32_t built_image_pin(struct memories_call *call, json_object *request, json_o
     int32_t code = MEMORIES_OK;
     if (!kept && !*installed) {
         struct tar_stream layer;
-        code = layer_of_programs(call, &layer);
+        code = layer_of_programs(call, request, service, &layer);
         if (!code)
             code = tar_stream_digest(&layer, installed);
     }
     if (!code && !kept && json_get_bool(service, "needs_gdal", false))
-        code = require_gdal(call);
+        code = require_gdal(call, request, service);
     if (code)
         return code;
     json_object *pinned = json_set_new_object(json_ensure_object(result, "pinned"), json_get_string(service, "name"));
@@ -102,7 +102,7 @@ static int32_t make_layers(struct build *build)
     build->digests = plugin_allocate(call, (json_count(bundles) + 1) * sizeof *build->digests);
     if (!build->layers || !build->digests)
         return plugin_no_memory(call);
-    int32_t code = first ? layer_of_programs(call, build->layers) : MEMORIES_OK;
+    int32_t code = first ? layer_of_programs(call, build->swarm->request, build->service, build->layers) : MEMORIES_OK;
     if (!code)
         code = layers_of_bundles(build->swarm, bundles, build->layers + first, &count);
     build->layer_count = first + count;

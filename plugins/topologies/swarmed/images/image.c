@@ -17,7 +17,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/installation.h"
 #include "common/names.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
@@ -63,7 +62,7 @@ static int32_t find_archive(struct memories_call *call, json_object *request, js
     *path = own_archive(request, service);
     if (*path || !image_is_archive(service))
         return MEMORIES_OK;
-    *path = plugin_format(call, "%s/" BUILTIN_IMAGE ".tar", installed_images().path);
+    *path = builtin_path(call, request, service, BUILTIN_IMAGE ".tar");
     return *path ? MEMORIES_OK : plugin_no_memory(call);
 }
 

@@ -46,8 +46,18 @@ const char *built_image_name(const struct swarm *swarm, json_object *service);
 int32_t built_image_load(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes,
                          size_t count);
 
+/* builtin.c: the path of the installation's file or folder that a service's image is made of. NULL: no memory. */
+const char *builtin_path(struct memories_call *call, json_object *request, json_object *service, const char *name);
+/* Notes in result.pinned for which processor that is, unless for this machine's. Non-zero here and below: no memory. */
+int builtin_pin_architecture(json_object *request, json_object *service, const char *name, json_object *result);
+/* If the image of this configuration runs the node's HAProxy: notes that, and asks for the package. */
+int builtin_pin_haproxy(json_object *request, json_object *service, json_object *configuration, json_object *result);
+/* Lets the container of such a service reach it. */
+int builtin_mount_haproxy(json_object *spec, json_object *service, json_object *container);
+
 /* layers.c: the installed worker with its libraries. */
-int32_t layer_of_programs(struct memories_call *call, struct tar_stream *layer);
+int32_t layer_of_programs(struct memories_call *call, json_object *request, json_object *service,
+                          struct tar_stream *layer);
 /* `layers` needs room for one for each of the references. */
 int32_t layers_of_bundles(struct swarm *swarm, json_object *bundles, struct tar_stream *layers, size_t *count);
 

@@ -12,7 +12,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/installation.h"
 #include "common/names.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
@@ -78,9 +77,9 @@ static int add_found(struct tar_stream *layer, const FTSENT *found, const char *
     }
 }
 
-static int add_tree(struct tar_stream *layer, char *root)
+static int add_tree(struct tar_stream *layer, const char *root)
 {
-    FTS *walk = fts_open((char *[]){ root, NULL }, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, by_name);
+    FTS *walk = fts_open((char *[]){ (char *)root, NULL }, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, by_name);
     if (!walk)
         return errno;
     int error = 0;
@@ -96,9 +95,10 @@ static int add_tree(struct tar_stream *layer, char *root)
     return error;
 }
 
-int32_t layer_of_programs(struct memories_call *call, struct tar_stream *layer)
+int32_t layer_of_programs(struct memories_call *call, json_object *request, json_object *service,
+                          struct tar_stream *layer)
 {
-    char *root = plugin_format(call, "%s/" WORKER_NAME, installed_images().path);
+    const char *root = builtin_path(call, request, service, WORKER_NAME);
     *layer = TAR_STREAM(call);
     int error = root ? add_tree(layer, root) : ENOMEM;
     if (error)

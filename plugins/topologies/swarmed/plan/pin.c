@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "common/architecture.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/images/images.h"
@@ -39,14 +40,40 @@ static int add_placement(json_object *executable, json_object *placement)
 static int add_executable(struct memories_call *call, json_object *result, json_object *service, size_t index,
                           const char *architecture)
 {
+    if (!architecture || !*architecture || !json_get_int(service, "replicas", 1))
+        return 0;
     bool is_own = json_get(service, "image_archive");
     const char *what = plugin_format(call, "the image of service %s%s", json_get_string(service, "name"),
                                      is_own ? "" : ", which comes with memories,");
     const char *where = is_own ? plugin_format(call, "config.services[%zu].image_archive", index) : "config.services";
+    const char *hint = "give all nodes one kind of processor and install the programs for it as docs/install.md tells";
     json_object *executable = json_add_new_object(json_ensure_array(result, "executables"));
     return !what || !where || json_set_string(executable, "architecture", processor_for(architecture)) ||
            json_set_string(executable, "what", what) || json_set_string(executable, "where", where) ||
+           (!is_own && json_set_string(executable, "hint", hint)) ||
            add_placement(executable, json_get_object(service, "placement"));
+}
+
+static int pin_worker(struct memories_call *call, json_object *request, json_object *service, size_t index,
+                      json_object *result)
+{
+    const char *program = builtin_path(call, request, service, WORKER_NAME "/" WORKER_NAME);
+    return !program || builtin_pin_architecture(request, service, WORKER_NAME, result) ||
+           add_executable(call, result, service, index, architecture_of_program(program));
+}
+
+static int pin_archive(struct memories_call *call, json_object *request, json_object *service, size_t index,
+                       json_object *result)
+{
+    AUTO_JSON json_object *configuration = NULL;
+    if (image_pin_archive(call, request, service, result) ||
+        image_read_configuration(call, request, service, &configuration))
+        return MEMORIES_NO_MEMORY;
+    bool is_installed = image_is_archive(service) && !json_get(service, "image_archive");
+    if (is_installed && (builtin_pin_architecture(request, service, BUILTIN_IMAGE ".tar", result) ||
+                         builtin_pin_haproxy(request, service, configuration, result)))
+        return MEMORIES_NO_MEMORY;
+    return add_executable(call, result, service, index, json_get_string(configuration, "architecture"));
 }
 
 int32_t swarm_pin(struct memories_call *call, json_object *request)
@@ -62,12 +89,7 @@ int32_t swarm_pin(struct memories_call *call, json_object *request)
         json_object *service = json_at(services, i);
         if (image_has_programs(service) && (code = built_image_pin(call, request, service, &programs, result)))
             return code;
-        AUTO_JSON json_object *configuration = NULL;
-        failed = image_pin_archive(call, request, service, result) ||
-                 image_read_configuration(call, request, service, &configuration);
-        const char *architecture = json_get_string(configuration, "architecture");
-        if (!failed && architecture && *architecture && json_get_int(service, "replicas", 1))
-            failed = add_executable(call, result, service, i, architecture);
+        failed = (image_has_programs(service) ? pin_worker : pin_archive)(call, request, service, i, result);
     }
     return plugin_result(call, failed ? NULL : STEAL(result));
 }

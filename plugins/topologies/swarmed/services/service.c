@@ -60,7 +60,11 @@ json_object *service_container(json_object *spec)
 
 bool service_has_volumes(json_object *spec)
 {
-    return json_count(json_get_array(service_container(spec), "Mounts"));
+    json_object *mounts = json_get_array(service_container(spec), "Mounts");
+    for (size_t i = 0; i < json_count(mounts); i++)
+        if (!plugin_text_equals(json_get_string(json_at(mounts, i), "Type"), "bind"))
+            return true;
+    return false;
 }
 
 /* ---- restarts ---- */

@@ -1,0 +1,74 @@
+/*
+ * builtin.c - the server's image and the worker's folder, of which the installation may have one for each processor
+ *
+ * A service has one image on all of its nodes. Which of the installed ones that is belongs to what is pinned:
+ *
+ *     {"image_id": "sha256:…", "architecture": "arm64", "haproxy": "node"}
+ *
+ * Without "architecture" it is the one for this machine. An image for another processor has no HAProxy: the nodes
+ * install their distribution's, and the containers get the node's /usr, read-only.
+ */
+#include "common/architecture.h"
+#include "plugins/common/cleanup.h"
+#include "plugins/common/json.h"
+#include "plugins/common/text.h"
+#include "plugins/topologies/swarmed/images/images.h"
+
+/* server/image.sh sets it. */
+#define LABEL_HAPROXY "memories.haproxy"
+
+static json_object *pinned_in(json_object *document, json_object *service)
+{
+    return json_get_object(json_get(document, "pinned"), json_get_string(service, "name"));
+}
+
+/* The call that pins has what is to stay beside its spec, and else the nodes' architecture. */
+static const char *architecture_for(json_object *request, json_object *service)
+{
+    if (!json_get_bool(request, "pin", false))
+        return json_get_string(pinned_in(json_get(request, "spec"), service), "architecture");
+    json_object *kept = pinned_in(request, service);
+    return json_get_string(kept ? kept : request, "architecture");
+}
+
+const char *builtin_path(struct memories_call *call, json_object *request, json_object *service, const char *name)
+{
+    AUTO_FREE char *path = architecture_path(architecture_for(request, service), name);
+    return plugin_copy(call, path);
+}
+
+static int pin_text(json_object *result, json_object *service, const char *key, const char *value)
+{
+    if (!value)
+        return 0;
+    json_object *pinned = json_ensure_object(json_ensure_object(result, "pinned"), json_get_string(service, "name"));
+    return json_set_string(pinned, key, value);
+}
+
+int builtin_pin_architecture(json_object *request, json_object *service, const char *name, json_object *result)
+{
+    const char *architecture = architecture_for(request, service);
+    if (!pinned_in(request, service) && !architecture_has(architecture, name))
+        return 0;
+    return pin_text(result, service, "architecture", architecture);
+}
+
+int builtin_pin_haproxy(json_object *request, json_object *service, json_object *configuration, json_object *result)
+{
+    json_object *kept = pinned_in(request, service), *labels = json_get(json_get(configuration, "config"), "Labels");
+    const char *whose = kept ? json_get_string(kept, "haproxy") : json_get_string(labels, LABEL_HAPROXY);
+    if (!plugin_text_equals(whose, "node"))
+        return 0;
+    json_object *package = json_add_new_object(json_set_new_array(result, "packages"));
+    return pin_text(result, service, "haproxy", whose) || json_set_string(package, "name", "haproxy") ||
+           json_add_string(json_set_new_array(package, "commands"), "haproxy");
+}
+
+int builtin_mount_haproxy(json_object *spec, json_object *service, json_object *container)
+{
+    if (!json_get(pinned_in(spec, service), "haproxy"))
+        return 0;
+    json_object *mount = json_add_new_object(json_ensure_array(container, "Mounts"));
+    return json_set_string(mount, "Type", "bind") || json_set_string(mount, "Source", "/usr") ||
+           json_set_string(mount, "Target", "/usr") || json_set_bool(mount, "ReadOnly", true);
+}
