@@ -64,6 +64,7 @@ AS_CASE([$MICROHTTPD_STATIC], [/*], [AC_MSG_RESULT([$MICROHTTPD_STATIC])],
     [AC_MSG_RESULT([no])
      AC_MSG_ERROR([libmicrohttpd.a not found: apt-get install libmicrohttpd-dev (or run ./quickstart.sh)])])
 AC_SUBST([MICROHTTPD_STATIC])
+MEMORIES_CROSS_SERVER
 PKG_CHECK_MODULES([CHECK], [check >= 0.15], [have_check=yes], [have_check=no])
 AM_CONDITIONAL([HAVE_CHECK], [test "x$have_check" = xyes])
 AC_CHECK_HEADER([ltdl.h], [], [AC_MSG_ERROR([ltdl.h not found: apt-get install libltdl-dev (or run ./quickstart.sh)])])

@@ -14,8 +14,10 @@ include server/program/program.mk
 include server/relay/relay.mk
 include server/search/search.mk
 include server/store/store.mk
-# The assembler finds the files of base/embedded.h by -I.
-server_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS) -Wa,-I$(top_srcdir)
+# The assembler finds the files of base/embedded.h by -I. A search has the same scores on any processor only if no
+# multiplication is fused with an addition, as GCC does on arm64.
+server_own_cflags = -Wa,-I$(top_srcdir) -ffp-contract=off
+server_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS) $(server_own_cflags)
 server_libs = server/libserver.a $(MICROHTTPD_LIBS) $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
 noinst_LIBRARIES = server/libserver.a
 server_libserver_a_AR = $(AR) cr
@@ -45,15 +47,17 @@ else
 static_server_inputs = $(server_memories_server_OBJECTS) server/libserver.a
 static_server_flags = $(CFLAGS)
 endif
-$(static_server): $(server_memories_server_OBJECTS) server/libserver.a server/main/without_tls.c
-	$(AM_V_CCLD)$(MKDIR_P) server/image && \
-	stubs=`$(NM) -A -u "$(MICROHTTPD_STATIC)" 2>/dev/null | \
+# $(call link_static_server,COMPILER AND FLAGS,INPUTS,libmicrohttpd.a,OTHER LIBRARIES)
+link_static_server = $(AM_V_CCLD)$(MKDIR_P) $(@D) && \
+	stubs=`$(NM) -A -u "$(3)" 2>/dev/null | \
 	  sed -n 's/.* U \(gnutls_[a-z0-9_]*\)$$/-Wl,--defsym=\1=abort/p' | \
 	  grep -v 'gnutls_global_' | sort -u` && \
-	$(CC) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) $(static_server_flags) -static -s -o $@ \
-	  $(static_server_inputs) $(srcdir)/server/main/without_tls.c $$stubs "$(MICROHTTPD_STATIC)" \
-	  -Wl,--wrap=dlopen,--defsym=__wrap_dlopen=abort \
-	  $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
+	$(1) -static -s -o $@ $(2) $(srcdir)/server/main/without_tls.c $$stubs "$(3)" \
+	  -Wl,--wrap=dlopen,--defsym=__wrap_dlopen=abort $(4) -lm -lpthread
+$(static_server): $(server_memories_server_OBJECTS) server/libserver.a server/main/without_tls.c
+	$(call link_static_server,$(CC) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) $(static_server_flags), \
+	  $(static_server_inputs),$(MICROHTTPD_STATIC),$(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS))
+include server/cross.mk
 
 # An image for nodes that run containers, without a base image (docs/topologies/swarmed.md): that program, and this
 # machine's HAProxy if it has one.

@@ -35,6 +35,10 @@ sanitized_tests += %D%/page_files.sh
 system_tests += %D%/page.sh
 EXTRA_DIST += %D%/browser.py %D%/page.py %D%/page_case.py %D%/page_files.py
 
+# The other processor
+plain_tests += %D%/cross.sh
+EXTRA_DIST += %D%/cross.py
+
 # In deployments
 sanitized_tests += %D%/cloud.sh %D%/consensus.sh %D%/standalone.sh
 plain_tests += %D%/install_haproxy.sh

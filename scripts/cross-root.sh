@@ -1,0 +1,31 @@
+#!/bin/sh
+# cross-root.sh DIRECTORY - unpacks there the libraries for `configure --with-cross-server=DIRECTORY`
+#
+# They are Debian's for arm64 (on arm64: for amd64), from this machine's mirrors. It needs no root, installs nothing, and
+# leaves apt and dpkg as they are.
+set -eu
+fail() { echo "cross-root.sh: $*" >&2; exit 1; }
+[ $# -eq 1 ] || fail "usage: cross-root.sh DIRECTORY"
+[ ! -e "$1" ] || fail "$1 exists: remove it, or name another directory"
+case $(dpkg --print-architecture) in
+amd64) architecture=arm64 ;;
+arm64) architecture=amd64 ;;
+*) fail "this machine is neither amd64 nor arm64" ;;
+esac
+
+mkdir -p "$(dirname "$1")"
+work=$(realpath "$(mktemp -d "$1.XXXXXX")")
+trap 'rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM HUP
+mkdir -p "$work/lists/partial" "$work/cache" "$work/root"
+apt_get() {
+    apt-get -qq -o "APT::Architecture=$architecture" -o "APT::Architectures=$architecture" -o Acquire::Languages=none \
+        -o "Dir::State::Lists=$work/lists" -o Dir::State::Status=/dev/null -o "Dir::Cache=$work/cache" \
+        -o Dir::Cache::pkgcache=packages -o "APT::Sandbox::User=$(id -un)" "$@"
+}
+# A mirror that fails matters only if it has the packages.
+apt_get update || true
+(cd "$work" && apt_get download libjson-c-dev libmicrohttpd-dev libsqlite3-dev nettle-dev) ||
+    fail "apt can't get the libraries for $architecture from this machine's mirrors"
+for package in "$work"/*.deb; do dpkg-deb --extract "$package" "$work/root"; done
+mv "$work/root" "$1"

@@ -1,0 +1,24 @@
+# The static server and its image once more, for nodes with the other processor (m4/cross_server.m4).
+if CROSS_SERVER
+cross_server = server/image/$(CROSS_ARCHITECTURE)/memories-server
+crossimagedir = $(imagedir)/$(CROSS_ARCHITECTURE)
+crossimage_SCRIPTS = $(cross_server)
+crossimage_DATA = $(cross_server).tar
+cross_compile = $(CROSS_CC) $(CROSS_SYSROOT) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) \
+	$(filter-out $(SANITIZE),$(AM_CFLAGS)) $(server_own_cflags) $(CROSS_CFLAGS)
+
+# Each object is made again whenever its native twin is, which knows the headers and the files that are built in.
+cross_objects = $(patsubst server/%,server/cross/%,$(server_memories_server_OBJECTS) $(server_libserver_a_OBJECTS))
+$(cross_objects): server/cross/%.$(OBJEXT): server/%.$(OBJEXT)
+	$(AM_V_CC)$(MKDIR_P) $(@D) && \
+	$(cross_compile) -c -o $@ $(srcdir)/server/$(*D)/$(lastword $(subst -, ,$(*F))).c
+
+$(cross_server): $(cross_objects) server/main/without_tls.c
+	$(call link_static_server,$(cross_compile),$(cross_objects),$(CROSS_MICROHTTPD),-ljson-c -lsqlite3 -lnettle)
+
+# Debian can't install HAProxy for two processors at once.
+$(cross_server).tar: $(cross_server) server/image.sh
+	$(AM_V_GEN)$(SHELL) $(srcdir)/server/image.sh --haproxy-of-node $(cross_server) $@ \
+	  memories-server:$(VERSION) --listen 0.0.0.0 >/dev/null
+CLEANFILES += $(cross_objects) $(cross_server) $(cross_server).tar
+endif
