@@ -119,7 +119,12 @@ build_both
 progress "All is built"
 
 queue >"$build/queue.txt"
-pool "$results" <"$build/queue.txt"
+# AddressSanitizer records the stack of each malloc and free. Two frames cost less, and it finds the same errors. What fails is run
+# once more with its default, so that the report has whole stacks.
+(
+    export ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}"
+    pool "$results" <"$build/queue.txt"
+)
 show_skips
 show_failures
 progress "Tested"
