@@ -15,10 +15,12 @@ import concurrent.futures
 import importlib
 import json
 import os
-import subprocess
+import queue
+import shutil
 import sys
 import time
 
+from fork_server import ForkServer
 from simulated_cloud import Cloud, balanced_swarm
 
 FAULTS = {"lost": "reset_after", "killed": "hold", "unknown": "invisible"}
@@ -47,78 +49,84 @@ SWARM = {"topology": "swarmed", "provider": name_of_cloud, "config": {
 BALANCED = {"topology": "swarmed", "provider": name_of_cloud, "config": balanced_swarm(own.REGION, workers=1)}
 
 
-class Case:
-    def __init__(self, action, mode):
-        self.action, self.mode = action, mode
-        self.directory = os.path.join(test_dir, f"{action}-{mode}")
-        os.mkdir(self.directory)
-        self.cloud = Cloud(simulator, self.directory)
-        self.environment = self.cloud.environment(MEMORIES_STATE_DIR=self.directory + "/state")
+class Bench:
+    """A simulator and a state directory, for one case after the other."""
 
-    def start(self, *arguments):
-        log = os.path.join(self.directory, arguments[0] + ".log")
-        with open(log, "w", encoding="utf-8") as file:
-            return subprocess.Popen([program, *arguments], env=self.environment, stdin=subprocess.DEVNULL, stdout=file,
-                                    stderr=subprocess.STDOUT)
+    def __init__(self, number):
+        directory = os.path.join(test_dir, f"bench-{number}")
+        os.mkdir(directory)
+        self.state = directory + "/state"
+        self.cloud = Cloud(simulator, directory)
+        self.server = ForkServer(program, directory, self.cloud.environment(MEMORIES_STATE_DIR=self.state))
+        self.log = ""  # of the commands of this case
 
-    def log(self, command):
-        with open(os.path.join(self.directory, command + ".log"), encoding="utf-8") as file:
-            return file.read()
+    def close(self):
+        self.server.close()
+        self.cloud.close()
 
-    def deploy(self):
-        config = os.path.join(self.directory, "config.json")
-        with open(config, "w", encoding="utf-8") as file:
-            json.dump(SWARM if self.mode in LAUNCHES else BALANCED if self.action in own.CREATING_BALANCER else CONFIG,
-                      file)
-        process = self.start("deploy", "--no-wait", "--name", "doubt", config)
-        while self.mode in ("killed", "partkill") and process.poll() is None:
-            if self.cloud.ask("GET", "held") >= (2 if self.mode == "partkill" else 1):
-                process.kill()
-            time.sleep(0.02)
-        return process.wait()
+    def clear(self):
+        self.cloud.ask("DELETE", "world")
+        shutil.rmtree(self.state, ignore_errors=True)
+        self.log = ""
 
-    def run(self):
-        """What is left, and how the two commands ended."""
-        self.cloud.fault(action=self.action, kind={**FAULTS, **LAUNCHES}[self.mode], ms=int(float(hidden_s) * 1000),
-                         **({"count": 2, "shown": 3} if self.mode in LAUNCHES else {}))
-        deployed = self.deploy()
+    def finish(self, command):
+        command.wait()
+        self.log += command.stdout + command.stderr
+        return command.returncode
+
+    def deploy(self, action, mode):
+        config = SWARM if mode in LAUNCHES else BALANCED if action in own.CREATING_BALANCER else CONFIG
+        command = self.server.start(["deploy", "--no-wait", "--name", "doubt", "-"], json.dumps(config))
+        while mode in ("killed", "partkill") and not command.wait(0.05):
+            if self.cloud.ask("GET", "held") >= (2 if mode == "partkill" else 1):
+                command.kill()
+        return self.finish(command)
+
+    def run(self, action, mode):
+        """How the two commands ended, and what is left."""
+        self.clear()
+        self.cloud.fault(action=action, kind={**FAULTS, **LAUNCHES}[mode], ms=int(float(hidden_s) * 1000),
+                         **({"count": 2, "shown": 3} if mode in LAUNCHES else {}))
+        deployed = self.deploy(action, mode)
         called = [call["action"] for call in self.cloud.ask("GET", "calls")]
-        assert self.action in called, f"it was not called: {called}\n{self.log('deploy')}"
+        assert action in called, f"{action} was not called: {called}\n{self.log}"
         self.cloud.fault()
-        if self.mode == "partkill":
-            deployed = self.start("resume", "--no-wait", "doubt").wait()
+        if mode == "partkill":
+            deployed = self.finish(self.server.start(["resume", "--no-wait", "doubt"]))
         launched = own.launched(self.cloud)
-        assert self.mode not in LAUNCHES or launched == 6, f"{launched} instances\n{self.log('deploy')}"
-        deleted = self.start("delete", "doubt").wait()
+        assert mode not in LAUNCHES or launched == 6, f"{launched} instances\n{self.log}"
+        deleted = self.finish(self.server.start(["delete", "doubt"]))
         left = {kind: len(things) for kind, things in self.cloud.ask("GET", "state").items()}
         return deployed, deleted, left
 
 
-def take(action, mode):
-    case = Case(action, mode)
+def take_cases(number, waiting):
+    """Takes cases until none is left. Returns how many of them went well."""
+    bench, well = Bench(number), 0
     try:
-        deployed, deleted, left = case.run()
-        well = not left and deleted == 0 and (deployed == 0 or mode == "killed")
-        return well, f"{action:30} {mode:9} deploy {deployed:3}, delete {deleted}, left: {left or 'nothing'}", (
-            "" if well else f"{case.log('deploy')}\n{case.log('delete')}")
+        for action, mode in iter(waiting.get, None):
+            deployed, deleted, left = bench.run(action, mode)
+            is_well = not left and deleted == 0 and (deployed == 0 or mode == "killed")
+            told = f"{action:30} {mode:9} deploy {deployed:3}, delete {deleted}, left: {left or 'nothing'}\n"
+            print(told if is_well else f"FAILED: {told}{bench.log}\n", end="", flush=True)
+            well += is_well
     finally:
-        case.cloud.close()
+        bench.close()
+    return well
 
 
 def main():
     began = time.monotonic()
+    cases = [(action, mode) for action in creating if action in actions for mode in FAULTS]
+    cases += [(own.LAUNCHES_SEVERAL, mode) for mode in LAUNCHES if own.LAUNCHES_SEVERAL in actions]
+    benches = min(AT_ONCE, len(cases))
+    waiting = queue.SimpleQueue()
+    for case in cases + [None] * benches:
+        waiting.put(case)
     with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
-        cases = [pool.submit(take, action, mode) for action in creating if action in actions for mode in FAULTS]
-        cases += [pool.submit(take, own.LAUNCHES_SEVERAL, mode) for mode in LAUNCHES if own.LAUNCHES_SEVERAL in actions]
-        failed = 0
-        for case in cases:
-            well, told, logs = case.result()
-            failed += not well
-            print(told, flush=True)
-            if logs:
-                print(logs, file=sys.stderr)
-    print(f"{len(cases) - failed} of {len(cases)} as they should be, after {time.monotonic() - began:.1f} s")
-    sys.exit(failed > 0)
+        well = sum(pool.map(take_cases, range(benches), [waiting] * benches))
+    print(f"{well} of {len(cases)} as they should be, after {time.monotonic() - began:.1f} s")
+    sys.exit(well < len(cases))
 
 
 if __name__ == "__main__":
