@@ -84,7 +84,7 @@ for members in 3 5; do
         echo $(($(now_ms) - began)) >>"$test_dir/ours"
         secrets=$(find "$MEMORIES_STATE_DIR/secrets" -mindepth 1 -maxdepth 1)
         cp -r "$secrets" "$test_dir/pki"
-        memories --quiet delete --yes bench >/dev/null
+        memories --quiet delete bench >/dev/null
         round=$((round + 1))
         by_hand "$members" "$test_dir/pki" >>"$test_dir/floor"
         rm -rf "$test_dir/pki"

@@ -28,7 +28,7 @@ for nodes in 100 1000; do
         run_ms update big "$config" --set fake_content=new --quiet
         run_ms stop big --quiet
         run_ms start big --quiet
-        run_ms delete big --quiet --yes
+        run_ms delete big --quiet
     done
 done
 

@@ -76,8 +76,8 @@ static bool confirms_replacing(const struct program *program, const char *path)
 {
     struct stat file;
     char written[WHEN_TEXT_BYTES];
-    if (!confirm_can_ask(program) || is_standard_output(path) || stat(path, &file) || !S_ISREG(file.st_mode) ||
-        !file.st_size)
+    if (!confirm_can_ask(program) || !confirm_was_typed() || is_standard_output(path) || stat(path, &file) ||
+        !S_ISREG(file.st_mode) || !file.st_size)
         return true;
     when_format(file.st_mtime, written);
     return confirm_ask("replace %s, which was written at %s?", path, written);

@@ -340,7 +340,7 @@ static const memories_deployment *find_named(const memories_deployment_list *lis
     return beginnings == 1 ? found : NULL;
 }
 
-/* list: NULL if it could not be read. */
+/* list: NULL if it could not be read. A script is asked only if it gives the mere beginning of an id. */
 static bool confirms_deleting(const memories_deployment_list *list, const char *word)
 {
     const memories_deployment *found = list ? find_named(list, word) : NULL;
@@ -348,6 +348,9 @@ static bool confirms_deleting(const memories_deployment_list *list, const char *
         return true;
     const char *id = found ? memories_deployment_id(found) : word;
     const char *name = found ? memories_deployment_name(found) : NULL;
+    bool is_whole = !strcmp(word, id) || (name && !strcmp(word, name));
+    if (is_whole && !confirm_was_typed())
+        return true;
     return name ? confirm_ask("delete %s (%s) with all its data?", id, name)
                 : confirm_ask("delete %s with all its data?", id);
 }

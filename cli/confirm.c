@@ -27,6 +27,13 @@ bool confirm_can_ask(const struct program *program)
            isatty(STDERR_FILENO);
 }
 
+/* An interactive shell makes a process group of each command; a script's commands stay in the script's. A session's
+ * leader was started by no shell, but by ssh -t or its like. */
+bool confirm_was_typed(void)
+{
+    return getpgrp() == getpid() && getsid(0) != getpid();
+}
+
 /* The whole line is read, so that its rest does not answer the next question. */
 static bool read_yes(void)
 {

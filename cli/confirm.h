@@ -11,6 +11,10 @@ void confirm_bypass_input(void);
  * is given. */
 bool confirm_can_ask(const struct program *program);
 
+/* Whether a person has typed this command, unlike one in a script that was started at a terminal. Scripts must not meet
+ * questions that they were not written for. */
+bool confirm_was_typed(void);
+
 /* Prints the question with "[y/N]" and reads one line. Control characters in the question are shown, not obeyed. */
 bool confirm_ask(const char *format, ...) PRINTF_LIKE(1, 2);
 

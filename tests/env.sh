@@ -175,7 +175,7 @@ end_test() {
     trap - EXIT
     if [ -e "$MEMORIES_STATE_DIR/memories.db" ]; then
         for id in $(memories list --json | grep -o '"id":"[^"]*"' | cut -d '"' -f 4); do
-            memories --quiet delete "$id" </dev/null >/dev/null || { echo "left behind: $id in $MEMORIES_STATE_DIR" >&2; exit 1; }
+            memories --quiet delete "$id" >/dev/null || { echo "left behind: $id in $MEMORIES_STATE_DIR" >&2; exit 1; }
         done
     fi
     if [ -s "$test_dir/complaints" ]; then

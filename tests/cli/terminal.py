@@ -15,6 +15,7 @@ import unicodedata
 
 program = sys.argv[1]
 INTERRUPT = b"\x03"
+TYPED, SCRIPT = "-mc", "-c"  # a shell with job control, as at a prompt, and one without
 NOTICE = "stopping after the operations under way"
 
 
@@ -51,8 +52,9 @@ class Screen:
         return "\n".join(self.lines)
 
 
-def run(arguments, columns=60, rows=12, keys=(), environment=None):
-    """keys: (text to wait for, what to type then). Returns what arrived, as text, and the exit code."""
+def run(arguments, columns=60, rows=12, keys=(), environment=None, shell=None):
+    """keys: (text to wait for, what to type then). shell: TYPED or SCRIPT.
+    Returns what arrived, as text, and the exit code."""
     pid, terminal = pty.fork()
     if pid == 0:
         os.environ.update({"TERM": "xterm", "LC_ALL": "C.UTF-8"})
@@ -61,6 +63,8 @@ def run(arguments, columns=60, rows=12, keys=(), environment=None):
             os.environ["FAKE_HOLD"] = "1"  # until they have arrived
         signal.signal(signal.SIGINT, signal.SIG_DFL)  # a test run in the background inherits that it is ignored
         fcntl.ioctl(1, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
+        if shell:
+            os.execv("/bin/sh", ["sh", shell, '"$0" "$@"; exit', program] + arguments)
         os.execv(program, ["memories"] + arguments)
     keys, arrived, seen, deadline = list(keys), b"", 0, time.monotonic() + 300
     while True:
@@ -245,28 +249,33 @@ def check_bar():
 
 
 def check_delete():
-    """A person is asked, however the deployment is named."""
+    """A person is asked, however the deployment is named; a script only if it gives the beginning of an id."""
     for word, typed, expected, words in (("consensus-l", b"n\n", 1, "nothing was deleted"),
                                          ("consensus-local-20260225-123456", b"\n", 1, "nothing was deleted"),
                                          ("größe", b"y\n", 0, "Deleted deployment")):
-        text, code = run(["delete", word], 200, keys=[("[y/N]", typed)])
+        text, code = run(["delete", word], 200, keys=[("[y/N]", typed)], shell=TYPED)
         assert code == expected and words in text and "delete consensus-local-20260225-123456 (gr" in text, (code, text)
-    text, code = run(["delete", "größe", "stand"], 200, keys=[("[y/N]", b"y\n"), ("[y/N]", b"n\n")])
+    text, code = run(["delete", "größe", "stand"], 200, keys=[("[y/N]", b"y\n"), ("[y/N]", b"n\n")], shell=TYPED)
     assert code == 1 and "Deleted" not in text, text
     for arguments, expected in ((["größe", "-y"], 0), (["größe", "--json"], 0), (["missing"], 4)):
-        text, code = run(["delete"] + arguments)
+        text, code = run(["delete"] + arguments, shell=TYPED)
         assert code == expected and "[y/N]" not in text, (code, text)
+    for shell in SCRIPT, None:
+        text, code = run(["delete", "größe"], shell=shell)
+        assert code == 0 and "[y/N]" not in text, (code, text)
+        assert run(["delete", "consensus-l"], 200, keys=[("[y/N]", b"n\n")], shell=shell)[1] == 1
 
 
 def check_backup():
     """A person is asked before a file with content is replaced."""
     with tempfile.NamedTemporaryFile(buffering=0) as file:
-        assert run(["backup", "x", file.name])[1] == 0
+        assert run(["backup", "x", file.name], shell=TYPED)[1] == 0
         file.write(b"older")
         for typed, expected, words in ((b"n\n", 1, "no backup was made"), (b"y\n", 0, "Bytes: 7")):
-            text, code = run(["backup", "x", file.name], 200, keys=[("[y/N]", typed)])
+            text, code = run(["backup", "x", file.name], 200, keys=[("[y/N]", typed)], shell=TYPED)
             assert code == expected and words in text and f"replace {file.name}" in text, (code, text)
-        assert run(["backup", "x", file.name, "--yes"])[1] == 0
+        assert run(["backup", "x", file.name, "--yes"], shell=TYPED)[1] == 0
+        assert run(["backup", "x", file.name], shell=SCRIPT)[1] == 0
 
 
 def check_heal():
