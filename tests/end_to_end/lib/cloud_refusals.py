@@ -41,23 +41,33 @@ SCENARIOS = {
     # Its nodes are no machines, so nothing waits for them.
     "swarm": {"steps": ["deploy", "scale", "stop", "start", "delete"], "topology": "swarmed",
               "config": {"region": own.REGION, "swarm": {"manager_nodes": 1, "worker_nodes": 2}}},
-    # Only the calls that "swarm" does not have are refused: those of `own.is_for_balancer`.
     "balancer": {"steps": ["deploy", "scale", "delete"], "topology": "swarmed", "config": balanced_swarm(own.REGION)},
 }
+
+
+def is_refused(scenario, step, action):
+    """A scenario leaves out the calls that those before it have refused in the same step."""
+    if scenario == "balancer":
+        return own.is_for_balancer(action)
+    if scenario == "standalone" or step == "scale" or IS_EXHAUSTIVE:
+        return True
+    if "firewalls." in action or action.endswith("SecurityGroupIngress"):  # "standalone" opens no port
+        return True
+    for_machines = own.NEEDED_TO_STOP | own.NEEDED_TO_DELETE | {own.LAUNCHES_SEVERAL}
+    return not own.only_reads(action) and (action in for_machines or "capacity" in own.refusals(action))
 
 
 class Walk:
     """The refusals of one step, on a simulator and a state directory of its own."""
 
     def __init__(self, scenario, step):
-        self.step = step
+        self.scenario, self.step = scenario, step
         self.directory = os.path.join(os.environ["test_dir"], f"{scenario}-{step}")
         os.mkdir(self.directory)
         self.cloud = Cloud(simulator, self.directory)
         self.state = self.directory + "/state"
         self.server = ForkServer(program, self.directory, self.cloud.environment(MEMORIES_STATE_DIR=self.state))
         self.no_wait = ["--no-wait"] if SCENARIOS[scenario]["topology"] == "swarmed" else []
-        self.is_refused = own.is_for_balancer if scenario == "balancer" else lambda action: True
         self.files = {}
         for name, more in (("old", {}), ("larger", own.LARGER)):
             self.files[name] = f"{self.directory}/{name}.json"
@@ -152,7 +162,7 @@ class Walk:
         self.delete()
         takes_last = itertools.cycle([True, False])
         for action, count in counts.items():
-            for why in own.refusals(action) if self.is_refused(action) else ():
+            for why in own.refusals(action) if is_refused(self.scenario, self.step, action) else ():
                 for first in sorted({1, count}) if IS_EXHAUSTIVE else [count if next(takes_last) else 1]:
                     yield {"action": action, "why": why, "from": first, "count": 0}
                 if self.step == "resize" and why != "permission":  # only the new size is refused
