@@ -21,6 +21,7 @@ import json
 import os
 import signal
 import sys
+import threading
 import time
 
 from fork_server import ForkServer
@@ -75,6 +76,8 @@ def scenarios():
 
 
 SCENARIOS = {name: {"topology": topology, "old": old, "new": new} for name, topology, old, new in scenarios()}
+UNDISTURBED = {}  # {scenario: what Walk.run_undisturbed returns}: the first walk learns it for all
+LEARNING = {name: threading.Lock() for name in SCENARIOS}
 
 
 def difference(found, wanted):
@@ -103,7 +106,10 @@ class Walk:
                                  self.cloud.environment(MEMORIES_STATE_DIR=self.directory + "/state"))
         self.counts = collections.Counter()
         self.began = time.monotonic()
-        self.clean = self.run_undisturbed()
+        with LEARNING[scenario]:
+            if scenario not in UNDISTURBED:
+                UNDISTURBED[scenario] = self.run_undisturbed()
+        self.clean = UNDISTURBED[scenario]
 
     def close(self):
         self.server.close()
@@ -312,7 +318,7 @@ if IS_EXHAUSTIVE:
     SAMPLED = {commits_resumed: (1, 12), unanswered_resumed: (1, 4), replies_lost: (1, 3)}
 else:  # an odd step has points before and after commits
     COMMITS = {commits_resumed: (2, 3), commits_deleted: (1, 5)}
-    SAMPLED = {commits_resumed: (1, 25), unanswered_resumed: (1, 6), replies_lost: (1, 5)}
+    SAMPLED = {unanswered_resumed: (1, 6), replies_lost: (1, 5)}
 WALKS = {
     "standalone": {**COMMITS, unanswered_resumed: (1, 1), unanswered_deleted: (1, 1), replies_lost: (1, 1),
                    replies_lost_late: (1, 3)},
@@ -324,6 +330,8 @@ WALKS = {
     "monitoring": SAMPLED,
     "balancer": SAMPLED,
 }
+# To a provider, "consensus" is "standalone" three times: one cloud shows what the topology adds.
+USUAL = [name for name in WALKS if IS_EXHAUSTIVE or name != "consensus" or name_of_cloud == "aws"]
 
 
 def take(scenario, kind, shares, number, step):
@@ -342,7 +350,7 @@ def main():
     began = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(WALKS_AT_ONCE) as pool:
         walks = {(scenario, kind): [pool.submit(take, scenario, kind, shares, number, step) for number in range(shares)]
-                 for scenario in sys.argv[4:] or WALKS for kind, (shares, step) in WALKS[scenario].items()}
+                 for scenario in sys.argv[4:] or USUAL for kind, (shares, step) in WALKS[scenario].items()}
         problems = []
         for (scenario, kind), shared in walks.items():
             failures = [str(walk.exception()) for walk in shared if walk.exception()]
