@@ -8,6 +8,13 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 
+class Headers(dict):
+    """By their names in lower case."""
+
+    def get(self, name, default=None):
+        return super().get(name.lower(), default)
+
+
 class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     due = 0  # when the reply goes out: however long it takes to make it, a call takes the latency
@@ -19,6 +26,25 @@ class Handler(BaseHTTPRequestHandler):
     def setup(self):
         super().setup()
         self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+
+    def parse_request(self):
+        """http.server has the package `email` read the headers, which takes longer than most calls do."""
+        self.requestline = self.raw_requestline.decode("latin-1").rstrip()
+        words = self.requestline.split()
+        if len(words) != 3:
+            raise ConnectionAbortedError(f"not a request: {self.requestline}")
+        self.command, self.path, self.request_version = words
+        self.headers = Headers()
+        while (line := self.rfile.readline()) not in (b"\r\n", b"\n"):
+            if not line:
+                raise ConnectionAbortedError("the request was cut off")
+            name, _, value = line.decode("latin-1").partition(":")
+            self.headers[name.lower()] = value.strip()
+        self.close_connection = self.request_version != "HTTP/1.1" or self.headers.get("Connection") == "close"
+        if self.headers.get("Expect") == "100-continue":
+            self.handle_expect_100()
+            self.wfile.flush()
+        return True
 
     def read_body(self):
         """Who ends while it sends a request has asked for nothing."""
