@@ -38,4 +38,4 @@ worker m7i.large us-west-2a 50
 worker m7i.large us-west-2a 50"
 aws_is 'calls.count("RunInstances")' 4
 equal "$(cloud_ask 'sorted(rule[1] for rule in state["securityGroup"][0]["rules"] if rule[3] == "0.0.0.0/0")')" "['2376', '8000']"
-swarm_lives
+swarm_lives restarts # recover_swarmed.sh scales one

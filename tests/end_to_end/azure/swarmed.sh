@@ -26,7 +26,7 @@ id=$(pick 'd["deployment_id"]' "$out")
 secrets=$MEMORIES_STATE_DIR/secrets/$id
 say "3 managers and 2 workers"
 
-swarm_lives
+swarm_lives scales
 
 # With static addresses, Docker's own client needs nothing but what `memories env` prints.
 if command -v docker >/dev/null; then

@@ -24,8 +24,10 @@ scaled() {
     say "$1 workers"
 }
 
-# swarm_lives: from its formation to its end
+# swarm_lives STEP…: from its formation to its end. Each of the steps "scales" and "restarts" is taken on two clouds, and in an
+# exhaustive run on all.
 swarm_lives() {
+    if is_exhaustive; then set -- scales restarts; fi
     wait_until 60 all_well 5
     equal "$(pick 'd["leader"]' "$(status)")" manager-1
     equal "$(pick 'sorted(n["Description"]["Hostname"] for n in d if n["Spec"]["Role"] == "worker")' "$(engine manager-1 /nodes)")" \
@@ -38,11 +40,19 @@ swarm_lives() {
     contains "$out" "==> memories-api.1 <=="
     contains "$err" "without the nodes' own logs"
     members >"$test_dir/before"
+    for step; do "swarm_$step"; done
+    expect 0 memories delete swarm
+    cloud_is state '{}'
+}
+
+swarm_scales() {
     scaled 3
     scaled 2
     equal "$(members)" "$(cat "$test_dir/before")"
+}
 
-    # Switched off and on: the same swarm, at other public addresses.
+# Switched off and on: the same swarm, at other public addresses.
+swarm_restarts() {
     expect 0 memories stop swarm
     holds 'd["status"] == "stopped"' status || fail "not stopped: $(status)"
     say "stopped"
@@ -52,6 +62,4 @@ swarm_lives() {
     reached started
     replicas_answer /v1/memories/deployed 200
     say "started"
-    expect 0 memories delete swarm
-    cloud_is state '{}'
 }
