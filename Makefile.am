@@ -39,6 +39,7 @@ include docs/docs.mk
 include examples/examples.mk
 bench_scripts =
 include bench/bench.mk
+include debian/debian.mk
 
 pkginclude_HEADERS = include/memories/care.h include/memories/logs.h include/memories/memories.h include/memories/plugin.h
 nodist_pkginclude_HEADERS = include/memories/version.h

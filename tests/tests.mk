@@ -12,7 +12,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 #                    in the plain build, and run-tests.sh leaves them out without --all.
 sanitized_tests = $(check_PROGRAMS)
 plain_tests = tests/failed_tests.sh tests/lists.sh tests/pool.sh tests/style.sh
-plain_tests += tests/relocation.sh tests/tarball.sh
+plain_tests += tests/packages.sh tests/relocation.sh tests/tarball.sh
 system_tests =
 
 include tests/plugins/plugins.mk

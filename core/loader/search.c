@@ -150,12 +150,26 @@ static char *what_there_is(uint32_t kind, const char *search_path)
     return text_format("there is none at all; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
 }
 
+/* Names the package of a plugin that is a part of memories. Otherwise NULL. */
+static char *what_to_install(uint32_t kind, const char *name, const char *there)
+{
+    static const char *const packaged[] = { "provider-aws",    "provider-azure",     "provider-gcp",
+                                            "provider-local",  "topology-consensus", "topology-standalone",
+                                            "topology-swarmed" };
+    AUTO_FREE char *module = text_format("%s-%s", plugin_kind_name(kind), name);
+    for (size_t i = 0; module && there && i < ARRAY_COUNT(packaged); i++)
+        if (!strcmp(module, packaged[i]))
+            return text_format("install it: apt-get install memories-%s; %s", module, there);
+    return NULL;
+}
+
 static enum load_failure refuse_unknown(uint32_t kind, const char *name, const char *search_path,
                                         memories_error **error)
 {
     AUTO_FREE char *left_out = what_is_left_out(kind, name, search_path);
     AUTO_FREE char *there = left_out ? NULL : what_there_is(kind, search_path);
-    const char *hint = left_out ? left_out : there;
+    AUTO_FREE char *to_install = what_to_install(kind, name, there);
+    const char *hint = left_out ? left_out : to_install ? to_install : there;
     return refuse(LOAD_NOT_FOUND, NULL, hint, error, "there is no %s \"%.64s\": looked for %s-%.64s.so in %s",
                   plugin_kind_name(kind), name, plugin_kind_name(kind), name, search_path);
 }

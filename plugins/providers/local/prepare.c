@@ -186,6 +186,15 @@ static void check_packages(struct missing *missing, json_object *bootstrap)
     }
 }
 
+/* The worker is not among the packages, because other machines get it shipped. */
+static void check_worker(struct missing *missing, json_object *bootstrap)
+{
+    static const char name[] = "memories-worker";
+    if (json_get(json_get(bootstrap, "memories_server"), "worker") && !json_get(missing->checked, name) &&
+        !is_installed(missing, name))
+        add_word(missing->packages, sizeof missing->packages, " ", name);
+}
+
 static bool is_executable(const char *path)
 {
     AUTO_FREE char *found = local_program_find(path, "");
@@ -240,8 +249,10 @@ static int32_t check_programs(struct preparation *preparation)
     if (!checked || !search_path)
         return problem_no_memory(&preparation->problem);
     json_object *nodes = json_get_array(preparation->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
+    for (size_t i = 0; i < json_count(nodes); i++) {
         check_packages(&missing, json_get_object(json_at(nodes, i), "bootstrap"));
+        check_worker(&missing, json_get_object(json_at(nodes, i), "bootstrap"));
+    }
     for (size_t i = 0; i < json_count(nodes); i++)
         check_services(&missing, json_get_object(json_at(nodes, i), "bootstrap"));
     if (!missing.programs[0])

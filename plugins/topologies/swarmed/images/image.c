@@ -74,7 +74,7 @@ static int32_t fail_on_archive(struct swarm *swarm, json_object *service, const 
                            "make it with `docker save`, and give its path as image_archive",
                            "the archive of service %s's image can't be used: %s", json_get_string(service, "name"), why);
     return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, path,
-                       builtin ? "build it with `make image` and install it, or name another image"
+                       builtin ? "install it (apt-get install memories-server), or name another image"
                                : "make it with `docker save`, and give its absolute path",
                        "the archive of service %s's image can't be used: %s", json_get_string(service, "name"), why);
 }

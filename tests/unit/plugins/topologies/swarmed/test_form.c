@@ -714,7 +714,7 @@ START_TEST(the_builtin_image_says_how_it_is_made)
     expect_step("the swarm begins on manager-1", "init manager-1\n");
     expect_error(MEMORIES_NOT_FOUND, path,
                  "the archive of service memories-api's image can't be used: No such file or directory",
-                 "build it with `make image` and install it, or name another image");
+                 "install it (apt-get install memories-server), or name another image");
 }
 END_TEST
 

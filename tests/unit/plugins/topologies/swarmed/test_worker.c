@@ -137,6 +137,7 @@ START_TEST(sources_need_a_worker_with_gdal)
     expect_in(swarmed_fails(swarmed->converge, MEMORIES_UNSUPPORTED)->message, "sources need GDAL");
     ck_assert(!system("rm -r memories-worker"));
     expect_in(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "can't read the worker's programs");
+    expect_in(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->hint, "apt-get install memories-worker");
 }
 END_TEST
 

@@ -1,0 +1,127 @@
+#!/bin/sh
+# check.sh [SUITE…] - builds the Debian packages, and tries them on a machine that has nothing else
+#
+# For root, before a release: `make check-packages`. Without SUITE: bookworm and trixie (Debian 12 and 13). build.sh runs in
+# one system with nothing but Debian's minimum, and life.sh in another one, which boots and has no network.
+#
+# The packages are left in build/packages/SUITE/debs, or below MEMORIES_PACKAGES_DIR. With MEMORIES_PACKAGES_KEEP=1 the
+# systems are kept there too, for the next run. CCACHE_DIR: a cache for the compiler. MEMORIES_PACKAGES_STEPS: build or life.
+set -eu
+root=$(cd "$(dirname "$0")/../.." && pwd)
+last_release=8ce10b1
+fail() { echo "check.sh: $*" >&2; exit 1; }
+[ "$(id -u)" -eq 0 ] || fail "only root can make a system to try this in"
+for program in git:git mmdebstrap:mmdebstrap systemd-nspawn:systemd-container; do
+    command -v "${program%:*}" >/dev/null || fail "${program%:*} is not installed (apt-get install ${program#*:})"
+done
+
+# The mirror that this machine's apt uses.
+mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep '/debian/*$' | head -n 1)
+
+# ---- Containers ----
+
+# Without systemd nobody gives a container cgroups of its own. Prints where they belong, below those of this process.
+own_cgroups() {
+    [ ! -d /run/systemd/system ] || return 0
+    sed -n 's,^0::,unified,p; s,^[0-9]*:name=systemd:,systemd,p' /proc/self/cgroup | while read -r place; do
+        [ -d "/sys/fs/cgroup/${place%%/*}" ] || place=${place#unified}
+        echo "/sys/fs/cgroup/$place/memories-packages-$$"
+    done
+}
+
+# become_container TREE ARGUMENT… - replaces this shell
+become_container() {
+    tree=$1
+    shift
+    for cgroup in $cgroups; do mkdir -p "$cgroup" && echo 0 >"$cgroup/cgroup.procs"; done
+    SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --quiet --register=no ${cgroups:+--keep-unit} --directory="$tree" \
+        --machine="memories-packages-$$" --link-journal=no --timezone=off --console=pipe --setenv=LANG=C.UTF-8 \
+        --setenv=DEBIAN_FRONTEND=noninteractive --setenv=http_proxy="${http_proxy:-}" \
+        --bind-ro="$root/scripts/packages:/scripts" --bind="$work/debs:/debs" --bind="$work/release:/release" \
+        --bind="$work/archives:/var/cache/apt/archives" "$@" </dev/null
+}
+
+# systemd-nspawn leaves its empty directory behind where /run is on a disk.
+remove_leftovers() {
+    rmdir "/run/systemd/nspawn/propagate/memories-packages-$$" 2>/dev/null || :
+    for cgroup in $cgroups; do [ ! -d "$cgroup" ] || find "$cgroup" -depth -type d -exec rmdir {} +; done
+}
+
+run_in() {
+    (become_container "$@")
+    remove_leftovers
+}
+
+init_of_machine() { pgrep -P "$machine" -x systemd; }
+
+boot() {
+    become_container "$1" --boot --private-network >"$work/console" 2>&1 &
+    machine=$!
+    until init=$(init_of_machine) && [ -S "/proc/$init/root/run/dbus/system_bus_socket" ]; do
+        kill -0 "$machine" 2>/dev/null || fail "$1 does not boot: $(tail -n 5 "$work/console")"
+        sleep 0.2
+    done
+}
+
+shut_down() {
+    [ -z "$machine" ] || { kill "$machine" && wait "$machine"; } || :
+    machine=
+}
+
+# ---- The steps ----
+
+make_base() {
+    [ ! -d "$work/base" ] || return 0
+    rm -rf --one-file-system "$work/base.new"
+    mmdebstrap --quiet --variant=apt --include=dbus,libpam-systemd,procps,systemd-sysv --skip=cleanup/apt/lists \
+        --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
+        "$suite" "$work/base.new" "deb ${mirror:-http://deb.debian.org/debian} $suite main"
+    mv "$work/base.new" "$work/base"
+}
+
+step_build() {
+    [ -d "$work/builder" ] || cp -a "$work/base" "$work/builder"
+    rm -rf "$work/builder/build" "$work/debs"/*
+    mkdir -p "$work/builder/build/memories" "$work/builder/build/release"
+    git -C "$root" ls-files -z --cached --others --exclude-standard | tar -C "$root" --null -T - -cf - |
+        tar -C "$work/builder/build/memories" -xf -
+    git -C "$root" archive $last_release | tar -C "$work/builder/build/release" -xf -
+    run_in "$work/builder" ${CCACHE_DIR:+"--bind=$CCACHE_DIR:/ccache"} /scripts/build.sh
+}
+
+step_life() {
+    rm -rf --one-file-system "$work/bare"
+    cp -a "$work/base" "$work/bare"
+    run_in "$work/bare" /scripts/life.sh download
+    boot "$work/bare"
+    # By a unit, so that all is in the machine's cgroups, and has nothing of this environment.
+    nsenter --all --target "$init" systemd-run --quiet --wait --pipe --setenv=HOME=/root /scripts/life.sh </dev/null 2>&1 | cat
+    [ -e "$work/bare/root/passed" ] || fail "the packages have failed in $suite"
+}
+
+clean_up() {
+    shut_down
+    remove_leftovers
+    [ -n "${MEMORIES_PACKAGES_KEEP:-}" ] ||
+        (cd "$work" && rm -rf --one-file-system archives bare base base.new builder console release)
+}
+
+try() {
+    suite=$1 machine=
+    mkdir -p "${MEMORIES_PACKAGES_DIR:=$root/build/packages}/$suite"
+    work=$(cd "$MEMORIES_PACKAGES_DIR/$suite" && pwd)
+    mkdir -p "$work/archives" "$work/debs" "$work/release"
+    trap clean_up EXIT
+    trap 'exit 130' INT
+    trap 'exit 143' TERM HUP
+    make_base
+    for step in ${MEMORIES_PACKAGES_STEPS:-build life}; do
+        echo "==== $suite: $step"
+        "step_$step"
+    done
+}
+
+cgroups=$(own_cgroups)
+[ $# -gt 0 ] || set -- bookworm trixie
+for suite; do (try "$suite"); done
+echo "check.sh: all went well"
