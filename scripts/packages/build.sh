@@ -4,6 +4,7 @@ set -eu
 quietly() { "$@" >/build/log 2>&1 || { tail -n 40 /build/log; echo "FAILED: $*"; exit 1; }; }
 cd /build/memories
 
+case $DEB_BUILD_PROFILES in *pkg.memories.cross*) dpkg --add-architecture amd64 && dpkg --add-architecture arm64 ;; esac
 quietly apt-get update
 quietly apt-get build-dep -y --no-install-recommends ./
 quietly apt-get install -y --no-install-recommends apt-utils ccache lintian

@@ -6,6 +6,7 @@
 #
 # The packages are left in build/packages/SUITE/debs, or below MEMORIES_PACKAGES_DIR. With MEMORIES_PACKAGES_KEEP=1 the
 # systems are kept there too, for the next run. CCACHE_DIR: a cache for the compiler. MEMORIES_PACKAGES_STEPS: build or life.
+# DEB_BUILD_PROFILES=pkg.memories.cross adds the server for the other processor.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 last_release=8ce10b1
@@ -86,7 +87,8 @@ step_build() {
     git -C "$root" ls-files -z --cached --others --exclude-standard | tar -C "$root" --null -T - -cf - |
         tar -C "$work/builder/build/memories" -xf -
     git -C "$root" archive $last_release | tar -C "$work/builder/build/release" -xf -
-    run_in "$work/builder" ${CCACHE_DIR:+"--bind=$CCACHE_DIR:/ccache"} /scripts/build.sh
+    run_in "$work/builder" ${CCACHE_DIR:+"--bind=$CCACHE_DIR:/ccache"} --setenv=DEB_BUILD_PROFILES="${DEB_BUILD_PROFILES:-}" \
+        /scripts/build.sh
 }
 
 step_life() {
