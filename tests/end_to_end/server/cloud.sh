@@ -32,6 +32,10 @@ contains "$err" "could not be brought to node1, which answers only /healthz and 
 contains "$err" "is for another processor"
 stands_in || fail "nothing stands in"
 
+echo "a server that is not installed"
+expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/none" memories start one
+contains "$err" "lacks the package memories-server"
+
 echo "the real one from the directory of the node's processor, with a certificate for the public address"
 mkdir other/x86_64
 cp "$MEMORIES_IMAGE_DIR/memories-server" other/x86_64
