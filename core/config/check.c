@@ -58,8 +58,7 @@ static const char *misplaced_key(const struct schema_problem *problem)
 static void add_problem(const struct schema_problem *problem, void *user_data)
 {
     const char *name = misplaced_key(problem);
-    AUTO_FREE char *hint =
-        name ? text_format("it stands beside `config` in a file; or give it with --%s", name) : NULL;
+    AUTO_FREE char *hint = name ? text_format("it stands beside `config` in a file; or give it with --%s", name) : NULL;
     add_finding(user_data, problem->path, problem->message, hint ? hint : problem->hint);
 }
 
