@@ -71,7 +71,12 @@ expect 0 memories stop swarm
 if pgrep -f "dockerd .*$test_dir.*$id/" >/dev/null; then fail "an engine still runs after stop"; fi
 holds 'd["status"] == "stopped"' status || fail "it is stopped, and status says $(status)"
 expect 0 memories start swarm
+started=$err
 wait_until 60 is_whole
+# A worker that takes too long to find its managers is made to join again, under a new id; start says so.
+for name in worker-1 worker-2; do
+    case $started in *"$name joins again"*) nodes=$(echo "$nodes" | sed "s/$name=[^ ]*/$(members | grep -o "$name=[^ ]*")/") ;; esac
+done
 equal "$(members)" "$nodes"
 equal "$(swarm_id)" "$swarm"
 all_answer() {
