@@ -16,6 +16,14 @@ library_directory_of() {
     dirname "$(libraries_of "$1" | grep '/libc\.so')"
 }
 
+# usual_libraries_for PROGRAM - those of this machine that programs from elsewhere, such as llama-server, expect of any system
+usual_libraries_for() (
+    directory=$(library_directory_of "$1")
+    for name in libdl.so.2 libgcc_s.so.1 libgomp.so.1 libm.so.6 libpthread.so.0 libresolv.so.2 librt.so.1 libstdc++.so.6 libutil.so.1; do
+        [ ! -e "$directory/$name" ] || echo "$directory/$name"
+    done
+)
+
 # add_libraries ROOT PROGRAM LIBRARY… - the program tells where the loader and the others belong
 add_libraries() (
     root=$1 loader=$(loader_of "$2") directory=$(library_directory_of "$2")

@@ -25,11 +25,7 @@ rm -rf "$root"
 mkdir -p "$root"
 trap 'rm -rf "$root"' EXIT
 
-# What programs that were built elsewhere, such as llama-server, expect of any system.
-usual=
-for name in libdl.so.2 libgcc_s.so.1 libgomp.so.1 libm.so.6 libpthread.so.0 libresolv.so.2 librt.so.1 libstdc++.so.6 libutil.so.1; do
-    [ ! -e "$directory/$name" ] || usual="$usual $directory/$name"
-done
+usual=$(usual_libraries_for "$program")
 
 # shellcheck disable=SC2086 # lists of paths without spaces
 {

@@ -34,5 +34,17 @@ for package in *.deb; do
     echo "$package: $(($(stat -c %s "$package") / 1024)) KiB"
     dpkg-deb --field "$package" Installed-Size Depends Recommends Suggests Provides Built-Using | sed 's/^/    /'
 done
+
+# The same files as the version after this one, to upgrade to.
+version=$(dpkg-parsechangelog --file /build/memories/debian/changelog --show-field Version)
+mkdir next
+for package in *.deb; do
+    case $package in *-dbgsym_*) continue ;; esac
+    dpkg-deb --raw-extract "$package" /build/next
+    sed -i -E "/^Version:|memories[a-z0-9-]* \(/ s/ $version(\)|\$)/ $version+next\1/g" /build/next/DEBIAN/control
+    quietly dpkg-deb -z 1 --build /build/next next
+    rm -r /build/next
+done
+
 echo "\$ lintian --fail-on error,warning *.changes  # $(lintian --version)"
 runuser -u nobody -- env HOME=/tmp lintian --fail-on error,warning --display-info ./*.changes

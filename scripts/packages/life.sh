@@ -47,7 +47,7 @@ download() {
     echo 'deb [trusted=yes] file:/debs ./' >/etc/apt/sources.list.d/memories.list
     get update
     # shellcheck disable=SC2086 # a list of words
-    get install --download-only --reinstall $packages curl libpcre2-8-0
+    get install --download-only --reinstall $packages curl libgomp1 libpcre2-8-0
 }
 
 smallest_installation() {
@@ -117,12 +117,15 @@ first_use() {
 }
 
 upgrade() {
+    say "The server and the library are upgraded together or not at all"
+    refused 'Breaks: libmemories-core0' apt-get install -y --no-remove /debs/next/memories-server_*.deb /debs/next/memories-worker_*.deb
+    refused 'Breaks: memories-server' apt-get install -y --no-remove /debs/next/libmemories-core0_*.deb
+
     say "Nodes and agents outlive an upgrade"
     run memories agent --install
     run as_ann memories agent --install
     before=$(nodes) former_agents=$(agents)
-    # shellcheck disable=SC2086 # a list of words
-    get install --reinstall $packages
+    get install /debs/next/*.deb
     [ "$(nodes)" = "$before" ] || fail "the nodes were $before, and are $(nodes)"
     for pid in $(agents); do
         [ "$(readlink "/proc/$pid/exe")" = /usr/libexec/memories/memories-agent ] ||
@@ -136,12 +139,17 @@ upgrade() {
     [ "$(grep -c ^Assembling apt.log)" = 2 ] || fail "not both were assembled"
     get install --reinstall libltdl7
     ! grep -q "^Assembling $images/memories-server.tar" apt.log || fail "the image has no libltdl, and was assembled"
+    get install --reinstall libgomp1
+    grep -q "^Assembling $images/memories-worker" apt.log || fail "the worker's folder has the former libgomp"
 }
 
 removal() {
     say "Nothing is left"
     run memories delete old
     run memories delete cluster
+    # As after an upgrade that was interrupted.
+    run dpkg --unpack /debs/next/memories-worker_*.deb
+    run dpkg --remove memories-worker
     # shellcheck disable=SC2086 # a list of words
     get remove $packages
     [ -z "$(pgrep '^memories')" ] || fail "still running: $(pgrep -a '^memories')"
