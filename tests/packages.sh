@@ -3,7 +3,7 @@
 . "${srcdir:-.}/tests/env.sh"
 export LC_ALL=C
 unset MAKEFLAGS MAKELEVEL
-debian=$srcdir/debian stage=$test_dir/stage tree=$test_dir/tree
+debian=$srcdir/debian stage=$test_dir/stage tree=$test_dir/tree partial=$test_dir/partial
 
 make -s -C "$builddir" show --eval "show: ; @printf '%s\\n' \$(foreach name, VERSION libdir pkglibexecdir \
     plugin_LTLIBRARIES prefix pythonpackagesdir, '\$(name)=\$(\$(name))')" >"$test_dir/variables" || fail "make fails"
@@ -20,6 +20,7 @@ move() {
 }
 # Other tests use this build meanwhile: nothing is to be made again.
 expect 0 make -C "$builddir" -o Makefile -o all-am install-exec-am install-data-am DESTDIR="$stage"
+cp -al "$stage" "$partial"
 move pythonpackagesdir usr/lib/python3/dist-packages
 move pkglibexecdir usr/libexec/memories
 move libdir usr/lib/TRIPLET
@@ -44,21 +45,24 @@ sed -n 's/^ \(memories_.*\)@.*/\1/p' "$debian/libmemories-core0.symbols" | sort 
 
 # ---- Each plugin has a package, which is named when it is missing ----
 
-mkdir "$test_dir/none"
+# An installation of the test's own, which can lack things whatever is in the configured prefix.
+unset LD_LIBRARY_PATH MEMORIES_IMAGE_DIR MEMORIES_LIBEXEC_DIR MEMORIES_PLUGIN_PATH
+memories=$partial$(variable prefix)/bin/memories plugins=$partial$(variable libdir)/memories/plugins-1
 for file in usr/lib/TRIPLET/memories/plugins-1/*.so; do
     plugin=$(basename "$file" .so)
     grep -qx "Package: memories-$plugin" "$debian/control" || fail "debian/control has no memories-$plugin"
-    expect 4 memories list --plugin-path "$test_dir/none" --trace-plugin "$plugin"
+    rm "$plugins/$plugin.so"
+    expect 4 "$memories" list --trace-plugin "$plugin"
     contains "$err" "apt-get install memories-$plugin"
+    ln "$file" "$plugins"
 done
 
 # ---- So are those of the server and the worker ----
 
 cd "$test_dir" || exit 1
-mkdir libexec
-cp -P "$libexec/memories-node" libexec
+rm "$partial$(variable pkglibexecdir)/memories-server" "$partial$(variable pkglibexecdir)/memories-worker"
 echo '{topology: standalone, config: {isolation: process, server: {models: [{name: a, model: a, url: "https://a.example"}]}}}' >a.yaml
 if ! command -v memories-server >/dev/null; then
-    expect 1 env MEMORIES_LIBEXEC_DIR="$test_dir/libexec" memories plan a.yaml
+    expect 1 "$memories" plan a.yaml
     contains "$err" "apt-get install memories-server memories-worker"
 fi
