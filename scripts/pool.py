@@ -9,8 +9,12 @@ The long tests, at the head of the queue, wait for much of their time, and are b
 always run. The short ones at its end hardly wait. They fill the gaps: one begins whenever processors are idle. A test
 of the list "system" has dozens of processes that get busy all at once: of these, one more than there are processors run
 at most, and one more than twice as many when no others are left to begin. With --alone one test runs at a time.
+
+A test that has not ended after MEMORIES_TEST_LIMIT_S seconds (default: 900) is ended, and has failed.
 """
+import contextlib
 import ctypes
+import glob
 import os
 import signal
 import subprocess
@@ -24,6 +28,7 @@ FILLERS_PER_PROCESSOR = 2  # at most: tests that wait now may all have work late
 IDLE_SHARE_MIN = 0.1
 IDLE_PERIOD_S = 0.25
 LINGER_S = 0.5
+CLEANUP_S = 120
 PR_SET_CHILD_SUBREAPER = 36
 RESULTS = {0: "PASS", 77: "SKIP", 99: "ERROR"}
 
@@ -65,6 +70,35 @@ class IdleMeter:
         return share >= IDLE_SHARE_MIN
 
 
+def family_of(pid: int) -> list[int]:
+    """The process and its descendants."""
+    children: list[str] = []
+    for path in glob.glob(f"/proc/{pid}/task/*/children"):
+        with contextlib.suppress(OSError), open(path, encoding="ascii") as file:
+            children += file.read().split()
+    return [pid, *(member for child in children for member in family_of(int(child)))]
+
+
+def limit_time(test: Test, pid: int) -> list[int]:
+    """Ends the test if it hangs; a shell heeds a signal only when its command has ended, so all its processes get it.
+    Returns a list that grows by each signal that was sent."""
+    limit_s = int(os.environ.get("MEMORIES_TEST_LIMIT_S", "900"))
+    sent: list[int] = []
+
+    def end(*_: object) -> None:
+        sent.append(signal.SIGKILL if sent else signal.SIGTERM)
+        with open(test.path(".log"), "a", encoding="utf-8") as log:
+            print(f"FAILED: it has not ended within {limit_s} s", file=log)
+        for member in family_of(pid):
+            with contextlib.suppress(OSError):
+                os.kill(member, sent[-1])
+        signal.alarm(CLEANUP_S)
+
+    signal.signal(signal.SIGALRM, end)
+    signal.alarm(limit_s)
+    return sent
+
+
 def supervise(test: Test) -> int:
     """Runs the test and returns its exit code. This process adopts the daemons that the test starts, so that their
     processor time counts as the test's."""
@@ -74,8 +108,10 @@ def supervise(test: Test) -> int:
         process = subprocess.Popen([os.path.join(test.directory, "tests/run"), test.name], stdin=subprocess.DEVNULL,
                                    stdout=log, stderr=log)
     signal.signal(signal.SIGTERM, lambda number, _: os.kill(process.pid, number))
+    sent = limit_time(test, process.pid)
     while (ended := os.wait())[0] != process.pid:
         pass
+    signal.alarm(0)
     # A simulator ends a moment after its test.
     deadline = time.monotonic() + LINGER_S
     try:
@@ -84,7 +120,7 @@ def supervise(test: Test) -> int:
                 time.sleep(0.01)
     except ChildProcessError:
         pass
-    code = os.waitstatus_to_exitcode(ended[1])
+    code = -sent[-1] if sent else os.waitstatus_to_exitcode(ended[1])
     return code if code >= 0 else 128 - code
 
 

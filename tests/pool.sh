@@ -18,6 +18,7 @@ case $1 in
 */held*) until grep -q passing begun; do sleep 0.05; done ;;
 */daemon.sh) (python3 -c 'import time
 while time.process_time() < 0.3: pass' &) | cat ;;
+*/hanging.sh) trap 'echo cleaned up; exit 0' TERM && sleep 1000 ;;
 */endless.sh) trap 'echo cleaned up; exit 1' TERM && touch trapped && while :; do sleep 0.05; done ;;
 esac
 END
@@ -38,6 +39,13 @@ equal "$(awk '$5 == "tests/daemon.sh" { print ($3 >= 0.3) }' "$test_dir/results"
 expect 0 sh "$srcdir/scripts/failed_tests.sh" "$build"
 contains "$out" "FAIL tests/bad.sh (exit status: 1)"
 contains "$out" "FAIL tests/killed (exit status: 137)"
+
+# A test that hangs in a command may clean up, and has failed however it ends.
+queue hanging.sh
+(export MEMORIES_TEST_LIMIT_S=5 && expect 0 pool) || exit 1
+equal "$(results)" "FAIL tests/hanging.sh"
+contains "$(cat "$build/tests/hanging.log")" "it has not ended within 5 s"
+contains "$(cat "$build/tests/hanging.log")" "cleaned up"
 
 # Neither of these ends without the other.
 queue first.sh second.sh
