@@ -5,7 +5,7 @@ usage: pool.py [--alone] RESULTS <QUEUE
 QUEUE has lines of LIST TEST BUILD, the longest first; each is run by BUILD/tests/run, and leaves a .log and a .trs
 file as under `make check`, and a line of RESULT WALL_S PROCESSOR_S LIST TEST BUILD in the file RESULTS.
 
-The long tests, at the head of the queue, wait for much of their time, and are busy in bursts: three for each processor
+The long tests, at the head of the queue, wait for much of their time, and are busy in bursts: two for each processor
 always run. The short ones at its end hardly wait. They fill the gaps: one begins whenever processors are idle. A test
 of the list "system" has dozens of processes that get busy all at once: of these, one more than there are processors run
 at most, and one more than twice as many when no others are left to begin. With --alone one test runs at a time.
@@ -23,8 +23,8 @@ import time
 from dataclasses import dataclass, field
 from typing import TextIO
 
-PLACES_PER_PROCESSOR = 3
-FILLERS_PER_PROCESSOR = 2  # at most: tests that wait now may all have work later
+PLACES_PER_PROCESSOR = 2
+FILLERS_PER_PROCESSOR = 3  # at most: tests that wait now may all have work later
 IDLE_SHARE_MIN = 0.1
 IDLE_PERIOD_S = 0.25
 LINGER_S = 0.5
@@ -154,9 +154,8 @@ def choose(queue: list[Test], running: list[Test], processors: int, is_idle: boo
     """The test that is to begin now, if any."""
     others = [test for test in queue if test.list_name != "system"]
     fillers = sum(test.is_filler for test in running)
-    if len(running) - fillers < PLACES_PER_PROCESSOR * processors:
-        system_max = (1 if others else 2) * processors + 1
-        has_room = sum(test.list_name == "system" for test in running) < system_max
+    if len(running) - fillers < PLACES_PER_PROCESSOR * processors + (0 if others else 1):
+        has_room = not others or sum(test.list_name == "system" for test in running) <= processors
         return next(iter(queue if has_room else others), None)
     if not (is_idle and others and fillers < FILLERS_PER_PROCESSOR * processors):
         return None

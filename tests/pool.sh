@@ -74,9 +74,9 @@ print(at_first, when_idle, fill(False))' "$1"
 }
 
 # Idle processors get the shortest tests, and these take no places from the long ones.
-equal "$(chosen abcdefgh)" "abc abchg bchgd"
-# System tests leave places to the others, and fill no gaps.
-equal "$(chosen ABCDef)" "ABe ABef BefC"
+equal "$(chosen abcdefgh)" "ab abhgf bhgfc"
+# System tests fill no gaps, and get a further place when they are all that is left.
+equal "$(chosen ABCDEfg)" "AB ABgfC BgfCD"
 
 queue endless.sh never.sh
 python3 "$srcdir/scripts/pool.py" --alone "$test_dir/results" <"$test_dir/queue" &
