@@ -20,6 +20,9 @@ fail() { echo "FAILED: $*" >&2; exit 1; }
 # is_exhaustive: whether to repeat, on a further cloud or variant, what another test shows
 is_exhaustive() { [ -n "${MEMORIES_TEST_EXHAUSTIVE:-}" ]; }
 
+# only_if_exhaustive: for a test that CI has no time for
+only_if_exhaustive() { is_exhaustive || skip "it takes minutes, and runs with MEMORIES_TEST_EXHAUSTIVE=1"; }
+
 # expect EXIT_CODE COMMAND…: runs it with its output in $out and $err, and fails the test unless it exits so.
 expect() {
     expected=$1

@@ -1,6 +1,7 @@
 #!/bin/sh
 # swarmed.sh - the notes and the volumes of a swarm in a file, back into it, and into a smaller swarm, with real Docker Engines
 . "${srcdir:-.}/tests/env.sh"
+only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 need_swarm

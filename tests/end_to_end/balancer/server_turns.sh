@@ -1,6 +1,7 @@
 #!/bin/sh
 # server_turns.sh - a cluster grows, shrinks and restarts in turns under load, and no request or note is lost
 . "${srcdir:-.}/tests/env.sh"
+only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
 . "$srcdir/tests/end_to_end/lib/load_notes.sh"

@@ -1,6 +1,7 @@
 #!/bin/sh
 # swarm_nodes.sh - a swarm grows and shrinks, and its Memories Server is updated, under load; then a node dies
 . "${srcdir:-.}/tests/env.sh"
+only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"

@@ -1,6 +1,7 @@
 #!/bin/sh
 # swarm_versions.sh - services of a swarm get a good version and broken ones under load, and no request is lost
 . "${srcdir:-.}/tests/env.sh"
+only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"

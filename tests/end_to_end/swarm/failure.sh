@@ -1,6 +1,7 @@
 #!/bin/sh
 # failure.sh - a swarm of real Docker Engines that is killed in parts and as a whole, and comes back
 . "${srcdir:-.}/tests/env.sh"
+only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 need_swarm

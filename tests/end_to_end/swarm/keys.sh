@@ -1,6 +1,7 @@
 #!/bin/sh
 # keys.sh - what the keys of a swarm's nodes open, on real Docker Engines
 . "${srcdir:-.}/tests/env.sh"
+only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 need_swarm
