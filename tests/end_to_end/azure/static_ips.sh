@@ -46,7 +46,7 @@ keeps_addresses update later --set network.static_ips=true
 expect 0 client put colour green
 former_address=$(address_of node1) staying="$(address_of node2) $(address_of node3)"
 cloud_steer settings '{"exhausted": ["westeurope-1"]}'
-expect 0 memories heal later --node node1
+(expect 0 memories heal later --node node1) || { show_machine_logs; exit 1; }
 cloud_steer settings '{"exhausted": []}'
 [ "$(address_of node1)" != "$former_address" ] || fail "node1 has the address of its former zone"
 equal "$(address_of node2) $(address_of node3)" "$staying"

@@ -85,6 +85,11 @@ start_cloud() {
     cloud_url=http://127.0.0.1:$(cat "$simulated.port")
 }
 
+# What the simulator and the services of its machines have said last. Nobody can log in to most of them.
+show_machine_logs() {
+    find "$MEMORIES_TEST_MACHINES"/*/disk-var-log "$simulated.log" -name '*.log' -exec tail -v -n 20 {} +
+}
+
 cloud_seen_as() {
     printf %s "$1" >"$test_dir/address"
     [ -e "$test_dir/address.port" ] && return
