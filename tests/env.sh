@@ -61,6 +61,16 @@ expect_timeout() {
     contains "$err" "$late_part"
 }
 
+# with_loopback_only COMMAND…: runs it in a network of its own, where that is possible.
+with_loopback_only() {
+    for way in -n -rn; do
+        unshare $way ip link set lo up 2>/dev/null || continue
+        unshare $way sh -c 'ip link set lo up && exec "$@"' sh "$@"
+        return
+    done
+    "$@"
+}
+
 # equal ACTUAL EXPECTED
 equal() {
     [ "$1" = "$2" ] || fail "expected:

@@ -128,7 +128,7 @@ class Page(BrowserCase):
     def test_life_of_a_deployment_is_followed(self):
         self.expected_complaints = ["404"]
         self.visit()
-        with Speaker("passing", healing=False) as passing:
+        with Speaker("passing", healing=False, isolation="process") as passing:
             self.browser.click(f"#deployments a[href='#/{passing.id}']")
             self.expect_text("#nodes", "node1")
             self.expect_text("#services", "workload")
@@ -200,7 +200,8 @@ class Page(BrowserCase):
 
     @unittest.skipUnless(shutil.which("etcd"), "etcd is not installed")
     def test_trouble_comes_first_in_any_light_and_width(self):
-        cluster = deploy("store", "consensus", consensus={"algorithm": "raft", "min_nodes": 3}, healing=False)
+        cluster = deploy("store", "consensus", consensus={"algorithm": "raft", "min_nodes": 3}, healing=False,
+                         isolation="process")
         self.addCleanup(memories, "delete", cluster)
         with open(f"{os.environ['MEMORIES_STATE_DIR']}/local/{cluster}/nodes/node2/lock") as file:
             os.kill(int(file.read().split()[0]), signal.SIGKILL)

@@ -2,17 +2,8 @@
 # shellcheck shell=sh disable=SC2154 # srcdir and the functions are those of tests/env.sh
 . "${srcdir:-.}/tests/env.sh"
 
+# Recorded answers name real hosts.
 export AWS_EC2_METADATA_DISABLED=true NO_GCE_CHECK=true MEMORIES_ADDRESS_URL=
-
-# with_loopback_only COMMAND… - recorded answers name real hosts, so it gets a network of its own where that is possible
-with_loopback_only() {
-    for way in -n -rn; do
-        unshare $way ip link set lo up 2>/dev/null || continue
-        unshare $way sh -c 'ip link set lo up && exec "$@"' sh "$@"
-        return
-    done
-    "$@"
-}
 
 # worker_tests [--gdal] FILE [ARGUMENT…] - with --gdal they are skipped if the worker has none
 worker_tests() {
