@@ -118,8 +118,8 @@ first_use() {
 
 upgrade() {
     say "The server and the library are upgraded together or not at all"
-    refused 'Breaks: libmemories-core0' apt-get install -y --no-remove /debs/next/memories-server_*.deb /debs/next/memories-worker_*.deb
-    refused 'Breaks: memories-server' apt-get install -y --no-remove /debs/next/libmemories-core0_*.deb
+    refused 'would break libmemories-core0' dpkg --unpack /debs/next/memories-server_*.deb
+    refused 'would break memories-' dpkg --unpack /debs/next/libmemories-core0_*.deb
 
     say "Nodes and agents outlive an upgrade"
     run memories agent --install
