@@ -10,7 +10,7 @@
 
 #include "cli/help.h"
 #include "cli/report.h"
-#include "cli/when.h"
+#include "cli/terminal/when.h"
 
 enum { GO_ON = -1, LONG_BASE = 1000, DEFAULT_LINES = 100 };
 

@@ -1,14 +1,48 @@
 # The program `memories`. libcli.la holds it whole, so that tests can put another library in place of libmemories-core.
 noinst_LTLIBRARIES += cli/libcli.la
-cli_libcli_la_SOURCES = cli/main.c cli/command.h cli/commands.c cli/arguments.c cli/arguments.h cli/help.c cli/help.h \
-	cli/complete.c cli/complete.h cli/configuration.c cli/configuration.h cli/report.c cli/report.h \
-	cli/progress.c cli/progress.h cli/interrupt.c cli/interrupt.h cli/screen.c cli/screen.h cli/table.c cli/table.h \
-	cli/plot.c cli/plot.h cli/when.c cli/when.h cli/work.c cli/work.h cli/background.c cli/background.h \
-	cli/confirm.c cli/confirm.h cli/complete_set.c cli/complete_set.h cli/suggest.c cli/suggest.h \
-	cli/command_work.c cli/command_scale.c cli/command_autoscale.c cli/command_plan.c cli/command_look.c \
-	cli/command_services.c cli/services.h cli/decorate.c cli/decorate.h cli/command_metrics.c cli/command_logs.c cli/log_lines.c cli/log_lines.h cli/command_plugins.c \
-	cli/command_import.c cli/command_env.c cli/command_exec.c cli/command_backup.c cli/passphrase.c cli/passphrase.h cli/command_recover.c cli/command_releases.c cli/plan.h cli/command_defragment.c cli/command_doctor.c cli/command_trial.c cli/command_events.c \
-	cli/command_agent.c
+cli_libcli_la_SOURCES = \
+	cli/arguments.c cli/arguments.h \
+	cli/background.c cli/background.h \
+	cli/command.h \
+	cli/commands.c \
+	cli/configuration.c cli/configuration.h \
+	cli/confirm.c cli/confirm.h \
+	cli/decorate.c cli/decorate.h \
+	cli/help.c cli/help.h \
+	cli/interrupt.c cli/interrupt.h \
+	cli/main.c \
+	cli/passphrase.c cli/passphrase.h \
+	cli/progress.c cli/progress.h \
+	cli/report.c cli/report.h \
+	cli/suggest.c cli/suggest.h \
+	cli/work.c cli/work.h \
+	cli/commands/agent.c \
+	cli/commands/autoscale.c \
+	cli/commands/backup.c \
+	cli/commands/defragment.c \
+	cli/commands/doctor.c \
+	cli/commands/env.c \
+	cli/commands/events.c \
+	cli/commands/exec.c \
+	cli/commands/import.c \
+	cli/commands/log_lines.c cli/commands/log_lines.h \
+	cli/commands/logs.c \
+	cli/commands/look.c \
+	cli/commands/metrics.c \
+	cli/commands/plan.c cli/commands/plan.h \
+	cli/commands/plugins.c \
+	cli/commands/recover.c \
+	cli/commands/releases.c \
+	cli/commands/scale.c \
+	cli/commands/services.c cli/commands/services.h \
+	cli/commands/trial.c \
+	cli/commands/work.c \
+	cli/completion/complete.c cli/completion/complete.h \
+	cli/completion/complete_set.c cli/completion/complete_set.h \
+	cli/terminal/plot.c cli/terminal/plot.h \
+	cli/terminal/screen.c cli/terminal/screen.h \
+	cli/terminal/table.c cli/terminal/table.h \
+	cli/terminal/when.c cli/terminal/when.h
 cli_libcli_la_LIBADD = common/libinstallation.la
 cli_libcli_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 

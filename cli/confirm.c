@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cli/screen.h"
+#include "cli/terminal/screen.h"
 #include "common/wrap.h"
 
 static FILE *terminal; /* NULL: answers come from standard input */

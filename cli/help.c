@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "cli/report.h"
-#include "cli/screen.h"
 #include "cli/suggest.h"
+#include "cli/terminal/screen.h"
 #include "common/wrap.h"
 
 enum { HELP_COLUMN = 30 };

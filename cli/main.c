@@ -7,11 +7,11 @@
 
 #include "cli/arguments.h"
 #include "cli/command.h"
-#include "cli/complete.h"
+#include "cli/completion/complete.h"
 #include "cli/decorate.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
-#include "cli/screen.h"
+#include "cli/terminal/screen.h"
 
 /* Opens the standard streams that are closed. Otherwise a file that is opened later could get such a number, and
  * messages would be written into it. */

@@ -9,7 +9,7 @@
 
 #include "cli/interrupt.h"
 #include "cli/report.h"
-#include "cli/screen.h"
+#include "cli/terminal/screen.h"
 #include "common/condition.h"
 #include "common/fnv.h"
 #include "common/wrap.h"

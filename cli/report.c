@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "cli/interrupt.h"
-#include "cli/screen.h"
+#include "cli/terminal/screen.h"
 #include "common/utf8.h"
 #include "common/wrap.h"
 

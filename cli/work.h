@@ -27,8 +27,8 @@ bool work_is_over(const memories_deployment *deployment);
  * background. Returns the exit code; after EXIT_OK the deployment can be printed. */
 int work_end(struct program *program, const memories_deployment *deployment, memories_error *error);
 
-/* work_end, and then prints the result and frees it (command_work.c). done: a word such as "Stopped", to print only one
- * line; NULL: all fields are printed. */
+/* work_end, and then prints the result and frees it (commands/work.c). done: a word such as "Stopped", to print only
+ * one line; NULL: all fields are printed. */
 int work_finish(struct program *program, memories_deployment *deployment, const char *done, memories_error *error);
 
 #endif

@@ -2,8 +2,8 @@
 # public functions don't: what a file says, what a call did.
 bin_PROGRAMS += sdk/memories-plugin
 sdk_memories_plugin_SOURCES = \
-	cli/screen.c cli/screen.h \
-	cli/table.c cli/table.h \
+	cli/terminal/screen.c cli/terminal/screen.h \
+	cli/terminal/table.c cli/terminal/table.h \
 	sdk/check/ask.c \
 	sdk/check/cases.c \
 	sdk/check/check.h \

@@ -39,13 +39,14 @@ upward_includes() {
     rule "white space at the end of a line" "$(grep -nE '[[:space:]]$' $texts)"
     rule "calls that have a safer kind" "$(grep -nE "\\b($unsafe)\\(" $product)"
     rule "set-id programs must not obey their caller's environment: secure_getenv" \
-        "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/screen\.c:')"
+        "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/terminal/screen\.c:')"
     rule "a folder uses only those below it in docs/architecture.md" "$(upward_includes core; upward_includes server; upward_includes worker;
         upward_includes agent)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "common/ uses <memories/…> and common/… only" "$(grep -nE '#include "[^"]*/' common/*.h | grep -v '"common/')"
+    rule "cli/terminal knows no command" "$(grep -nE '#include "' cli/terminal/* | grep -vE '"(cli/terminal|common)/')"
     rule "in-tree plugins use <memories/…>, common/… and plugins/… only" "$(grep -nE '#include "(core|cli|agent|server|worker)/' $product | grep '^plugins/')"
 }
 exit $failed

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/screen.h"
-#include "cli/table.h"
+#include "cli/terminal/screen.h"
+#include "cli/terminal/table.h"
 #include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/screen.h"
+#include "cli/terminal/screen.h"
 #include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/screen.h"
+#include "cli/terminal/screen.h"
 #include "sdk/tool/tool.h"
 
 /* Writes everything that is buffered. If that fails, the exit code says so. */

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "cli/screen.h"
+#include "cli/terminal/screen.h"
 #include "common/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

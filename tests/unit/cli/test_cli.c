@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/plot.h"
-#include "cli/screen.h"
-#include "cli/when.h"
+#include "cli/terminal/plot.h"
+#include "cli/terminal/screen.h"
+#include "cli/terminal/when.h"
 #include "common/wrap.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))

@@ -1,0 +1,59 @@
+/* agent.c - `memories agent`: lets the program memories-agent take over, with the same options */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/command.h"
+#include "cli/report.h"
+#include "common/cleanup.h"
+#include "common/installation.h"
+
+/* What the agent calls itself in messages about its options, and what ps shows. */
+#define AGENT_NAME "memories agent"
+
+/* NULL: no memory. */
+static char *agent_path(void)
+{
+    char *path;
+    return asprintf(&path, "%s/memories-agent", installed_helpers().path) < 0 ? NULL : path;
+}
+
+static void arguments_free(char **arguments)
+{
+    for (char **argument = arguments; argument && *argument; argument++)
+        free(*argument);
+    free(arguments);
+}
+
+/* The agent's argv, with each option written in full. NULL: no memory. */
+static char **arguments_new(const struct settings *settings)
+{
+    char **arguments = calloc(settings->sequence_count + 2, sizeof *arguments);
+    bool is_whole = arguments && (arguments[0] = strdup(AGENT_NAME));
+    for (size_t i = 0; is_whole && i < settings->sequence_count; i++) {
+        const char *name = option_descriptions[settings->sequence[i].id].name, *value = settings->sequence[i].value;
+        char *argument;
+        is_whole = asprintf(&argument, "--%s%s%s", name, value ? "=" : "", value ? value : "") >= 0;
+        arguments[i + 1] = is_whole ? argument : NULL;
+    }
+    if (is_whole)
+        return arguments;
+    arguments_free(arguments);
+    return NULL;
+}
+
+int run_agent(struct program *program)
+{
+    AUTO_FREE char *path = agent_path();
+    char **arguments = path ? arguments_new(&program->settings) : NULL;
+    if (!arguments)
+        return report_no_memory(program);
+    execv(path, arguments);
+    int reason = errno;
+    arguments_free(arguments);
+    return report_problem(program, EXIT_FAILED,
+                          "install memories again (make install), or point MEMORIES_LIBEXEC_DIR at its directory",
+                          "%s: can't run the agent: %s", path, strerror(reason));
+}

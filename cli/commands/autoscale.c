@@ -1,0 +1,137 @@
+/* autoscale.c - the command autoscale: the number of nodes follows the load, and each decision is printed */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/command.h"
+#include "cli/interrupt.h"
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+#include "cli/work.h"
+#include "common/wrap.h"
+
+struct listener {
+    struct program *program;
+    char *last;  /* the last decision in words, without its measurements; or NULL */
+    bool acting; /* the last decision is being carried out */
+};
+
+static int64_t member_int(json_object *decision, const char *key)
+{
+    json_object *value;
+    return json_object_object_get_ex(decision, key, &value) ? json_object_get_int64(value) : 0;
+}
+
+static void print_percent(FILE *out, json_object *decision, const char *key)
+{
+    json_object *value;
+    if (json_object_object_get_ex(decision, key, &value) && value)
+        fprintf(out, "%.4g %%", json_object_get_double(value));
+    else
+        fputc('-', out);
+}
+
+/* "2026-02-25T12:34:56Z  cpu 91.3 % (target 70 %)  worker 5 -> 7  up: the load is above the target" */
+static void print_decision(json_object *decision, const char *action)
+{
+    const char *at = document_string(decision, "at"), *group = document_string(decision, "group");
+    const char *reason = document_string(decision, "reason");
+    int64_t count = member_int(decision, "count"), wanted = member_int(decision, "wanted");
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    fprintf(out, "%s  cpu ", at ? at : "-");
+    print_percent(out, decision, "utilization");
+    fputs(" (target ", out);
+    print_percent(out, decision, "target");
+    fputs(")  ", out);
+    text_put(out, group ? group : "nodes");
+    fprintf(out, " %lld", (long long)count);
+    if (wanted != count)
+        fprintf(out, " -> %lld", (long long)wanted);
+    fprintf(out, "  %s%s: ", action, member_int(decision, "dry_run") ? " (dry run)" : "");
+    text_put(out, reason ? reason : "-");
+    fputc('\n', out);
+    wrap_end(&wrap);
+}
+
+/* Whether the decision differs from the last one: other numbers of nodes, or another reason. */
+static bool is_new(struct listener *listener, json_object *decision, const char *action)
+{
+    const char *reason = document_string(decision, "reason");
+    char *now = NULL;
+    if (asprintf(&now, "%s %lld %lld %s", action, (long long)member_int(decision, "count"),
+                 (long long)member_int(decision, "wanted"), reason ? reason : "") < 0)
+        now = NULL;
+    bool is_same = now && listener->last && strcmp(now, listener->last) == 0;
+    free(listener->last);
+    listener->last = now;
+    return !is_same;
+}
+
+/* Begins and ends the display of progress for the scaling that follows a decision. */
+static void follow_action(struct listener *listener, bool acts)
+{
+    if (listener->acting)
+        progress_end(&listener->program->progress, true, NULL);
+    listener->acting = acts;
+    if (acts)
+        progress_begin(&listener->program->progress, "scale");
+}
+
+static int on_decision(const char *text, void *user_data)
+{
+    struct listener *listener = user_data;
+    const struct program *program = listener->program;
+    interrupt_repeat(); /* a Ctrl-C that came before this call of the library would be lost */
+    json_object *decision = document_read(program, text);
+    const char *action = decision ? document_string(decision, "action") : NULL;
+    if (!action) {
+        json_object_put(decision);
+        return -1;
+    }
+    bool acts = strcmp(action, "none") != 0 && !member_int(decision, "dry_run");
+    if (program_has(program, OPTION_JSON))
+        puts(text);
+    else if (is_new(listener, decision, action) || acts || program_has(program, OPTION_VERBOSE))
+        print_decision(decision, action);
+    fflush(stdout);
+    follow_action(listener, acts);
+    json_object_put(decision);
+    return ferror(stdout) ? -1 : 0;
+}
+
+/* Whether the loop ended as planned: with Ctrl-C between two decisions. If it interrupted a scaling, there is something
+ * left to do. */
+static bool is_wanted_end(const memories_error *error)
+{
+    return memories_error_code(error) == MEMORIES_CANCELLED && interrupt_signal() &&
+           !memories_error_deployment_id(error);
+}
+
+int run_autoscale(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    struct listener listener = { .program = program };
+    struct memories_autoscale_options options = MEMORIES_AUTOSCALE_OPTIONS_INIT;
+    options.flags = (program_has(program, OPTION_ONCE) ? MEMORIES_AUTOSCALE_ONCE : 0) |
+                    (program_has(program, OPTION_DRY_RUN) ? MEMORIES_AUTOSCALE_DRY_RUN : 0);
+    options.interval_s = settings->interval_seconds;
+    options.period_s = settings->period_seconds;
+    options.on_decision = on_decision;
+    options.user_data = &listener;
+    progress_lines(&program->progress);
+    work_catch_interrupts(program);
+    int failed = memories_autoscale(context, settings->arguments[0], &options, &error);
+    bool is_error = failed && !is_wanted_end(error);
+    if (listener.acting)
+        progress_end(&program->progress, !failed, is_error ? error : NULL);
+    free(listener.last);
+    if (is_error)
+        return report_error(program, error);
+    memories_error_free(error);
+    return EXIT_OK;
+}

@@ -1,0 +1,78 @@
+/* env.c - the command env: the variables that programs need to connect to a deployment */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/command.h"
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+
+static void put(const char *text)
+{
+    if (isatty(STDOUT_FILENO))
+        text_put(stdout, text);
+    else
+        fputs(text, stdout);
+}
+
+/* In every shell, all characters between single quotes mean themselves, except the quote. */
+static void print_variable(const char *name, const char *value)
+{
+    if (!value) {
+        printf("unset %s\n", name);
+        return;
+    }
+    printf("export %s='", name);
+    for (size_t length; length = strcspn(value, "'"), value[length]; value += length + 1) {
+        char *before = strndup(value, length);
+        put(before ? before : "");
+        free(before);
+        fputs("'\\''", stdout);
+    }
+    put(value);
+    fputs("'\n", stdout);
+}
+
+/* Printed to standard error, so that people see it while a shell evaluates the output. */
+static void advise(const struct program *program, json_object *document)
+{
+    json_object *hosts = NULL;
+    const char *status = document_string(document, "status"), *id = document_string(document, "deployment_id");
+    if (status && (!strcmp(status, "stopped") || !strcmp(status, "unavailable")))
+        report_advice(program, "%s is %s: \"memories status %s\" says more.", id, status, id);
+    if (!json_object_object_get_ex(document, "hosts", &hosts))
+        return;
+    report_advice(program, "Certificates have the nodes' names, not their public addresses. Add to /etc/hosts:");
+    json_object_object_foreach(hosts, node, address) {
+        report_advice(program, "%s %s", json_object_get_string(address), node);
+    }
+    report_advice(program, "Or give the nodes addresses that stay: memories update %s --set network.static_ips=true",
+                  id);
+}
+
+int run_env(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    char *text = memories_environment(context, program->settings.arguments[0], &error);
+    if (!text)
+        return report_error(program, error);
+    json_object *document = document_read(program, text), *variables = NULL;
+    memories_free(text);
+    if (!document)
+        return EXIT_FAILED;
+    int code = EXIT_OK;
+    if (program_has(program, OPTION_JSON)) {
+        code = print_json_object(program, document);
+    } else if (json_object_object_get_ex(document, "variables", &variables)) {
+        json_object_object_foreach(variables, name, value) {
+            print_variable(name, value ? json_object_get_string(value) : NULL);
+        }
+        advise(program, document);
+    }
+    json_object_put(document);
+    return code;
+}

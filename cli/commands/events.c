@@ -1,0 +1,104 @@
+/* events.c - the command events: what was done to a deployment, and what is being done, one line each */
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/command.h"
+#include "cli/interrupt.h"
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+#include "common/wrap.h"
+
+static json_object *member(json_object *object, const char *key)
+{
+    json_object *value = NULL;
+    json_object_object_get_ex(object, key, &value);
+    return value;
+}
+
+/* "agent: replacing node2, which has been lost for 2m" */
+static void print_remark(FILE *out, json_object *detail)
+{
+    text_put(out, document_string(detail, "program"));
+    fputs(": ", out);
+    text_put(out, document_string(detail, "text"));
+    fputc('\n', out);
+}
+
+/* The text of an event: "node/node1: done" for an operation of the engine, the message of an error, or otherwise who
+ * has done it, and to which keys. */
+static void print_entry(FILE *out, json_object *entry)
+{
+    json_object *detail = member(entry, "detail"), *error = member(detail, "error");
+    const char *at = document_string(entry, "at"), *event = document_string(entry, "event");
+    const char *key = document_string(detail, "key"), *state = document_string(detail, "state");
+    const char *actor = document_string(entry, "actor"), *message = document_string(error ? error : detail, "message");
+    fprintf(out, "%s  ", at ? at : "-");
+    if (event && !strcmp(event, "remark") && document_string(detail, "program") && document_string(detail, "text")) {
+        print_remark(out, detail);
+        return;
+    }
+    text_put(out, event ? event : "-");
+    if (key) {
+        fputc(' ', out);
+        text_put(out, key);
+        fprintf(out, ": %s", !state ? "-" : !strcmp(state, "intent") ? "begun" : state);
+    } else if (actor) {
+        fputs(" by ", out);
+        text_put(out, actor);
+    }
+    if (member(detail, "release"))
+        fprintf(out, ": to release %lld", (long long)json_object_get_int64(member(detail, "release")));
+    json_object *keys = document_array(detail, "changed_keys");
+    for (size_t i = 0; keys && i < json_object_array_length(keys); i++) {
+        fputs(i ? ", " : ": ", out);
+        text_put(out, json_object_get_string(json_object_array_get_idx(keys, i)));
+    }
+    if (message) {
+        fputs(": ", out);
+        text_put(out, message);
+    }
+    fputc('\n', out);
+}
+
+struct printer {
+    bool json, follows;
+    size_t count; /* entries so far */
+};
+
+/* Prints one document, or with --follow one line for each entry, because nobody knows which entry is the last. */
+static int on_entry(const char *text, void *user_data)
+{
+    struct printer *printer = user_data;
+    interrupt_repeat();
+    json_object *entry = printer->json ? NULL : json_tokener_parse(text);
+    if (entry) {
+        struct wrap wrap;
+        print_entry(wrap_begin(&wrap, stdout, WRAP_MESSAGE), entry);
+        wrap_end(&wrap);
+    } else if (printer->follows) {
+        puts(text);
+    } else {
+        printf("%s%s", printer->count ? ",\n" : "[", text);
+    }
+    json_object_put(entry);
+    printer->count++;
+    return printer->follows && fflush(stdout) != 0; /* non-zero when nobody reads the output any more */
+}
+
+int run_events(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    struct printer printer = { .json = program_has(program, OPTION_JSON),
+                               .follows = program_has(program, OPTION_FOLLOW) };
+    if (printer.follows)
+        interrupt_catch(context, NULL, NULL);
+    int failed =
+        memories_events(context, settings->arguments[0], settings->last, printer.follows, on_entry, &printer, &error);
+    if (printer.json && !printer.follows && printer.count)
+        puts("]");
+    return failed ? report_error(program, error) : EXIT_OK;
+}

@@ -1,0 +1,77 @@
+/* exec.c - the command exec: runs a program on a node, or in a container of a service */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/command.h"
+#include "cli/report.h"
+
+/* The exit codes that shells use for programs that can't be run. */
+#define EXIT_NOT_EXECUTABLE 126
+#define EXIT_NO_PROGRAM 127
+
+static uint32_t flags_of(const struct program *program)
+{
+    bool is_shell = program->settings.argument_count == 1 && isatty(STDIN_FILENO);
+    if (is_shell || program_has(program, OPTION_TTY))
+        return MEMORIES_EXEC_INPUT | MEMORIES_EXEC_TERMINAL;
+    return program_has(program, OPTION_INTERACTIVE) || program->settings.argument_count == 1 ? MEMORIES_EXEC_INPUT : 0;
+}
+
+/* The program replaces this process, so input, output, signals and exit code are its own. */
+static int run_words(const struct program *program, json_object *words, bool has_input)
+{
+    size_t count = json_object_array_length(words);
+    const char **command = calloc(count + 1, sizeof *command);
+    if (!command)
+        return report_no_memory(program);
+    for (size_t i = 0; i < count; i++)
+        command[i] = json_object_get_string(json_object_array_get_idx(words, i));
+    int nothing = has_input ? -1 : open("/dev/null", O_RDONLY | O_CLOEXEC);
+    if (nothing >= 0)
+        dup2(nothing, STDIN_FILENO);
+    execvp(command[0], (char **)command);
+    int reason = errno;
+    int code = report_problem(program, reason == ENOENT ? EXIT_NO_PROGRAM : EXIT_NOT_EXECUTABLE,
+                              reason == ENOENT ? "install it on this machine" : NULL, "can't run %s: %s", command[0],
+                              strerror(reason));
+    free(command);
+    return code;
+}
+
+int run_exec(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    if (program_has(program, OPTION_TTY) && !isatty(STDIN_FILENO))
+        return report_usage(program, "--tty: standard input is not a terminal");
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
+    options.flags = flags_of(program);
+    options.node = settings->node;
+    options.service = settings->service;
+    if (settings->argument_count > 1)
+        options.command = (const char *const *)settings->arguments + 1; /* argv ends with NULL */
+    char *text = memories_exec_command(context, settings->arguments[0], &options, &error);
+    if (!text)
+        return report_error(program, error);
+    json_object *document = document_read(program, text);
+    memories_free(text);
+    if (!document)
+        return EXIT_FAILED;
+    int code;
+    if (program_has(program, OPTION_JSON)) {
+        code = print_json_object(program, document);
+    } else {
+        memories_context_free(program->context);
+        program->context = NULL;
+        code = run_words(program, document_array(document, "command"), options.flags & MEMORIES_EXEC_INPUT);
+    }
+    json_object_put(document);
+    return code;
+}

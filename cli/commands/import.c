@@ -1,0 +1,64 @@
+/* import.c - the command import, which prints the configuration for a Compose file */
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+#include "common/wrap.h"
+
+static bool says_the_same(json_object *one, json_object *other)
+{
+    return !strcmp(document_string(one, "text"), document_string(other, "text")) &&
+           !strcmp(document_string(one, "hint"), document_string(other, "hint"));
+}
+
+/* Prints the note at `first` once, below the keys of all that say the same. These are marked as printed. */
+static void print_alike(json_object *notes, size_t first)
+{
+    json_object *note = json_object_array_get_idx(notes, first);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+    fprintf(out, "memories: %snote:%s ", screen_colour(stderr, COLOUR_YELLOW), screen_colour(stderr, COLOUR_NONE));
+    for (size_t i = first; i < json_object_array_length(notes); i++) {
+        json_object *other = json_object_array_get_idx(notes, i);
+        if (!document_string(other, "key") || !says_the_same(note, other))
+            continue;
+        fputs(i > first ? ", " : "", out);
+        text_put(out, document_string(other, "key"));
+        json_object_object_del(other, "key");
+    }
+    fputs(": ", out);
+    text_put(out, document_string(note, "text"));
+    fputs("\n  hint: ", out);
+    text_put(out, document_string(note, "hint"));
+    fputc('\n', out);
+    wrap_end(&wrap);
+}
+
+static int print_import(struct program *program, const char *text)
+{
+    json_object *answer = document_read(program, text), *notes = document_array(answer, "notes");
+    if (!answer)
+        return EXIT_FAILED;
+    fputs(document_string(answer, "yaml"), stdout);
+    fflush(stdout);
+    for (size_t i = 0; i < json_object_array_length(notes); i++)
+        if (document_string(json_object_array_get_idx(notes, i), "key"))
+            print_alike(notes, i);
+    json_object_put(answer);
+    return EXIT_OK;
+}
+
+int run_import(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    char *text = memories_import(context, program->settings.arguments[0], &error);
+    if (!text)
+        return report_error(program, error);
+    int code = program_has(program, OPTION_JSON) ? print_json(program, text) : print_import(program, text);
+    memories_free(text);
+    return code;
+}

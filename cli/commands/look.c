@@ -1,0 +1,495 @@
+/* look.c - the commands list, show and status */
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "cli/command.h"
+#include "cli/commands/services.h"
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+#include "cli/terminal/table.h"
+#include "cli/terminal/when.h"
+#include "common/wrap.h"
+
+static int print_table(const struct program *program, struct table *table, int status)
+{
+    return table_print(table, status) == 0 ? EXIT_OK : report_no_memory(program);
+}
+
+/* ---- list ---- */
+
+static bool matches(const char *wanted, const char *found)
+{
+    return !wanted || (found && fnmatch(wanted, found, 0) == 0);
+}
+
+static bool is_listed(const struct program *program, const memories_deployment *deployment)
+{
+    const struct settings *settings = &program->settings;
+    return matches(settings->topology, memories_deployment_type(deployment)) &&
+           matches(settings->provider, memories_deployment_provider(deployment)) &&
+           matches(settings->name, memories_deployment_name(deployment)) &&
+           matches(settings->status, memories_deployment_status(deployment));
+}
+
+static int print_listed(struct program *program, const memories_deployment_list *list)
+{
+    json_object *all = document_read(program, memories_deployment_list_json(list));
+    json_object *listed = json_object_new_array();
+    for (size_t i = 0; all && i < memories_deployment_list_count(list); i++)
+        if (is_listed(program, memories_deployment_list_at(list, i)))
+            json_object_array_add(listed, json_object_get(json_object_array_get_idx(all, i)));
+    int code = all ? print_json(program, json_object_to_json_string(listed)) : EXIT_FAILED;
+    json_object_put(listed);
+    json_object_put(all);
+    return code;
+}
+
+/* What a program such as the agent is doing of its own accord. */
+static void add_activity(struct table *table, const memories_deployment *deployment)
+{
+    json_object *json = json_tokener_parse(memories_deployment_json(deployment));
+    json_object *holder = json_object_object_get(json, "holder");
+    const char *name = document_string(holder, "program"), *reason = document_string(holder, "reason");
+    char *text = NULL;
+    if (name && reason && asprintf(&text, "%s: %s", name, reason) < 0)
+        text = NULL;
+    table_add(table, text);
+    free(text);
+    json_object_put(json);
+}
+
+static int print_list(const struct program *program, const memories_deployment_list *list)
+{
+    static const char *const headings[] = { "ID", "NAME", "TYPE", "PROVIDER", "STATUS", "CREATED", "ACTIVITY", NULL };
+    static const int droppable[] = {
+        5, 3, 2, 1, -1
+    }; /* columns that may be left out on a narrow terminal; id and status always stay */
+    size_t count = memories_deployment_list_count(list);
+    if (count == 0) {
+        report_advice(program, "There are no deployments; \"memories deploy FILE\" makes one.");
+        return EXIT_OK;
+    }
+    size_t first = 0;
+    while (first < count && !is_listed(program, memories_deployment_list_at(list, first)))
+        first++;
+    if (first == count) {
+        report_advice(program, "no deployment matches; \"memories list\" shows all of them");
+        return EXIT_OK;
+    }
+    struct table *table = table_new(headings);
+    for (size_t i = first; i < count; i++) {
+        const memories_deployment *one = memories_deployment_list_at(list, i);
+        if (!is_listed(program, one))
+            continue;
+        table_add(table, memories_deployment_id(one));
+        table_add(table, memories_deployment_name(one));
+        table_add(table, memories_deployment_type(one));
+        table_add(table, memories_deployment_provider(one));
+        table_add(table, memories_deployment_status(one));
+        table_add(table, memories_deployment_created_at(one));
+        add_activity(table, one);
+    }
+    table_may_fold(table);
+    table_may_drop(table, droppable);
+    return print_table(program, table, 4);
+}
+
+int run_list(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    memories_deployment_list *list = memories_list(context, &error);
+    if (!list)
+        return report_error(program, error);
+    int code = program_has(program, OPTION_JSON) ? print_listed(program, list) : print_list(program, list);
+    memories_deployment_list_free(list);
+    return code;
+}
+
+/* ---- show ---- */
+
+static int print_audit(const struct program *program, json_object *audit)
+{
+    static const char *const headings[] = { "AT", "EVENT", "ACTOR", "DETAIL", NULL };
+    struct table *table = table_new(headings);
+    for (size_t i = 0; i < json_object_array_length(audit); i++) {
+        json_object *entry = json_object_array_get_idx(audit, i), *detail = NULL;
+        json_object_object_get_ex(entry, "detail", &detail);
+        table_add(table, document_string(entry, "at"));
+        table_add(table, document_string(entry, "event"));
+        table_add(table, document_string(entry, "actor"));
+        table_add(table, detail ? json_object_to_json_string_ext(detail, JSON_C_TO_STRING_NOSLASHESCAPE) : NULL);
+    }
+    printf("\nAudit trail:\n");
+    table_may_fold(table);
+    return print_table(program, table, -1);
+}
+
+static void print_interrupted(const char *id)
+{
+    wrap_printf(stdout,
+                "Interrupted: \"memories resume %s\" finishes what was begun, \"memories delete %s\" removes it\n", id,
+                id);
+}
+
+/* Prints which process works on the deployment, and why if it has a purpose. */
+static void print_holder(json_object *json)
+{
+    json_object *holder = NULL, *pid = NULL;
+    json_object_object_get_ex(json, "holder", &holder);
+    if (!holder || !json_object_object_get_ex(holder, "pid", &pid))
+        return;
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    if (document_string(holder, "reason")) {
+        fputs("In progress: the ", out);
+        text_put(out, document_string(holder, "program"));
+        fputs(" is ", out);
+        text_put(out, document_string(holder, "reason"));
+        fprintf(out, " (process %lld, since %s)\n", (long long)json_object_get_int64(pid),
+                document_string(holder, "since"));
+    } else {
+        fprintf(out, "In progress: process %lld of ", (long long)json_object_get_int64(pid));
+        text_put(out, document_string(holder, "user"));
+        fputc('@', out);
+        text_put(out, document_string(holder, "host"));
+        fprintf(out, " changes it since %s\n", document_string(holder, "since"));
+    }
+    wrap_end(&wrap);
+}
+
+static int print_details(const struct program *program, const memories_deployment *deployment)
+{
+    static const char *const headings[] = { "RESOURCE", "TYPE", "STATE", "ADDRESS", NULL };
+    static const int droppable[] = { 1, -1 };
+    size_t count = memories_deployment_resource_count(deployment);
+    printf("Deployment Details for %s:\n", memories_deployment_id(deployment));
+    print_field("Name", memories_deployment_name(deployment));
+    print_field("Type", memories_deployment_type(deployment));
+    print_field("Provider", memories_deployment_provider(deployment));
+    print_field("Created", memories_deployment_created_at(deployment));
+    print_field("Status", memories_deployment_status(deployment));
+    if (!strcmp(memories_deployment_status(deployment), "interrupted"))
+        print_interrupted(memories_deployment_id(deployment));
+    json_object *json = document_read(program, memories_deployment_json(deployment));
+    if (document_string(json_object_object_get(json, "holder"), "reason"))
+        print_holder(json);
+    print_field("Rolled Back", document_string(json, "rolled_back"));
+    printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
+    if (!count) {
+        json_object_put(json);
+        return EXIT_OK;
+    }
+    json_object *resources = document_array(json, "resources");
+    struct table *table = table_new(headings);
+    for (size_t i = 0; i < count; i++) {
+        json_object *outputs = NULL;
+        json_object_object_get_ex(json_object_array_get_idx(resources, i), "outputs", &outputs);
+        table_add(table, memories_deployment_resource_key(deployment, i));
+        table_add(table, memories_deployment_resource_type(deployment, i));
+        table_add(table, memories_deployment_resource_state(deployment, i));
+        table_add(table, document_string(outputs, "address"));
+    }
+    json_object_put(json);
+    table_may_drop(table, droppable);
+    putchar('\n');
+    return print_table(program, table, 2);
+}
+
+/* The deployment and its audit trail, or only the audit trail if the deployment was deleted. Takes `audit` over. */
+static int print_show_json(const struct program *program, const memories_deployment *deployment, json_object *audit)
+{
+    json_object *json =
+        deployment ? document_read(program, memories_deployment_json(deployment)) : json_object_new_object();
+    if (!json) {
+        json_object_put(audit);
+        return EXIT_FAILED;
+    }
+    if (!deployment)
+        json_object_object_add(json, "id", json_object_new_string(program->settings.arguments[0]));
+    if (audit)
+        json_object_object_add(json, "audit", audit);
+    int code = print_json_object(program, json);
+    json_object_put(json);
+    return code;
+}
+
+/* NULL with *error if there is no audit trail, not even of a deleted deployment. */
+static json_object *read_audit(struct program *program, memories_error **error)
+{
+    const char *id = program->settings.arguments[0];
+    char *text = program_has(program, OPTION_LAST)
+                     ? memories_audit_last(program->context, id, program->settings.last, error)
+                     : memories_audit(program->context, id, error);
+    json_object *audit = text ? document_read(program, text) : NULL;
+    memories_free(text);
+    return audit;
+}
+
+static int reveal(struct program *program, memories_context *context, const char *name)
+{
+    memories_error *error = NULL;
+    char *value = memories_secret(context, program->settings.arguments[0], name, &error);
+    if (!value)
+        return report_error(program, error);
+    int code = EXIT_OK;
+    if (program_has(program, OPTION_JSON)) {
+        json_object *object = json_object_new_object();
+        json_object_object_add(object, name, json_object_new_string(value));
+        code = print_json_object(program, object);
+        json_object_put(object);
+    } else {
+        printf("%s%s", value, *value && value[strlen(value) - 1] == '\n' ? "" : "\n");
+    }
+    memories_free(value);
+    return code;
+}
+
+int run_show(struct program *program)
+{
+    memories_error *error = NULL;
+    json_object *audit = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    if (program->settings.revealed)
+        return reveal(program, context, program->settings.revealed);
+    memories_deployment *deployment = memories_show(context, program->settings.arguments[0], &error);
+    bool gone = !deployment && memories_error_code(error) == MEMORIES_NOT_FOUND;
+    if (program_has(program, OPTION_AUDIT) && (deployment || gone))
+        audit = read_audit(program, deployment ? &error : NULL);
+    if (error && !(gone && audit && json_object_array_length(audit))) {
+        memories_deployment_free(deployment);
+        json_object_put(audit);
+        return report_error(program, error);
+    }
+    memories_error_free(error);
+    int code = EXIT_OK;
+    if (program_has(program, OPTION_JSON)) {
+        code = print_show_json(program, deployment, audit);
+    } else {
+        if (deployment)
+            code = print_details(program, deployment);
+        else
+            printf("Deployment %s is gone.\n", program->settings.arguments[0]);
+        if (audit && code == EXIT_OK)
+            code = print_audit(program, audit);
+        json_object_put(audit);
+    }
+    memories_deployment_free(deployment);
+    return code;
+}
+
+/* ---- status ---- */
+
+static int print_members(const struct program *program, json_object *members)
+{
+    static const char *const headings[] = { "MEMBER", "ROLE", "HEALTHY", "ADDRESS", "MESSAGE", NULL };
+    static const int droppable[] = { 3, -1 };
+    struct table *table = table_new(headings);
+    for (size_t i = 0; i < json_object_array_length(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i), *healthy;
+        bool known = json_object_object_get_ex(member, "healthy", &healthy) && healthy;
+        table_add(table, document_string(member, "name"));
+        table_add(table, document_string(member, "role"));
+        table_add(table, !known ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
+        table_add(table, document_string(member, "address"));
+        table_add(table, document_string(member, "message"));
+    }
+    table_may_fold(table);
+    table_may_drop(table, droppable);
+    putchar('\n');
+    return print_table(program, table, 2);
+}
+
+static void print_balancer(json_object *balancer)
+{
+    json_object *ports = document_array(balancer, "ports");
+    print_field("Load Balancer", document_string(balancer, "address"));
+    for (size_t i = 0; ports && i < json_object_array_length(ports); i++)
+        print_field("Endpoint", document_string(json_object_array_get_idx(ports, i), "endpoint"));
+}
+
+static int print_gateways(const struct program *program, json_object *members)
+{
+    static const char *const headings[] = { "BALANCED NODE", "HEALTH", "GATEWAY", "MESSAGE", NULL };
+    struct table *table = table_new(headings);
+    for (size_t i = 0; i < json_object_array_length(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        const char *message = document_string(member, "message");
+        table_add(table, document_string(member, "node"));
+        table_add(table, document_string(member, "health"));
+        table_add(table, document_string(member, "gateway"));
+        table_add(table, message ? message : document_string(member, "reason"));
+    }
+    table_may_fold(table);
+    putchar('\n');
+    return print_table(program, table, 1);
+}
+
+/* Prints a number, or nothing if it is unknown. */
+static void print_known(json_object *json, const char *label, const char *key, uint64_t value)
+{
+    json_object *known;
+    if (json_object_object_get_ex(json, key, &known) && known)
+        print_count(label, value);
+}
+
+/* Prints the warnings, and that the certificates end soon. If they have ended, the status message says so. */
+static void print_warnings(json_object *status)
+{
+    json_object *certificates = NULL, *warnings = document_array(status, "warnings");
+    for (size_t i = 0; warnings && i < json_object_array_length(warnings); i++)
+        print_field("Warning", json_object_get_string(json_object_array_get_idx(warnings, i)));
+    json_object_object_get_ex(status, "certificates", &certificates);
+    const char *warning = document_string(certificates, "warning"), *message = document_string(status, "message");
+    if (warning && (!message || strcmp(message, warning)))
+        print_field("Warning", warning);
+}
+
+/* "Last lines of web on node1:", or without the node for a service of a swarm. */
+static void print_title(FILE *out, const char *what, json_object *entry)
+{
+    const char *node = document_string(entry, "node");
+    fprintf(out, "\nLast %s of ", what);
+    text_put(out, document_string(entry, "name"));
+    if (node) {
+        fputs(" on ", out);
+        text_put(out, node);
+    }
+    fputc(':', out);
+}
+
+/* key: the member with the time, in milliseconds since 1970. */
+static void print_last_time(const char *what, json_object *entry, const char *key)
+{
+    time_t seconds = (time_t)(json_object_get_int64(json_object_object_get(entry, key)) / 1000);
+    char text[WHEN_TEXT_BYTES];
+    if (!seconds || !when_format(seconds, text))
+        return;
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    print_title(out, what, entry);
+    int64_t endings = json_object_get_int64(json_object_object_get(entry, "endings"));
+    fprintf(out, " %s", text);
+    if (endings > 1)
+        fprintf(out, " (its containers have ended at least %lld times)", (long long)endings);
+    fputc('\n', out);
+    wrap_end(&wrap);
+}
+
+/* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */
+static void print_troubles(json_object *entries)
+{
+    for (size_t i = 0; entries && i < json_object_array_length(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        const char *lines = document_string(entry, "last_lines");
+        print_last_time("start", entry, "started_ms");
+        print_last_time("failure", entry, "failed_ms");
+        if (!lines)
+            continue;
+        print_title(stdout, "lines", entry);
+        putchar('\n');
+        print_lines(stdout, lines);
+    }
+}
+
+/* Prints only the first alerts: a thousand nodes may raise the same one. */
+static void print_alerts(json_object *alerts)
+{
+    static const size_t shown_max = 10;
+    size_t count = alerts ? json_object_array_length(alerts) : 0;
+    for (size_t i = 0; i < count && i < shown_max; i++)
+        print_field("Alert", document_string(json_object_array_get_idx(alerts, i), "message"));
+    if (count > shown_max)
+        printf("Alert: and %zu more\n", count - shown_max);
+}
+
+static int print_status(const struct program *program, const memories_cluster_status *status)
+{
+    static const char *const known[] = {
+        "deployment_id",
+        "status",
+        "leader",
+        "leader_node",
+        "term",
+        "committed_index",
+        "applied_index",
+        "message",
+        "address",
+        "members",
+        "services",
+        "certificates",
+        "programs",
+        "manager_count",
+        "worker_count",
+        "holder",
+        "interrupted",
+        "alerts",
+        "warnings",
+        "load_balancer",
+        "room",
+        "site_certificates",
+        NULL,
+    };
+    json_object *json = document_read(program, memories_cluster_status_json(status));
+    if (!json)
+        return EXIT_FAILED;
+    const char *leader = memories_cluster_status_leader(status);
+    bool is_cluster = json_object_object_get_ex(json, "leader", NULL); /* null while it has none */
+    if (is_cluster || !print_is_for_person())
+        puts("Cluster Status:");
+    else
+        print_field("Deployment ID", document_string(json, "deployment_id"));
+    if (is_cluster)
+        print_field("Leader", leader ? leader : "none");
+    print_known(json, "Term", "term", memories_cluster_status_term(status));
+    print_known(json, "Committed Index", "committed_index", memories_cluster_status_committed_index(status));
+    print_known(json, "Applied Index", "applied_index", memories_cluster_status_applied_index(status));
+    print_field("Status", memories_cluster_status_status(status));
+    print_field("Message", document_string(json, "message"));
+    if (json_object_object_get_ex(json, "interrupted", NULL))
+        print_interrupted(document_string(json, "deployment_id"));
+    print_holder(json);
+    print_warnings(json);
+    print_alerts(document_array(json, "alerts"));
+    print_field("Address", document_string(json, "address"));
+    json_object *balancer = json_object_object_get(json, "load_balancer");
+    print_balancer(balancer);
+    print_other_fields(json, known);
+    json_object *members = document_array(json, "members"), *services = document_array(json, "services");
+    int code = members && json_object_array_length(members) ? print_members(program, members) : EXIT_OK;
+    if (code == EXIT_OK && document_array(balancer, "members"))
+        code = print_gateways(program, document_array(balancer, "members"));
+    if (code == EXIT_OK && services && json_object_array_length(services)) {
+        putchar('\n');
+        code = services_print(program, services);
+    }
+    print_troubles(services);
+    print_troubles(document_array(json, "programs"));
+    json_object_put(json);
+    return code;
+}
+
+int run_status(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    memories_cluster_status *status = memories_status(context, program->settings.arguments[0], &error);
+    if (!status)
+        return report_error(program, error);
+    int code = program_has(program, OPTION_JSON) ? print_json(program, memories_cluster_status_json(status))
+                                                 : print_status(program, status);
+    const char *word = memories_cluster_status_status(status);
+    if (!code && program_has(program, OPTION_EXIT_CODE) && (!word || strcmp(word, "running")))
+        code = EXIT_FAILED;
+    memories_cluster_status_free(status);
+    return code;
+}

@@ -1,0 +1,474 @@
+/* plan.c - the commands plan, validate and schema, which change nothing */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/command.h"
+#include "cli/commands/plan.h"
+#include "cli/configuration.h"
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+#include "cli/terminal/table.h"
+#include "common/wrap.h"
+
+/* Prints the notes of a document to standard error. */
+static void print_notes(json_object *document)
+{
+    json_object *notes = document_array(document, "notes");
+    for (size_t i = 0; notes && i < json_object_array_length(notes); i++) {
+        json_object *note = json_object_array_get_idx(notes, i);
+        const char *where = document_string(note, "where"), *text = document_string(note, "text");
+        bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+        fprintf(out, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW), is_warning ? "warning" : "note",
+                screen_colour(stderr, COLOUR_NONE));
+        if (where) {
+            text_put(out, where);
+            fputs(": ", out);
+        }
+        text_put(out, text ? text : "");
+        fputc('\n', out);
+        wrap_end(&wrap);
+    }
+}
+
+/* ---- The tree ----
+ * Each operation stands below the last of those it waits for; that is the one that finishes last, since the plan lists
+ * operations in an order that can be executed. */
+
+struct node {
+    const char *key, *type, *operation, *reason;
+    json_object *changes;
+    size_t first_child, last_child, next; /* indexes, or NONE */
+};
+#define NONE ((size_t)-1)
+
+struct tree {
+    struct node *nodes;
+    size_t count;
+    size_t first_root, last_root;
+};
+
+static void append_child(struct tree *tree, size_t parent, size_t child)
+{
+    size_t *first = parent == NONE ? &tree->first_root : &tree->nodes[parent].first_child;
+    size_t *last = parent == NONE ? &tree->last_root : &tree->nodes[parent].last_child;
+    if (*first == NONE)
+        *first = child;
+    else
+        tree->nodes[*last].next = child;
+    *last = child;
+}
+
+/* The last one of the operations that this one waits for. places: {key: index}. */
+static size_t parent_of(json_object *operation, json_object *places)
+{
+    json_object *depends = document_array(operation, "depends_on"), *place;
+    size_t parent = NONE;
+    for (size_t i = 0; depends && i < json_object_array_length(depends); i++) {
+        const char *key = json_object_get_string(json_object_array_get_idx(depends, i));
+        if (!key || !json_object_object_get_ex(places, key, &place))
+            continue;
+        size_t index = (size_t)json_object_get_int64(place);
+        if (parent == NONE || index > parent)
+            parent = index;
+    }
+    return parent;
+}
+
+static bool tree_build(struct tree *tree, json_object *operations)
+{
+    tree->count = json_object_array_length(operations);
+    tree->nodes = calloc(tree->count + 1, sizeof *tree->nodes);
+    tree->first_root = tree->last_root = NONE;
+    json_object *places = json_object_new_object();
+    for (size_t i = 0; tree->nodes && places && i < tree->count; i++) {
+        json_object *operation = json_object_array_get_idx(operations, i);
+        struct node *node = &tree->nodes[i];
+        *node = (struct node){ .key = document_string(operation, "key"),
+                               .type = document_string(operation, "type"),
+                               .operation = document_string(operation, "operation"),
+                               .reason = document_string(operation, "reason"),
+                               .changes = document_array(operation, "changes"),
+                               .first_child = NONE,
+                               .last_child = NONE,
+                               .next = NONE };
+        append_child(tree, parent_of(operation, places), i);
+        if (node->key)
+            json_object_object_add(places, node->key, json_object_new_int64((int64_t)i));
+    }
+    bool built = tree->nodes && places;
+    json_object_put(places);
+    return built;
+}
+
+struct branches {
+    const char *middle, *last, *bar, *space;
+};
+
+static bool is_true(json_object *json, const char *key)
+{
+    json_object *value;
+    return json_object_object_get_ex(json, key, &value) && json_object_get_boolean(value);
+}
+
+/* Prints the files of a new version of a directory, as far as the plan names them. */
+static void print_files(json_object *change)
+{
+    static const char *const kinds[] = { "added", "changed", "removed" };
+    json_object *files = json_object_object_get(change, "files"), *first = document_array(files, "first");
+    if (!first)
+        return;
+    int64_t more = -(int64_t)json_object_array_length(first);
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+        more += json_object_get_int64(json_object_object_get(files, kinds[i]));
+    for (size_t i = 0; i < json_object_array_length(first); i++) {
+        json_object *file = json_object_array_get_idx(first, i);
+        printf("   %-7s ", document_string(file, "change"));
+        text_put(stdout, document_string(file, "path"));
+        putchar('\n');
+    }
+    if (more > 0)
+        printf("   and %lld more\n", (long long)more);
+}
+
+/* Prints the old and the new value of each changed input, unless another line of the plan has them. */
+static void print_changes(json_object *changes, const char *indent, const char *more)
+{
+    for (size_t i = 0; changes && i < json_object_array_length(changes); i++) {
+        if (is_true(json_object_array_get_idx(changes, i), "repeated"))
+            continue;
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, text_columns(indent) + text_columns(more) + 2);
+        fprintf(out, "%s%s", indent, more);
+        text_put(out, document_string(json_object_array_get_idx(changes, i), "text"));
+        fputc('\n', out);
+        wrap_end(&wrap);
+        print_files(json_object_array_get_idx(changes, i));
+    }
+}
+
+static void tree_print_below(const struct tree *tree, size_t first, const char *indent, const struct branches *branches)
+{
+    for (size_t i = first; i != NONE; i = tree->nodes[i].next) {
+        const struct node *node = &tree->nodes[i];
+        bool last = node->next == NONE;
+        printf("%s%s%s %s%s%s (%s)\n", indent, last ? branches->last : branches->middle,
+               node->operation ? node->operation : "-", screen_colour(stdout, COLOUR_BOLD), node->key ? node->key : "-",
+               screen_colour(stdout, COLOUR_NONE), node->type ? node->type : "-");
+        char *deeper = NULL;
+        if (asprintf(&deeper, "%s%s", indent, last ? branches->space : branches->bar) < 0)
+            return;
+        print_changes(node->changes, deeper, node->first_child == NONE ? branches->space : branches->bar);
+        tree_print_below(tree, node->first_child, deeper, branches);
+        free(deeper);
+    }
+}
+
+static void print_names(FILE *out, json_object *names, const char *before, const char *after)
+{
+    size_t count = names ? json_object_array_length(names) : 0;
+    for (size_t i = 0; i < count; i++) {
+        fputs(i ? ", " : before, out);
+        text_put(out, json_object_get_string(json_object_array_get_idx(names, i)));
+    }
+    if (count)
+        fputs(after, out);
+}
+
+/* "change service web: image, env.LEVEL; its tasks are replaced" */
+static void print_services(json_object *plan)
+{
+    json_object *services = document_array(plan, "services");
+    for (size_t i = 0; services && i < json_object_array_length(services); i++) {
+        json_object *service = json_object_array_get_idx(services, i);
+        struct wrap wrap;
+        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        fprintf(out, "%s service ", document_string(service, "change"));
+        text_put(out, document_string(service, "service"));
+        print_names(out, document_array(service, "inputs"), ": ", "");
+        fputs(is_true(service, "restarts") ? "; its tasks are replaced\n" : "\n", out);
+        wrap_end(&wrap);
+        print_changes(document_array(service, "changes"), "", "   ");
+    }
+}
+
+/* "restart node1, then node2, then node3". Nodes that restart in the same turn are separated by commas. */
+static void print_restarts(FILE *out, json_object *plan)
+{
+    json_object *restarts = document_array(plan, "restarts"), *turn = NULL;
+    for (size_t i = 0; restarts && i < json_object_array_length(restarts); i++) {
+        json_object *restart = json_object_array_get_idx(restarts, i), *before = turn;
+        json_object_object_get_ex(restart, "turn", &turn);
+        fputs(!i ? "restart " : json_object_equal(turn, before) ? ", " : ", then ", out);
+        text_put(out, document_string(restart, "node"));
+    }
+    if (turn)
+        fputc('\n', out);
+}
+
+/* Prints which data are lost. It says so in words too, because not everybody sees red. */
+static void print_losses(FILE *out, json_object *losses, const char *what)
+{
+    for (size_t i = 0; losses && i < json_object_array_length(losses); i++) {
+        json_object *loss = json_object_array_get_idx(losses, i);
+        fprintf(out, "%s%s%s: ", screen_colour(stdout, COLOUR_RED), what, screen_colour(stdout, COLOUR_NONE));
+        text_put(out, document_string(loss, "node"));
+        print_names(out, document_array(loss, "paths"), " (", ")");
+        fprintf(out, ": %s; ", document_string(loss, "reason"));
+        if (is_true(loss, "left_behind"))
+            fputs("the data stay there, unused and in no backup\n", out);
+        else
+            fprintf(out, "this %scan't be undone%s\n", screen_colour(stdout, COLOUR_RED),
+                    screen_colour(stdout, COLOUR_NONE));
+    }
+}
+
+static void print_keys(json_object *plan)
+{
+    json_object *keys = document_array(plan, "config_changes");
+    size_t count = keys ? json_object_array_length(keys) : 0;
+    print_changes(keys, "change ", "");
+    if (count && !is_true(plan, "has_effect"))
+        puts("this changes only the configuration on record");
+    if (is_true(plan, "only_care"))
+        puts("this changes only what the agent does");
+    if (!count && is_true(plan, "unshipped"))
+        puts("ship the version on record, which the nodes do not run yet");
+}
+
+static bool has_items(json_object *plan, const char *member)
+{
+    json_object *items = document_array(plan, member);
+    return items && json_object_array_length(items);
+}
+
+/* Operations are those on resources. A change of services or keys needs none, and "0 operations" would deny it. */
+static void print_heading(json_object *plan, size_t operations)
+{
+    const char *id = document_string(plan, "deployment_id");
+    bool changes = is_true(plan, "has_effect") || has_items(plan, "config_changes") || has_items(plan, "services");
+    if (operations || !print_is_for_person())
+        printf("Plan for %s: %zu operation%s\n", id ? id : "-", operations, operations == 1 ? "" : "s");
+    else
+        printf("Plan for %s:%s\n", id ? id : "-", changes ? "" : " no changes");
+}
+
+int print_plan(struct program *program, json_object *plan)
+{
+    static const struct branches unicode = { "├─ ", "└─ ", "│  ", "   " }, ascii = { "|- ", "`- ", "|  ", "   " };
+    json_object *operations = document_array(plan, "operations");
+    size_t count = operations ? json_object_array_length(operations) : 0;
+    print_heading(plan, count);
+    struct tree tree = { 0 };
+    int code = EXIT_OK;
+    if (operations && tree_build(&tree, operations))
+        tree_print_below(&tree, tree.first_root, "", screen_unicode() ? &unicode : &ascii);
+    else if (operations)
+        code = report_no_memory(program);
+    free(tree.nodes);
+    print_keys(plan);
+    print_changes(document_array(plan, "settings"), "change ", "");
+    print_services(plan);
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    print_restarts(out, plan);
+    print_losses(out, document_array(plan, "data_loss"), "data will be lost");
+    print_losses(out, document_array(plan, "deleted_data"), "data will be deleted");
+    wrap_end(&wrap);
+    print_notes(plan);
+    return code;
+}
+
+static int print_part(struct program *program, json_object *plan, const char *part)
+{
+    json_object *value;
+    if (!json_object_object_get_ex(plan, part, &value))
+        return report_problem(program, EXIT_FAILED, NULL, "the plan has no %s", part);
+    return print_json_indented(program, value);
+}
+
+static void add_call(struct table *table, json_object *line)
+{
+    json_object *count;
+    char number[32] = "-";
+    if (json_object_object_get_ex(line, "count", &count))
+        snprintf(number, sizeof number, "%lld", (long long)json_object_get_int64(count));
+    table_add(table, document_string(line, "step"));
+    table_add(table, document_string(line, "action"));
+    table_add(table, number);
+}
+
+static int print_calls(struct program *program, json_object *plan)
+{
+    static const char *const headings[] = { "STEP", "ACTION", "CALLS", NULL };
+    json_object *estimate = NULL, *total = NULL;
+    json_object_object_get_ex(plan, "calls", &estimate);
+    json_object *calls = document_array(estimate, "calls");
+    if (!calls || !json_object_object_get_ex(estimate, "total", &total))
+        return report_problem(program, EXIT_FAILED, NULL, "the provider %s can't tell how many calls a plan takes",
+                              document_string(plan, "provider"));
+    if (program_has(program, OPTION_JSON))
+        return print_json_object(program, estimate);
+    struct table *table = table_new(headings);
+    if (!table)
+        return report_no_memory(program);
+    for (size_t i = 0; i < json_object_array_length(calls); i++)
+        add_call(table, json_object_array_get_idx(calls, i));
+    if (table_print(table, -1))
+        return report_no_memory(program);
+    const char *more = document_string(estimate, "more");
+    wrap_printf(stdout, "\nCalls: %lld%s%s\n", (long long)json_object_get_int64(total), more ? ", and " : "",
+                more ? more : "");
+    return EXIT_OK;
+}
+
+/* Whether a single argument is a file. If it is not, it has to be a deployment. */
+static bool names_file(const char *word)
+{
+    return !strcmp(word, "-") || strchr(word, '/') || !access(word, F_OK);
+}
+
+static int require_deployment(struct program *program, const char *word)
+{
+    memories_error *error = NULL;
+    memories_config_free(memories_export(program->context, word, &error));
+    if (!error)
+        return EXIT_OK;
+    if (memories_error_code(error) != MEMORIES_NOT_FOUND)
+        return report_error(program, error);
+    memories_error_free(error);
+    return report_problem(program, EXIT_NOT_FOUND, "`memories list` shows the deployments that are there",
+                          "there is neither a file nor a deployment \"%s\"", word);
+}
+
+int run_plan(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    const char *id = settings->argument_count == 2 ? settings->arguments[0] : settings->deployment;
+    const char *file = settings->argument_count ? settings->arguments[settings->argument_count - 1] : NULL;
+    memories_error *error = NULL;
+    memories_config *config;
+    if (!file && !id)
+        return report_usage(program, "plan needs a FILE or an ID");
+    if (settings->argument_count == 2 && settings->deployment)
+        return report_usage(program, "plan takes an ID or --deployment, not both");
+    if (!program_open(program))
+        return EXIT_FAILED;
+    int code = EXIT_OK;
+    if (!id && !names_file(file)) {
+        id = file;
+        file = NULL;
+        code = require_deployment(program, id);
+    }
+    if (code == EXIT_OK)
+        code = file ? configuration_open(program, file, &config) : configuration_recorded(program, &config);
+    if (code != EXIT_OK)
+        return code;
+    char *text = id ? memories_plan_update(program->context, id, config, &error)
+                    : memories_plan(program->context, config, &error);
+    memories_config_free(config);
+    if (!text)
+        return report_error(program, error);
+    json_object *plan = document_read(program, text);
+    memories_free(text);
+    if (!plan)
+        code = EXIT_FAILED;
+    else if (program_has(program, OPTION_SPEC))
+        code = print_part(program, plan, "spec");
+    else if (program_has(program, OPTION_RESOURCES))
+        code = print_part(program, plan, "resources");
+    else if (program_has(program, OPTION_CALLS))
+        code = print_calls(program, plan);
+    else if (program_has(program, OPTION_JSON))
+        code = print_json_object(program, plan);
+    else
+        code = print_plan(program, plan);
+    if (code == EXIT_OK && program_has(program, OPTION_DETAILED_EXITCODE) &&
+        (has_items(plan, "operations") || is_true(plan, "has_effect")))
+        code = EXIT_CHANGES;
+    json_object_put(plan);
+    return code;
+}
+
+/* ---- validate, schema, export ---- */
+
+int run_validate(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_config *config;
+    char *text = NULL;
+    int code = configuration_open(program, program->settings.arguments[0], &config);
+    if (code != EXIT_OK)
+        return code;
+    if (memories_validate(program->context, config, &text, &error) != 0) {
+        code = report_error(program, error);
+    } else if (program_has(program, OPTION_JSON)) {
+        code = print_json(program, text);
+    } else {
+        json_object *answer = document_read(program, text);
+        print_notes(answer);
+        printf("%s: valid (%s on %s)\n", program->settings.arguments[0], document_string(answer, "topology"),
+               document_string(answer, "provider"));
+        json_object_put(answer);
+    }
+    memories_free(text);
+    memories_config_free(config);
+    return code;
+}
+
+int run_schema(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    char *text = memories_schema(context, program->settings.arguments[0], program->settings.arguments[1], &error);
+    if (!text)
+        return report_error(program, error);
+    json_object *schema = document_read(program, text);
+    memories_free(text);
+    int code = schema ? print_json_indented(program, schema) : EXIT_FAILED;
+    json_object_put(schema);
+    return code;
+}
+
+/* Whether the text refers to a secret value of another deployment: secret:ID/FINGERPRINT. */
+static bool leaves_out(const char *text)
+{
+    const char *at = text;
+    while ((at = strstr(at, "secret:")) != NULL) {
+        at += strcspn(at, "/ \"\n");
+        if (*at == '/')
+            return true;
+    }
+    return false;
+}
+
+int run_export(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    memories_config *config = memories_export(context, program->settings.arguments[0], &error);
+    if (!config)
+        return report_error(program, error);
+    bool as_json = program_has(program, OPTION_JSON);
+    char *text = as_json ? memories_config_json(config) : memories_config_yaml(config);
+    int code = !text ? report_no_memory(program) : as_json ? print_json(program, text) : EXIT_OK;
+    if (text && !as_json) {
+        if (leaves_out(text))
+            puts("# secret:ID/... stands for a value that this deployment has on record: update, plan and deploy put "
+                 "it in.\n# With --reveal the values are printed, and the file can be deployed without this "
+                 "deployment.");
+        if (strstr(text, " bundle:"))
+            puts("# bundle:... stands for files that are kept until the deployment is deleted. Then write their path.");
+        fputs(text, stdout);
+    }
+    memories_free(text);
+    memories_config_free(config);
+    return code;
+}

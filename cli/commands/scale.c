@@ -1,0 +1,67 @@
+/* scale.c - the command scale: changes the number of nodes */
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/command.h"
+#include "cli/report.h"
+#include "cli/work.h"
+
+/* Prints a line such as "New Worker Count: 8" for each number on the command line. */
+static void print_counts(const struct settings *settings, json_object *deployment)
+{
+    for (size_t i = 0; i < settings->size_count; i++) {
+        const char *group = settings->sizes[i].group;
+        char key[80];
+        json_object *count;
+        snprintf(key, sizeof key, "%s_count", group);
+        if (json_object_object_get_ex(deployment, key, &count))
+            printf("New %c%s Count: %s\n", toupper((unsigned char)*group), group + 1, json_object_get_string(count));
+    }
+}
+
+static int print_scaling(struct program *program, const memories_deployment *deployment)
+{
+    if (program_has(program, OPTION_JSON))
+        return print_json(program, memories_deployment_json(deployment));
+    json_object *json = document_read(program, memories_deployment_json(deployment));
+    if (!json)
+        return EXIT_FAILED;
+    print_counts(&program->settings, json);
+    print_field("Scaling Status", memories_deployment_status(deployment));
+    json_object_put(json);
+    return EXIT_OK;
+}
+
+/* "memories scale kv 5" does not say of which nodes. */
+static int refuse_argument(struct program *program, const char *id, const char *text)
+{
+    if (*text && !text[strspn(text, "0123456789")])
+        return report_usage(
+            program,
+            "scale: %s of which nodes? Write: memories scale %s --worker-nodes %s, or --manager-nodes %s, "
+            "or --group NAME=%s",
+            text, id, text, text, text);
+    return report_usage(program, "scale: unexpected argument \"%s\"", text);
+}
+
+int run_scale(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    memories_error *error = NULL;
+    if (settings->argument_count > 1)
+        return refuse_argument(program, settings->arguments[0], settings->arguments[1]);
+    if (!settings->size_count)
+        return report_usage(program, "scale needs a number of nodes: --worker-nodes, --manager-nodes or --group");
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    work_begin(program);
+    memories_deployment *deployment = memories_scale(context, settings->arguments[0], settings->sizes,
+                                                     settings->size_count, work_flags(program), &error);
+    int code = work_end(program, deployment, error);
+    if (code == EXIT_OK)
+        code = print_scaling(program, deployment);
+    memories_deployment_free(deployment);
+    return code;
+}

@@ -1,0 +1,200 @@
+/* trial.c - the command doctor --trial: tries a provider with a deployment of its own */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/command.h"
+#include "cli/confirm.h"
+#include "cli/interrupt.h"
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+#include "common/wrap.h"
+
+static json_object *member(json_object *object, const char *key)
+{
+    json_object *value = NULL;
+    json_object_object_get_ex(object, key, &value);
+    return value;
+}
+
+/* ---- What it is about to do ---- */
+
+static void print_cost(FILE *stream, json_object *offer)
+{
+    json_object *cost = member(offer, "cost");
+    double per_hour = json_object_get_double(member(cost, "per_hour"));
+    long minutes = (long)(json_object_get_int64(member(offer, "limit_s")) + 59) / 60;
+    if (!cost)
+        fputs("What that costs is not known here: look at the provider's prices first.\n", stream);
+    else if (per_hour > 0)
+        fprintf(stream, "It costs %.2f %s an hour at most.\n", per_hour, document_string(cost, "currency"));
+    else
+        fputs("It costs nothing.\n", stream);
+    fprintf(stream, "After %ld minute%s at the latest it is removed.\n", minutes, minutes == 1 ? "" : "s");
+}
+
+static void print_offer(json_object *offer)
+{
+    struct wrap wrap;
+    FILE *stream = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
+    json_object *resources = document_array(offer, "resources");
+    fputs("A trial makes the deployment ", stream);
+    text_put(stream, document_string(offer, "name"));
+    fputs(", one node with ", stream);
+    for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        fprintf(stream, "%s%lld ", i ? ", " : "", (long long)json_object_get_int64(member(resource, "count")));
+        text_put(stream, document_string(resource, "title"));
+    }
+    fputs(".\nIt stops, starts and changes it, and removes all of it again.\n", stream);
+    print_cost(stream, offer);
+    wrap_end(&wrap);
+}
+
+/* Nothing is created without a yes, from a person or on the command line. */
+static int confirm(struct program *program, json_object *offer)
+{
+    if (program_has(program, OPTION_YES)) {
+        if (!program_has(program, OPTION_JSON) && !program_has(program, OPTION_QUIET))
+            print_offer(offer);
+        return EXIT_OK;
+    }
+    if (!program_has(program, OPTION_JSON))
+        print_offer(offer);
+    if (confirm_can_ask(program) && confirm_ask("go on?"))
+        return EXIT_OK;
+    return report_problem(program, EXIT_FAILED, "add --yes to let it", "nothing was made");
+}
+
+/* ---- What it found ---- */
+
+static void print_step(json_object *step)
+{
+    const char *status = document_string(step, "status"), *text = document_string(step, "text");
+    const char *name = document_string(step, "name");
+    json_object *error = member(step, "error");
+    bool is_ok = status && !strcmp(status, "ok");
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    if (!is_ok)
+        fprintf(out, "%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
+                screen_colour(stdout, COLOUR_NONE));
+    text_put(out, name ? name : "-");
+    fputs(": ", out);
+    text_put(out, text ? text : "-");
+    fprintf(out, " (%.1f s)\n", (double)json_object_get_int64(member(step, "ms")) / 1000);
+    wrap_end(&wrap);
+    const char *const parts[] = { document_string(error, "cause"), document_string(error, "hint") };
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
+        if (parts[i])
+            text_put_line(stdout, "  ", parts[i]);
+}
+
+static void print_found(json_object *found)
+{
+    json_object *steps = document_array(found, "steps");
+    const char *removes = document_string(found, "remove_with");
+    for (size_t i = 0; steps && i < json_object_array_length(steps); i++)
+        print_step(json_object_array_get_idx(steps, i));
+    if (removes)
+        text_put_line(stdout, "Something is left. Remove it with: ", removes);
+}
+
+/* Creates the file for the report before the trial begins, so that an error shows at once. */
+static int open_report(const struct program *program, const char *provider, char **path)
+{
+    const char *asked = program->settings.report;
+    if ((asked ? asprintf(path, "%s", asked) : asprintf(path, "memories-trial-%s.json", provider)) < 0) {
+        *path = NULL;
+        report_no_memory(program);
+        return -1;
+    }
+    int fd = open(*path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+    if (fd < 0)
+        report_problem(program, EXIT_FAILED, "name another file with --report", "%s: cannot write the report: %s",
+                       *path, strerror(errno));
+    return fd;
+}
+
+/* Takes the descriptor over. */
+static int write_report(const struct program *program, int fd, const char *path, json_object *found)
+{
+    const char *text = json_object_to_json_string_ext(found, JSON_C_TO_STRING_PRETTY | JSON_C_TO_STRING_NOSLASHESCAPE);
+    FILE *file = text && ftruncate(fd, 0) == 0 ? fdopen(fd, "w") : NULL;
+    if (!file) {
+        close(fd);
+        return report_problem(program, EXIT_FAILED, NULL, "%s: cannot write the report: %s", path, strerror(errno));
+    }
+    int failed = fprintf(file, "%s\n", text) < 0;
+    failed |= fclose(file) != 0;
+    if (failed)
+        return report_problem(program, EXIT_FAILED, NULL, "%s: cannot write the report: %s", path, strerror(errno));
+    report_advice(program, "The report is in %s. It names neither the account nor secrets: attach it to a bug.", path);
+    return EXIT_OK;
+}
+
+/* ---- The run ---- */
+
+static json_object *ask(struct program *program, const memories_config *config, uint32_t flags, int *code)
+{
+    memories_error *error = NULL;
+    struct memories_trial_options options = MEMORIES_TRIAL_OPTIONS_INIT;
+    options.flags = flags;
+    char *text = memories_trial(program->context, config, &options, &error);
+    if (!(flags & MEMORIES_TRIAL_DRY_RUN))
+        progress_end(&program->progress, text != NULL, error);
+    *code = text ? EXIT_FAILED : report_error(program, error);
+    json_object *document = text ? document_read(program, text) : NULL;
+    memories_free(text);
+    return document;
+}
+
+static int try_provider(struct program *program, const memories_config *config, int fd, const char *path)
+{
+    static const char first[] = "stopping, and removing what was made (once more: at once)\n";
+    static const char second[] =
+        "\nmemories: stopped at once; \"memories list\" shows what is left, \"memories delete ID\" removes it\n";
+    int code;
+    progress_begin(&program->progress, "trial");
+    interrupt_catch(program->context, program->progress.live ? NULL : first, second);
+    json_object *found = ask(program, config, 0, &code);
+    if (!found) {
+        if (fd >= 0)
+            close(fd);
+        return code;
+    }
+    code = EXIT_OK;
+    if (program_has(program, OPTION_JSON))
+        code = print_json_object(program, found);
+    else
+        print_found(found);
+    if (fd >= 0 && write_report(program, fd, path, found) != EXIT_OK)
+        code = EXIT_FAILED;
+    if (code == EXIT_OK && !json_object_get_boolean(member(found, "well")))
+        code = interrupt_signal() ? 128 + interrupt_signal() : EXIT_FAILED;
+    json_object_put(found);
+    return code;
+}
+
+int run_trial(struct program *program, const memories_config *config)
+{
+    int code, fd = -1;
+    char *path = NULL;
+    json_object *offer = ask(program, config, MEMORIES_TRIAL_DRY_RUN, &code);
+    if (!offer)
+        return code;
+    code = confirm(program, offer);
+    bool wants_file = !program_has(program, OPTION_JSON) || program->settings.report;
+    if (code == EXIT_OK && wants_file) {
+        fd = open_report(program, document_string(offer, "provider"), &path);
+        code = fd < 0 ? EXIT_FAILED : EXIT_OK;
+    }
+    if (code == EXIT_OK)
+        code = try_provider(program, config, fd, path);
+    json_object_put(offer);
+    free(path);
+    return code;
+}

@@ -1,0 +1,379 @@
+/* work.c - the commands that change a whole deployment: deploy, update, heal, restore, rotate, stop, start,
+ * restart, resume, delete */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/command.h"
+#include "cli/configuration.h"
+#include "cli/confirm.h"
+#include "cli/interrupt.h"
+#include "cli/passphrase.h"
+#include "cli/report.h"
+#include "cli/work.h"
+#include "common/wrap.h"
+
+typedef const char *node_fn(const memories_deployment *deployment, size_t index);
+
+/* "Label: a, b, c"; prints nothing if there are no nodes. */
+static void print_nodes(const char *label, const memories_deployment *deployment, size_t count, node_fn *node)
+{
+    struct wrap wrap;
+    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+    for (size_t i = 0; i < count; i++) {
+        const char *name = node(deployment, i);
+        fprintf(out, "%s%s%s", i ? ", " : label, i ? "" : ": ", name ? name : "-");
+    }
+    if (count)
+        fputc('\n', out);
+    wrap_end(&wrap);
+}
+
+/* Prints the fields of the topology that print_deployment does not print. */
+static int print_topology_fields(struct program *program, const memories_deployment *deployment)
+{
+    static const char *const known[] = {
+        "deployment_id", "id",           "name",          "type",         "provider",  "status",      "created_at",
+        "notes",         "client",       "holder",        "instance_id",  "public_ip", "leader_node", "follower_nodes",
+        "manager_nodes", "worker_nodes", "manager_count", "worker_count", "services",  "topology",    NULL
+    };
+    json_object *json = document_read(program, memories_deployment_json(deployment));
+    if (!json)
+        return EXIT_FAILED;
+    print_other_fields(json, known);
+    json_object_put(json);
+    return EXIT_OK;
+}
+
+/* Prints a deployment as the guide shows it, in the same order. Each topology has other fields. */
+static int print_deployment(struct program *program, const memories_deployment *deployment)
+{
+    print_field("Deployment ID", memories_deployment_id(deployment));
+    print_field("Instance ID", memories_deployment_instance_id(deployment));
+    print_field("Public IP", memories_deployment_public_ip(deployment));
+    print_field("Leader Node", memories_deployment_leader_node(deployment));
+    print_nodes("Follower Nodes", deployment, memories_deployment_follower_node_count(deployment),
+                memories_deployment_follower_node);
+    print_nodes("Manager Nodes", deployment, memories_deployment_manager_node_count(deployment),
+                memories_deployment_manager_node);
+    print_nodes("Worker Nodes", deployment, memories_deployment_worker_node_count(deployment),
+                memories_deployment_worker_node);
+    int code = print_topology_fields(program, deployment);
+    print_field("Status", memories_deployment_status(deployment));
+    return code;
+}
+
+/* done: a word such as "Stopped", to print only one line; NULL: print all fields. */
+static int print_outcome(struct program *program, const memories_deployment *deployment, const char *done)
+{
+    if (program_has(program, OPTION_JSON))
+        return print_json(program, memories_deployment_json(deployment));
+    if (!done)
+        return print_deployment(program, deployment);
+    const char *id = memories_deployment_id(deployment), *status = memories_deployment_status(deployment);
+    if (!work_is_over(deployment))
+        wrap_printf(stdout, "Deployment %s: %s\n", id, status);
+    else if (print_is_for_person() && !strcasecmp(done, status))
+        wrap_printf(stdout, "%s deployment %s\n", done, id);
+    else
+        wrap_printf(stdout, "%s deployment %s: %s\n", done, id, status);
+    return EXIT_OK;
+}
+
+int work_finish(struct program *program, memories_deployment *deployment, const char *done, memories_error *error)
+{
+    int code = work_end(program, deployment, error);
+    if (code == EXIT_OK)
+        code = print_outcome(program, deployment, done);
+    memories_deployment_free(deployment);
+    return code;
+}
+
+typedef memories_deployment *change_fn(memories_context *context, const char *id, uint32_t flags,
+                                       memories_error **error);
+
+/* Changes one deployment. all: the list that gets the result if there are several deployments and --json; NULL: the
+ * result is printed. */
+static int change_one(struct program *program, change_fn *function, const char *id, const char *done, json_object *all)
+{
+    memories_error *error = NULL;
+    work_begin(program);
+    memories_deployment *deployment = function(program->context, id, work_flags(program), &error);
+    if (!all)
+        return work_finish(program, deployment, done, error);
+    int code = work_end(program, deployment, error);
+    json_object *json = code == EXIT_OK ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
+    if (json)
+        json_object_array_add(all, json);
+    memories_deployment_free(deployment);
+    return code;
+}
+
+/* Changes the deployments one after the other. If one fails, the others still have their turn, and the exit code is
+ * that of the failure. Ctrl-C ends all. */
+static int change(struct program *program, change_fn *function, const char *done)
+{
+    const struct settings *settings = &program->settings;
+    if (!program_open(program))
+        return EXIT_FAILED;
+    unsigned count = program->command->arguments_max > 2 ? settings->argument_count : 1;
+    json_object *all = count > 1 && program_has(program, OPTION_JSON) ? json_object_new_array() : NULL;
+    int code = EXIT_OK;
+    for (unsigned i = 0; i < count && !interrupt_signal(); i++) {
+        int one = change_one(program, function, settings->arguments[i], done, all);
+        code = code == EXIT_OK ? one : code;
+    }
+    if (all && json_object_array_length(all)) {
+        int printed = print_json(program, json_object_to_json_string(all));
+        code = code == EXIT_OK ? printed : code;
+    }
+    json_object_put(all);
+    return code;
+}
+
+int run_deploy(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    memories_error *error = NULL;
+    memories_config *config;
+    if (!settings->argument_count && !settings->from)
+        return report_usage(program, "deploy needs FILE, or --from BACKUP");
+    int code = configuration_open(program, settings->argument_count ? settings->arguments[0] : NULL, &config);
+    if (code != EXIT_OK)
+        return code;
+    work_begin(program);
+    memories_deployment *deployment = memories_deploy(program->context, config, work_flags(program), &error);
+    memories_config_free(config);
+    return work_finish(program, deployment, NULL, error);
+}
+
+int run_update(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    memories_error *error = NULL;
+    memories_config *config;
+    if (settings->argument_count < 2 && !settings->sets && !settings->secrets && program_has(program, OPTION_ROLLBACK))
+        return change(program, memories_roll_back, NULL);
+    int code = settings->argument_count < 2 ? configuration_recorded(program, &config)
+                                            : configuration_open(program, settings->arguments[1], &config);
+    if (code != EXIT_OK)
+        return code;
+    work_begin(program);
+    uint32_t flags =
+        work_flags(program) | (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
+    memories_deployment *deployment = memories_update(program->context, settings->arguments[0], config, flags, &error);
+    memories_config_free(config);
+    return work_finish(program, deployment, NULL, error);
+}
+
+/* Asks before nodes that were named are replaced with the only copy of data, and if that can't be found out. A
+ * loss that was agreed to is allowed in *flags. */
+static bool confirms_heal(struct program *program, const struct memories_heal_options *options, uint32_t *flags)
+{
+    if (!confirm_can_ask(program) || program_has(program, OPTION_ALLOW_DATA_LOSS) ||
+        (!options->nodes && !options->force_new_cluster))
+        return true;
+    memories_error *error = NULL;
+    char *text = memories_plan_heal(program->context, program->settings.arguments[0], options, &error);
+    json_object *plan = text ? json_tokener_parse(text) : NULL, *losses = document_array(plan, "data_loss");
+    json_object *first = losses ? json_object_array_get_idx(losses, 0) : NULL;
+    bool confirmed = true;
+    if (first)
+        confirmed =
+            confirm_ask("what %s stores%s will be deleted: %s; go on?", document_string(first, "node"),
+                        json_object_array_length(losses) > 1 ? ", and more," : "", document_string(first, "reason"));
+    else if (error && memories_error_code(error) != MEMORIES_NOT_FOUND)
+        confirmed = confirm_ask("what would be lost is not known (%s); go on?", memories_error_message(error));
+    if (first && confirmed)
+        *flags |= MEMORIES_ALLOW_DATA_LOSS;
+    json_object_put(plan);
+    memories_free(text);
+    memories_error_free(error);
+    return confirmed;
+}
+
+int run_heal(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    struct memories_heal_options options = MEMORIES_HEAL_OPTIONS_INIT;
+    options.nodes = settings->lost_nodes;
+    options.force_new_cluster = settings->force_new_cluster;
+    uint32_t flags = work_flags(program);
+    if (!confirms_heal(program, &options, &flags))
+        return report_problem(program, EXIT_FAILED, "`memories backup` saves the data first", "nothing was replaced");
+    work_begin(program);
+    memories_deployment *deployment = memories_heal(context, settings->arguments[0], &options, flags, &error);
+    return work_finish(program, deployment, "Healed", error);
+}
+
+/* Asks, on a terminal, whether this backup is the one that is meant. Returns the exit code. */
+static int confirm_restore(struct program *program, const memories_backup_file *file)
+{
+    memories_error *error = NULL;
+    const char *path = program->settings.arguments[1];
+    if (!strcmp(path, "-") || !strcmp(path, "/dev/stdin"))
+        confirm_bypass_input();
+    if (!confirm_can_ask(program))
+        return EXIT_OK;
+    memories_deployment *deployment = memories_show(program->context, program->settings.arguments[0], &error);
+    if (!deployment)
+        return report_error(program, error);
+    json_object *backup = json_tokener_parse(memories_backup_file_json(file));
+    const char *id = memories_deployment_id(deployment), *name = memories_deployment_name(deployment);
+    const char *saved_id = document_string(backup, "deployment_id"), *saved_name = document_string(backup, "name");
+    const char *date = document_string(backup, "created_at");
+    const char *whose = saved_id && !strcmp(saved_id, id) ? "its own backup" : "the backup of another deployment";
+    bool confirmed =
+        confirm_ask("replace all data of %s by %s (%s%s%s, made at %s)?", name ? name : id, whose,
+                    saved_name ? saved_name : "", saved_name ? ", " : "", saved_id ? saved_id : "?", date ? date : "?");
+    json_object_put(backup);
+    memories_deployment_free(deployment);
+    return confirmed ? EXIT_OK
+                     : report_problem(program, EXIT_FAILED,
+                                      "`memories deploy --from FILE --name NEW` makes a new deployment of it",
+                                      "nothing was restored");
+}
+
+int run_restore(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    struct memories_restore_options options = MEMORIES_RESTORE_OPTIONS_INIT;
+    memories_error *error = NULL;
+    memories_backup_file *file = NULL;
+    int code = program_open(program) ? passphrase_open_backup(program, settings->arguments[1], &file) : EXIT_FAILED;
+    if (code == EXIT_OK)
+        code = confirm_restore(program, file);
+    if (code != EXIT_OK) {
+        memories_backup_file_free(file);
+        return code;
+    }
+    options.flags = work_flags(program);
+    work_begin(program);
+    memories_deployment *deployment =
+        memories_restore_file(program->context, settings->arguments[0], file, &options, &error);
+    memories_backup_file_free(file);
+    return work_finish(program, deployment, "Restored", error);
+}
+
+int run_rotate(struct program *program)
+{
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    struct memories_rotate_options options = MEMORIES_ROTATE_OPTIONS_INIT;
+    options.flags = program_has(program, OPTION_CA) ? MEMORIES_ROTATE_AUTHORITY : 0;
+    work_begin(program);
+    memories_deployment *deployment =
+        memories_rotate(context, program->settings.arguments[0], &options, work_flags(program), &error);
+    return work_finish(program, deployment, "Rotated the keys of", error);
+}
+
+int run_stop(struct program *program)
+{
+    return change(program, memories_stop, "Stopped");
+}
+
+int run_start(struct program *program)
+{
+    return change(program, memories_start, "Started");
+}
+
+/* The functions for restart and wait need more than an id and flags. The command line does not change while they run.
+ */
+static const struct settings *wanted;
+
+static memories_deployment *restart(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+{
+    struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
+    options.nodes = wanted->lost_nodes;
+    options.service = wanted->service;
+    return memories_restart(context, id, &options, flags, error);
+}
+
+int run_restart(struct program *program)
+{
+    wanted = &program->settings;
+    if (wanted->lost_nodes && wanted->argument_count > 1)
+        return report_usage(program, "--node needs one ID alone");
+    if (wanted->service && wanted->argument_count > 1)
+        return report_usage(program, "--service needs one ID alone");
+    return change(program, restart, "Restarted");
+}
+
+static memories_deployment *await(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+{
+    (void)flags;
+    return memories_wait(context, id, wanted->status ? wanted->status : "running", error);
+}
+
+int run_wait(struct program *program)
+{
+    wanted = &program->settings;
+    return change(program, await, "Waited for");
+}
+
+int run_resume(struct program *program)
+{
+    return change(program, memories_resume, "Resumed");
+}
+
+/* ---- delete ---- */
+
+/* The deployment with this id or name, or else the only one whose id begins so. NULL: the library will refuse it. */
+static const memories_deployment *find_named(const memories_deployment_list *list, const char *word)
+{
+    const memories_deployment *found = NULL;
+    size_t beginnings = 0;
+    for (size_t i = 0; i < memories_deployment_list_count(list); i++) {
+        const memories_deployment *one = memories_deployment_list_at(list, i);
+        const char *name = memories_deployment_name(one), *id = memories_deployment_id(one);
+        if (!strcmp(id, word) || (name && !strcmp(name, word)))
+            return one;
+        if (!strncmp(id, word, strlen(word)) && !beginnings++)
+            found = one;
+    }
+    return beginnings == 1 ? found : NULL;
+}
+
+/* list: NULL if it could not be read. A script is asked only if it gives the mere beginning of an id. */
+static bool confirms_deleting(const memories_deployment_list *list, const char *word)
+{
+    const memories_deployment *found = list ? find_named(list, word) : NULL;
+    if (list && !found)
+        return true;
+    const char *id = found ? memories_deployment_id(found) : word;
+    const char *name = found ? memories_deployment_name(found) : NULL;
+    bool is_whole = !strcmp(word, id) || (name && !strcmp(word, name));
+    if (is_whole && !confirm_was_typed())
+        return true;
+    return name ? confirm_ask("delete %s (%s) with all its data?", id, name)
+                : confirm_ask("delete %s with all its data?", id);
+}
+
+/* All questions come before the first deletion. */
+static bool confirms_delete(struct program *program)
+{
+    if (!confirm_can_ask(program))
+        return true;
+    memories_deployment_list *list = memories_list(program->context, NULL);
+    bool confirmed = true;
+    for (unsigned i = 0; confirmed && i < program->settings.argument_count; i++)
+        confirmed = confirms_deleting(list, program->settings.arguments[i]);
+    memories_deployment_list_free(list);
+    return confirmed;
+}
+
+int run_delete(struct program *program)
+{
+    if (!program_open(program))
+        return EXIT_FAILED;
+    if (!confirms_delete(program))
+        return report_problem(program, EXIT_FAILED, "`memories stop` switches it off and keeps its data",
+                              "nothing was deleted");
+    return change(program, memories_delete, "Deleted");
+}

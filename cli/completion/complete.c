@@ -1,0 +1,340 @@
+/* complete.c - completion for all shells, see complete.h */
+#include "cli/completion/complete.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/completion/complete_set.h"
+#include "cli/report.h"
+
+/* The statuses that memories_wait takes, and those that `memories list` shows. */
+static const char *const awaited_statuses[] = { "running", "stopped",     "degraded", "starting",
+                                                "failed",  "interrupted", "deleted",  NULL };
+static const char *const listed_statuses[] = { "running",     "stopped",    "degraded",  "starting", "failed",
+                                               "interrupted", "deploying",  "updating",  "scaling",  "healing",
+                                               "rotating",    "restarting", "restoring", "resuming", "stopping",
+                                               "deleting",    NULL };
+static const char *const metrics[] = { "cpu_utilization", "memory_usage", "disk_io", "network_traffic", NULL };
+
+static void offer(const char *prefix, const char *typed, const char *word, const char *description)
+{
+    if (strncmp(word, typed, strlen(typed)) == 0)
+        printf("%s%s\t%s\n", prefix, word, description ? description : "");
+}
+
+/* words: ends with NULL. */
+static void offer_each(const char *prefix, const char *typed, const char *const *words)
+{
+    for (; *words; words++)
+        offer(prefix, typed, *words, NULL);
+}
+
+/* Offers "status=running" and its like. */
+static void offer_conditions(const char *prefix, const char *typed)
+{
+    for (const char *const *status = awaited_statuses; *status; status++) {
+        char condition[32];
+        snprintf(condition, sizeof condition, "status=%s", *status);
+        offer(prefix, typed, condition, NULL);
+    }
+}
+
+static void offer_commands(const char *typed)
+{
+    for (size_t i = 0; i < command_count; i++)
+        offer("", typed, commands[i].name, commands[i].summary);
+}
+
+static void offer_options(const char *typed, struct option_set options)
+{
+    for (int id = 0; id < OPTION_COUNT; id++)
+        if (options.has[id])
+            offer("--", typed, option_descriptions[id].name, option_descriptions[id].help);
+}
+
+static memories_context *quiet_context(struct program *program)
+{
+    struct memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
+    options.state_dir = program->settings.state_dir;
+    options.plugin_path = program->settings.plugin_path;
+    return memories_context_new(&options, NULL);
+}
+
+static void offer_deployments(memories_context *context, const char *prefix, const char *typed, bool with_ids)
+{
+    memories_deployment_list *list = memories_list(context, NULL);
+    for (size_t i = 0; list && i < memories_deployment_list_count(list); i++) {
+        const memories_deployment *one = memories_deployment_list_at(list, i);
+        const char *name = memories_deployment_name(one);
+        char about[160];
+        snprintf(about, sizeof about, "%s%s%s on %s, %s", name ? name : "", name ? ": " : "",
+                 memories_deployment_type(one), memories_deployment_provider(one), memories_deployment_status(one));
+        if (with_ids)
+            offer(prefix, typed, memories_deployment_id(one), about);
+        if (name)
+            offer(prefix, typed, name, memories_deployment_id(one));
+    }
+    memories_deployment_list_free(list);
+}
+
+static void offer_plugins(memories_context *context, const char *prefix, const char *typed, const char *kind)
+{
+    char *text = memories_plugins(context, NULL);
+    json_object *list = text ? json_tokener_parse(text) : NULL;
+    for (size_t i = 0; list && i < json_object_array_length(list); i++) {
+        json_object *plugin = json_object_array_get_idx(list, i);
+        const char *its_kind = document_string(plugin, "kind"), *status = document_string(plugin, "status");
+        const char *name = document_string(plugin, "name");
+        if (its_kind && status && name && strcmp(its_kind, kind) == 0 && strcmp(status, "ok") == 0)
+            offer(prefix, typed, name, kind);
+    }
+    json_object_put(list);
+    memories_free(text);
+}
+
+static void offer_nodes(json_object *deployment, const char *prefix, const char *typed)
+{
+    json_object *resources = document_array(deployment, "resources");
+    for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *node = document_string(resource, "node");
+        if (node)
+            offer(prefix, typed, node, document_string(resource, "state"));
+    }
+}
+
+static void offer_services(json_object *deployment, const char *prefix, const char *typed)
+{
+    json_object *names = document_array(deployment, "service_names");
+    for (size_t i = 0; names && i < json_object_array_length(names); i++)
+        offer(prefix, typed, json_object_get_string(json_object_array_get_idx(names, i)), NULL);
+}
+
+/* Offers the nodes or the services of a deployment. */
+static void offer_parts(memories_context *context, const char *id, enum words kind, const char *prefix,
+                        const char *typed)
+{
+    memories_deployment *deployment = memories_show(context, id, NULL);
+    json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
+    if (kind == WORDS_NODE)
+        offer_nodes(json, prefix, typed);
+    else
+        offer_services(json, prefix, typed);
+    json_object_put(json);
+    memories_deployment_free(deployment);
+}
+
+static void offer_releases(memories_context *context, const char *id, const char *prefix, const char *typed)
+{
+    char *text = memories_releases(context, id, NULL);
+    json_object *answer = text ? json_tokener_parse(text) : NULL, *releases = document_array(answer, "releases");
+    for (size_t i = 0; releases && i < json_object_array_length(releases); i++) {
+        json_object *release = json_object_array_get_idx(releases, i);
+        offer(prefix, typed, json_object_get_string(json_object_object_get(release, "number")),
+              document_string(release, "at"));
+    }
+    json_object_put(answer);
+    memories_free(text);
+}
+
+/* path: as for complete_set. */
+static void offer_assignments(struct program *program, const char *prefix, const char *path, const char *typed)
+{
+    memories_context *context = quiet_context(program);
+    if (context)
+        complete_set(program, context, prefix, path, typed);
+    memories_context_free(context);
+}
+
+/* Offers the words that only the library knows. */
+static void offer_from_library(struct program *program, enum words kind, const char *prefix, const char *typed)
+{
+    memories_context *context = quiet_context(program);
+    if (!context)
+        return;
+    if (kind == WORDS_DEPLOYMENT || kind == WORDS_NAME)
+        offer_deployments(context, prefix, typed, kind == WORDS_DEPLOYMENT);
+    else if (kind == WORDS_TOPOLOGY || kind == WORDS_PROVIDER)
+        offer_plugins(context, prefix, typed, kind == WORDS_TOPOLOGY ? "topology" : "provider");
+    else if (program->settings.argument_count && kind == WORDS_RELEASE)
+        offer_releases(context, program->settings.arguments[0], prefix, typed);
+    else if (program->settings.argument_count)
+        offer_parts(context, program->settings.arguments[0], kind, prefix, typed);
+    memories_context_free(context);
+}
+
+static void offer_words(struct program *program, enum words kind, const char *prefix, const char *typed)
+{
+    switch (kind) {
+    case WORDS_NONE:
+        break;
+    case WORDS_FILE:
+        puts(":files");
+        break;
+    case WORDS_DIRECTORY:
+        puts(":directories");
+        break;
+    case WORDS_DEPLOYMENT_OR_FILE:
+        puts(":files");
+        offer_from_library(program, WORDS_DEPLOYMENT, prefix, typed);
+        break;
+    case WORDS_COMMAND:
+        offer_commands(typed);
+        break;
+    case WORDS_METRIC:
+        offer_each(prefix, typed, metrics);
+        break;
+    case WORDS_STATUS:
+        offer_each(prefix, typed, listed_statuses);
+        break;
+    case WORDS_CONDITION:
+        offer_conditions(prefix, typed);
+        break;
+    case WORDS_ASSIGNMENT:
+        offer_assignments(program, prefix, NULL, typed);
+        break;
+    default:
+        offer_from_library(program, kind, prefix, typed);
+        break;
+    }
+}
+
+/* The option in a word, with its value after "=" if it has one. OPTION_COUNT if the word is not an option. */
+static int option_in(const char *word, struct option_set options, const char **value)
+{
+    bool is_long = strncmp(word, "--", 2) == 0;
+    size_t count = strcspn(word, "=");
+    *value = is_long && word[count] == '=' ? word + count + 1 : NULL;
+    for (int id = 0; id < OPTION_COUNT; id++) {
+        const struct option_description *option = &option_descriptions[id];
+        if (!options.has[id])
+            continue;
+        if (is_long && strlen(option->name) == count - 2 && strncmp(option->name, word + 2, count - 2) == 0)
+            return id;
+        if (!is_long && word[0] == '-' && option->letter && word[1] == option->letter && !word[2])
+            return id;
+    }
+    return OPTION_COUNT;
+}
+
+static void keep(struct program *program, int option, const char *value)
+{
+    if (option == OPTION_STATE_DIR)
+        program->settings.state_dir = value;
+    if (option == OPTION_PLUGIN_PATH)
+        program->settings.plugin_path = value;
+    if (option == OPTION_TOPOLOGY)
+        program->settings.topology = value;
+    if (option == OPTION_PROVIDER)
+        program->settings.provider = value;
+    if (option == OPTION_DEPLOYMENT)
+        program->settings.deployment = value;
+}
+
+/* Bash splits a word at each "=", which becomes a word of its own: --for=status=running is five words. */
+static bool is_equals(const char *word)
+{
+    return strcmp(word, "=") == 0;
+}
+
+static struct option_set options_of(const struct program *program)
+{
+    return program->command ? command_options(program->command) : program_options;
+}
+
+/* How many arguments can be completed. Those of a program that is to be run can't. */
+static unsigned words_max(const struct command *command)
+{
+    return command->arguments_max < ARRAY_COUNT(command->words) ? command->arguments_max : ARRAY_COUNT(command->words);
+}
+
+/* Where on the command line a word stands. */
+struct place {
+    int option;       /* the last option with a value, or OPTION_COUNT if another word has come since */
+    bool is_value;    /* the word is that value, or a part of it */
+    bool is_rest;     /* the value has begun before, and has had a "=" */
+    const char *part; /* of the value, the last one before the word */
+};
+
+static void read_option(struct program *program, const char *word, struct place *place)
+{
+    const char *value;
+    int option = option_in(word, options_of(program), &value);
+    if (value)
+        keep(program, option, value);
+    else if (option != OPTION_COUNT && option_descriptions[option].argument)
+        *place = (struct place){ .option = option, .is_value = true };
+}
+
+/* Reads a word before the one to complete, and moves `place` behind it. Returns false if there is nothing to offer. */
+static bool read_word(struct program *program, char *word, struct place *place)
+{
+    if (is_equals(word) && place->option != OPTION_COUNT) {
+        place->is_rest |= !place->is_value;
+        place->is_value = true;
+        return true;
+    }
+    if (place->is_value) {
+        keep(program, place->option, word);
+        place->is_value = false;
+        place->part = word;
+        return true;
+    }
+    *place = (struct place){ .option = OPTION_COUNT };
+    if (word[0] == '-')
+        read_option(program, word, place);
+    else if (!program->command)
+        return (program->command = command_find(word)) != NULL;
+    else if (program->settings.argument_count < words_max(program->command))
+        program->settings.arguments[program->settings.argument_count++] = word;
+    return true;
+}
+
+static void offer_at_value(struct program *program, struct place place, const char *typed)
+{
+    enum words kind = option_descriptions[place.option].words;
+    if (!place.is_rest)
+        offer_words(program, kind, "", typed);
+    else if (kind == WORDS_CONDITION)
+        offer_each("", typed, awaited_statuses);
+    else if (kind == WORDS_ASSIGNMENT && place.part)
+        offer_assignments(program, "", place.part, typed);
+}
+
+static void offer_value(struct program *program, int option, const char *value)
+{
+    char prefix[64];
+    snprintf(prefix, sizeof prefix, "--%s=", option_descriptions[option].name);
+    offer_words(program, option_descriptions[option].words, prefix, value);
+}
+
+void complete(struct program *program, int count, char **words)
+{
+    static char *arguments[ARRAY_COUNT(
+        ((struct command *)NULL)->words)]; /* static, because the settings point to it after this call */
+    const char *value;
+    struct place place = { .option = OPTION_COUNT };
+    program->settings.arguments = arguments;
+    if (count < 1)
+        return;
+    int before = is_equals(words[count - 1]) ? count : count - 1; /* behind a "=" an empty word is completed */
+    for (int i = 0; i < before; i++)
+        if (!read_word(program, words[i], &place))
+            return;
+    const char *typed = before < count ? words[before] : "";
+    const struct command *command = program->command;
+    int option = option_in(typed, options_of(program), &value);
+    if (place.is_value)
+        offer_at_value(program, place, typed);
+    else if (option != OPTION_COUNT && value)
+        offer_value(program, option, value);
+    else if (typed[0] == '-')
+        offer_options(typed + strspn(typed, "-"), options_of(program));
+    else if (!command)
+        offer_commands(typed);
+    else if (program->settings.argument_count < words_max(command))
+        offer_words(program, command->words[program->settings.argument_count], "", typed);
+    else if (command->arguments_max >
+             ARRAY_COUNT(command->words)) /* if there is no limit, as many as the array holds */
+        offer_words(program, command->words[ARRAY_COUNT(command->words) - 1], "", typed);
+}

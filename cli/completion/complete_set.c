@@ -1,0 +1,176 @@
+/* complete_set.c - completes PATH=VALUE of --set by the schema of the configuration, see complete_set.h */
+#include "cli/completion/complete_set.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "cli/report.h"
+#include "cli/terminal/screen.h"
+#include "common/cleanup.h"
+#include "common/json.h"
+
+/* A schema whose references lead in a circle ends after so many. */
+enum { REFERENCES_MAX = 16 };
+
+struct search {
+    const char *path;     /* the keys that are whole, such as "services[0]." */
+    const char *begun;    /* the beginning of the next key, or of the value */
+    bool is_value;        /* `path` is complete */
+    json_object *offered; /* {word: description}, of all schemas */
+};
+
+/* ---- In a schema ---- */
+
+static json_object *resolve(json_object *root, json_object *schema)
+{
+    const char *reference;
+    for (int i = 0; i < REFERENCES_MAX && (reference = json_get_string(schema, "$ref")); i++)
+        if (*reference != '#' || json_pointer_get(root, reference + 1, &schema))
+            return NULL;
+    return schema;
+}
+
+/* The schema of what a path such as "services[0].placement." leads to, or NULL. */
+static json_object *follow_path(json_object *root, const char *path)
+{
+    json_object *schema = resolve(root, json_get(json_get(root, "properties"), "config"));
+    path += strncmp(path, "config.", strlen("config.")) ? 0 : strlen("config.");
+    while (schema && *path) {
+        bool is_index = *path == '[';
+        size_t length = is_index ? strcspn(path, "]") : strcspn(path, ".[");
+        AUTO_FREE char *key = strndup(path, length);
+        if (!key)
+            return NULL;
+        schema = resolve(root, is_index ? json_get(schema, "items") : json_get(json_get(schema, "properties"), key));
+        path += length + (path[length] == ']');
+        path += *path == '.';
+    }
+    return schema;
+}
+
+static bool allows_type(json_object *schema, const char *name)
+{
+    const char *type = json_get_string(schema, "type");
+    json_object *types = json_get_array(schema, "type");
+    for (size_t i = 0; i < json_count(types); i++)
+        if (!strcmp(json_object_get_string(json_object_array_get_idx(types, i)), name))
+            return true;
+    return type && !strcmp(type, name);
+}
+
+static void add_word(struct search *search, const char *word, const char *end, const char *description)
+{
+    AUTO_FREE char *whole = NULL;
+    if (word && !strncmp(word, search->begun, strlen(search->begun)) && asprintf(&whole, "%s%s", word, end) >= 0)
+        json_set_string(search->offered, whole, description ? description : "");
+}
+
+static void add_keys(struct search *search, json_object *root, json_object *schema)
+{
+    json_object *properties = json_get_object(schema, "properties");
+    if (!properties)
+        return;
+    json_object_object_foreach(properties, key, written) {
+        json_object *property = resolve(root, written);
+        const char *description = json_get_string(json_get(written, "description") ? written : property, "description");
+        bool has_keys = json_get(property, "properties");
+        if (has_keys)
+            add_word(search, key, ".", description);
+        if (!has_keys || allows_type(property, "boolean"))
+            add_word(search, key, "=", description);
+    }
+}
+
+static void add_values(struct search *search, json_object *schema)
+{
+    json_object *choices = json_get_array(schema, "enum");
+    for (size_t i = 0; i < json_count(choices); i++)
+        add_word(search, json_object_get_string(json_object_array_get_idx(choices, i)), "", NULL);
+    if (!allows_type(schema, "boolean"))
+        return;
+    add_word(search, "true", "", NULL);
+    add_word(search, "false", "", NULL);
+}
+
+static void search_schema(struct search *search, memories_context *context, const char *topology, const char *provider)
+{
+    char *text = memories_schema(context, topology, provider, NULL);
+    AUTO_JSON json_object *root = text ? json_tokener_parse(text) : NULL;
+    memories_free(text);
+    json_object *schema = follow_path(root, search->path);
+    if (search->is_value)
+        add_values(search, schema);
+    else
+        add_keys(search, root, schema);
+}
+
+/* ---- Which schema ---- */
+
+/* The configuration of the deployment or the file that the command line has named so far, or NULL. A pipe is not read:
+ * that could wait for ever, and would use it up. */
+static memories_config *open_named(const struct program *program, memories_context *context)
+{
+    const struct settings *settings = &program->settings;
+    memories_config *config = settings->deployment ? memories_export(context, settings->deployment, NULL) : NULL;
+    for (unsigned i = 0; !config && i < settings->argument_count; i++) {
+        enum words kind = program->command->words[i];
+        struct stat file;
+        bool may_be_file = kind == WORDS_FILE || kind == WORDS_DEPLOYMENT_OR_FILE;
+        if (may_be_file && !stat(settings->arguments[i], &file) && S_ISREG(file.st_mode))
+            config = memories_config_load(context, settings->arguments[i], NULL);
+        else if (kind == WORDS_DEPLOYMENT || kind == WORDS_DEPLOYMENT_OR_FILE)
+            config = memories_export(context, settings->arguments[i], NULL);
+    }
+    return config;
+}
+
+static void search_all_topologies(struct search *search, memories_context *context, const char *provider)
+{
+    char *text = memories_plugins(context, NULL);
+    AUTO_JSON json_object *plugins = text ? json_tokener_parse(text) : NULL;
+    memories_free(text);
+    for (size_t i = 0; i < json_count(plugins); i++) {
+        const char *kind = json_get_string(json_object_array_get_idx(plugins, i), "kind");
+        const char *name = json_get_string(json_object_array_get_idx(plugins, i), "name");
+        if (kind && name && !strcmp(kind, "topology"))
+            search_schema(search, context, name, provider);
+    }
+}
+
+static void search_schemas(struct search *search, const struct program *program, memories_context *context)
+{
+    const struct settings *settings = &program->settings;
+    memories_config *config = open_named(program, context);
+    const char *topology = settings->topology, *provider = settings->provider;
+    if (!topology && config)
+        topology = memories_config_topology(config);
+    if (!provider && config)
+        provider = memories_config_provider(config);
+    if (!provider)
+        provider =
+            settings->argument_count && program->command->words[0] == WORDS_PROVIDER ? settings->arguments[0] : "local";
+    if (topology)
+        search_schema(search, context, topology, provider);
+    else
+        search_all_topologies(search, context, provider);
+    memories_config_free(config);
+}
+
+void complete_set(const struct program *program, memories_context *context, const char *prefix, const char *path,
+                  const char *typed)
+{
+    const char *equals = path ? NULL : strchr(typed, '='), *dot = path ? NULL : strrchr(typed, '.');
+    const char *begun = equals ? equals + 1 : dot ? dot + 1 : typed;
+    AUTO_FREE char *whole = path ? strdup(path) : strndup(typed, (size_t)((equals ? equals : begun) - typed));
+    AUTO_JSON json_object *offered = json_object_new_object();
+    if (!whole || !offered)
+        return;
+    struct search search = { .path = whole, .begun = begun, .is_value = path || equals, .offered = offered };
+    search_schemas(&search, program, context);
+    json_object_object_foreach(offered, word, description) {
+        printf("%s%.*s%s\t", prefix, (int)(begun - typed), typed, word);
+        text_put(stdout, json_object_get_string(description));
+        putchar('\n');
+    }
+}

@@ -1,0 +1,12 @@
+/* complete_set.h - completes PATH=VALUE of --set by the schema of the configuration */
+#ifndef CLI_COMPLETION_COMPLETE_SET_H
+#define CLI_COMPLETION_COMPLETE_SET_H
+
+#include "cli/command.h"
+
+/* Prints the candidates for the next key of a path, each with the "." or "=" that follows it, or for the value.
+ * prefix: is printed before each. path: NULL if `typed` begins with the path; otherwise `typed` is the value alone. */
+void complete_set(const struct program *program, memories_context *context, const char *prefix, const char *path,
+                  const char *typed);
+
+#endif

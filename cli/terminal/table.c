@@ -1,0 +1,157 @@
+/* table.c - prints a table with aligned columns, see table.h */
+#include "cli/terminal/table.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/terminal/screen.h"
+
+enum { COLUMNS_MAX = 8 };
+
+struct table {
+    const char *headings[COLUMNS_MAX];
+    unsigned widths[COLUMNS_MAX];
+    bool used[COLUMNS_MAX];
+    const int *droppable; /* ends with -1; or NULL */
+    bool may_fold;
+    bool is_folded; /* the cells of the last column stand below their rows */
+    size_t columns;
+    char **cells; /* NULL for an empty cell */
+    size_t count, capacity;
+    bool failed;
+};
+
+struct table *table_new(const char *const *headings)
+{
+    struct table *table = calloc(1, sizeof *table);
+    for (; table && headings[table->columns] && table->columns < COLUMNS_MAX; table->columns++) {
+        table->headings[table->columns] = headings[table->columns];
+        table->widths[table->columns] = text_columns(headings[table->columns]);
+    }
+    return table;
+}
+
+static bool grow(struct table *table)
+{
+    size_t capacity = table->capacity ? table->capacity * 2 : 64;
+    char **cells = reallocarray(table->cells, capacity, sizeof *cells);
+    if (!cells)
+        return false;
+    table->cells = cells;
+    table->capacity = capacity;
+    return true;
+}
+
+void table_add(struct table *table, const char *text)
+{
+    if (!table || table->failed)
+        return;
+    char *copy = text ? strdup(text) : NULL;
+    if ((text && !copy) || (table->count == table->capacity && !grow(table))) {
+        free(copy);
+        table->failed = true;
+        return;
+    }
+    size_t column = table->count % table->columns;
+    unsigned width = text ? text_columns(text) : 1;
+    if (width > table->widths[column])
+        table->widths[column] = width;
+    table->used[column] |= text && *text;
+    table->cells[table->count++] = copy;
+}
+
+void table_may_drop(struct table *table, const int *columns)
+{
+    if (table)
+        table->droppable = columns;
+}
+
+void table_may_fold(struct table *table)
+{
+    if (table)
+        table->may_fold = true;
+}
+
+static unsigned width_of(const struct table *table)
+{
+    unsigned width = 0;
+    for (size_t i = 0; i < table->columns; i++)
+        width += table->used[i] ? table->widths[i] + (width ? 2 : 0) : 0;
+    return width;
+}
+
+bool table_fits(const struct table *table)
+{
+    return !table || !isatty(STDOUT_FILENO) || width_of(table) <= screen_columns(stdout);
+}
+
+static void fit(struct table *table)
+{
+    unsigned columns = isatty(STDOUT_FILENO) ? screen_columns(stdout) : 0;
+    table->is_folded = columns && table->may_fold && width_of(table) > columns;
+    if (table->is_folded)
+        table->used[table->columns - 1] = false;
+    for (const int *next = table->droppable; columns && next && *next >= 0 && width_of(table) > columns; next++)
+        table->used[*next] = false;
+}
+
+static void print_row(const struct table *table, const char *const *cells, int status, bool heading)
+{
+    unsigned owed = 0; /* spaces are printed before the next cell, so that there are none after the last one */
+    for (size_t i = 0; i < table->columns; i++) {
+        if (!table->used[i])
+            continue;
+        const char *text = cells[i] ? cells[i] : "-";
+        enum colour colour = heading ? COLOUR_BOLD : (int)i == status ? screen_status_colour(text) : COLOUR_NONE;
+        text_pad(stdout, owed);
+        if (colour != COLOUR_NONE)
+            fputs(screen_colour(stdout, colour), stdout);
+        text_put(stdout, text);
+        if (colour != COLOUR_NONE)
+            fputs(screen_colour(stdout, COLOUR_NONE), stdout);
+        owed = table->widths[i] - text_columns(text) + 2;
+    }
+    putchar('\n');
+}
+
+static void print_folded(const char *text)
+{
+    if (text && *text)
+        text_put_line(stdout, "  ", text);
+}
+
+static void print_rows(const struct table *table, int status)
+{
+    print_row(table, table->headings, status, true);
+    for (size_t i = 0; i + table->columns <= table->count; i += table->columns) {
+        print_row(table, (const char *const *)table->cells + i, status, false);
+        if (table->is_folded)
+            print_folded(table->cells[i + table->columns - 1]);
+    }
+}
+
+int table_print(struct table *table, int status)
+{
+    if (!table)
+        return -1;
+    int result = table->failed ? -1 : 0;
+    if (result == 0) {
+        fit(table);
+        print_rows(table, status);
+    }
+    table_free(table);
+    return result;
+}
+
+void table_free(struct table *table)
+{
+    if (!table)
+        return;
+    for (size_t i = 0; i < table->count; i++)
+        free(table->cells[i]);
+    free(table->cells);
+    free(table);
+}

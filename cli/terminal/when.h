@@ -1,0 +1,26 @@
+/* when.h - parses times and durations as people write them, and formats times */
+#ifndef CLI_TERMINAL_WHEN_H
+#define CLI_TERMINAL_WHEN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <time.h>
+
+enum { WHEN_TEXT_BYTES = sizeof "2026-02-25T12:34:56Z" };
+
+/* Writes a time as RFC 3339 in UTC. If its year does not fit, the text is empty and the result is false. */
+bool when_format(time_t seconds, char text[WHEN_TEXT_BYTES]);
+
+/* Accepts "now", RFC 3339 ("2026-02-25T12:34:56Z", "…+01:00"), a date ("2026-02-25", which means midnight UTC), and
+ * times before `now`: "1h", "-1h", "1h30m ago". Units are s, m, h, d and w. Returns RFC 3339 in UTC, to be freed; NULL
+ * for anything else. */
+char *when_parse(const char *text, time_t now);
+
+/* Accepts "300", "5m" and "1h30m". Returns 1 to UINT32_MAX seconds, or 0 for anything else. */
+uint32_t duration_parse(const char *text);
+
+/* The seconds since 1970 of a time that the library has written (RFC 3339 in UTC), or -1. */
+time_t when_seconds(const char *rfc3339);
+
+#endif
