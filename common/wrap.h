@@ -15,6 +15,7 @@
 #include <sys/ioctl.h>
 #include <wchar.h>
 
+#include "common/names.h"
 #include "common/utf8.h"
 
 /* How far the further rows of a line are indented at least. A hint below a message has 2. */
@@ -23,10 +24,7 @@ enum { WRAP_COLUMNS_MIN = 20 };
 
 /* ---- Commands within a text ---- */
 
-#define WRAP_VERBS                                                                                                     \
-    " --help agent autoscale backup defragment delete deploy doctor env events exec export heal help import list logs" \
-    " metrics plan plugins recover releases restart restore resume rollback rotate scale schema services show start"   \
-    " status stop update validate version wait "
+#define WRAP_VERBS LIBRARY_VERBS "--help agent help version "
 #define WRAP_PROGRAMS                                                                                                  \
     " apt aws az cd chmod chown docker etcdctl eval gcloud journalctl loginctl memories-plugin ssh-keygen sudo sysctl" \
     " systemctl "

@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "common/names.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -13,10 +14,7 @@
 #define PROGRAM "memories"
 #define ARGUMENTS_MAX 2
 
-/* In these lists each word stands between spaces. The verbs are those that the library has a function for. */
-static const char verbs[] = " autoscale backup defragment delete deploy doctor env events exec export heal import"
-                            " interrupt list logs metrics plan plugins recover releases restart restore resume"
-                            " rollback rotate scale schema services show start status stop update validate wait ";
+/* In these lists each word stands between spaces. */
 static const char flags[] = " allow-data-loss audit ca dry-run follow json keep-on-failure no-rollback no-wait once"
                             " rollback seal trial tty wait yes ";
 static const char options_with_values[] = " deployment end for force-new-cluster from group interval isolate last lines"
@@ -219,7 +217,7 @@ static bool may_be_lone_option(const char *hint, const char *at)
 static void read_at(struct reader *reader, const char *at)
 {
     struct word verb = verb_at(reader->hint, at);
-    if (is_one_of(verb, verbs)) {
+    if (is_one_of(verb, LIBRARY_VERBS)) {
         read_text(reader, at);
         read_command(reader, verb);
     } else if (is_option(word_at(at)) && may_be_lone_option(reader->hint, at)) {
