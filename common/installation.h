@@ -19,6 +19,9 @@ struct installed_directory {
 
 /* Of memories-node, memories-agent and their like; or MEMORIES_LIBEXEC_DIR, if that is absolute. */
 struct installed_directory installed_helpers(void);
+/* What to do about a helper that is not there. package: the Debian package that has it, as a string literal. */
+#define MISSING_HELPER_HINT(package) \
+    "reinstall it (apt-get reinstall " package ", or make install), or point MEMORIES_LIBEXEC_DIR at its directory"
 
 /* Of the programs and images that are brought to nodes; or MEMORIES_IMAGE_DIR, if that is absolute. */
 struct installed_directory installed_images(void);

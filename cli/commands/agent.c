@@ -53,7 +53,6 @@ int run_agent(struct program *program)
     execv(path, arguments);
     int reason = errno;
     arguments_free(arguments);
-    return report_problem(program, EXIT_FAILED,
-                          "install memories again (make install), or point MEMORIES_LIBEXEC_DIR at its directory",
-                          "%s: can't run the agent: %s", path, strerror(reason));
+    return report_problem(program, EXIT_FAILED, MISSING_HELPER_HINT("memories"), "%s: can't run the agent: %s", path,
+                          strerror(reason));
 }

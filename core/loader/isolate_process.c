@@ -62,7 +62,7 @@ int plugin_process_start(struct plugin_process *process, const char *path, memor
         process->pid = 0;
         error_set(error, MEMORIES_FAILED, "can't start %s, which runs isolated plugins", program);
         error_cause(error, "%s", strerror(number));
-        error_hint(error, "install it (apt-get install memories), or point MEMORIES_LIBEXEC_DIR at its directory");
+        error_hint(error, MISSING_HELPER_HINT("memories"));
         return MEMORIES_FAILED;
     }
     process->control = pair[0];

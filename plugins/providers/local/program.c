@@ -43,7 +43,7 @@ char *local_helper(const char *name, struct problem *problem)
     if (access(path, X_OK) == 0)
         return STEAL(path);
     problem_set_errno(problem, errno, "can't execute %s, which runs local nodes", path);
-    problem_hint(problem, "install memories again (make install), or point MEMORIES_LIBEXEC_DIR at its directory");
+    problem_hint(problem, MISSING_HELPER_HINT("memories-provider-local"));
     return NULL;
 }
 

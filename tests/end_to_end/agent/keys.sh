@@ -102,6 +102,7 @@ contains "$err" "agent does not take --json"
 expect 2 memories agent --install --uninstall
 expect 1 env MEMORIES_LIBEXEC_DIR="$here/project" memories agent
 contains "$err" "$here/project/memories-agent: can't run the agent: No such file or directory"
+contains "$err" "apt-get reinstall memories,"
 
 expect 0 memories update web --set backup=null --set notify=null --set healing.after=1h
 expect 0 memories status web
