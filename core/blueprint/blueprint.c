@@ -279,7 +279,8 @@ static int pin(const memories_context *context, const struct plugin *topology, c
         if (json_get(answer, members[i]) &&
             json_set(blueprint->spec, members[i], json_ref(json_get(answer, members[i]))))
             failed = error_no_memory(error);
-    if (!failed && add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")))
+    if (!failed && (add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")) ||
+                    json_add_all(blueprint->notes, json_get_array(answer, "notes"))))
         failed = error_no_memory(error);
     return failed ? failed : document_check(schema_spec, blueprint->spec, topology, "spec", error);
 }
@@ -347,11 +348,7 @@ static int prepare(const struct plugin *provider, void *instance, const struct c
         error_set(error, MEMORIES_INTERNAL, "provider %s: prepare gave no choices", provider->name);
         return MEMORIES_INTERNAL;
     }
-    json_object *notes = json_get_array(answer, "notes");
-    for (size_t i = 0; i < json_count(notes); i++)
-        if (json_add(blueprint->notes, json_ref(json_object_array_get_idx(notes, i))))
-            return error_no_memory(error);
-    return 0;
+    return json_add_all(blueprint->notes, json_get_array(answer, "notes")) ? error_no_memory(error) : 0;
 }
 
 int blueprint_lower_again(const struct plugin *provider, void *instance, const struct call_environment *environment,

@@ -17,6 +17,7 @@ struct knowledge {
     json_object *rules;  /* "architecture" of the provider's description */
     json_object *chosen; /* choices.nodes; NULL: the provider has not been asked */
     const char *own;     /* of this machine, if the nodes run on it; else NULL */
+    bool is_shipping;    /* the provider has been asked, and its nodes don't have this installation's programs */
 };
 
 /* NULL: one for which the kernel and images may have different names, such as armv7l and arm. */
@@ -56,6 +57,7 @@ static struct knowledge gather_knowledge(json_object *description, json_object *
     json_object *rules = json_get_object(description, "architecture");
     return (struct knowledge){ .rules = rules,
                                .chosen = json_get_object(choices, "nodes"),
+                               .is_shipping = choices && !json_get_bool(choices, "own_programs", false),
                                .own = json_get_bool(rules, "of_this_machine", false) ? own_architecture() : NULL };
 }
 
@@ -148,13 +150,13 @@ static bool wants_worker(json_object *node)
 }
 
 static const struct shipped {
-    const char *what, *where, *program;
+    const char *what, *where, *package, *program;
     bool (*is_wanted)(json_object *node);
     const char *stand_in; /* what the node does without it; NULL: it is needed */
 } shipped_programs[] = {
-    { "gateway", "config.network.load_balancer", SERVER_NAME, gateway_is_wanted, NULL },
-    { "worker", "config.server", WORKER_NAME "/" WORKER_NAME, wants_worker, NULL },
-    { "server", "config.server", SERVER_NAME, wants_server, "answers only /healthz and /v1/info" },
+    { "gateway", "config.network.load_balancer", SERVER_NAME, SERVER_NAME, gateway_is_wanted, NULL },
+    { "worker", "config.server", WORKER_NAME, WORKER_NAME "/" WORKER_NAME, wants_worker, NULL },
+    { "server", "config.server", SERVER_NAME, SERVER_NAME, wants_server, "answers only /healthz and /v1/info" },
 };
 
 /* The first node that wants the program, and for whose processor the installation has none; NULL: all is well. */
@@ -176,6 +178,37 @@ static int add_note(json_object *notes, const char *where, const char *text)
     return json_add(notes, note) || json_set_string(note, "where", where) || json_set_string(note, "text", text);
 }
 
+/* A note where something stands in for the program, and else a refusal. problem, hint: NULL without memory. */
+static int tell_lack(const struct shipped *shipped, int code, const char *problem, const char *hint, json_object *notes,
+                     memories_error **error)
+{
+    if (!problem || !hint)
+        return error_no_memory(error);
+    if (shipped->stand_in) {
+        AUTO_FREE char *text = text_format("%s, so it %s; %s", problem, shipped->stand_in, hint);
+        return !text || add_note(notes, shipped->where, text) ? error_no_memory(error) : 0;
+    }
+    error_set(error, code, "%s", problem);
+    error_where(error, "%s", shipped->where);
+    error_hint(error, "%s", hint);
+    return code;
+}
+
+static int check_installed(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
+                           json_object *notes, memories_error **error)
+{
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (!shipped->is_wanted(node) || architecture_has(architecture_of(known, node), shipped->program))
+            continue;
+        AUTO_FREE char *problem = text_format("this machine lacks the package %s, which %s needs", shipped->package,
+                                              json_get_string(node, "name"));
+        AUTO_FREE char *hint = text_format("install it: apt-get install %s", shipped->package);
+        return tell_lack(shipped, MEMORIES_UNSUPPORTED, problem, hint, notes, error);
+    }
+    return 0;
+}
+
 static int check_shipped(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
                          json_object *notes, memories_error **error)
 {
@@ -187,23 +220,14 @@ static int check_shipped(const struct knowledge *known, json_object *nodes, cons
         built_for = own_architecture();
     json_object *node = built_for ? find_unserved(known, nodes, shipped, built_for) : NULL;
     if (!node)
-        return 0;
+        return known->is_shipping && access(path, F_OK) ? check_installed(known, nodes, shipped, notes, error) : 0;
     const char *has = architecture_of(known, node);
     AUTO_FREE char *problem = text_format("the %s of this installation is for %s processors, and %s is %s",
                                           shipped->what, built_for, json_get_string(node, "name"), has);
     AUTO_FREE char *hint = text_format("install the one for %s as docs/install.md tells, or choose a machine type or "
                                        "hardware.cpu.architecture with %s",
                                        has, built_for);
-    if (!problem || !hint)
-        return error_no_memory(error);
-    if (shipped->stand_in) {
-        AUTO_FREE char *text = text_format("%s, so it %s; %s", problem, shipped->stand_in, hint);
-        return !text || add_note(notes, shipped->where, text) ? error_no_memory(error) : 0;
-    }
-    error_set(error, MEMORIES_INVALID, "%s", problem);
-    error_where(error, "%s", shipped->where);
-    error_hint(error, "%s", hint);
-    return MEMORIES_INVALID;
+    return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);
 }
 
 int architecture_check(json_object *spec, json_object *description, json_object *choices, json_object *notes,

@@ -6,8 +6,9 @@
 
 #include <memories/memories.h>
 
-/* Fails with MEMORIES_INVALID if a node is known to have another architecture; for a server that has a stand-in it adds
- * a note. description: the provider's. choices: its choices; with NULL only what the description tells is known. */
+/* Fails with MEMORIES_INVALID if a node is known to have another architecture, and with MEMORIES_UNSUPPORTED if a
+ * program to be shipped is not installed; for a server that has a stand-in it adds a note. description: the provider's.
+ * choices: its choices; with NULL only what the description tells is known, and nothing has to be installed. */
 int architecture_check(json_object *spec, json_object *description, json_object *choices, json_object *notes,
                        memories_error **error);
 

@@ -74,7 +74,7 @@ one() {
     expect "$1" memories validate --topology "$2" --provider aws "$test_dir/one.yaml"
 }
 balanced='network: {load_balancer: true}, server: {}'
-models='server: {models: [{name: large, url: "https://api.example.com/v1", model: large}]}'
+with_models='server: {models: [{name: large, url: "https://api.example.com/v1", model: large}]}'
 lacks() { case $1 in *"$2"*) fail "found: $2 in $1" ;; esac }
 for topology in standalone consensus; do
     one 0 $topology "$arm, server: {}"
@@ -85,7 +85,7 @@ contains "$err" "the gateway of this installation is for x86_64 processors, and 
 program arm64/memories-server '\267'
 one 0 consensus "$arm, $balanced"
 lacks "$out$err" arm64
-one 3 standalone "$arm, $models"
+one 3 standalone "$arm, $with_models"
 contains "$err" "the worker of this installation is for x86_64 processors, and node1 is arm64"
 program memories-server '\267'
 one 3 consensus "$balanced"
@@ -99,11 +99,11 @@ swarm 0 validate gcp 'machine_type: t2a-standard-1'
 swarm 0 validate azure 'vm_size: Standard_D2ps_v5'
 swarm 3 validate aws "$mixed"
 contains "$err" "give all nodes one kind of processor"
-swarm 3 validate aws "$arm, $models"
+swarm 3 validate aws "$arm, $with_models"
 contains "$err" "service memories-worker, which comes with memories, is for x86_64 processors, and worker-1 is arm64"
 program arm64/memories-worker/memories-worker '\267'
-swarm 0 validate aws "$arm, $models"
-one 0 standalone "$arm, $models"
+swarm 0 validate aws "$arm, $with_models"
+one 0 standalone "$arm, $with_models"
 
 echo "the cloud knows the other types"
 start_aws
@@ -119,3 +119,26 @@ contains "$out" "{\"image_id\":\"$(sed 's/.* is //' "$test_dir/id")\",\"architec
 contains "$out" '{"name":"haproxy","commands":["haproxy"]}'
 swarm 0 plan aws "region: us-west-2, instance_type: t3.small" --json
 lacks "$out" haproxy
+
+echo "a package that this machine lacks is named before anything is created"
+export MEMORIES_IMAGE_DIR="$test_dir/none"
+# cluster EXIT_CODE COMMAND KEYS
+cluster() {
+    printf '{region: us-west-2, %s}' "$3" >"$test_dir/one.yaml"
+    expect "$1" memories "$2" --topology consensus --provider aws "$test_dir/one.yaml"
+}
+cluster 0 validate "$balanced"
+cluster 1 deploy "$balanced"
+contains "$err" "config.network.load_balancer: this machine lacks the package memories-server, which node1 needs"
+cluster 1 deploy "$with_models"
+contains "$err" "install it: apt-get install memories-worker"
+cloud_is state '{}'
+cluster 0 plan 'server: {}'
+contains "$out$err" "lacks the package memories-server, which node1 needs, so it answers only /healthz and /v1/info"
+swarm 0 validate aws "region: us-west-2"
+contains "$out$err" "lacks the package memories-server, without which service memories-api can't start"
+swarm 0 validate aws "$(web arm), $arm"
+lacks "$out$err" "lacks the package"
+program none/x86_64/memories-server '\076'
+cluster 0 plan "$balanced"
+lacks "$out$err" "lacks the package"

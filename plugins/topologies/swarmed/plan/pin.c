@@ -62,6 +62,21 @@ static int pin_worker(struct memories_call *call, json_object *request, json_obj
            add_executable(call, result, service, index, architecture_of_program(program));
 }
 
+/* It is no error: a configuration may be checked on another machine than the one that deploys it. */
+static int warn_if_missing(struct memories_call *call, json_object *request, json_object *service, json_object *result)
+{
+    const char *path = builtin_path(call, request, service, BUILTIN_IMAGE ".tar");
+    if (!path || !access(path, F_OK) || json_get(result, "notes"))
+        return !path;
+    const char *text = plugin_format(call,
+                                     "this machine lacks the package " BUILTIN_IMAGE ", without which service %s can't "
+                                     "start; install it: apt-get install " BUILTIN_IMAGE,
+                                     json_get_string(service, "name"));
+    json_object *note = json_add_new_object(json_set_new_array(result, "notes"));
+    return !text || json_set_string(note, "where", "config.services") || json_set_string(note, "text", text) ||
+           json_set_bool(note, "warning", true);
+}
+
 static int pin_archive(struct memories_call *call, json_object *request, json_object *service, size_t index,
                        json_object *result)
 {
@@ -71,7 +86,8 @@ static int pin_archive(struct memories_call *call, json_object *request, json_ob
         return MEMORIES_NO_MEMORY;
     bool is_installed = image_is_archive(service) && !json_get(service, "image_archive");
     if (is_installed && (builtin_pin_architecture(request, service, BUILTIN_IMAGE ".tar", result) ||
-                         builtin_pin_haproxy(request, service, configuration, result)))
+                         builtin_pin_haproxy(request, service, configuration, result) ||
+                         warn_if_missing(call, request, service, result)))
         return MEMORIES_NO_MEMORY;
     return add_executable(call, result, service, index, json_get_string(configuration, "architecture"));
 }
