@@ -70,6 +70,7 @@ static int converge(struct session *session, bool releases_data, json_object *ig
         certificates_tell_authority(session->secrets, request) ||
         (session->shipped && json_set(request, "shipped", json_ref(session->shipped))) ||
         (unchanged && json_set(request, "unchanged", json_ref(unchanged))) ||
+        (!record_has_worked(session->record) && json_set_bool(request, "never_worked", true)) ||
         (watch_ms && json_set_int(request, "watch_ms", watch_ms)) ||
         (pending_is_restoring(session->record, "check") && json_set_bool(request, "restored", true)))
         return error_no_memory(error);

@@ -70,7 +70,7 @@ static int32_t look_for_loss(struct cluster *cluster)
 {
     if (!cluster_is_empty(cluster))
         return MEMORIES_OK;
-    if (cluster_is_for(cluster, "deploy")) {
+    if (cluster_is_for(cluster, "deploy") || json_get_bool(cluster->request, "never_worked", false)) {
         int32_t code = cluster_write_mark(cluster, NULL);
         return code ? code : cluster_note_compaction(cluster);
     }
