@@ -18,18 +18,35 @@
 #include "core/engine/adopt.h"
 
 #define LEASE_MS 15000
-#define BUSY_LOOK_MS 100 /* the pause between two looks whether another process still works on the deployment */
+#define WARNINGS_MAX 4096 /* that are remembered */
+#define BUSY_LOOK_MS 100  /* the pause between two looks whether another process still works on the deployment */
 /* How long a call waits at least for work that a program does of its own accord. */
 #define GIVE_WAY_MS (10 * 60 * 1000)
 #define SEEN_MS 10000 /* how long the records count as up to date, if nothing is done */
 
 /* ---- What plugins and engine report ---- */
 
+/* A plugin that is polled has no memory of what it has said. Plugins log from any thread. */
+static bool is_new_warning(struct session *session, const char *text)
+{
+    pthread_mutex_lock(&session->context->event_lock);
+    if (!session->warned)
+        session->warned = json_object_new_object();
+    bool is_new = !json_get(session->warned, text);
+    if (is_new && session->warned && json_object_object_length(session->warned) < WARNINGS_MAX)
+        json_set_bool(session->warned, text, true);
+    pthread_mutex_unlock(&session->context->event_lock);
+    return is_new;
+}
+
 static void on_plugin_log(const char *plugin, int32_t level, const char *text, void *user_data)
 {
     struct session *session = user_data;
     (void)plugin;
-    session_say(session, level <= MEMORIES_LOG_WARNING ? MEMORIES_EVENT_WARNING : MEMORIES_EVENT_LOG, NULL, text);
+    if (level > MEMORIES_LOG_WARNING)
+        session_say(session, MEMORIES_EVENT_LOG, NULL, text);
+    else if (is_new_warning(session, text))
+        session_say(session, MEMORIES_EVENT_WARNING, NULL, text);
 }
 
 static void on_engine_event(const struct engine_event *from, void *user_data)
@@ -251,6 +268,7 @@ void session_free(struct session *session)
     json_object_put(session->record);
     json_object_put(session->bootstrapped);
     json_object_put(session->shipped);
+    json_object_put(session->warned);
     free(session->name);
     admission_clear(&session->admission);
     free(session->id);
