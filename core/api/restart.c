@@ -5,6 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/blueprint/blueprint.h"
 #include "core/change/service_restart.h"
 #include "core/realize/realize.h"
 #include "core/realize/restarts.h"
@@ -91,6 +92,9 @@ static int restart(struct session *session, const struct memories_restart_option
         failed = session_refuse_deleted(session, error) || session_require_running(session, error);
     if (!failed && options->flags & MEMORIES_RESTART_AT_ONCE)
         return restart_at_once(session, options->nodes, error);
+    if (!failed) /* what is switched off has to come back */
+        failed = blueprint_require_programs(session->provider, session->instance, &session->environment,
+                                            session->record, error);
     if (!failed)
         failed =
             options->service ? record_service(session, options, error) : record_turns(session, options->nodes, error);

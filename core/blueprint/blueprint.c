@@ -421,6 +421,21 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
                   : graph_check(blueprint->resources, json_get(provider->description, "resource_types"), error);
 }
 
+int blueprint_require_programs(const struct plugin *provider, void *instance,
+                               const struct call_environment *environment, json_object *record, memories_error **error)
+{
+    json_object *choices = json_get_object(record, "choices");
+    if (!json_get_bool(choices, "own_programs", false))
+        return 0;
+    struct blueprint blueprint = { .spec = json_ref(json_get_object(record, "spec")),
+                                   .notes = json_object_new_array(),
+                                   .reason = "heal" };
+    AUTO_ERROR memories_error *problem = NULL;
+    int code = blueprint.notes ? prepare(provider, instance, environment, choices, &blueprint, &problem) : 0;
+    blueprint_clear(&blueprint);
+    return code == MEMORIES_UNSUPPORTED ? error_move(error, STEAL(problem)) : 0;
+}
+
 int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error)
 {
     blueprint->request = topology_request(json_get_string(record, "id"), json_get(record, "config"),

@@ -47,6 +47,11 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
 int blueprint_lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
                     json_object *earlier_choices, struct blueprint *blueprint, memories_error **error);
 
+/* For a deployment whose nodes run the programs of this machine: fails with MEMORIES_UNSUPPORTED if `prepare` finds
+ * that one is not installed any more. Nothing is changed. */
+int blueprint_require_programs(const struct plugin *provider, void *instance,
+                               const struct call_environment *environment, json_object *record, memories_error **error);
+
 /* Makes the resources again, after a change of the choices that does not concern the nodes. The spec stays as it is. */
 int blueprint_lower_again(const struct plugin *provider, void *instance, const struct call_environment *environment,
                           struct blueprint *blueprint, memories_error **error);

@@ -91,7 +91,8 @@ int32_t local_doctor(void *instance, struct memories_call *call, const char *req
         const char *program, *package, *user;
     } programs[] = { { "etcd", "etcd-server", "topology consensus" },
                      { "dockerd", "docker.io", "topology swarmed" },
-                     { "haproxy", "haproxy", "network.load_balancer" } };
+                     { "haproxy", "haproxy", "network.load_balancer" },
+                     { "memories-server", "memories-server", "the Memories Server" } };
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of doctor");
     if (!document)
         return MEMORIES_INTERNAL;

@@ -355,7 +355,7 @@ static bool may_name(const struct joined_network *caller, const struct local *ca
 
 static void warn(const struct batch *batch, const struct problem *problem)
 {
-    plugin_log(batch->call, MEMORIES_LOG_WARNING, "%s: %s", problem->message, problem->cause);
+    problem_log(batch->call, MEMORIES_LOG_WARNING, NULL, problem);
 }
 
 void joins_tell(const struct batch *batch)

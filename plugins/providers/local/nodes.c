@@ -438,8 +438,7 @@ int32_t nodes_read(const struct batch *batch)
             state = state_without_definition(batch->local, node);
         /* The answer has no member for the reason, so it is logged. */
         if (state == MEMORIES_STATE_BROKEN)
-            plugin_log(batch->call, MEMORIES_LOG_ERROR, "%s: %s: %s", batch->operations[i]->key, problem.message,
-                       problem.cause);
+            problem_log(batch->call, MEMORIES_LOG_ERROR, batch->operations[i]->key, &problem);
         plugin_operation_result(batch->call, i, state, definition ? node_outputs(batch->local, definition) : NULL, COMMANDS_POLL_MS);
     }
     return MEMORIES_OK;

@@ -115,3 +115,9 @@ int32_t problem_fail_operation(struct memories_call *call, size_t index, const s
     plugin_host->operation_failed(call, index, &detail);
     return problem->code;
 }
+
+void problem_log(struct memories_call *call, int32_t level, const char *what, const struct problem *problem)
+{
+    plugin_log(call, level, "%s%s%s%s%s", what ? what : "", what ? ": " : "", problem->message,
+               *problem->cause ? ": " : "", problem->cause);
+}

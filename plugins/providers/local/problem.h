@@ -37,6 +37,9 @@ void problem_where(struct problem *problem, const char *format, ...) PROBLEM_PRI
 void problem_cause(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
 void problem_hint(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
 
+/* Logs message and cause. what: what it is about, or NULL. */
+void problem_log(struct memories_call *call, int32_t level, const char *what, const struct problem *problem);
+
 /* Report it for the whole call, or for operation `index`; return its code. */
 int32_t problem_fail(struct memories_call *call, const struct problem *problem);
 int32_t problem_fail_operation(struct memories_call *call, size_t index, const struct problem *problem);

@@ -81,6 +81,14 @@ static const char **command_line(const struct local_run *run, const char *entran
     return words;
 }
 
+static int32_t refuse_missing(struct problem *problem, const char *program, const char *purpose)
+{
+    problem_set(problem, MEMORIES_NOT_FOUND, "can't %s: %s is not installed", purpose, program);
+    if (!strcmp(program, "ip"))
+        problem_hint(problem, "install it: apt-get install iproute2");
+    return MEMORIES_NOT_FOUND;
+}
+
 int32_t local_run(struct local_run *run, const char *purpose, struct problem *problem)
 {
     AUTO_FD int input = memory_file(run->input ? run->input : "");
@@ -90,7 +98,7 @@ int32_t local_run(struct local_run *run, const char *purpose, struct problem *pr
         return problem_set_errno(problem, errno, "can't %s", purpose);
     AUTO_FREE char *path = local_program_find(run->arguments[0], NODE_SYSTEM_PATH);
     if (!path)
-        return problem_set(problem, MEMORIES_NOT_FOUND, "can't %s: %s is not installed", purpose, run->arguments[0]);
+        return refuse_missing(problem, run->arguments[0], purpose);
     AUTO_FREE char *entrance = run->holder ? local_helper("memories-rootless", problem) : NULL;
     if (run->holder && !entrance)
         return problem->code;

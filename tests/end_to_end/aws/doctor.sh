@@ -69,5 +69,6 @@ expect 0 memories doctor local
 contains "$out" "supervisor: $MEMORIES_LIBEXEC_DIR/memories-node"
 contains "$out" "namespaces: "
 contains "$out" "etcd: "
+contains "$out" "memories-server: $MEMORIES_LIBEXEC_DIR/memories-server"
 expect 1 memories doctor fake
 contains "$err" "provider fake has no checks of its own"

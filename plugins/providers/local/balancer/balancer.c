@@ -13,6 +13,7 @@
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/port.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
@@ -89,6 +90,20 @@ json_object *balancer_see(const struct local *local)
 {
     AUTO_FREE char *directory = balancer_directory(local);
     return directory ? balancer_see_members(directory) : NULL;
+}
+
+int32_t balancer_check_program(struct problem *problem)
+{
+    AUTO_FREE char *search_path = node_search_path();
+    if (!search_path)
+        return problem_no_memory(problem);
+    AUTO_FREE char *path = local_program_find(BALANCER_PROGRAM, search_path);
+    if (path)
+        return 0;
+    problem_set(problem, MEMORIES_UNSUPPORTED, "not installed on this machine: " BALANCER_PROGRAM);
+    problem_cause(problem, "looked for in %s", search_path);
+    problem_hint(problem, "install what is missing: apt-get install haproxy");
+    return problem->code;
 }
 
 /* ---- Ports ---- */
@@ -282,25 +297,29 @@ int32_t balancer_stop(const struct local *local, struct problem *problem)
 }
 
 /* It is stopped first, because the processes of a supervisor that was killed may still have the ports. */
+static int32_t launch(const struct balancer *balancer, json_object *record, struct problem *problem)
+{
+    AUTO_FREE char *supervisor = local_supervisor(problem);
+    if (!supervisor || balancer_check_program(problem) || stop(balancer->directory, problem) ||
+        write_definition(balancer, problem) || write_configuration(balancer->directory, record, problem) ||
+        clear_the_way(balancer->local, record, NULL, problem))
+        return problem->code;
+    struct node_error error;
+    struct problem ignored;
+    if (node_start(balancer->directory, supervisor, &error))
+        return problem_from_node(problem, &error);
+    if (balancer_await(balancer->directory, problem))
+        stop(balancer->directory, &ignored);
+    return problem->code;
+}
+
 int32_t balancer_start(const struct local *local, struct problem *problem)
 {
     AUTO_BALANCER struct balancer balancer;
     if (balancer_open(local, &balancer, problem))
         return problem->code;
-    if (balancer_state(local, NULL) == MEMORIES_STATE_READY)
-        return balancer_await(balancer.directory, problem);
-    AUTO_FREE char *supervisor = local_supervisor(problem);
-    if (!supervisor || stop(balancer.directory, problem) || write_definition(&balancer, problem) ||
-        write_configuration(balancer.directory, balancer.record, problem) ||
-        clear_the_way(local, balancer.record, NULL, problem))
-        return problem->code;
-    struct node_error error;
-    struct problem ignored;
-    if (node_start(balancer.directory, supervisor, &error))
-        return problem_from_node(problem, &error);
-    if (balancer_await(balancer.directory, problem))
-        stop(balancer.directory, &ignored);
-    return problem->code;
+    return balancer_state(local, NULL) == MEMORIES_STATE_READY ? balancer_await(balancer.directory, problem)
+                                                               : launch(&balancer, balancer.record, problem);
 }
 
 int32_t balancer_remove(const struct local *local, struct problem *problem)
@@ -347,16 +366,20 @@ int32_t balancer_create(const struct local *local, const char *token, json_objec
 
 /* ---- Changes ---- */
 
-/* One that does not run gets its files when it is started. */
+/* One that does not run gets its files when it is started. A reload executes HAProxy's program again: without that
+ * the master process would never answer again. */
 static int32_t apply(const struct balancer *balancer, json_object *record, struct problem *problem)
 {
     json_object *own = json_get(json_get(balancer->record, "inputs"), "ports");
     if (balancer_state(balancer->local, NULL) != MEMORIES_STATE_READY)
         return 0;
-    if (clear_the_way(balancer->local, record, own, problem) ||
+    if (balancer_check_program(problem) || clear_the_way(balancer->local, record, own, problem) ||
         write_configuration(balancer->directory, record, problem))
         return problem->code;
-    return balancer_reload(balancer->directory, problem);
+    if (balancer_reload(balancer->directory, problem) != MEMORIES_TIMEOUT)
+        return problem->code;
+    *problem = (struct problem){ 0 };
+    return launch(balancer, record, problem);
 }
 
 static int32_t end_change(const struct balancer *balancer, struct problem *problem)
@@ -393,10 +416,26 @@ static int change_members(json_object *members, json_object *changes)
     return failed;
 }
 
+static bool only_removes(json_object *inputs, json_object *members)
+{
+    if (inputs || !members)
+        return false;
+    json_object_object_foreach(members, node, address) {
+        (void)node;
+        if (address)
+            return false;
+    }
+    return true;
+}
+
 int32_t balancer_change(const struct local *local, json_object *inputs, json_object *members, struct problem *problem)
 {
     AUTO_BALANCER struct balancer balancer;
-    if (balancer_open(local, &balancer, problem) || take_back(&balancer, problem))
+    if (balancer_open(local, &balancer, problem))
+        return problem->code;
+    struct problem lack;
+    bool can_apply = balancer_state(local, NULL) != MEMORIES_STATE_READY || !balancer_check_program(&lack);
+    if (can_apply && take_back(&balancer, problem))
         return problem->code;
     json_object *former = balancer.record;
     AUTO_JSON json_object *record = make_record(
@@ -405,6 +444,13 @@ int32_t balancer_change(const struct local *local, json_object *inputs, json_obj
         return problem_no_memory(problem);
     if (json_object_equal(record, former))
         return 0;
+    /* Nodes can leave without a reload: their health checks fail when they are gone. */
+    if (!can_apply && only_removes(inputs, members))
+        return write_json(balancer.directory, RECORD_FILE, record, problem);
+    if (!can_apply) {
+        *problem = lack;
+        return lack.code;
+    }
     if (!write_text(balancer.directory, CHANGING_MARK, "", problem) && !apply(&balancer, record, problem) &&
         !write_json(balancer.directory, RECORD_FILE, record, problem))
         return end_change(&balancer, problem);

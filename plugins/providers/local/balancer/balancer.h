@@ -27,6 +27,8 @@ uint32_t balancer_state(const struct local *local, json_object **record);
 /* balancer_see_members of control.h. */
 json_object *balancer_see(const struct local *local);
 
+/* Whether HAProxy is installed. */
+int32_t balancer_check_program(struct problem *problem);
 /* Whether the balancer can have these ports, [{"port"}], on a loopback address: they are free, or its own. */
 int32_t balancer_check_ports(const struct local *local, const char *address, json_object *ports,
                              struct problem *problem);
@@ -38,7 +40,7 @@ int32_t balancer_start(const struct local *local, struct problem *problem);
 int32_t balancer_stop(const struct local *local, struct problem *problem);
 
 /* Changes it as a whole or not at all, and cuts no connection. `inputs` replace the former ones. `members`, {node:
- * address or null}, are added, changed or removed. Each may be NULL. */
+ * address or null}, are added, changed or removed. Each may be NULL. Only an HAProxy that hangs is restarted. */
 int32_t balancer_change(const struct local *local, json_object *inputs, json_object *members, struct problem *problem);
 /* Takes back a change whose process was killed in the middle of it. */
 int32_t balancer_settle(const struct local *local, struct problem *problem);

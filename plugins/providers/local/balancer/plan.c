@@ -9,9 +9,7 @@
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/notes.h"
-#include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless/relay.h"
 
 #define WHERE "config.network.load_balancer"
@@ -21,20 +19,6 @@
 #define ADDRESS_BEHIND_RELAY "192.0.0.7"
 
 /* ---- Choosing ---- */
-
-static int32_t check_program(struct problem *problem)
-{
-    AUTO_FREE char *search_path = node_search_path();
-    if (!search_path)
-        return problem_no_memory(problem);
-    AUTO_FREE char *path = local_program_find(BALANCER_PROGRAM, search_path);
-    if (path)
-        return 0;
-    problem_set(problem, MEMORIES_UNSUPPORTED, "not installed on this machine: " BALANCER_PROGRAM);
-    problem_cause(problem, "looked for in %s", search_path);
-    problem_hint(problem, "install what is missing: apt-get install haproxy");
-    return problem->code;
-}
 
 /* Processes share this machine's ports with the balancer. The Memories Server, whose port has TLS, keeps to its own
  * address anyway. */
@@ -64,7 +48,7 @@ int32_t balancer_choose(struct preparation *preparation)
     char address[BLOCK_TEXT_BYTES];
     block_address_format(block.address + LOCAL_BALANCER_HOST, address);
     bool is_on_loopback = !preparation->has_namespaces || preparation->has_relays;
-    if (check_program(problem) ||
+    if (balancer_check_program(problem) ||
         (is_on_loopback && balancer_check_ports(preparation->local, address, json_get(wanted, "ports"), problem))) {
         problem_where(problem, WHERE);
         return problem->code;

@@ -26,7 +26,7 @@ static void settle(const struct batch *batch)
 {
     struct problem problem = { 0 };
     if (balancer_settle(batch->local, &problem))
-        plugin_log(batch->call, MEMORIES_LOG_WARNING, "%s: %s", problem.message, problem.cause);
+        problem_log(batch->call, MEMORIES_LOG_WARNING, NULL, &problem);
 }
 
 /* ---- The balancer ---- */
