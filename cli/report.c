@@ -110,7 +110,8 @@ static void print_next_steps(const memories_error *error)
     for (const memories_error *one = error; one; one = memories_error_next(one))
         if (memories_error_hint(one) && has_word(memories_error_hint(one), id))
             return;
-    wrap_printf(stderr, "  memories resume %s    finishes it\n  memories delete %s    removes it\n", id, id);
+    wrap_printf(stderr, "  memories resume %s    finishes it\n", id);
+    wrap_printf(stderr, "  memories delete %s    deletes the deployment with all its data\n", id);
 }
 
 static void print_error_json(json_object *error)

@@ -26,6 +26,7 @@ static const struct {
     { "get", { "list", NULL } },
     { "history", { "releases", "events" } },
     { "info", { "show", "status" } },
+    { "init", { "import", "deploy" } },
     { "inspect", { "show", "status" } },
     { "launch", { "deploy", NULL } },
     { "lint", { "validate", "doctor" } },

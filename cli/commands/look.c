@@ -133,8 +133,9 @@ static int print_audit(const struct program *program, json_object *audit)
 static void print_interrupted(const char *id)
 {
     wrap_printf(stdout,
-                "Interrupted: \"memories resume %s\" finishes what was begun, \"memories delete %s\" removes it\n", id,
-                id);
+                "Interrupted: \"memories resume %s\" finishes what was begun, \"memories delete %s\" deletes the "
+                "deployment with all its data\n",
+                id, id);
 }
 
 /* Prints which process works on the deployment, and why if it has a purpose. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/command.h"
 #include "cli/configuration.h"
@@ -163,7 +164,12 @@ int run_update(struct program *program)
         work_flags(program) | (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
     memories_deployment *deployment = memories_update(program->context, settings->arguments[0], config, flags, &error);
     memories_config_free(config);
-    return work_finish(program, deployment, NULL, error);
+    bool is_file = error && memories_error_code(error) == MEMORIES_NOT_FOUND && settings->argument_count < 2 &&
+                   !access(settings->arguments[0], F_OK);
+    code = work_finish(program, deployment, NULL, error);
+    if (is_file)
+        report_advice(program, "the deployment comes before the file: memories update ID %s", settings->arguments[0]);
+    return code;
 }
 
 /* Asks before nodes that were named are replaced with the only copy of data, and if that can't be found out. A

@@ -200,8 +200,10 @@ void replacement_say(struct session *session, json_object *losses)
 {
     for (size_t i = 0; i < json_count(losses); i++) {
         json_object *loss = json_object_array_get_idx(losses, i);
-        session_printf(session, MEMORIES_EVENT_WARNING, "loss", "what %s stores is deleted: %s",
-                       json_get_string(loss, "node"), json_get_string(loss, "reason"));
+        const char *reason = json_get_string(loss, "reason");
+        bool lacks_subject = reason && !strncmp(reason, "is ", strlen("is "));
+        session_printf(session, MEMORIES_EVENT_WARNING, "loss", "what %s stores is deleted: %s%s",
+                       json_get_string(loss, "node"), lacks_subject ? "it " : "", reason);
     }
 }
 

@@ -319,7 +319,7 @@ memories: config.region: expected a string, found 5"
 expect 1 "$m" deploy refused
 equal "$err" "memories: network: cannot create network: UnauthorizedOperation?]0;title?
   memories resume consensus-local-20260225-123456    finishes it
-  memories delete consensus-local-20260225-123456    removes it"
+  memories delete consensus-local-20260225-123456    deletes the deployment with all its data"
 expect 1 "$m" deploy unhealed
 equal "$err" "memories: node1 is lost
   replace it with: memories heal consensus-local-20260225-123456"
@@ -327,7 +327,7 @@ expect 1 "$m" deploy halted
 equal "$err" "memories: command 2 failed
   all that it said is in /state/local/consensus-local-20260225-123456/nodes/node1/log/commands.log
   memories resume consensus-local-20260225-123456    finishes it
-  memories delete consensus-local-20260225-123456    removes it"
+  memories delete consensus-local-20260225-123456    deletes the deployment with all its data"
 
 # Progress without a terminal: lines; --quiet leaves the warning only; --verbose tells everything.
 expect 0 "$m" deploy loud
