@@ -297,12 +297,12 @@ int32_t balancer_stop(const struct local *local, struct problem *problem)
 }
 
 /* It is stopped first, because the processes of a supervisor that was killed may still have the ports. */
-static int32_t launch(const struct balancer *balancer, json_object *record, struct problem *problem)
+static int32_t launch(const struct balancer *balancer, struct problem *problem)
 {
     AUTO_FREE char *supervisor = local_supervisor(problem);
     if (!supervisor || balancer_check_program(problem) || stop(balancer->directory, problem) ||
-        write_definition(balancer, problem) || write_configuration(balancer->directory, record, problem) ||
-        clear_the_way(balancer->local, record, NULL, problem))
+        write_definition(balancer, problem) || write_configuration(balancer->directory, balancer->record, problem) ||
+        clear_the_way(balancer->local, balancer->record, NULL, problem))
         return problem->code;
     struct node_error error;
     struct problem ignored;
@@ -319,7 +319,7 @@ int32_t balancer_start(const struct local *local, struct problem *problem)
     if (balancer_open(local, &balancer, problem))
         return problem->code;
     return balancer_state(local, NULL) == MEMORIES_STATE_READY ? balancer_await(balancer.directory, problem)
-                                                               : launch(&balancer, balancer.record, problem);
+                                                               : launch(&balancer, problem);
 }
 
 int32_t balancer_remove(const struct local *local, struct problem *problem)
@@ -376,10 +376,7 @@ static int32_t apply(const struct balancer *balancer, json_object *record, struc
     if (balancer_check_program(problem) || clear_the_way(balancer->local, record, own, problem) ||
         write_configuration(balancer->directory, record, problem))
         return problem->code;
-    if (balancer_reload(balancer->directory, problem) != MEMORIES_TIMEOUT)
-        return problem->code;
-    *problem = (struct problem){ 0 };
-    return launch(balancer, record, problem);
+    return balancer_reload(balancer->directory, problem);
 }
 
 static int32_t end_change(const struct balancer *balancer, struct problem *problem)
@@ -428,33 +425,45 @@ static bool only_removes(json_object *inputs, json_object *members)
     return true;
 }
 
+static int32_t change(const struct balancer *balancer, json_object *record, struct problem *problem)
+{
+    if (take_back(balancer, problem) || json_object_equal(record, balancer->record))
+        return problem->code;
+    if (!write_text(balancer->directory, CHANGING_MARK, "", problem) && !apply(balancer, record, problem) &&
+        !write_json(balancer->directory, RECORD_FILE, record, problem))
+        return end_change(balancer, problem);
+    struct problem ignored = { 0 };
+    if (problem->code != MEMORIES_TIMEOUT)
+        take_back(balancer, &ignored);
+    return problem->code;
+}
+
+/* The mark stays, so that balancer_settle applies the record when it can. */
+static int32_t change_later(const struct balancer *balancer, json_object *record, struct problem *problem)
+{
+    *problem = (struct problem){ 0 };
+    if (write_text(balancer->directory, CHANGING_MARK, "", problem))
+        return problem->code;
+    return write_json(balancer->directory, RECORD_FILE, record, problem);
+}
+
 int32_t balancer_change(const struct local *local, json_object *inputs, json_object *members, struct problem *problem)
 {
     AUTO_BALANCER struct balancer balancer;
     if (balancer_open(local, &balancer, problem))
-        return problem->code;
-    struct problem lack;
-    bool can_apply = balancer_state(local, NULL) != MEMORIES_STATE_READY || !balancer_check_program(&lack);
-    if (can_apply && take_back(&balancer, problem))
         return problem->code;
     json_object *former = balancer.record;
     AUTO_JSON json_object *record = make_record(
         json_get_string(former, "token"), inputs ? inputs : json_get(former, "inputs"), json_get(former, "members"));
     if (!record || (members && change_members(json_get(record, "members"), members)))
         return problem_no_memory(problem);
-    if (json_object_equal(record, former))
-        return 0;
-    /* Nodes can leave without a reload: their health checks fail when they are gone. */
-    if (!can_apply && only_removes(inputs, members))
-        return write_json(balancer.directory, RECORD_FILE, record, problem);
-    if (!can_apply) {
-        *problem = lack;
-        return lack.code;
-    }
-    if (!write_text(balancer.directory, CHANGING_MARK, "", problem) && !apply(&balancer, record, problem) &&
-        !write_json(balancer.directory, RECORD_FILE, record, problem))
-        return end_change(&balancer, problem);
-    struct problem ignored = { 0 };
-    take_back(&balancer, &ignored);
-    return problem->code;
+    /* Without HAProxy's program nodes may still leave, or the deployment could not be deleted. */
+    bool differs = is_changing(local) || !json_object_equal(record, former);
+    if (differs && balancer_state(local, NULL) == MEMORIES_STATE_READY && balancer_check_program(problem))
+        return only_removes(inputs, members) ? change_later(&balancer, record, problem) : problem->code;
+    if (change(&balancer, record, problem) != MEMORIES_TIMEOUT)
+        return problem->code;
+    /* It hangs, and is started again as it was: the change may still be refused. */
+    *problem = (struct problem){ 0 };
+    return launch(&balancer, problem) ? problem->code : change(&balancer, record, problem);
 }

@@ -42,7 +42,7 @@ int32_t balancer_stop(const struct local *local, struct problem *problem);
 /* Changes it as a whole or not at all, and cuts no connection. `inputs` replace the former ones. `members`, {node:
  * address or null}, are added, changed or removed. Each may be NULL. Only an HAProxy that hangs is restarted. */
 int32_t balancer_change(const struct local *local, json_object *inputs, json_object *members, struct problem *problem);
-/* Takes back a change whose process was killed in the middle of it. */
+/* Takes back a change whose process was killed in the middle of it, or applies one that had to wait for HAProxy. */
 int32_t balancer_settle(const struct local *local, struct problem *problem);
 
 #endif
