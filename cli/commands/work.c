@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
+#include <sys/stat.h>
 
 #include "cli/command.h"
 #include "cli/configuration.h"
@@ -164,8 +164,9 @@ int run_update(struct program *program)
         work_flags(program) | (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
     memories_deployment *deployment = memories_update(program->context, settings->arguments[0], config, flags, &error);
     memories_config_free(config);
+    struct stat info;
     bool is_file = error && memories_error_code(error) == MEMORIES_NOT_FOUND && settings->argument_count < 2 &&
-                   !access(settings->arguments[0], F_OK);
+                   !stat(settings->arguments[0], &info) && S_ISREG(info.st_mode);
     code = work_finish(program, deployment, NULL, error);
     if (is_file)
         report_advice(program, "the deployment comes before the file: memories update ID %s", settings->arguments[0]);

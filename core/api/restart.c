@@ -92,7 +92,7 @@ static int restart(struct session *session, const struct memories_restart_option
         failed = session_refuse_deleted(session, error) || session_require_running(session, error);
     if (!failed && options->flags & MEMORIES_RESTART_AT_ONCE)
         return restart_at_once(session, options->nodes, error);
-    if (!failed) /* what is switched off has to come back */
+    if (!failed && !options->service)
         failed = blueprint_require_programs(session->provider, session->instance, &session->environment,
                                             session->record, error);
     if (!failed)

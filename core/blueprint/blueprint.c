@@ -414,7 +414,8 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
     if (!failed && note_kept(blueprint))
         failed = error_no_memory(error);
     if (!failed && is_new_design)
-        failed = architecture_check(blueprint->spec, provider->description, blueprint->choices, blueprint->notes, error);
+        failed = architecture_check(blueprint->spec, provider->description, blueprint->choices, !blueprint->earlier,
+                                    blueprint->notes, error);
     if (!failed)
         failed = lower(provider, instance, environment, blueprint, NULL, error);
     return failed ? failed
@@ -424,16 +425,16 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
 int blueprint_require_programs(const struct plugin *provider, void *instance,
                                const struct call_environment *environment, json_object *record, memories_error **error)
 {
-    json_object *choices = json_get_object(record, "choices");
-    if (!json_get_bool(choices, "own_programs", false))
+    if (!json_get_bool(json_get_object(provider->description, "architecture"), "of_this_machine", false))
         return 0;
     struct blueprint blueprint = { .spec = json_ref(json_get_object(record, "spec")),
                                    .notes = json_object_new_array(),
-                                   .reason = "heal" };
-    AUTO_ERROR memories_error *problem = NULL;
-    int code = blueprint.notes ? prepare(provider, instance, environment, choices, &blueprint, &problem) : 0;
+                                   .reason = "restart" };
+    int failed = blueprint.notes
+                     ? prepare(provider, instance, environment, json_get_object(record, "choices"), &blueprint, error)
+                     : error_no_memory(error);
     blueprint_clear(&blueprint);
-    return code == MEMORIES_UNSUPPORTED ? error_move(error, STEAL(problem)) : 0;
+    return failed;
 }
 
 int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error)

@@ -47,8 +47,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
 int blueprint_lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
                     json_object *earlier_choices, struct blueprint *blueprint, memories_error **error);
 
-/* For a deployment whose nodes run the programs of this machine: fails with MEMORIES_UNSUPPORTED if `prepare` finds
- * that one is not installed any more. Nothing is changed. */
+/* Before nodes on this machine are restarted: asks `prepare` whether their programs are still there. */
 int blueprint_require_programs(const struct plugin *provider, void *instance,
                                const struct call_environment *environment, json_object *record, memories_error **error);
 

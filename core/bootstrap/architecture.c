@@ -17,7 +17,7 @@ struct knowledge {
     json_object *rules;  /* "architecture" of the provider's description */
     json_object *chosen; /* choices.nodes; NULL: the provider has not been asked */
     const char *own;     /* of this machine, if the nodes run on it; else NULL */
-    bool is_shipping;    /* the provider has been asked, and its nodes don't have this installation's programs */
+    bool needs_programs; /* the nodes are new, and have only what is shipped to them */
 };
 
 /* NULL: one for which the kernel and images may have different names, such as armv7l and arm. */
@@ -57,7 +57,6 @@ static struct knowledge gather_knowledge(json_object *description, json_object *
     json_object *rules = json_get_object(description, "architecture");
     return (struct knowledge){ .rules = rules,
                                .chosen = json_get_object(choices, "nodes"),
-                               .is_shipping = choices && !json_get_bool(choices, "own_programs", false),
                                .own = json_get_bool(rules, "of_this_machine", false) ? own_architecture() : NULL };
 }
 
@@ -220,7 +219,7 @@ static int check_shipped(const struct knowledge *known, json_object *nodes, cons
         built_for = own_architecture();
     json_object *node = built_for ? find_unserved(known, nodes, shipped, built_for) : NULL;
     if (!node)
-        return known->is_shipping && access(path, F_OK) ? check_installed(known, nodes, shipped, notes, error) : 0;
+        return known->needs_programs && access(path, F_OK) ? check_installed(known, nodes, shipped, notes, error) : 0;
     const char *has = architecture_of(known, node);
     AUTO_FREE char *problem = text_format("the %s of this installation is for %s processors, and %s is %s",
                                           shipped->what, built_for, json_get_string(node, "name"), has);
@@ -230,10 +229,11 @@ static int check_shipped(const struct knowledge *known, json_object *nodes, cons
     return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);
 }
 
-int architecture_check(json_object *spec, json_object *description, json_object *choices, json_object *notes,
-                       memories_error **error)
+int architecture_check(json_object *spec, json_object *description, json_object *choices, bool is_first,
+                       json_object *notes, memories_error **error)
 {
-    const struct knowledge known = gather_knowledge(description, choices);
+    struct knowledge known = gather_knowledge(description, choices);
+    known.needs_programs = is_first && !json_get_bool(choices, "own_programs", false);
     if (json_get_bool(known.rules, "of_this_machine", false))
         return known.own ? check_executables(&known, spec, error) : 0;
     int failed = check_executables(&known, spec, error);

@@ -63,8 +63,9 @@ static int32_t fail_crashed(struct remote *remote, uint64_t generation, struct m
     pthread_mutex_unlock(&remote->lock);
     const char *id = call->environment->deployment;
     AUTO_FREE char *next_step =
-        id ? text_format("what was begun is on record: memories resume %s goes on, memories delete %s removes it; ", id,
-                         id)
+        id ? text_format(
+                 "what was begun is on record: memories resume %s goes on, memories delete %s deletes the deployment; ",
+                 id, id)
            : NULL;
     AUTO_FREE char *hint = text_format("%stell the plugin's author%s%s", next_step ? next_step : "",
                                        plugin->homepage ? ": " : "", plugin->homepage ? plugin->homepage : "");

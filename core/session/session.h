@@ -40,8 +40,8 @@ struct session {
     json_object *bootstrapped;
     /* {node: true} of the nodes that have got their shipments in this run of the main path; NULL: not tried yet */
     json_object *shipped;
-    json_object
-        *warned;        /* {text: true} of the plugins' warnings, which are told once; under the context's event_lock */
+    /* {text: true} of the plugins' warnings, which are told once; under the context's event_lock */
+    json_object *warned;
     bool has_server;    /* when the topology last converged, a Memories Server answered on a node */
     enum reason reason; /* has to be set before the work begins */
     int64_t began_ms;

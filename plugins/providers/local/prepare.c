@@ -13,6 +13,8 @@
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
+#include "plugins/common/text.h"
+#include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/plan.h"
 #include "plugins/providers/local/bootstrap_files.h"
 #include "plugins/providers/local/definition.h"
@@ -190,8 +192,11 @@ static void check_packages(struct missing *missing, json_object *bootstrap)
 static void check_worker(struct missing *missing, json_object *bootstrap)
 {
     static const char name[] = "memories-worker";
-    if (json_get(json_get(bootstrap, "memories_server"), "worker") && !json_get(missing->checked, name) &&
-        !is_installed(missing, name))
+    bool is_wanted = json_get(json_get(bootstrap, "memories_server"), "worker");
+    json_object *services = json_get_array(bootstrap, "services"); /* a spec on record has it among these */
+    for (size_t i = 0; i < json_count(services); i++)
+        is_wanted |= plugin_text_equals(json_get_string(json_at(services, i), "name"), name);
+    if (is_wanted && !json_get(missing->checked, name) && !is_installed(missing, name))
         add_word(missing->packages, sizeof missing->packages, " ", name);
 }
 
@@ -358,6 +363,15 @@ static int32_t make_choices(struct preparation *preparation)
     return add_notes(preparation);
 }
 
+/* What is switched off has to come back. Nothing is chosen. */
+static int32_t check_restart(struct preparation *preparation)
+{
+    bool is_machine = local_is_machine(json_get_string(preparation->earlier, "isolation"));
+    if (check_supervisor(preparation) || (!is_machine && check_programs(preparation)))
+        return preparation->problem.code;
+    return balancer_exists(preparation->local) ? balancer_check_program(&preparation->problem) : 0;
+}
+
 int32_t local_prepare(void *instance, struct memories_call *call, const char *request)
 {
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of prepare");
@@ -371,7 +385,9 @@ int32_t local_prepare(void *instance, struct memories_call *call, const char *re
         .choices = json_set_new_object(result, "choices"),
         .notes = json_set_new_array(result, "notes"),
     };
-    int32_t failed =
-        preparation.choices && preparation.notes ? make_choices(&preparation) : problem_no_memory(&preparation.problem);
+    if (!preparation.choices || !preparation.notes)
+        return plugin_no_memory(call);
+    bool is_restart = plugin_text_equals(json_get_string(document, "reason"), "restart");
+    int32_t failed = is_restart ? check_restart(&preparation) : make_choices(&preparation);
     return failed ? problem_fail(call, &preparation.problem) : plugin_result(call, STEAL(result));
 }

@@ -70,7 +70,8 @@ static int32_t look_for_loss(struct cluster *cluster)
 {
     if (!cluster_is_empty(cluster))
         return MEMORIES_OK;
-    if (cluster_is_for(cluster, "deploy") || json_get_bool(cluster->request, "never_worked", false)) {
+    bool is_new = json_get_bool(cluster->request, "never_worked", false) && !has_new_data(cluster);
+    if (is_new || cluster_is_for(cluster, "deploy")) {
         int32_t code = cluster_write_mark(cluster, NULL);
         return code ? code : cluster_note_compaction(cluster);
     }

@@ -136,7 +136,7 @@ cloud_is state '{}'
 cluster 0 plan 'server: {}'
 contains "$out$err" "lacks the package memories-server, which node1 needs, so it answers only /healthz and /v1/info"
 swarm 0 validate aws "region: us-west-2"
-contains "$out$err" "lacks the package memories-server, without which service memories-api can't start"
+contains "$out$err" "lacks the package memories-server, which has the image of service memories-api"
 swarm 0 validate aws "$(web arm), $arm"
 lacks "$out$err" "lacks the package"
 program none/x86_64/memories-server '\076'

@@ -31,6 +31,8 @@ put_back "$etcd"
 remove "$haproxy"
 expect 1 memories restart notes
 contains "$err" "apt-get install haproxy"
+expect 4 env MEMORIES_LIBEXEC_DIR="$test_dir" memories restart notes
+contains "$err" "apt-get reinstall memories-provider-local"
 await_healthy 3 notes
 
 echo "it can be deleted without HAProxy"
