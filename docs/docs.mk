@@ -12,7 +12,7 @@ dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.
 
 # The pages for users, in the same folders as here, so that their links hold. tests/installed.sh follows them.
 dist_doc_DATA += docs/install.md
-dist_doc_DATA += docs/agent.md docs/backup.md docs/bundles.md docs/compose.md docs/gateway.md docs/load-balancer.md docs/node.md docs/performance.md docs/server.md docs/shipping.md docs/store.md docs/upgrading.md docs/your-application.md
+dist_doc_DATA += docs/agent.md docs/backup.md docs/compose.md docs/gateway.md docs/load-balancer.md docs/performance.md docs/server.md docs/shipping.md docs/store.md docs/upgrading.md docs/your-application.md
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/formats.md docs/team.md
 server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/gateway.md docs/server/maps.md docs/server/page.md \
@@ -24,8 +24,8 @@ dist_server_doc_DATA += docs/server/use-case.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
 providers_docdir = $(docdir)/providers
-dist_providers_doc_DATA = docs/providers/clouds.md docs/providers/local.md docs/providers/local-machines.md \
-	docs/providers/local-rootless.md docs/providers/aws.md docs/providers/aws-policy.json \
+dist_providers_doc_DATA = docs/providers/clouds.md docs/providers/local.md docs/providers/local-node.md \
+	docs/providers/aws.md docs/providers/aws-policy.json \
 	docs/providers/gcp.md docs/providers/gcp-role.json \
 	docs/providers/azure.md docs/providers/azure-role.json
 

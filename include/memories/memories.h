@@ -228,7 +228,7 @@ MEMORIES_API void memories_context_set_reveal(memories_context *context, int rev
 
 /* Reads a YAML or JSON file, which contains either topology, provider, name and config, or only the config. "-" is
  * standard input. The syntax is checked here; the content is checked when the configuration is used. Then the files
- * and directories that it names are read too (docs/bundles.md). A relative path in the file begins in the file's
+ * and directories that it names are read too (docs/shipping.md). A relative path in the file begins in the file's
  * directory; one from standard input, memories_config_parse or memories_config_set in the working directory. */
 MEMORIES_API memories_config *memories_config_load(memories_context *context, const char *path, memories_error **error);
 /* The same for a text in memory. name: for errors, which also have the line. Since 1.2 it may be "", for a text that no

@@ -2,8 +2,8 @@
  * definition.h - node.json, the definition of a node: what its supervisor runs, and the provider's own record of the
  * node
  *
- * docs/node.md describes the supervisor's part. The provider adds "inputs" (without the bootstrap, with the
- * network's addresses) and, in the bootstrap, the files that it writes before each start. A file with a secret
+ * docs/providers/local-node.md describes the supervisor's part. The provider adds "inputs" (without the bootstrap, with
+ * the network's addresses) and, in the bootstrap, the files that it writes before each start. A file with a secret
  * contains a reference only.
  */
 #ifndef LOCAL_DEFINITION_H

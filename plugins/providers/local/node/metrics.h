@@ -1,4 +1,4 @@
-/* metrics.h - measures a node and writes the samples (docs/node.md) */
+/* metrics.h - measures a node and writes the samples (docs/providers/local-node.md) */
 #ifndef LOCAL_NODE_METRICS_H
 #define LOCAL_NODE_METRICS_H
 

@@ -1,4 +1,4 @@
-/* monitoring.h - what is watched on a node: alerts, and how old its logs become (docs/node.md) */
+/* monitoring.h - what is watched on a node: alerts, and how old its logs become (docs/providers/local-node.md) */
 #ifndef LOCAL_NODE_MONITORING_H
 #define LOCAL_NODE_MONITORING_H
 

@@ -81,4 +81,3 @@ plugins_providers_local_node_memories_node_SOURCES = \
 	plugins/providers/local/rootless/holder.h
 plugins_providers_local_node_memories_node_CFLAGS = $(plugin_cflags)
 plugins_providers_local_node_memories_node_LDADD = common/libinstallation.la $(JSON_C_LIBS)
-EXTRA_DIST += docs/node.md
