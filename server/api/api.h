@@ -3,8 +3,8 @@
 #define SERVER_API_API_H
 
 #include "server/embedding/embedder.h"
-#include "server/http/parameters.h"
 #include "server/log/log.h"
+#include "server/notes/parameters.h"
 #include "server/relay/relay.h"
 #include "server/search/search.h"
 

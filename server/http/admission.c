@@ -6,7 +6,7 @@
 #include "common/utf8.h"
 #include "server/http/exchange.h"
 #include "server/http/relayed.h"
-#include "server/notes/note.h"
+#include "server/http/space.h"
 
 #define HOST_BYTES_MAX 261 /* a name of DNS and a port */
 #define DIGITS "0123456789"

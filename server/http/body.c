@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/cleanup.h"
+#include "server/http/bulk_format.h"
 #include "server/http/exchange.h"
-#include "server/notes/bulk.h"
 
 #define ALL_BODIES_BYTES_MAX ((size_t)32 << 20)
 #define ALL_SPOOLED_BYTES_MAX ((size_t)2 * BULK_BYTES_MAX)

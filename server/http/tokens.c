@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "common/cleanup.h"
-#include "server/notes/note.h"
+#include "server/http/space.h"
 
 #define WORDS_MAX 4
 #define BASIC_BYTES_MAX 2048

@@ -3,15 +3,8 @@
 #define SERVER_NOTES_BULK_H
 
 #include "server/base/text_window.h"
+#include "server/http/bulk_format.h"
 #include "server/notes/note.h"
-
-enum bulk_format {
-    BULK_JSON_LINES, /* notes, with any white space between them */
-    BULK_GEOJSON,    /* Features and FeatureCollections, likewise; or as a sequence of RFC 8142 */
-};
-
-/* Whether a header that lists media types begins with that of a format. Takes NULL. */
-bool bulk_find_format(const char *header, enum bulk_format *format);
 
 /* At first all zero, but for the format and the window's source. */
 struct bulk {

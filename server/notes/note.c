@@ -12,7 +12,6 @@
 #include "server/notes/members.h"
 #include "server/notes/vector.h"
 
-#define SPACE_BYTES_MAX 63
 #define UUID_BYTES sizeof "01234567-89ab-cdef-0123-456789abcdef"
 
 /* ---- Reading ---- */
@@ -132,12 +131,6 @@ int note_ensure_id(struct note *note, struct arena *arena, struct problem *probl
              (unsigned)(fraction & 0xFFF), digits, digits + 4);
     note->id = id;
     return 0;
-}
-
-bool space_is_name(const char *name)
-{
-    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._@-");
-    return length && length <= SPACE_BYTES_MAX && !name[length];
 }
 
 /* ---- Writing ---- */

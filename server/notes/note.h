@@ -10,13 +10,13 @@
 #include "server/base/buffer.h"
 #include "server/base/json_reader.h"
 #include "server/base/problem.h"
+#include "server/http/space.h"
 
 #define NOTE_ID_BYTES_MAX 256
 #define NOTE_BYTES_MAX ((size_t)64 << 10) /* text, place and tags together */
 #define NOTE_TAGS_MAX 64
 #define NOTE_NAME_BYTES_MAX 256 /* of a tag and of a model */
 #define NOTE_DIMENSIONS_MAX 4096
-#define DEFAULT_SPACE "default"
 
 struct tag {
     const char *name, *value;
@@ -64,8 +64,5 @@ void note_write_members(struct buffer *buffer, const struct note *note, enum not
 
 /* How many bytes note_write_members adds with VECTOR_AS_BASE64. `scratch` is overwritten; check it for failure. */
 size_t note_written_bytes(const struct note *note, struct buffer *scratch);
-
-/* Whether a space may have this name: 1 to 63 of a-z, A-Z, 0-9, ".", "_", "@" and "-". */
-bool space_is_name(const char *name);
 
 #endif

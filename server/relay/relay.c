@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "server/base/clock.h"
-#include "server/http/parameters.h"
+#include "server/notes/parameters.h"
 #include "server/relay/lookout.h"
 #include "server/relay/refusal.h"
 

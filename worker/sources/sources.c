@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/http/parameters.h"
+#include "server/notes/parameters.h"
 #include "worker/sources/kinds.h"
 
 #define ITEM_PATH "/items/"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "server/base/clock.h"
-#include "server/http/parameters.h"
+#include "server/notes/parameters.h"
 #include "worker/stac/item.h"
 
 static int read_box(const char *text, struct box *box, struct problem *problem)

@@ -1,7 +1,7 @@
 /* value.c - the route value: a measure over a box for each overpass, or its picture for one */
 #include <string.h>
 
-#include "server/http/parameters.h"
+#include "server/notes/parameters.h"
 #include "worker/stac/evidence.h"
 #include "worker/stac/findings.h"
 #include "worker/stac/numbers.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "common/cleanup.h"
-#include "server/http/parameters.h"
+#include "server/notes/parameters.h"
 
 #define GEOJSON_MEDIA_TYPE "application/geo+json"
 #define PAGE_LIMIT_DEFAULT 100

@@ -1,5 +1,5 @@
 /* parameters.c - the parameters of a query that several routes have, see parameters.h */
-#include "server/http/parameters.h"
+#include "server/notes/parameters.h"
 
 #include <stdlib.h>
 #include <string.h>

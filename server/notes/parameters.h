@@ -1,6 +1,6 @@
 /* parameters.h - the parameters of a query that several routes of the API have, and links that repeat them */
-#ifndef SERVER_HTTP_PARAMETERS_H
-#define SERVER_HTTP_PARAMETERS_H
+#ifndef SERVER_NOTES_PARAMETERS_H
+#define SERVER_NOTES_PARAMETERS_H
 
 #include "server/http/request.h"
 #include "server/notes/filter.h"
