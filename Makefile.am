@@ -11,6 +11,7 @@ bin_PROGRAMS =
 pkglibexec_PROGRAMS =
 lib_LTLIBRARIES =
 plugin_LTLIBRARIES =
+noinst_LIBRARIES =
 noinst_LTLIBRARIES =
 noinst_PROGRAMS =
 check_PROGRAMS =

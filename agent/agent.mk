@@ -10,7 +10,7 @@ include agent/systemd/systemd.mk
 include agent/visit/visit.mk
 include agent/web/web.mk
 agent_cflags = $(server_cflags)
-agent_libs = agent/libagent.a common/libinstallation.la core/libmemories-core.la $(server_libs)
+agent_libs = agent/libagent.a common/product/libinstallation.la core/libmemories-core.la $(server_libs)
 noinst_LIBRARIES += agent/libagent.a
 agent_libagent_a_AR = $(AR) cr
 agent_libagent_a_SOURCES = $(agent_sources)

@@ -9,7 +9,7 @@
 
 #include "cli/passphrase.h"
 #include "cli/report.h"
-#include "common/path.h"
+#include "common/base/path.h"
 
 static int set_region(memories_config *config, const char *region, memories_error **error)
 {

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static FILE *terminal; /* NULL: answers come from standard input */
 

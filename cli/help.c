@@ -7,7 +7,7 @@
 #include "cli/report.h"
 #include "cli/suggest.h"
 #include "cli/terminal/screen.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 enum { HELP_COLUMN = 30 };
 

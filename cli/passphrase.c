@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 #include "cli/report.h"
-#include "common/encoding.h"
-#include "common/path.h"
+#include "common/base/encoding.h"
+#include "common/base/path.h"
 
 #define VARIABLE "MEMORIES_PASSPHRASE"
 #define HOW_TO_GIVE "give it with --passphrase-file FILE, or in " VARIABLE

@@ -10,9 +10,9 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/condition.h"
-#include "common/fnv.h"
-#include "common/wrap.h"
+#include "common/base/condition.h"
+#include "common/base/fnv.h"
+#include "common/product/wrap.h"
 
 enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2 };
 

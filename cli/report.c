@@ -12,8 +12,8 @@
 
 #include "cli/interrupt.h"
 #include "cli/terminal/screen.h"
-#include "common/utf8.h"
-#include "common/wrap.h"
+#include "common/base/utf8.h"
+#include "common/product/wrap.h"
 
 enum { JSON_FORM = JSON_C_TO_STRING_NOSLASHESCAPE, DEPTH_MAX = 128 };
 

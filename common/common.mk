@@ -1,15 +1,7 @@
-# What core and plugins share: headers alone, but for the next.
-noinst_HEADERS = common/architecture.h common/cleanup.h common/condition.h common/encoding.h common/fnv.h common/gateway.h \
-	common/hex.h common/json.h common/memory_file.h common/names.h common/path.h common/spawn.h common/specifiers.h \
-	common/state.h common/utf8.h common/wrap.h common/write.h
-
-# The only code that knows the configured directories. Each program, library and plugin that asks for them has a copy.
-noinst_LTLIBRARIES += common/libinstallation.la
-common_libinstallation_la_SOURCES = common/installation.c common/installation.h
-common_libinstallation_la_CPPFLAGS = $(AM_CPPFLAGS) -DPREFIX='"$(prefix)"' -DBINDIR='"$(bindir)"' -DLIBDIR='"$(libdir)"' \
-	-DPKGLIBEXECDIR='"$(pkglibexecdir)"' -DPLUGINDIR='"$(plugindir)"' -DIMAGEDIR='"$(imagedir)"' \
-	-DTEMPLATEDIR='"$(kitdir)/sdk/templates"'
-$(common_libinstallation_la_OBJECTS): config.status
+# What lies below all other parts.
+include common/base/base.mk
+include common/product/product.mk
+include common/service/service.mk
 
 # A script becomes a string that core and plugins carry: memories_server.py -> script_memories_server[]
 CLEANFILES += common/memories_server.py.c

@@ -35,7 +35,7 @@ include core/trial/trial.mk
 
 noinst_LTLIBRARIES += core/libcore.la
 core_libcore_la_SOURCES = $(core_sources)
-core_libcore_la_LIBADD = common/libinstallation.la
+core_libcore_la_LIBADD = common/base/libbase.la common/product/libinstallation.la
 core_libcore_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS) $(YAML_CFLAGS) $(SQLITE_CFLAGS) $(CURL_CFLAGS) $(OPENSSL_CFLAGS)
 
 # Never unmapped: plugins, which stay in the process, keep pointers into it.

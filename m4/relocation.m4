@@ -1,4 +1,4 @@
-# relocation.m4 - what lets an installation work after its prefix was moved; common/installation.h has the rest
+# relocation.m4 - what lets an installation work after its prefix was moved; common/product/installation.h has the rest
 
 # RELOCATION_EXPAND(VARIABLE, DIRECTORY)
 # --------------------------------------

@@ -5,13 +5,18 @@ crossimagedir = $(imagedir)/$(CROSS_ARCHITECTURE)
 crossimage_SCRIPTS = $(cross_server)
 crossimage_DATA = $(cross_server).tar
 cross_compile = $(CROSS_CC) $(CROSS_SYSROOT) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) \
-	$(filter-out $(SANITIZE),$(AM_CFLAGS)) $(server_own_cflags) $(CROSS_CFLAGS)
+	$(filter-out $(SANITIZE),$(AM_CFLAGS)) $(service_own_cflags) $(CROSS_CFLAGS)
 
 # Each object is made again whenever its native twin is, which knows the headers and the files that are built in.
-cross_objects = $(patsubst server/%,server/cross/%,$(server_memories_server_OBJECTS) $(server_libserver_a_OBJECTS))
-$(cross_objects): server/cross/%.$(OBJEXT): server/%.$(OBJEXT)
-	$(AM_V_CC)$(MKDIR_P) $(@D) && \
-	$(cross_compile) -c -o $@ $(srcdir)/server/$(*D)/$(lastword $(subst -, ,$(*F))).c
+cross_of_objects = $(addprefix server/cross/,$(server_memories_server_OBJECTS) $(server_libserver_a_OBJECTS) \
+	$(common_service_libservice_a_OBJECTS))
+cross_of_base = $(patsubst %.lo,server/cross/%.$(OBJEXT),$(common_base_libbase_la_OBJECTS))
+cross_objects = $(cross_of_objects) $(cross_of_base)
+cross_compile_twin = $(AM_V_CC)$(MKDIR_P) $(@D) && $(cross_compile) -c -o $@ $(srcdir)/$(*D)/$(lastword $(subst -, ,$(*F))).c
+$(cross_of_objects): server/cross/%.$(OBJEXT): %.$(OBJEXT)
+	$(cross_compile_twin)
+$(cross_of_base): server/cross/%.$(OBJEXT): %.lo
+	$(cross_compile_twin)
 
 $(cross_server): $(cross_objects) server/main/without_tls.c
 	$(call link_static_server,$(cross_compile),$(cross_objects),$(CROSS_MICROHTTPD),-ljson-c -lsqlite3 -lnettle)

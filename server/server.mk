@@ -1,7 +1,6 @@
 # All of the server but main/, for the program and its tests.
 server_sources =
 include server/api/api.mk
-include server/base/base.mk
 include server/client/client.mk
 include server/embedding/embedding.mk
 include server/gateway/gateway.mk
@@ -14,12 +13,9 @@ include server/program/program.mk
 include server/relay/relay.mk
 include server/search/search.mk
 include server/store/store.mk
-# The assembler finds the files of base/embedded.h by -I. A search has the same scores on any processor only if no
-# multiplication is fused with an addition, as GCC does on arm64.
-server_own_cflags = -Wa,-I$(top_srcdir) -ffp-contract=off
-server_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS) $(server_own_cflags)
-server_libs = server/libserver.a $(MICROHTTPD_LIBS) $(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS) -lm -lpthread
-noinst_LIBRARIES = server/libserver.a
+server_cflags = $(service_cflags) $(SQLITE_CFLAGS)
+server_libs = server/libserver.a $(service_libs) $(SQLITE_LIBS)
+noinst_LIBRARIES += server/libserver.a
 server_libserver_a_AR = $(AR) cr
 server_libserver_a_SOURCES = $(server_sources)
 server_libserver_a_CFLAGS = $(server_cflags)
@@ -40,11 +36,13 @@ static_server = server/image/memories-server
 image_SCRIPTS = $(static_server)
 EXTRA_DIST += server/main/without_tls.c
 # It is linked from the program's objects, unless these have sanitizers, which can't be linked statically.
+static_server_objects = $(server_memories_server_OBJECTS) server/libserver.a common/service/libservice.a
 if INSTRUMENTED
-static_server_inputs = $(addprefix $(srcdir)/,$(filter %.c,$(server_main_sources) $(server_sources)))
+static_server_inputs = $(addprefix $(srcdir)/,$(filter %.c,$(server_main_sources) $(server_sources) $(service_sources) \
+	$(base_sources)))
 static_server_flags = $(filter -O%,$(CFLAGS)) $(filter-out $(SANITIZE),$(server_cflags))
 else
-static_server_inputs = $(server_memories_server_OBJECTS) server/libserver.a
+static_server_inputs = $(static_server_objects) common/base/.libs/libbase.a
 static_server_flags = $(CFLAGS)
 endif
 # $(call link_static_server,COMPILER AND FLAGS,INPUTS,libmicrohttpd.a,OTHER LIBRARIES)
@@ -54,7 +52,7 @@ link_static_server = $(AM_V_CCLD)$(MKDIR_P) $(@D) && \
 	  grep -v 'gnutls_global_' | sort -u` && \
 	$(1) -static -s -o $@ $(2) $(srcdir)/server/main/without_tls.c $$stubs "$(3)" \
 	  -Wl,--wrap=dlopen,--defsym=__wrap_dlopen=abort $(4) -lm -lpthread
-$(static_server): $(server_memories_server_OBJECTS) server/libserver.a server/main/without_tls.c
+$(static_server): $(static_server_objects) common/base/libbase.la server/main/without_tls.c
 	$(call link_static_server,$(CC) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) $(static_server_flags), \
 	  $(static_server_inputs),$(MICROHTTPD_STATIC),$(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS))
 include server/cross.mk

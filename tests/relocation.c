@@ -1,7 +1,7 @@
-/* relocation.c - prints where common/installation.c finds the parts; for relocation.sh */
+/* relocation.c - prints where common/product/installation.c finds the parts; for relocation.sh */
 #include <stdio.h>
 
-#include "common/installation.h"
+#include "common/product/installation.h"
 
 int main(void)
 {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# relocation.sh - common/installation.c in layouts that this build has not; installed_moved.sh moves the real thing
+# relocation.sh - common/product/installation.c in layouts that this build has not; installed_moved.sh moves the real thing
 . "${srcdir:-.}/tests/env.sh"
 unset MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_TEMPLATE_DIR
 umask 022
@@ -10,7 +10,7 @@ top=$(pwd -P)
 lib=lib/x86_64-linux-gnu
 prefix=$top/usr
 compile() { $CC -D_GNU_SOURCE -I"$srcdir" "$@" || fail "can't compile"; }
-compile -fPIC -c "$srcdir/common/installation.c" -DPREFIX="\"$prefix\"" -DBINDIR="\"$prefix/bin\"" -DLIBDIR="\"$prefix/$lib\"" \
+compile -fPIC -c "$srcdir/common/product/installation.c" -DPREFIX="\"$prefix\"" -DBINDIR="\"$prefix/bin\"" -DLIBDIR="\"$prefix/$lib\"" \
     -DPKGLIBEXECDIR="\"$prefix/lib/memories\"" -DPLUGINDIR="\"$prefix/$lib/memories/plugins-1\"" \
     -DIMAGEDIR="\"$prefix/$lib/memories/images\"" -DTEMPLATEDIR="\"$prefix-data/templates\""
 mkdir -p usr/bin usr/lib/memories usr/$lib/memories/plugins-1 usr/$lib/memories/images

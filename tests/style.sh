@@ -25,8 +25,8 @@ upward_includes() {
     grep -rn --include='*.[ch]' '^#include "' "$1" | floors=$floors awk -F '[/"]' '
         BEGIN { for (count = split(ENVIRON["floors"], names, "\n"); count; count--) floor[names[count]] = count }
         !($2 in floor) { if (!told[$2]++) print $1 "/" $2 " is not in the table"; next }
-        $1 == "agent" && $4 == "server" && $5 ~ /^(base|http|program)$/ { next }
-        $1 == "worker" && $4 == "server" && $5 ~ /^(base|notes|http|gateway|program)$/ { next }
+        $1 == "agent" && $4 == "server" && $5 ~ /^(http|program)$/ { next }
+        $1 == "worker" && $4 == "server" && $5 ~ /^(notes|http|gateway|program)$/ { next }
         $4 != "common" && !($4 == $1 && floor[$5] >= floor[$2])'
 }
 
@@ -45,7 +45,7 @@ upward_includes() {
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
-    rule "common/ uses <memories/…> and common/… only" "$(grep -nE '#include "[^"]*/' common/*.h | grep -v '"common/')"
+    rule "common/ uses <memories/…> and common/… only" "$(grep -nE '#include "[^"]*/' $product | grep ^common/ | grep -v '"common/')"
     rule "cli/terminal knows no command" "$(grep -nE '#include "' cli/terminal/* | grep -vE '"(cli/terminal|common)/')"
     rule "in-tree plugins use <memories/…>, common/… and plugins/… only" "$(grep -nE '#include "(core|cli|agent|server|worker)/' $product | grep '^plugins/')"
 }

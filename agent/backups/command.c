@@ -6,9 +6,9 @@
 #include <stdbool.h>
 #include <sys/wait.h>
 
-#include "common/cleanup.h"
-#include "common/spawn.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/spawn.h"
 
 #define LOOK_MS 50
 /* Between SIGTERM and SIGKILL, for a program to give back its locks. The guard's script has the same. */

@@ -13,7 +13,7 @@
 #include "agent/backups/series.h"
 #include "agent/backups/slots.h"
 #include "agent/visit/act.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 static struct slots slots = SLOTS_INIT;
 

@@ -11,7 +11,7 @@
 
 #include "agent/base/files.h"
 #include "agent/base/text.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define MARKER ".memories-backups"
 #define MIB_BYTES (INT64_C(1) << 20)

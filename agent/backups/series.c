@@ -9,8 +9,8 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/text.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define DIGITS "0123456789"
 #define NUMBER_DIGITS_LEAST 6

@@ -6,7 +6,7 @@
 
 #include <memories/memories.h>
 
-#include "common/json.h"
+#include "common/base/json.h"
 
 /* Parses and frees one that a call has returned. New reference; NULL for NULL. */
 static inline json_object *document_take(char *text)

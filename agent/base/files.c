@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 
 #include "agent/base/text.h"
-#include "common/cleanup.h"
-#include "common/write.h"
+#include "common/base/cleanup.h"
+#include "common/base/write.h"
 
 #define OPEN_DIRECTORIES_MAX 16
 

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "agent/base/clock.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define LINE_BYTES_MAX 4000
 

@@ -6,7 +6,7 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/log.h"
-#include "common/fnv.h"
+#include "common/base/fnv.h"
 
 /* Two warnings that share a place are only logged more often. */
 #define WARNINGS_REMEMBERED 1024

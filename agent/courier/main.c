@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "agent/courier/courier.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 static enum outcome deliver(json_object *order)
 {

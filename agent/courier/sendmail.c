@@ -5,9 +5,9 @@
 #include <sys/wait.h>
 
 #include "agent/courier/courier.h"
-#include "common/cleanup.h"
-#include "common/memory_file.h"
-#include "common/spawn.h"
+#include "common/base/cleanup.h"
+#include "common/base/memory_file.h"
+#include "common/base/spawn.h"
 
 /* Returns 0 or an errno. A user's PATH often lacks the directories in which it lies. */
 static int start(const char *address, int mail, int output, pid_t *pid)

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "agent/courier/courier.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 static size_t ignore_body(char *bytes, size_t size, size_t count, void *unused)
 {

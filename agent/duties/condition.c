@@ -2,7 +2,7 @@
 #include "agent/duties/condition.h"
 
 #include "agent/base/clock.h"
-#include "common/json.h"
+#include "common/base/json.h"
 
 #define LOOKS_LEAST 3
 

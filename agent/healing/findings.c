@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/json.h"
+#include "common/base/json.h"
 
 static const struct {
     enum finding_group group;

@@ -6,8 +6,8 @@
 #include <sys/param.h>
 
 #include "agent/base/clock.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* What one look counts for at most. So the time in which nobody has looked is no evidence: the agent did not run, this
  * machine slept, its clock was set, or somebody worked on the deployment. */

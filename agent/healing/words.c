@@ -5,8 +5,8 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/text.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* Of the nodes with one decision, so many are named. */
 #define NAMED_MAX 3

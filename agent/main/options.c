@@ -9,8 +9,8 @@
 #include "agent/notices/recipients.h"
 #include "agent/systemd/paths.h"
 #include "agent/web/web.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 static const char usage[] = "Usage: memories agent [OPTION...]\n"
                             "Looks after the deployments of a state directory: see memories-agent(1).\n";

@@ -4,7 +4,7 @@
 
 #include <json-c/json.h>
 
-#include "server/base/endpoint.h"
+#include "common/service/support/endpoint.h"
 #include "server/program/command_line.h"
 
 /* NULL or false: not given. */

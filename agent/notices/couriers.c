@@ -11,12 +11,12 @@
 #include "agent/base/text.h"
 #include "agent/notices/notice.h"
 #include "agent/notices/routes.h"
-#include "common/cleanup.h"
-#include "common/fnv.h"
-#include "common/installation.h"
-#include "common/json.h"
-#include "common/memory_file.h"
-#include "common/spawn.h"
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/base/json.h"
+#include "common/base/memory_file.h"
+#include "common/base/spawn.h"
+#include "common/product/installation.h"
 
 #define RECEIPT_BYTES 16
 /* In real time. A sendmail without a queue, such as msmtp, talks to the next server itself. */

@@ -21,9 +21,9 @@
 #include "agent/notices/notice.h"
 #include "agent/notices/outbox.h"
 #include "agent/notices/routes.h"
-#include "common/cleanup.h"
-#include "common/hex.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+#include "common/base/json.h"
 
 /* A notice's line has to fit into a remark. */
 #define TEXT_BYTES_MAX (MEMORIES_REMARK_BYTES_MAX - 200)

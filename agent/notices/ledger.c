@@ -9,9 +9,9 @@
 
 #include "agent/base/files.h"
 #include "agent/base/text.h"
-#include "common/cleanup.h"
-#include "common/fnv.h"
-#include "common/write.h"
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/base/write.h"
 
 #define HEAD_BYTES 51 /* three times 16 digits, each with a space or the end of the line */
 /* What the text can grow by after the disk has become full: a few hundred incidents with their notices. */

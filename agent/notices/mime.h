@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <time.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 
 /* Whether this is one mailbox, "name@host" or a local "name", that no sendmail takes for an option, a file, a command
  * or a list. */

@@ -7,8 +7,8 @@
 #include "agent/base/clock.h"
 #include "agent/base/text.h"
 #include "agent/notices/mime.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define BEGUN_WORDS "problem: "
 #define OVER_WORDS "over after "

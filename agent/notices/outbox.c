@@ -5,8 +5,8 @@
 
 #include "agent/base/log.h"
 #include "agent/notices/notice.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 static bool remove_route(json_object *notice, const char *route)
 {

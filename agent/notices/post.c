@@ -16,9 +16,9 @@
 #include "agent/notices/mime.h"
 #include "agent/notices/remarks.h"
 #include "agent/notices/routes.h"
-#include "common/cleanup.h"
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 
 #define FIRST_PAUSE_MS (5 * SECOND_MS)
 #define LONGEST_PAUSE_MS (10 * MINUTE_MS)

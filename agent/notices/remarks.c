@@ -7,8 +7,8 @@
 #include "agent/base/document.h"
 #include "agent/base/text.h"
 #include "agent/notices/notice.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* How far back a notice in doubt is looked for. */
 #define EVENTS_SEARCHED 200

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define OWN_WEBHOOK "webhook"
 #define WEBHOOK_PREFIX "webhook "

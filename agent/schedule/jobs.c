@@ -8,7 +8,7 @@
 #include <sys/eventfd.h>
 
 #include "agent/schedule/board.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 /* A visit that has taken this long is waiting for something, and the next may begin. */
 #define SLOW_MS 200

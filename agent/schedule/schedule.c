@@ -13,7 +13,7 @@
 
 #include "agent/schedule/board.h"
 #include "agent/schedule/jobs.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 /* Between two rounds, unless a visit is wanted sooner. */
 #define ROUND_MS (5 * SECOND_MS)

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "agent/base/text.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 /* Writes a line to standard error, and returns false. */
 PRINTF_LIKE(1, 2) static inline bool complain(const char *format, ...)

@@ -6,9 +6,9 @@
 
 #include "agent/base/text.h"
 #include "agent/systemd/paths.h"
-#include "common/cleanup.h"
-#include "common/json.h"
-#include "common/path.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/path.h"
 
 enum content { NOT_NEEDED, PLAIN, ONE_PATH, PATH_LIST, SEARCH_PATH, URL, SECRET };
 

@@ -10,10 +10,10 @@
 #include "agent/systemd/complain.h"
 #include "agent/systemd/environment.h"
 #include "agent/systemd/manager.h"
-#include "common/cleanup.h"
-#include "common/json.h"
-#include "common/wrap.h"
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/product/wrap.h"
 #include "server/program/text_file.h"
 
 /* ---- The unit file ---- */

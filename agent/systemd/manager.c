@@ -7,9 +7,9 @@
 #include <time.h>
 
 #include "agent/systemd/complain.h"
-#include "common/cleanup.h"
-#include "common/memory_file.h"
-#include "common/spawn.h"
+#include "common/base/cleanup.h"
+#include "common/base/memory_file.h"
+#include "common/base/spawn.h"
 
 #define OUTPUT_BYTES_MAX 600
 #define WORD_BYTES 32

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "agent/base/text.h"
-#include "common/cleanup.h"
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 
 static char *join(const char *directory, const char *name)
 {

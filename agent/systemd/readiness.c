@@ -9,7 +9,7 @@
 #include <sys/un.h>
 
 #include "agent/base/log.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 /* name: a path, or with "@" a name in the abstract namespace. */
 static bool connect_to(int fd, const char *name)

@@ -8,11 +8,11 @@
 
 #include "agent/systemd/complain.h"
 #include "agent/systemd/paths.h"
-#include "common/cleanup.h"
-#include "common/fnv.h"
-#include "common/json.h"
-#include "common/utf8.h"
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/base/json.h"
+#include "common/base/utf8.h"
 
 #define FIRST_LINE "# Written by `memories agent --install`, which also replaces it. Add to it with `systemctl edit`.\n"
 

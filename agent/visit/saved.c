@@ -6,8 +6,8 @@
 
 #include "agent/base/files.h"
 #include "agent/base/log.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 static json_object *read_document(const struct saved *saved, const char *id)
 {

@@ -15,8 +15,8 @@
 #include "agent/base/settings.h"
 #include "agent/notices/incidents.h"
 #include "agent/visit/saved.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 struct visit {
     const struct settings *settings;

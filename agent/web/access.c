@@ -9,9 +9,9 @@
 
 #include "agent/base/files.h"
 #include "agent/base/log.h"
-#include "common/cleanup.h"
-#include "common/hex.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+#include "common/service/support/failure.h"
 #include "server/program/text_file.h"
 
 #define PAGE_TOKEN_FILE "page.token"

@@ -4,8 +4,8 @@
 #include <pthread.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
 
 /* All zero is an unused one. */
 struct kept {

@@ -4,8 +4,8 @@
 
 #include <stdint.h>
 
-#include "server/base/buffer.h"
-#include "server/base/problem.h"
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 
 /* The one that would expire first makes room for a further one. */
 #define ANSWERS_MAX 32

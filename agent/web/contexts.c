@@ -6,9 +6,9 @@
 #include <stdbool.h>
 
 #include "agent/base/text.h"
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
 
 /* For each use. */
 #define LENT_MAX 6

@@ -5,7 +5,7 @@
 #include <pthread.h>
 
 #include "agent/base/settings.h"
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* Each has a limit of its own, so that a slow cloud or many open tabs keep nobody from the store. */
 enum context_use {

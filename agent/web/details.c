@@ -13,8 +13,8 @@
 #include "agent/web/contexts.h"
 #include "agent/web/overview.h"
 #include "agent/web/routes.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define EVENTS_SHOWN 200
 

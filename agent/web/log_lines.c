@@ -6,9 +6,9 @@
 #include <sys/param.h>
 
 #include "agent/base/text.h"
-#include "common/cleanup.h"
-#include "common/json.h"
-#include "common/write.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/write.h"
 
 #define HEADER_BEGIN "==> "
 #define HEADER_END " <=="

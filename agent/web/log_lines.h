@@ -9,7 +9,7 @@
 
 #include <memories/memories.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 
 #define LOG_TEXT_BYTES_MAX 4000
 

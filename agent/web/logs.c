@@ -15,9 +15,9 @@
 #include "agent/web/log_lines.h"
 #include "agent/web/overview.h"
 #include "agent/web/routes.h"
-#include "common/cleanup.h"
-#include "common/json.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/service/support/failure.h"
 
 /* The last lines of each log: of one node, and at least if there are many. */
 #define LINES_MOST 200

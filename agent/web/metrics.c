@@ -10,8 +10,8 @@
 #include "agent/web/contexts.h"
 #include "agent/web/overview.h"
 #include "agent/web/routes.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* A gauge for all deployments. */
 struct family {

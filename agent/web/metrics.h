@@ -4,7 +4,7 @@
 
 #include <json-c/json.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 
 /* entries: of overview_read. incidents: of incidents_list. */
 void metrics_write(struct buffer *text, json_object *entries, json_object *incidents);

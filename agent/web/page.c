@@ -1,7 +1,7 @@
 /* page.c - serves the page: the files in ui/, and those that it has in common with the server's page */
 #include "agent/web/routes.h"
-#include "common/cleanup.h"
-#include "server/base/embedded.h"
+#include "common/base/cleanup.h"
+#include "common/base/embedded.h"
 #include "server/http/static_files.h"
 
 EMBED_FILE(ui_agent_css, "agent/web/ui/agent.css");

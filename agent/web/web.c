@@ -14,8 +14,8 @@
 #include "agent/web/answers.h"
 #include "agent/web/contexts.h"
 #include "agent/web/routes.h"
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 #include "server/http/service.h"
 #include "server/program/sockets.h"
 

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 
 #include "agent/base/settings.h"
-#include "server/base/endpoint.h"
+#include "common/service/support/endpoint.h"
 
 /* Reads PORT or ADDRESS:PORT, in which port 0 is any free one. Returns NULL, or what is wrong with it. */
 const char *web_read_address(const char *text, struct endpoint *address);

@@ -7,8 +7,8 @@
 
 #include "cli/command.h"
 #include "cli/report.h"
-#include "common/cleanup.h"
-#include "common/installation.h"
+#include "common/base/cleanup.h"
+#include "common/product/installation.h"
 
 /* What the agent calls itself in messages about its options, and what ps shows. */
 #define AGENT_NAME "memories agent"

@@ -8,7 +8,7 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/work.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 struct listener {
     struct program *program;

@@ -11,7 +11,7 @@
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
 #include "cli/work.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static void print_kept(json_object *kept)
 {

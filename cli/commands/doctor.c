@@ -6,7 +6,7 @@
 #include "cli/configuration.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static bool is_well(json_object *report)
 {

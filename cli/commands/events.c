@@ -6,7 +6,7 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static json_object *member(json_object *object, const char *key)
 {

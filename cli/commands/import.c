@@ -4,7 +4,7 @@
 
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static bool says_the_same(json_object *one, json_object *other)
 {

@@ -9,7 +9,7 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/utf8.h"
+#include "common/base/utf8.h"
 
 /* The last line of a node, which is not finished: the text comes in pieces that may end anywhere. */
 struct source {

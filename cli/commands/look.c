@@ -11,7 +11,7 @@
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/when.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static int print_table(const struct program *program, struct table *table, int status)
 {

@@ -9,7 +9,7 @@
 #include "cli/terminal/plot.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 /* The defaults of memories_metrics_get. Charts need to know them. */
 enum { DEFAULT_SPAN_S = 3600, DEFAULT_PERIOD_S = 300 };

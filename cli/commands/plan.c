@@ -10,7 +10,7 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 /* Prints the notes of a document to standard error. */
 static void print_notes(json_object *document)

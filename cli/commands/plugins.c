@@ -6,7 +6,7 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static int print_plugins(const struct program *program, json_object *plugins)
 {

@@ -6,8 +6,8 @@
 #include "cli/commands/services.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* Of a service's addresses, and of its nodes. */
 enum { SHOWN_MAX = 6 };

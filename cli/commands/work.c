@@ -12,7 +12,7 @@
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "cli/work.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 typedef const char *node_fn(const memories_deployment *deployment, size_t index);
 

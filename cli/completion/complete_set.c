@@ -7,8 +7,8 @@
 
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* A schema whose references lead in a circle ends after so many. */
 enum { REFERENCES_MAX = 16 };

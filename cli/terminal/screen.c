@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include <wchar.h>
 
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 static bool unicode, terminal_capable;
 static bool has_colours[STDERR_FILENO + 1]; /* for each descriptor: determined once, and not for each line of a log */

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/utf8.h"
+#include "common/base/utf8.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"

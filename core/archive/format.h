@@ -12,8 +12,8 @@
 #include <openssl/evp.h>
 #include <stdio.h>
 
-#include "common/hex.h"
-#include "common/json.h"
+#include "common/base/hex.h"
+#include "common/base/json.h"
 #include "core/base/error.h"
 
 #define BACKUP_MAGIC "memories-backup "

@@ -4,7 +4,7 @@
 #include <openssl/sha.h>
 #include <unistd.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "core/archive/archive.h"
 #include "core/archive/stream.h"
 #include "core/base/text.h"

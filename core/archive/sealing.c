@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "core/archive/format.h"
 
 /* scrypt's N is 2 to the power of the cost, and it needs N KiB: 128 MiB for a new file, 1 GiB at most. */

@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "common/write.h"
+#include "common/base/write.h"
 #include "core/archive/format.h"
 #include "core/archive/writer.h"
 #include "core/base/cleanup.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/write.h"
+#include "common/base/write.h"
 #include "core/archive/format.h"
 #include "core/archive/glance.h"
 #include "core/archive/sealing.h"

@@ -5,7 +5,7 @@
 
 #include <openssl/rand.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "core/archive/source.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -1,8 +1,8 @@
-/* cleanup.h - common/cleanup.h, and the same for errors of the core */
+/* cleanup.h - common/base/cleanup.h, and the same for errors of the core */
 #ifndef CORE_BASE_CLEANUP_H
 #define CORE_BASE_CLEANUP_H
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #include <memories/memories.h>
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/utf8.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/holder.h"
 #include "core/base/json.h"

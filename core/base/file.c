@@ -10,8 +10,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/path.h"
-#include "common/write.h"
+#include "common/base/path.h"
+#include "common/base/write.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/text.h"

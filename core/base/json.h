@@ -4,7 +4,7 @@
 
 #include <memories/memories.h>
 
-#include "common/json.h"
+#include "common/base/json.h"
 
 /* Documents that are nested deeper than this are refused everywhere. */
 #define JSON_DEPTH_MAX 64

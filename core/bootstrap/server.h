@@ -9,7 +9,7 @@
 
 #include <json-c/json.h>
 
-#include "common/names.h"
+#include "common/product/names.h"
 
 /* The name of the package, the program and the service. */
 #define SERVER_NAME "memories-server"

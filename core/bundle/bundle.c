@@ -5,7 +5,7 @@
 
 #include <memories/memories.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
 

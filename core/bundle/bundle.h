@@ -15,7 +15,7 @@
 #include <openssl/evp.h>
 #include <stdbool.h>
 
-#include "common/names.h"
+#include "common/product/names.h"
 
 #define BUNDLE_DIGEST_BYTES 65 /* 64 hexadecimal digits and a NUL */
 

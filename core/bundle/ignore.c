@@ -1,8 +1,8 @@
 /* ignore.c - which files of a directory are left out of its bundle, see ignore.h */
 #include "core/bundle/ignore.h"
 
-#include "common/encoding.h"
-#include "common/utf8.h"
+#include "common/base/encoding.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/text.h"

@@ -6,8 +6,8 @@
 #include <fcntl.h>
 #include <string.h>
 
-#include "common/path.h"
-#include "common/utf8.h"
+#include "common/base/path.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/fnv.h"
+#include "common/base/fnv.h"
 #include "core/base/secret.h"
 #include "core/compose/compose.h"
 

@@ -3,7 +3,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/encoding.h"
+#include "common/base/encoding.h"
 #include "core/base/file.h"
 #include "core/compose/compose.h"
 #include "core/config/config.h"

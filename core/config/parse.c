@@ -10,7 +10,7 @@
 #include <string.h>
 #include <yaml.h>
 
-#include "common/encoding.h"
+#include "common/base/encoding.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/fnv.h"
+#include "common/base/fnv.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/text.h"

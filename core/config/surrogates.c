@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/encoding.h"
+#include "common/base/encoding.h"
 #include "core/base/text.h"
 
 /* The number in "\uXXXX", or -1. */

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/gateway.h"
+#include "common/product/gateway.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
 #include "core/base/error.h"

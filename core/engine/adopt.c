@@ -1,6 +1,6 @@
 /* adopt.c - finds resources that exist without a record, see adopt.h */
 #include "core/engine/adopt.h"
-#include "common/state.h"
+#include "common/product/state.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 
 #include <openssl/evp.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"
 #include "core/base/error.h"

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "common/condition.h"
+#include "common/base/condition.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
 #include "core/base/clock.h"

@@ -11,7 +11,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
-#include "common/condition.h"
+#include "common/base/condition.h"
 #include "core/base/error.h"
 #include "core/http/sockets.h"
 #include "core/http/transfer.h"

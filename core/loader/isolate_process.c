@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "common/installation.h"
+#include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/text.h"

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/installation.h"
+#include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/text.h"

@@ -1,6 +1,6 @@
 /* trace.c - writes each call between the core and a plugin as lines of JSON, see trace.h */
 #include "core/loader/trace.h"
-#include "common/state.h"
+#include "common/product/state.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-#include "common/condition.h"
+#include "common/base/condition.h"
 #include "core/base/clock.h"
 #include "core/base/error.h"
 

@@ -2,7 +2,7 @@
 #ifndef PLUGINS_COMMON_BALANCER_H
 #define PLUGINS_COMMON_BALANCER_H
 
-#include "common/gateway.h"
+#include "common/product/gateway.h"
 #include "plugins/common/spec.h"
 
 /* ---- Planning ---- */

@@ -1,7 +1,7 @@
-/* cleanup.h - common/cleanup.h for in-tree plugins */
+/* cleanup.h - common/base/cleanup.h for in-tree plugins */
 #ifndef PLUGINS_COMMON_CLEANUP_H
 #define PLUGINS_COMMON_CLEANUP_H
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #endif

@@ -1,10 +1,10 @@
-/* json.h - common/json.h, and what only in-tree plugins need beside it */
+/* json.h - common/base/json.h, and what only in-tree plugins need beside it */
 #ifndef PLUGINS_COMMON_JSON_H
 #define PLUGINS_COMMON_JSON_H
 
 #include <string.h>
 
-#include "common/json.h"
+#include "common/base/json.h"
 
 /* Borrowed; NULL behind the end. */
 static inline json_object *json_at(json_object *array, size_t index)

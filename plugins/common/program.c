@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "common/spawn.h"
+#include "common/base/spawn.h"
 
 #define CANCEL_LOOK_MS 100
 

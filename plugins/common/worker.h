@@ -6,7 +6,7 @@
 #ifndef PLUGINS_COMMON_WORKER_H
 #define PLUGINS_COMMON_WORKER_H
 
-#include "common/names.h"
+#include "common/product/names.h"
 #include "plugins/common/spec.h"
 
 #define WORKER_TOKEN "secret:token/" WORKER_NAME

@@ -1,7 +1,7 @@
 /* worker_plan.c - checks server.sources and server.models, and turns them into the worker's settings; see worker.h */
 #include <string.h>
 
-#include "common/specifiers.h"
+#include "common/product/specifiers.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/worker.h"

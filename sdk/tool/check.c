@@ -6,7 +6,7 @@
 
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "common/base/clock.h"
 #include "server/api/api.h"
-#include "server/base/clock.h"
 #include "server/log/wire.h"
 
 #define DEFAULT_LIMIT 100

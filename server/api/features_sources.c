@@ -1,10 +1,10 @@
 /* features_sources.c - each of the worker's vector sources as a collection of its name */
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/service/json/json_members.h"
 #include "server/api/features.h"
 #include "server/api/worker_sources.h"
-#include "server/base/json_members.h"
 
 /* The JSON Schema for each type of /v1/sources. Other fields may hold any value. */
 static const struct {

@@ -3,9 +3,9 @@
 
 #include <memories/version.h>
 
-#include "common/gateway.h"
+#include "common/base/clock.h"
+#include "common/product/gateway.h"
 #include "server/api/api.h"
-#include "server/base/clock.h"
 
 static void tell_of_notes(struct request *request, const struct api *api)
 {

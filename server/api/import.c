@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/api/bulk.h"
 
 #define BATCH_TRANSACTIONS 10

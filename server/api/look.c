@@ -5,9 +5,9 @@
 #include <stdatomic.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/service/json/json_members.h"
 #include "server/api/look_finding.h"
-#include "server/base/clock.h"
-#include "server/base/json_members.h"
 
 #define RESULT_BYTES ((size_t)48 << 10) /* of features and values: all of it goes into a model's context */
 #define HELPER_THREADS_MAX 3

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/utf8.h"
-#include "server/base/clock.h"
-#include "server/base/json_members.h"
+#include "common/base/clock.h"
+#include "common/base/utf8.h"
+#include "common/service/json/json_members.h"
 
 #define PROPERTY_BYTES_MAX 400
 #define PICTURE_MARGIN_M 500 /* around a place that is smaller than that */

@@ -1,8 +1,8 @@
 /* metrics.c - /metrics: the server's figures in the text format of Prometheus */
 #include <inttypes.h>
 
+#include "common/base/clock.h"
 #include "server/api/api.h"
-#include "server/base/clock.h"
 #include "server/http/tally.h"
 
 #define REQUESTS "memories_http_requests_total"

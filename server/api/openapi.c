@@ -1,8 +1,8 @@
 /* openapi.c - /openapi.json, the description of all routes. Tests hold it against the routes and their answers. */
 #include <string.h>
 
+#include "common/base/embedded.h"
 #include "server/api/api.h"
-#include "server/base/embedded.h"
 
 EMBED_FILE(openapi_document, "server/api/openapi.json");
 

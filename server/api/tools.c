@@ -3,8 +3,8 @@
 
 #include <inttypes.h>
 
+#include "common/base/embedded.h"
 #include "server/api/look.h"
-#include "server/base/embedded.h"
 #include "server/notes/members.h"
 
 #define RECALL_LIMIT_MAX 100 /* as in tools/recall.json: all of it goes into a model's context */

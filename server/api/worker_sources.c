@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "server/base/json_members.h"
+#include "common/service/json/json_members.h"
 
 #define LIST_TIMEOUT_MS 20000
 

@@ -12,9 +12,9 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/endpoint.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/endpoint.h"
 
 #define KEPT_MAX 16
 /* Servers close idle connections later than this. A write that crossed such a close would have an unknown outcome. */

@@ -7,7 +7,7 @@
 #ifndef SERVER_CLIENT_CLIENT_H
 #define SERVER_CLIENT_CLIENT_H
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 #include "server/client/reply.h"
 
 struct client;

@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 
 #define REPLY_HEAD_BYTES_MAX ((size_t)32 << 10)
 #define REPLY_LINE_BYTES 128

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/condition.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
 #include "server/embedding/filler.h"
 
 #define LOOK_INTERVAL_MS 5000 /* for another model */

@@ -11,8 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
 
 #define BATCH_NOTES_MAX 64 /* with the longest vectors they fit into one transaction of etcd */
 #define BATCH_NOTES_USUAL 16

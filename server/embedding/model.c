@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/utf8.h"
-#include "server/base/json_members.h"
+#include "common/base/utf8.h"
+#include "common/service/json/json_members.h"
 #include "server/notes/members.h"
 #include "server/notes/vector.h"
 

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/local_socket.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/local_socket.h"
 
 #define PATIENCE_MS 3000
 #define BACKLOG_POLL_MS 1

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/gateway/configuration.h"
 #include "server/gateway/files.h"
 #include "server/gateway/messages.h"

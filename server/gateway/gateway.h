@@ -7,7 +7,7 @@
 #ifndef SERVER_GATEWAY_GATEWAY_H
 #define SERVER_GATEWAY_GATEWAY_H
 
-#include "server/base/endpoint.h"
+#include "common/service/support/endpoint.h"
 #include "server/gateway/haproxy.h"
 #include "server/http/tokens.h"
 

@@ -11,11 +11,11 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "common/cleanup.h"
-#include "common/write.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
-#include "server/base/local_socket.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/write.h"
+#include "common/service/support/failure.h"
+#include "common/service/support/local_socket.h"
 
 #define READY_FILE "ready.cfg"
 #define READY_SOCKET "ready.sock"

@@ -6,8 +6,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "server/base/buffer.h"
-#include "server/base/problem.h"
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 
 #define CONFIGURATION_FILE "haproxy.cfg"
 

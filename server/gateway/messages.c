@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "server/base/failure.h"
+#include "common/service/support/failure.h"
 
 static void *pass_on(void *context)
 {

@@ -10,7 +10,7 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* At first all zero. */
 struct messages {

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/gateway.h"
-#include "common/hex.h"
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+#include "common/product/gateway.h"
 #include "server/gateway/configuration.h"
 #include "server/gateway/refuser.h"
 #include "server/http/error.h"

@@ -9,10 +9,10 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
-#include "server/base/local_socket.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
+#include "common/service/support/local_socket.h"
 
 #define PIECE_BYTES (16 << 10)
 #define LINGER_MS 2000

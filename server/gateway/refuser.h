@@ -11,8 +11,8 @@
 #ifndef SERVER_GATEWAY_REFUSER_H
 #define SERVER_GATEWAY_REFUSER_H
 
-#include "server/base/buffer.h"
-#include "server/base/problem.h"
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 
 #define REFUSER_SOCKET "refuser.sock"
 #define HEAD_REFUSER_SOCKET "head-refuser.sock"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/utf8.h"
+#include "common/base/utf8.h"
 #include "server/http/exchange.h"
 #include "server/http/relayed.h"
 #include "server/http/space.h"

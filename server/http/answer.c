@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/http/error.h"
 #include "server/http/exchange.h"
 

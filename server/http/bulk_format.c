@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 bool bulk_find_format(const char *header, enum bulk_format *format)
 {

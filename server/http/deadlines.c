@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 #define NEVER INT64_MAX
 

@@ -2,8 +2,8 @@
 #ifndef SERVER_HTTP_ERROR_H
 #define SERVER_HTTP_ERROR_H
 
-#include "server/base/buffer.h"
-#include "server/base/problem.h"
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 
 /* Adds {"error": {"type", "code", "message", "param"}}. */
 void error_write(struct buffer *buffer, const struct problem *problem);

@@ -9,9 +9,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "server/base/arena.h"
-#include "server/base/buffer.h"
-#include "server/base/problem.h"
+#include "common/base/arena.h"
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 
 #define BODY_BYTES_MAX ((size_t)1 << 20)
 #define BULK_BYTES_MAX ((int64_t)1 << 30)

@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/http/exchange.h"
 
 #define ADDRESS_CONNECTIONS_MAX 64u

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "common/cleanup.h"
-#include "common/hex.h"
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
 
 #define PART_BYTES ((size_t)16 << 10)
 

@@ -1,4 +1,4 @@
-/* static_files.h - serves the files of a page, which are built into the program (server/base/embedded.h) */
+/* static_files.h - serves the files of a page, which are built into the program (common/base/embedded.h) */
 #ifndef SERVER_HTTP_STATIC_FILES_H
 #define SERVER_HTTP_STATIC_FILES_H
 

@@ -2,7 +2,7 @@
 #ifndef SERVER_INGRESS_CONFIGURATION_H
 #define SERVER_INGRESS_CONFIGURATION_H
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "server/ingress/servers.h"
 
 #define ROUTE_CERTIFICATE_FILE "certificate-%u.pem" /* with the route's port */

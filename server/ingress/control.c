@@ -9,10 +9,10 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
-#include "server/base/local_socket.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
+#include "common/service/support/local_socket.h"
 #include "server/ingress/log.h"
 
 #define HOLD_WAIT_MS 30000

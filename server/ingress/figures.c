@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 #include "server/ingress/runtime.h"
 
 /* The columns of `show stat` that are read. Their places never change ("Management Guide", 9.1). */

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/fnv.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/service/support/failure.h"
 #include "server/ingress/runtime.h"
 #include "server/ingress/steering.h"
 

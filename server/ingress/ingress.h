@@ -9,7 +9,7 @@
 
 #include <stdbool.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 struct ingress_options {
     const char *file;

@@ -7,8 +7,8 @@
 #include <sys/random.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "server/ingress/dns.h"
 #include "server/program/sockets.h"
 #include "server/program/text_file.h"

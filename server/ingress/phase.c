@@ -1,7 +1,7 @@
 /* phase.c - the steps of a drain, see phase.h */
 #include "server/ingress/phase.h"
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/ingress/log.h"
 
 /* Both begin when the balancer has had its time. */

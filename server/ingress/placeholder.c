@@ -7,10 +7,10 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
-#include "server/base/local_socket.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
+#include "common/service/support/local_socket.h"
 #include "server/ingress/runtime.h"
 
 #define SERVER_SOCKET "placeholder.sock"

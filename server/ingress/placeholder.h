@@ -9,7 +9,7 @@
 #ifndef SERVER_INGRESS_PLACEHOLDER_H
 #define SERVER_INGRESS_PLACEHOLDER_H
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "server/ingress/servers.h"
 
 /* At first all zero. */

@@ -5,9 +5,9 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "common/fnv.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/service/support/failure.h"
 #include "server/ingress/log.h"
 #include "server/program/sockets.h"
 

@@ -5,9 +5,9 @@
 #include <poll.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
-#include "server/base/local_socket.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
+#include "common/service/support/local_socket.h"
 
 #define ANSWER_TIMEOUT_MS 20000
 #define PIECE_BYTES (16 << 10)

@@ -2,8 +2,8 @@
 #ifndef SERVER_INGRESS_RUNTIME_H
 #define SERVER_INGRESS_RUNTIME_H
 
-#include "server/base/buffer.h"
-#include "server/base/problem.h"
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 
 #define RUNTIME_SOCKET "runtime.sock"
 

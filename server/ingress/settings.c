@@ -4,10 +4,10 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "common/fnv.h"
-#include "server/base/failure.h"
-#include "server/base/json_members.h"
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/service/json/json_members.h"
+#include "common/service/support/failure.h"
 #include "server/program/text_file.h"
 
 #define DEFAULT_HOLD_S 90

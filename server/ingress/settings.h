@@ -4,10 +4,10 @@
 
 #include <stdint.h>
 
-#include "common/gateway.h"
-#include "server/base/arena.h"
-#include "server/base/endpoint.h"
-#include "server/base/problem.h"
+#include "common/base/arena.h"
+#include "common/product/gateway.h"
+#include "common/service/support/endpoint.h"
+#include "common/service/support/problem.h"
 
 enum protocol { PROTOCOL_AUTO, PROTOCOL_HTTP, PROTOCOL_TCP };
 

@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 #define REQUEST_TIMEOUT_MS 10000
 

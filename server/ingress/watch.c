@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/ingress/log.h"
 
 #define RETRY_FIRST_MS 500

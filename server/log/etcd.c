@@ -1,8 +1,8 @@
 /* etcd.c - the log in etcd, and what a read waits for; see etcd.h */
 #include "server/log/etcd.h"
 
-#include "common/condition.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
 
 #define DEFAULT_QUOTA_BYTES ((int64_t)2 << 30) /* etcd's */
 /* A member without a leader then refuses requests at once, and ends its watches. */

@@ -15,7 +15,7 @@
 
 #include <stdatomic.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/log/follower.h"
 
 /* The number is that of the format. */

@@ -2,8 +2,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "server/log/etcd.h"
 #include "server/log/wire.h"
 

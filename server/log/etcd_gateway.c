@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "server/log/etcd.h"
 
 #define PIECE_BYTES 3072 /* a multiple of 3, so that only the last piece is padded */

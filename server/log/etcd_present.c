@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/condition.h"
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
+#include "common/base/json.h"
 #include "server/log/etcd.h"
 
 #define HISTORY_OF_CLUSTER "%016" PRIx64 "-"

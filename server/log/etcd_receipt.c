@@ -13,9 +13,9 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "common/hex.h"
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/hex.h"
+#include "common/base/json.h"
 #include "server/log/etcd.h"
 
 #define KEY_DIGITS 3 /* of hex: 4,096 keys */

@@ -8,8 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "server/log/etcd.h"
 
 #define REVOKE_TIMEOUT_MS 500 /* a server that stops waits for it */

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/condition.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
 
 #define PAUSE_MIN_MS 50
 #define PAUSE_MAX_MS 1000

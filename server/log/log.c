@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/log/kind.h"
 
 #define BEHIND "behind"

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/utf8.h"
+#include "common/base/utf8.h"
 #include "server/log/log.h"
 #include "server/notes/members.h"
 #include "server/notes/vector.h"

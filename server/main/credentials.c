@@ -1,8 +1,8 @@
 /* credentials.c - reads the tokens that the options and the environment name, see credentials.h */
 #include "server/main/credentials.h"
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 #include "server/program/text_file.h"
 
 int credentials_read_tokens(const struct options *options, struct tokens *tokens, struct problem *problem)

@@ -8,8 +8,8 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 #include "server/program/scratch.h"
 #include "server/store/files.h"
 #include "server/store/store.h"

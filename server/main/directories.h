@@ -5,7 +5,7 @@
 #include <limits.h>
 #include <stdint.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* Gives the store's directory. If only a snapshot is there, which a restored backup has, it becomes the store. */
 int data_find_store(const char *data, char store[PATH_MAX], struct problem *problem);

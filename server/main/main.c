@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "common/wrap.h"
-#include "server/base/failure.h"
+#include "common/product/wrap.h"
+#include "common/service/support/failure.h"
 #include "server/main/directories.h"
 #include "server/main/serve.h"
 #include "server/program/sockets.h"

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "common/gateway.h"
+#include "common/base/cleanup.h"
+#include "common/product/gateway.h"
 #include "server/gateway/gateway.h"
 #include "server/program/sockets.h"
 

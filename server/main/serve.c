@@ -6,11 +6,11 @@
 
 #include <memories/version.h>
 
-#include "common/cleanup.h"
-#include "common/gateway.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/product/gateway.h"
+#include "common/service/support/failure.h"
 #include "server/api/api.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
 #include "server/main/credentials.h"
 #include "server/main/directories.h"
 #include "server/main/front.h"

@@ -2,7 +2,7 @@
 #ifndef SERVER_MAIN_SERVE_H
 #define SERVER_MAIN_SERVE_H
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 #include "server/main/options.h"
 
 int serve(const struct options *options, struct problem *problem);

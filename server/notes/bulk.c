@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/encoding.h"
+#include "common/base/cleanup.h"
+#include "common/base/encoding.h"
 #include "server/notes/feature.h"
 #include "server/notes/geometry.h"
 #include "server/notes/members.h"

@@ -2,7 +2,7 @@
 #ifndef SERVER_NOTES_BULK_H
 #define SERVER_NOTES_BULK_H
 
-#include "server/base/text_window.h"
+#include "common/service/json/text_window.h"
 #include "server/http/bulk_format.h"
 #include "server/notes/note.h"
 

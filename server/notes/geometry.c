@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/notes/members.h"
 
 #define ROUNDING_DEGREES 1e-6 /* about 10 cm */

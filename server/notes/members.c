@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/utf8.h"
+#include "common/base/utf8.h"
 #include "server/notes/filter.h"
 
 int member_mismatch(struct json_reader *reader, const char *expected, struct problem *problem)

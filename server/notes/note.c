@@ -7,7 +7,7 @@
 #include <sys/random.h>
 #include <time.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "server/notes/geometry.h"
 #include "server/notes/members.h"
 #include "server/notes/vector.h"

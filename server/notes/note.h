@@ -6,10 +6,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "server/base/arena.h"
-#include "server/base/buffer.h"
-#include "server/base/json_reader.h"
-#include "server/base/problem.h"
+#include "common/base/arena.h"
+#include "common/base/buffer.h"
+#include "common/service/json/json_reader.h"
+#include "common/service/support/problem.h"
 #include "server/http/space.h"
 
 #define NOTE_ID_BYTES_MAX 256

@@ -6,7 +6,7 @@
 #include <nettle/base64.h>
 #include <string.h>
 
-#include "server/base/decimal.h"
+#include "common/service/json/decimal.h"
 #include "server/notes/members.h"
 
 #define CHUNK_FLOATS 96 /* written at a time; a multiple of three, so that only the last chunk is padded */

@@ -1,7 +1,7 @@
 /* page.c - serves the page for people: the files in ui/, and Leaflet and the outlines where configure has found them */
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/embedded.h"
 #include "server/api/api.h"
-#include "server/base/embedded.h"
 #include "server/http/static_files.h"
 
 EMBED_FILE(page_index_html, "server/page/ui/index.html");

@@ -9,8 +9,8 @@
 
 #include <memories/version.h>
 
-#include "common/cleanup.h"
-#include "common/wrap.h"
+#include "common/base/cleanup.h"
+#include "common/product/wrap.h"
 
 #define EXIT_USAGE 2
 

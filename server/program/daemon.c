@@ -4,9 +4,9 @@
 #include <pthread.h>
 #include <sys/resource.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/local_socket.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/local_socket.h"
 #include "server/gateway/closing.h"
 #include "server/program/sockets.h"
 

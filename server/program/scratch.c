@@ -10,8 +10,8 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 
 #define SCRATCH_PREFIX "memories-server-tmp."
 #define SCRATCH_ATTEMPTS 5

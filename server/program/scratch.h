@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* Leaves room for the name of a socket in it. */
 #define SCRATCH_PATH_BYTES 80

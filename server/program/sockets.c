@@ -7,8 +7,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 
 #define CHECK_TIMEOUT_S 3
 /* Otherwise the kernel keeps megabytes for each client that does not read. Connections inherit it from the listener. */

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* Whether this is an IP address. The others take only such. */
 bool socket_is_address(const char *text);

@@ -4,10 +4,10 @@
 #include <fcntl.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/encoding.h"
-#include "server/base/buffer.h"
-#include "server/base/failure.h"
+#include "common/base/buffer.h"
+#include "common/base/cleanup.h"
+#include "common/base/encoding.h"
+#include "common/service/support/failure.h"
 
 #define FILE_BYTES_MAX ((size_t)2 << 20)
 

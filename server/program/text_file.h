@@ -2,7 +2,7 @@
 #ifndef SERVER_PROGRAM_TEXT_FILE_H
 #define SERVER_PROGRAM_TEXT_FILE_H
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* In both the caller frees the text, also after a failure. */
 

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/base/clock.h"
-#include "server/base/failure.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
 #include "server/http/relayed.h"
 #include "server/relay/refusal.h"
 

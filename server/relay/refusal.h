@@ -2,7 +2,7 @@
 #ifndef SERVER_RELAY_REFUSAL_H
 #define SERVER_RELAY_REFUSAL_H
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 #include "server/client/reply.h"
 
 /* The worker does not take the server's token. That is not the client's fault, so it is 503. 0 for any other reply. */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/notes/parameters.h"
 #include "server/relay/lookout.h"
 #include "server/relay/refusal.h"

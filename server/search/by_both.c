@@ -6,7 +6,7 @@
  */
 #include "server/search/by_both.h"
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define DEVIATION_WEIGHT 0.125 /* of the best text score, for each standard deviation */
 #define DEVIATION_MIN 0.01     /* cosines that are closer together differ by noise */

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 /* The values that are usual for short passages. */
 #define SATURATION 0.9    /* k1 */

@@ -10,7 +10,7 @@
 #include <pthread.h>
 #include <sys/random.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/search/array.h"
 
 #define BUCKETS_MIN 16

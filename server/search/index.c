@@ -1,7 +1,7 @@
 /* index.c - the terms, vectors and facets of one space's notes, see index.h */
 #include "server/search/index.h"
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/search/array.h"
 
 #define MINUTE_US ((int64_t)60 * 1000 * 1000)

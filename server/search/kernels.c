@@ -6,7 +6,7 @@
  */
 #include "server/search/kernels.h"
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define PREFETCH_BYTES 4096
 

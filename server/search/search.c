@@ -1,7 +1,7 @@
 /* search.c - chooses how a query is answered, and reads the notes that are found, see search.h */
 #include "server/search/search.h"
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/search/by_both.h"
 #include "server/search/by_text.h"
 #include "server/search/spaces.h"

@@ -5,8 +5,8 @@
 #include <sqlite3.h>
 #include <strings.h>
 
-#include "common/cleanup.h"
-#include "common/utf8.h"
+#include "common/base/cleanup.h"
+#include "common/base/utf8.h"
 
 #define SHORT_WORD_BYTES 16
 #define STEM_BITS 14

@@ -9,7 +9,7 @@
 
 #include <stdbool.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 #include "server/search/dictionary.h"
 
 /* Many threads may use it at once. */

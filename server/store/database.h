@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 #define STATEMENT_SLOTS 127        /* more than the server has statements */
 #define DATABASE_PATIENCE_MS 10000 /* for a lock of another process, such as one that takes a snapshot */

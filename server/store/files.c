@@ -9,7 +9,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/store/history.h"
 #include "server/store/rows.h"
 #include "server/store/schema.h"

@@ -17,7 +17,7 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "server/store/embeddings.h"
 #include "server/store/rows.h"
 

@@ -6,8 +6,8 @@
 #include <sys/resource.h>
 #include <sys/statvfs.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
 
 #define RESERVE_BYTES_MAX ((int64_t)32 << 20)
 #define RESERVE_SHARE 8 /* of a small disk it takes an eighth */

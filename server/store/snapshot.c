@@ -3,7 +3,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/store/files.h"
 
 static int copy_pages(struct database *source, const char *path, struct problem *problem)

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "common/condition.h"
+#include "common/base/condition.h"
 #include "server/store/writer.h"
 
 static void free_store(struct store *store)

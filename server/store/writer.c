@@ -3,9 +3,9 @@
 
 #include <signal.h>
 
-#include "common/cleanup.h"
-#include "common/condition.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
 #include "server/store/history.h"
 #include "server/store/rows.h"
 

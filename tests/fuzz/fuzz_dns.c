@@ -1,7 +1,7 @@
 /* fuzz_dns.c - an answer of DNS, cut off at each place; and the same bytes as a name to ask for */
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/ingress/dns.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/utf8.h"
+#include "common/base/utf8.h"
 #include "server/notes/bulk.h"
 #include "server/notes/feature.h"
 #include "server/notes/filter.h"

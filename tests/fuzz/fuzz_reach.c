@@ -1,7 +1,7 @@
 /* fuzz_reach.c - URLs and addresses: what is within reach has the prefix's host and path */
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/fetch/reach.h"
 #include "worker/fetch/url.h"
 

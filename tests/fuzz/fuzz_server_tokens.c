@@ -2,8 +2,8 @@
  * files */
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "server/base/endpoint.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/endpoint.h"
 #include "server/http/tokens.h"
 
 #define SPECIAL " \t\r\n#'\"\\$%{}(),"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/stac/calibration.h"
 #include "worker/stac/links.h"
 #include "worker/stac/page.h"

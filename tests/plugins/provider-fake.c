@@ -40,7 +40,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "common/state.h"
+#include "common/product/state.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"

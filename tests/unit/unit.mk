@@ -4,6 +4,7 @@ if HAVE_CHECK
 
 include %D%/support/support.mk
 include %D%/agent/agent.mk
+include %D%/common/common.mk
 include %D%/core/core.mk
 include %D%/plugins/common/common.mk
 include %D%/plugins/providers/aws/aws.mk

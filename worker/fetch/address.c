@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define MAPPED_BYTES 12 /* before an IPv4 address in one of IPv6 */
 #define ADDRESS_BITS 128

@@ -13,8 +13,8 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "server/base/clock.h"
-#include "server/base/failure.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
 #include "worker/fetch/pool.h"
 #include "worker/fetch/transfer.h"
 

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "worker/fetch/reach.h"
 #include "worker/fetch/url.h"
 

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /*
  * A URL is within reach if it has the scheme, host and port of a prefix, and its path is the prefix's or lies below it.

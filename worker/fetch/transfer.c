@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "worker/fetch/pool.h"
 
 #define HEAD_BYTES_MAX (64 * 1024)

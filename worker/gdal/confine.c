@@ -8,8 +8,8 @@
 #include <errno.h>
 #include <ogr_srs_api.h>
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 
 static char **closed_prefixes; /* GDAL keeps pointers to them */
 static _Thread_local bool has_refused_link;

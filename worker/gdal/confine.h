@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* Before any other call of GDAL. Of its virtual file systems only /vsimem/ is left. */
 int confine_gdal(struct problem *problem);

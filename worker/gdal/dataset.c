@@ -6,7 +6,7 @@
 #include <gdal_frmts.h>
 #include <sys/stat.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/gdal/confine.h"
 #include "worker/gdal/remote_vsi.h"
 

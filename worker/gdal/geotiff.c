@@ -6,8 +6,8 @@
 #include <math.h>
 #include <sys/param.h>
 
-#include "server/base/arena.h"
-#include "server/base/clock.h"
+#include "common/base/arena.h"
+#include "common/base/clock.h"
 #include "worker/fetch/url.h"
 #include "worker/gdal/dataset.h"
 #include "worker/gdal/remote_vsi.h"

@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "worker/gdal/allowance.h"
 
 struct byte_range {

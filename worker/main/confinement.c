@@ -12,8 +12,8 @@
 #include <sys/resource.h>
 #include <sys/syscall.h>
 
-#include "common/cleanup.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
 #include "server/program/text_file.h"
 
 /* A stack counts as a whole against the limit, used or not, and there is one for each connection. */

@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 /* Beyond so many MiB more than it has now, allocations fail. 0: no limit. */
 int confine_memory(long memory_mib, struct problem *problem);

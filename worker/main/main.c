@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "common/wrap.h"
-#include "server/base/failure.h"
+#include "common/product/wrap.h"
+#include "common/service/support/failure.h"
 #include "server/http/relayed.h"
 #include "server/program/sockets.h"
 #include "worker/main/serve.h"

@@ -1,7 +1,7 @@
 /* options.c - the command line of memories-worker, see options.h */
 #include "worker/main/options.h"
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/program/command_line.h"
 #include "server/program/sockets.h"
 

@@ -3,7 +3,7 @@
 
 #include <memories/version.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/http/relayed.h"
 #include "worker/models/models.h"
 

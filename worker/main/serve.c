@@ -6,9 +6,9 @@
 
 #include <memories/version.h>
 
-#include "common/cleanup.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
 #include "server/program/daemon.h"
 #include "server/program/text_file.h"
 #include "worker/fetch/fetch.h"

@@ -2,7 +2,7 @@
 #ifndef WORKER_MAIN_SERVE_H
 #define WORKER_MAIN_SERVE_H
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 #include "worker/main/options.h"
 
 /* Until SIGTERM or SIGINT. */

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/http/error.h"
 #include "server/http/relayed.h"
 #include "worker/fetch/fetch.h"

@@ -2,8 +2,8 @@
 #ifndef WORKER_MODELS_KEY_H
 #define WORKER_MODELS_KEY_H
 
-#include "server/base/buffer.h"
-#include "server/base/json_reader.h"
+#include "common/base/buffer.h"
+#include "common/service/json/json_reader.h"
 
 /* Whether it is a word such as "EMPTY" or "anything", for an endpoint that needs no key. Answers may have that too. */
 bool key_is_placeholder(const char *key);

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "server/base/json_members.h"
+#include "common/service/json/json_members.h"
 #include "worker/models/key.h"
 
 #define WORDS "%.240s" /* leaves room in a problem for what to do */

@@ -2,7 +2,7 @@
 #ifndef WORKER_MODELS_REFUSAL_H
 #define WORKER_MODELS_REFUSAL_H
 
-#include "server/base/json_reader.h"
+#include "common/service/json/json_reader.h"
 #include "worker/settings/settings.h"
 
 /* Whether a reply is an error, as some endpoints send it with the status 200. */

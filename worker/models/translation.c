@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "server/base/json_members.h"
+#include "common/service/json/json_members.h"
 #include "server/notes/members.h"
 #include "server/notes/vector.h"
 #include "worker/models/key.h"

@@ -2,8 +2,8 @@
 #ifndef WORKER_MODELS_TRANSLATION_H
 #define WORKER_MODELS_TRANSLATION_H
 
-#include "server/base/buffer.h"
-#include "server/base/json_reader.h"
+#include "common/base/buffer.h"
+#include "common/service/json/json_reader.h"
 #include "worker/settings/settings.h"
 
 #define EVENT_LINE_BYTES_MAX ((size_t)1 << 20)

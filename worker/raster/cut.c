@@ -4,7 +4,7 @@
 #include <math.h>
 #include <sys/param.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/gdal/dataset.h"
 
 #define STEPS 16 /* along each side of a lattice */

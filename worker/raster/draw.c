@@ -3,7 +3,7 @@
 #include <math.h>
 #include <sys/param.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/gdal/dataset.h"
 #include "worker/raster/scene.h"
 

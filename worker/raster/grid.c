@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define EDGE_DEGREES 1e-12 /* around a box, for what rounding moves off its edges */
 #define BIAS_PIXELS 1e-9

@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "server/notes/place.h"
 #include "worker/fetch/reach.h"
 

@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/fetch/url.h"
 #include "worker/gdal/dataset.h"
 #include "worker/raster/slots.h"

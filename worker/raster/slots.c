@@ -3,8 +3,8 @@
 
 #include <stdbool.h>
 
-#include "common/condition.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
 
 /* It lies on the stack of the thread that waits. */
 struct waiter {

@@ -5,7 +5,7 @@
 #include <pthread.h>
 #include <stdint.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 
 struct slots {
     pthread_mutex_t mutex;

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "server/base/json_reader.h"
+#include "common/base/cleanup.h"
+#include "common/service/json/json_reader.h"
 #include "server/program/text_file.h"
 
 #define NAME_BYTES_MAX 63

@@ -10,7 +10,7 @@
 #include <json-c/json.h>
 #include <stdint.h>
 
-#include "server/base/arena.h"
+#include "common/base/arena.h"
 #include "worker/fetch/reach.h"
 
 struct source_settings {

@@ -13,7 +13,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/stac/links.h"
 
 #define ASSETS_MAX 500 /* that are looked at in one item */

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/queue.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 #define BUDGET_BYTES_PER_BUCKET 1024
 #define MALLOC_OVERHEAD_BYTES 16

@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 
 #define CACHE_FOREVER INT64_MAX
 

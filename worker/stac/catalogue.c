@@ -4,8 +4,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "common/fnv.h"
-#include "server/base/clock.h"
+#include "common/base/clock.h"
+#include "common/base/fnv.h"
 #include "worker/fetch/fetch.h"
 #include "worker/stac/links.h"
 

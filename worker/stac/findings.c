@@ -12,7 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "worker/gdal/allowance.h"
 #include "worker/stac/assets.h"
 #include "worker/stac/links.h"

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/utf8.h"
+#include "common/base/cleanup.h"
+#include "common/base/utf8.h"
 #include "server/notes/geometry.h"
 
 #define FOOTPRINT_BYTES_MAX ((size_t)256 << 10) /* a longer one gives way to the box */

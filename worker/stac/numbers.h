@@ -2,7 +2,7 @@
 #ifndef WORKER_STAC_NUMBERS_H
 #define WORKER_STAC_NUMBERS_H
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "server/notes/place.h"
 
 /* With commas between them; NAN as null. */

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define SENTINEL_REFLECTANCE 0.0001, -0.1, true
 #define LANDSAT_REFLECTANCE 0.0000275, -0.2, false

@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/stac/links.h"
 #include "worker/stac/numbers.h"
 

@@ -2,7 +2,7 @@
 #ifndef WORKER_STAC_QUERY_H
 #define WORKER_STAC_QUERY_H
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "server/notes/filter.h"
 
 /* In the order in which they are tried. Sorting and the filter of clouds are extensions, which some refuse. */

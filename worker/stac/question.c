@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "server/notes/parameters.h"
 #include "worker/stac/item.h"
 

@@ -4,8 +4,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "worker/settings/source_kind.h"
 
 #define CLASS_MAX 63

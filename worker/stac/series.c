@@ -1,7 +1,7 @@
 /* series.c - the threads of one series, see series.h */
 #include "worker/stac/series.h"
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 #define THREADS_MAX 4 /* with the request's own */
 

@@ -7,8 +7,8 @@
 #ifndef WORKER_STAC_SPANS_H
 #define WORKER_STAC_SPANS_H
 
-#include "server/base/buffer.h"
-#include "server/base/json_reader.h"
+#include "common/base/buffer.h"
+#include "common/service/json/json_reader.h"
 
 #define WORD_BYTES 100
 

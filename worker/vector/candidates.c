@@ -4,8 +4,8 @@
 #include <cpl_string.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 
 #define KEPT_IDS_MIN 32                /* fewer are found again at little cost */
 #define KEPT_IDS_MAX ((size_t)4 << 20) /* in all lists but the newest */

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "common/cleanup.h"
-#include "common/write.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/write.h"
+#include "common/service/support/failure.h"
 #include "worker/vector/shape.h"
 
 #define COPY_GIB_MAX 2

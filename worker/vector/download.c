@@ -9,12 +9,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/cleanup.h"
-#include "common/condition.h"
-#include "common/fnv.h"
-#include "common/write.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
+#include "common/base/fnv.h"
+#include "common/base/write.h"
+#include "common/service/support/failure.h"
 #include "worker/fetch/fetch.h"
 
 #define DOWNLOAD_MIB_MAX 256

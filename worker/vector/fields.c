@@ -6,10 +6,10 @@
 #include <nettle/base64.h>
 #include <string.h>
 
-#include "common/cleanup.h"
-#include "common/utf8.h"
-#include "server/base/decimal.h"
-#include "server/base/json_reader.h"
+#include "common/base/cleanup.h"
+#include "common/base/utf8.h"
+#include "common/service/json/decimal.h"
+#include "common/service/json/json_reader.h"
 #include "worker/vector/number.h"
 
 #define ENCLOSING_DEPTH 16 /* that is left for the answers around a JSON value */

@@ -8,9 +8,9 @@
 
 #include <ogr_api.h>
 
-#include "server/base/arena.h"
-#include "server/base/buffer.h"
-#include "server/base/problem.h"
+#include "common/base/arena.h"
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 
 enum field_type {
     FIELD_STRING,

@@ -5,10 +5,10 @@
 #include <inttypes.h>
 #include <math.h>
 
-#include "common/cleanup.h"
-#include "common/condition.h"
-#include "server/base/clock.h"
-#include "server/base/failure.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/condition.h"
+#include "common/service/support/failure.h"
 #include "worker/vector/candidates.h"
 #include "worker/vector/shape.h"
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/notes/parameters.h"
 
 #define GEOJSON_MEDIA_TYPE "application/geo+json"

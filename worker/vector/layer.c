@@ -4,8 +4,8 @@
 #include <cpl_conv.h>
 #include <string.h>
 
-#include "server/base/buffer.h"
-#include "server/base/failure.h"
+#include "common/base/buffer.h"
+#include "common/service/support/failure.h"
 
 /* Other layers are tables, such as the one in which QGIS keeps its styles. */
 static bool has_shapes(OGRLayerH features)

@@ -1,7 +1,7 @@
 /* map.c - one version of a source's features: in their file if it has an index, or else in a copy, see map.h */
 #include "worker/vector/map.h"
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/vector/copy.h"
 #include "worker/vector/indexed.h"
 

@@ -2,7 +2,7 @@
 #ifndef WORKER_VECTOR_NUMBER_H
 #define WORKER_VECTOR_NUMBER_H
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 
 /* Adds a finite number with few digits that read back as the same one. */
 void number_add(struct buffer *buffer, double value);

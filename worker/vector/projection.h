@@ -5,7 +5,7 @@
 #include <ogr_api.h>
 #include <ogr_srs_api.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 #include "server/notes/place.h"
 
 struct projection {

@@ -2,7 +2,7 @@
 #ifndef WORKER_VECTOR_SHAPE_H
 #define WORKER_VECTOR_SHAPE_H
 
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "worker/vector/projection.h"
 
 /* Curves become lines, heights stay, and measures are dropped. Invalid polygons stay as they are, but closed. The text

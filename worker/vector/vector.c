@@ -3,9 +3,9 @@
 
 #include <inttypes.h>
 
-#include "common/cleanup.h"
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "worker/vector/download.h"
 #include "worker/vector/items.h"
 

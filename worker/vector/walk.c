@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 
 static bool holds(const struct condition *condition, const char *values)
 {

@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "server/base/problem.h"
+#include "common/service/support/problem.h"
 #include "server/notes/place.h"
 
 struct row {

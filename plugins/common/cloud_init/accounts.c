@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/fnv.h"
+#include "common/base/fnv.h"
 #include "plugins/common/cloud_init/cloud_config.h"
 #include "plugins/common/cloud_init/service.h"
 #include "plugins/common/json.h"

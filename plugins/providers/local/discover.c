@@ -1,7 +1,7 @@
 /* discover.c - finds deployments by their files, without a record of the core's */
 #include <string.h>
 
-#include "common/state.h"
+#include "common/product/state.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/plugin.h"

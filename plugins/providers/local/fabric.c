@@ -12,7 +12,7 @@
 #include <sys/file.h>
 #include <sys/vfs.h>
 
-#include "common/fnv.h"
+#include "common/base/fnv.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/providers/local/files.h"

@@ -72,7 +72,7 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/run.h \
 	plugins/providers/local/setup.c \
 	plugins/providers/local/setup.h
-plugins_providers_local_liblocal_la_LIBADD = common/libinstallation.la
+plugins_providers_local_liblocal_la_LIBADD = common/product/libinstallation.la
 plugins_providers_local_liblocal_la_CFLAGS = $(plugin_cflags)
 
 in_tree_plugins += plugins/providers/local/provider-local.la

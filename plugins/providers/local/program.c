@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/installation.h"
+#include "common/product/installation.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/providers/local/files.h"
 

@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "common/spawn.h"
+#include "common/base/spawn.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"

@@ -1,6 +1,6 @@
 /* balancing.c - a standalone behind a load balancer, see balancing.h */
 #include "plugins/topologies/standalone/balancing.h"
-#include "common/gateway.h"
+#include "common/product/gateway.h"
 
 #include <inttypes.h>
 #include <string.h>

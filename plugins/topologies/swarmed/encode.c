@@ -2,7 +2,7 @@
 #include <openssl/evp.h>
 #include <string.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 /* Half of a SHA-256: the name of a config or secret has at most 64 characters. */

@@ -58,7 +58,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/volumes/volume_losses.c \
 	plugins/topologies/swarmed/volumes/volumes.c
 nodist_plugins_topologies_swarmed_libswarmed_la_SOURCES = $(swarmed_json:.json=.description.c)
-plugins_topologies_swarmed_libswarmed_la_LIBADD = common/libinstallation.la
+plugins_topologies_swarmed_libswarmed_la_LIBADD = common/product/libinstallation.la
 plugins_topologies_swarmed_libswarmed_la_CFLAGS = $(plugin_cflags) $(OPENSSL_CFLAGS)
 
 in_tree_plugins += plugins/topologies/swarmed/topology-swarmed.la

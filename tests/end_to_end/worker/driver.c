@@ -8,9 +8,9 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "common/cleanup.h"
-#include "common/json.h"
-#include "server/base/clock.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "worker/fetch/fetch.h"
 #include "worker/gdal/dataset.h"
 #include "worker/raster/raster.h"

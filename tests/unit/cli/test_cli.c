@@ -7,7 +7,7 @@
 #include "cli/terminal/plot.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
-#include "common/wrap.h"
+#include "common/product/wrap.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 enum { NOW = 1772022896 }; /* 2026-02-25T12:34:56Z */

@@ -2,17 +2,12 @@
 check_PROGRAMS += %D%/test_memories_server
 %C%_test_memories_server_LDADD = $(CHECK_LIBS)
 
-# server/base, server/http, server/gateway
+# server/http, server/gateway
 check_PROGRAMS += %D%/http/test_service %D%/http/test_tokens
 %C%_http_test_service_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_http_test_tokens_LDADD = $(server_libs) $(CHECK_LIBS)
 
-# server/notes, and its reader of JSON
-EXTRA_DIST += %D%/notes/fixture.h
-check_PROGRAMS += %D%/base/test_decimal
-%C%_base_test_decimal_LDADD = $(server_libs) $(CHECK_LIBS)
-check_PROGRAMS += %D%/base/test_json_reader
-%C%_base_test_json_reader_LDADD = $(server_libs) $(CHECK_LIBS)
+# server/notes
 check_PROGRAMS += %D%/notes/test_bulk
 %C%_notes_test_bulk_LDADD = $(server_libs) $(CHECK_LIBS)
 check_PROGRAMS += %D%/notes/test_filter

@@ -5,7 +5,7 @@
 #include <openssl/hmac.h>
 #include <string.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "plugins/common/plugin.h"
 
 static bool hash_hex(const EVP_MD *type, const void *bytes, size_t count, char *hex)

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"

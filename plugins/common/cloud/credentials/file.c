@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/encoding.h"
+#include "common/base/encoding.h"
 #include "plugins/common/cleanup.h"
 
 int file_read_bytes(const char *path, char **content, size_t *count)

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/path.h"
+#include "common/base/path.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/common/cloud/credentials/ini.h"

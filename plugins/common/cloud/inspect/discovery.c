@@ -1,7 +1,7 @@
 /* discovery.c - the slot `discover` of a cloud's provider, see discovery.h */
 #include "plugins/common/cloud/inspect/discovery.h"
 
-#include "common/state.h"
+#include "common/product/state.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"

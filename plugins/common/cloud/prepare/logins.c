@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/encoding.h"
+#include "common/base/encoding.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"
 

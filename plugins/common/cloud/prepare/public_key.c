@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "common/encoding.h"
+#include "common/base/encoding.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/plugin.h"

@@ -9,7 +9,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
-#include "common/path.h"
+#include "common/base/path.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/common/cloud/credentials/ini.h"

@@ -7,8 +7,8 @@
 #include <openssl/x509.h>
 #include <stdlib.h>
 
-#include "common/encoding.h"
-#include "common/hex.h"
+#include "common/base/encoding.h"
+#include "common/base/hex.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/credentials/file.h"

@@ -1,7 +1,7 @@
 /* network.c - the resources of a deployment's network: subnets, router and firewalls; see lower.h */
 #include <string.h>
 
-#include "common/gateway.h"
+#include "common/product/gateway.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/providers/gcp/lower/lower.h"

@@ -6,7 +6,7 @@
  */
 #include "plugins/providers/gcp/nodes/redirect.h"
 
-#include "common/gateway.h"
+#include "common/product/gateway.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"

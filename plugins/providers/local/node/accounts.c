@@ -16,7 +16,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-#include "common/fnv.h"
+#include "common/base/fnv.h"
 #include "plugins/common/json.h"
 #include "plugins/providers/local/node/base.h"
 

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "common/write.h"
+#include "common/base/write.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/providers/local/node/node_client.h"
 

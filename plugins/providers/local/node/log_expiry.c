@@ -9,7 +9,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "common/fnv.h"
+#include "common/base/fnv.h"
 #include "plugins/providers/local/log_times.h"
 #include "plugins/providers/local/node/base.h"
 

@@ -80,4 +80,4 @@ plugins_providers_local_node_memories_node_SOURCES = \
 	plugins/providers/local/rootless/holder.c \
 	plugins/providers/local/rootless/holder.h
 plugins_providers_local_node_memories_node_CFLAGS = $(plugin_cflags)
-plugins_providers_local_node_memories_node_LDADD = common/libinstallation.la $(JSON_C_LIBS)
+plugins_providers_local_node_memories_node_LDADD = common/base/libbase.la common/product/libinstallation.la $(JSON_C_LIBS)

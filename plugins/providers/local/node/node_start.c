@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "common/spawn.h"
+#include "common/base/spawn.h"
 #include "plugins/providers/local/node/base.h"
 
 #define START_TIMEOUT_MS 60000

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/installation.h"
+#include "common/product/installation.h"
 
 static bool has_directory(const char *list, const char *directory, size_t length)
 {

@@ -11,4 +11,4 @@ plugins_providers_local_rootless_memories_rootless_SOURCES = $(local_node_client
 	plugins/providers/local/rootless/userns.c \
 	plugins/providers/local/rootless/userns.h
 plugins_providers_local_rootless_memories_rootless_CFLAGS = $(plugin_cflags)
-plugins_providers_local_rootless_memories_rootless_LDADD = $(JSON_C_LIBS)
+plugins_providers_local_rootless_memories_rootless_LDADD = common/base/libbase.la $(JSON_C_LIBS)

@@ -8,7 +8,7 @@
  * Without "architecture" it is the one for this machine. An image for another processor has no HAProxy: the nodes
  * install their distribution's, and the containers get the node's /usr, read-only.
  */
-#include "common/architecture.h"
+#include "common/product/architecture.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/common/text.h"

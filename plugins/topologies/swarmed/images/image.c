@@ -17,7 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/names.h"
+#include "common/product/names.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
 #include "plugins/common/json.h"

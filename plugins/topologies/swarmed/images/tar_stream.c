@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/hex.h"
+#include "common/base/hex.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/text.h"
 

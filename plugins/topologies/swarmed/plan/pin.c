@@ -5,7 +5,7 @@
  */
 #include <string.h>
 
-#include "common/architecture.h"
+#include "common/product/architecture.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/images/images.h"

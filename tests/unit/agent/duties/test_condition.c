@@ -4,7 +4,7 @@
 
 #include "agent/base/clock.h"
 #include "agent/duties/condition.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 /* A look each minute: x is trouble. After ">" the clock jumps a day forward, after "<" back. The verdicts are T for
  * trouble, f for fine, and - for neither. */

@@ -3,7 +3,7 @@
 
 #include "agent/base/clock.h"
 #include "agent/duties/defragment.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define NOW_MS INT64_C(1772000000000)
 #define NEVER_MS NOW_MS

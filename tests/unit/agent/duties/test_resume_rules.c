@@ -2,7 +2,7 @@
 #include <check.h>
 
 #include "agent/duties/resume_rules.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 static const struct {
     const char *name;

@@ -11,8 +11,8 @@
 
 #include "agent/base/clock.h"
 #include "agent/healing/words.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define AFTER_MS (2 * MINUTE_MS)
 #define LOOK_MS (30 * SECOND_MS)

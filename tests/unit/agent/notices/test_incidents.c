@@ -10,8 +10,8 @@
 #include "agent/notices/ledger.h"
 #include "agent/notices/notice.h"
 #include "agent/notices/outbox.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 static char directory[32];
 static struct settings settings;

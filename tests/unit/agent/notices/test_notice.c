@@ -4,8 +4,8 @@
 
 #include "agent/notices/mime.h"
 #include "agent/notices/notice.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 static json_object *notice_new(const char *text)
 {

@@ -7,7 +7,7 @@
 
 #include "agent/base/clock.h"
 #include "agent/web/answers.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define ASKERS 8
 

@@ -4,7 +4,7 @@
 #include <sys/mman.h>
 
 #include "agent/web/log_lines.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 static struct log_writer open_writer(void)
 {

@@ -5,8 +5,8 @@
 #include "agent/base/text.h"
 #include "agent/web/metrics.h"
 #include "agent/web/overview.h"
-#include "common/cleanup.h"
-#include "common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define RUNS "'goal': 'running', 'status': 'running'"
 #define LABELS "{deployment=\"d\",name=\"n\""

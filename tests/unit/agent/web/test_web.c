@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "agent/web/web.h"
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 
 static const struct {
     const char *text, *host;

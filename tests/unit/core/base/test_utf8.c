@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "common/encoding.h"
-#include "common/utf8.h"
+#include "common/base/encoding.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

@@ -17,7 +17,7 @@
 
 #include <memories/memories.h>
 
-#include "common/spawn.h"
+#include "common/base/spawn.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

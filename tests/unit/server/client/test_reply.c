@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/client/reply.h"
 
 #define OK "HTTP/1.1 200 OK\r\n"

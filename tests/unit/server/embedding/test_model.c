@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/embedding/model.h"
 
 static const char list[] = "{\"data\":[{\"id\":\"large\",\"use\":\"chat\"},7,"

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "server/base/local_socket.h"
+#include "common/service/support/local_socket.h"
 #include "server/http/service.h"
 
 #define TIMEOUT_MS 3600000

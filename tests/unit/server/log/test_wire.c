@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/log/wire.h"
 
 #define MEMORY "\"memory\":{\"text\":\"a\\nb\",\"tags\":{\"k\":\"v\"},\"model\":\"m\",\"vector\":\"AACAPw==\"}"

@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <sys/mman.h>
 
-#include "common/encoding.h"
+#include "common/base/encoding.h"
 #include "server/notes/bulk.h"
-#include "tests/unit/server/notes/fixture.h"
+#include "tests/unit/common/service/fixture.h"
 
 #define FEATURE(text) "{'type':'Feature','geometry':null,'properties':{'text':'" text "'}}"
 #define CRS(name) "'crs':{'type':'name','properties':{'name':'" name "'}}"

@@ -3,7 +3,7 @@
 #include <time.h>
 
 #include "server/notes/filter.h"
-#include "tests/unit/server/notes/fixture.h"
+#include "tests/unit/common/service/fixture.h"
 
 #define SECOND_US INT64_C(1000000)
 #define DAY_US (86400 * SECOND_US)

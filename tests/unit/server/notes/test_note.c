@@ -1,6 +1,6 @@
 /* test_note.c - notes and features are read, refused and written as docs/server/api.md says */
 #include "server/notes/feature.h"
-#include "tests/unit/server/notes/fixture.h"
+#include "tests/unit/common/service/fixture.h"
 
 #define WITH_PLACE(type, coordinates) "{'text':'','place':{'type':'" type "','coordinates':" coordinates "}}"
 

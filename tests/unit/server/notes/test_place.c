@@ -1,7 +1,7 @@
 /* test_place.c - which boxes a shape meets, also at 180° and at the poles */
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
 #include "server/notes/place.h"
-#include "tests/unit/server/notes/fixture.h"
+#include "tests/unit/common/service/fixture.h"
 
 #define SHAPE(type, coordinates) "{'type':'" type "','coordinates':" coordinates "}"
 #define HOLED SHAPE("Polygon", "[[[0,0],[9,0],[9,9],[0,9],[0,0]],[[3,3],[6,3],[6,6],[3,6],[3,3]]]")

@@ -2,7 +2,7 @@
 #include <float.h>
 #include <stdio.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/notes/note.h"
 #include "server/search/codes.h"
 #include "tests/unit/server/search/support.h"

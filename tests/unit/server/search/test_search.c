@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "server/search/search.h"
 #include "server/search/vectors.h"
 #include "server/store/private.h"

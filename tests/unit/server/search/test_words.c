@@ -1,8 +1,8 @@
 /* test_words.c - the terms of texts, and their postings */
 #include <stdio.h>
 
-#include "common/cleanup.h"
-#include "server/base/buffer.h"
+#include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "server/search/postings.h"
 #include "server/search/words.h"
 #include "tests/unit/server/search/support.h"

@@ -1,7 +1,7 @@
 /* test_reach.c - which URLs and addresses are within reach. Nothing here opens a socket. */
 #include <stdio.h>
 
-#include "tests/unit/server/notes/fixture.h"
+#include "tests/unit/common/service/fixture.h"
 #include "worker/fetch/reach.h"
 #include "worker/fetch/url.h"
 

@@ -1,5 +1,5 @@
 /* test_translation.c - what clients get of the replies of an endpoint, however these are cut or damaged */
-#include "tests/unit/server/notes/fixture.h"
+#include "tests/unit/common/service/fixture.h"
 #include "worker/models/translation.h"
 
 #define KEY "sk-1/2+34567"

@@ -3,7 +3,7 @@
 #include <sched.h>
 #include <stdatomic.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "worker/raster/slots.h"
 
 #define THREADS 6

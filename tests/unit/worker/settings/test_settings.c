@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/settings/settings.h"
 
 #define MODEL "'name':'m','url':'https://models.example/v1'"

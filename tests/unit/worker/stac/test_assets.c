@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "tests/unit/support/shared.h"
 #include "worker/stac/calibration.h"
 #include "worker/stac/links.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/base/clock.h"
+#include "common/base/clock.h"
 #include "worker/stac/cache.h"
 
 #define KIB 1024

@@ -1,7 +1,7 @@
 /* test_recipe.c - the keys of a source, and those of its preset */
 #include <check.h>
 
-#include "common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "worker/stac/recipe.h"
 
 START_TEST(own_keys_go_before_the_presets)

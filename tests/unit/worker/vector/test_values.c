@@ -2,8 +2,8 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "server/base/json_reader.h"
-#include "tests/unit/server/notes/fixture.h"
+#include "common/service/json/json_reader.h"
+#include "tests/unit/common/service/fixture.h"
 #include "worker/vector/fields.h"
 #include "worker/vector/number.h"
 #include "worker/vector/walk.h"

@@ -1,0 +1,58 @@
+/* arena.c - memory that is given back all at once, see arena.h */
+#include "common/base/arena.h"
+
+#include <stdalign.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* With AddressSanitizer each piece is a block of its own, so that it sees accesses beyond one. */
+#ifdef __SANITIZE_ADDRESS__
+#define BLOCK_BYTES 0
+#else
+#define BLOCK_BYTES ((size_t)16 << 10)
+#endif
+
+struct arena_block {
+    struct arena_block *next;
+    size_t used, size;
+    alignas(max_align_t) char bytes[];
+};
+
+void arena_clear(struct arena *arena)
+{
+    for (struct arena_block *next; arena->blocks; arena->blocks = next) {
+        next = arena->blocks->next;
+        free(arena->blocks);
+    }
+}
+
+void *arena_take(struct arena *arena, size_t count, size_t item_bytes)
+{
+    size_t bytes;
+    if (__builtin_mul_overflow(count, item_bytes, &bytes) || bytes > SIZE_MAX / 2)
+        return NULL;
+    struct arena_block *block = arena->blocks;
+    size_t start = block ? (block->used + alignof(max_align_t) - 1) & -alignof(max_align_t) : 0;
+    if (!block || start + bytes > block->size) {
+        size_t size = bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES;
+        if (!(block = malloc(sizeof *block + size)))
+            return NULL;
+        *block = (struct arena_block){ .next = arena->blocks, .size = size };
+        arena->blocks = block;
+        start = 0;
+    }
+    block->used = start + bytes;
+    return block->bytes + start;
+}
+
+char *arena_copy(struct arena *arena, const void *bytes, size_t count)
+{
+    char *copy = arena_take(arena, count + 1, 1);
+    if (!copy)
+        return NULL;
+    if (count)
+        memcpy(copy, bytes, count);
+    copy[count] = '\0';
+    return copy;
+}

@@ -1,0 +1,27 @@
+/*
+ * embedded.h - files that are built into the program
+ *
+ * The assembler reads them, so the compiler knows no dependency on them: the folder's .mk names it, as in
+ *
+ *     server/api/libserver_a-openapi.$(OBJEXT): server/api/openapi.json
+ */
+#ifndef COMMON_BASE_EMBEDDED_H
+#define COMMON_BASE_EMBEDDED_H
+
+#include <stddef.h>
+
+/* At file scope: defines the constant array `name` with the file's bytes and a NUL behind them. `path` is a string
+ * literal: absolute, or from the top of the sources. The name must be the only one of its kind in the program. */
+#define EMBED_FILE(name, path)                               \
+    __asm__(".pushsection .rodata\n"                         \
+            ".globl " #name ", " #name "_end\n"              \
+            ".hidden " #name ", " #name "_end\n" #name ":\n" \
+            ".incbin \"" path "\"\n" #name "_end:\n"         \
+            ".byte 0\n"                                      \
+            ".popsection");                                  \
+    extern const char name[] __attribute__((visibility("hidden"))), name##_end[] __attribute__((visibility("hidden")))
+
+/* The file's length, without the NUL. Not a constant: a static table holds `name` and `name_end`. */
+#define EMBEDDED_BYTES(name) ((size_t)(name##_end - (name)))
+
+#endif

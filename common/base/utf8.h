@@ -1,0 +1,84 @@
+/*
+ * utf8.h - makes valid UTF-8 of any bytes
+ *
+ * Programs write what they like, and so do people who name files, but JSON has to be UTF-8.
+ */
+#ifndef COMMON_BASE_UTF8_H
+#define COMMON_BASE_UTF8_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define UTF8_REPLACEMENT "\xEF\xBF\xBD" /* U+FFFD */
+
+/* How long a character with this first byte is; 0: none begins with it. */
+static inline size_t utf8_announced_bytes(char first)
+{
+    unsigned char byte = (unsigned char)first;
+    return byte < 0x80 ? 1 : byte < 0xC2 ? 0 : byte < 0xE0 ? 2 : byte < 0xF0 ? 3 : byte < 0xF5 ? 4 : 0;
+}
+
+/* How many of these bytes, at least one, belong to the character that begins here, or that would if it were whole. The
+ * limits of the second byte keep out overlong forms, surrogates and what is beyond U+10FFFF (RFC 3629, section 4). */
+static inline size_t utf8_present_bytes(const char *at, size_t count)
+{
+    const unsigned char *bytes = (const unsigned char *)at;
+    unsigned least = bytes[0] == 0xE0 ? 0xA0 : bytes[0] == 0xF0 ? 0x90 : 0x80;
+    unsigned most = bytes[0] == 0xED ? 0x9F : bytes[0] == 0xF4 ? 0x8F : 0xBF;
+    size_t wanted = utf8_announced_bytes(*at), present = 1;
+    for (; present < wanted && present < count && bytes[present] >= least && bytes[present] <= most; present++) {
+        least = 0x80;
+        most = 0xBF;
+    }
+    return present;
+}
+
+/* The length of the beginning that is valid. */
+static inline size_t utf8_valid_bytes(const char *bytes, size_t count)
+{
+    size_t at = 0;
+    while (at < count) {
+        size_t present = utf8_present_bytes(bytes + at, count - at);
+        if (present != utf8_announced_bytes(bytes[at]))
+            break;
+        at += present;
+    }
+    return at;
+}
+
+static inline bool utf8_is_valid(const char *bytes, size_t count)
+{
+    return utf8_valid_bytes(bytes, count) == count;
+}
+
+/* The length without a last character whose end is yet to come: where a stream can be cut. */
+static inline size_t utf8_uncut_bytes(const char *bytes, size_t count)
+{
+    for (size_t back = 1; back < 4 && back <= count; back++)
+        if (utf8_announced_bytes(bytes[count - back]) > back && utf8_present_bytes(bytes + count - back, back) == back)
+            return count - back;
+    return count;
+}
+
+/* A copy with U+FFFD in place of what is not valid, one for each "maximal subpart" (Unicode, section 3.9). The caller
+ * frees it. NULL without memory, and for NULL. */
+static inline char *utf8_repair(const char *text)
+{
+    size_t left = text ? strlen(text) : 0, valid = utf8_valid_bytes(text, left);
+    char *copy = text ? malloc(valid + (left - valid) * strlen(UTF8_REPLACEMENT) + 1) : NULL, *end = copy;
+    if (!copy)
+        return NULL;
+    while (valid < left) {
+        size_t taken = valid + utf8_present_bytes(text + valid, left - valid);
+        end = mempcpy(mempcpy(end, text, valid), UTF8_REPLACEMENT, strlen(UTF8_REPLACEMENT));
+        text += taken;
+        left -= taken;
+        valid = utf8_valid_bytes(text, left);
+    }
+    memcpy(end, text, left + 1);
+    return copy;
+}
+
+#endif

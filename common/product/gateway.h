@@ -1,0 +1,44 @@
+/* gateway.h - what core, plugins and the program agree on about the gateway of a node (docs/load-balancer.md) */
+#ifndef COMMON_PRODUCT_GATEWAY_H
+#define COMMON_PRODUCT_GATEWAY_H
+
+#include <stdbool.h>
+#include <string.h>
+
+#define GATEWAY_SERVICE "memories-gateway"
+
+/* A balancer checks this port; memories reads the gateway's state there. */
+#define GATEWAY_CHECK_PORT 8436
+#define GATEWAY_CHECK_PATH "/healthz"
+#define GATEWAY_STATUS_PATH "/status"
+
+/* The Memories Server takes the gateways' connections here. They begin with the client's address (PROXY protocol). */
+#define SERVER_PROXY_PORT 8435
+/* It answers 200 if it can serve notes now. */
+#define SERVER_READY_PATH "/readyz"
+/* What it says that it lacks if it was started without options, as it is to stand in for the one that is shipped. */
+#define SERVER_WITHOUT_TOKEN "the server has no token"
+
+/* For a provider that does not say how long its balancer needs to follow a check. */
+#define GATEWAY_DRAIN_S 30
+
+/* Beside a program that has the port itself, a gateway takes BASE + port % SPAN if that is free. These lie below the
+ * ports that Linux gives to outgoing connections. */
+#define GATEWAY_PORT_BASE 20000
+#define GATEWAY_PORT_SPAN 10000
+
+/* The firewall's rule for a balanced port has this name, and the port behind it. */
+#define GATEWAY_RULE_PREFIX "memories-port-"
+
+#define GATEWAY_ROUTES_MAX 16
+
+/* Whether a gateway can ask its targets for this path. It goes into HAProxy's file as it is. */
+static inline bool gateway_can_check(const char *path)
+{
+    static const char characters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._~?=&-";
+    enum { PATH_BYTES_MAX = 255 };
+    size_t bytes = strspn(path, characters);
+    return *path == '/' && !path[bytes] && bytes <= PATH_BYTES_MAX;
+}
+
+#endif

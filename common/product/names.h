@@ -1,0 +1,15 @@
+/* names.h - names that core, command and plugins have to spell alike */
+#ifndef COMMON_PRODUCT_NAMES_H
+#define COMMON_PRODUCT_NAMES_H
+
+#define BUNDLE_PREFIX "bundle:"       /* before the digest, in a reference to a bundle */
+#define WORKER_NAME "memories-worker" /* of the program, its service, and the token with which servers ask it */
+#define MODEL_PROGRAM "llama-server"
+
+/* The verbs that the library has a function for, each between spaces. */
+#define LIBRARY_VERBS                                                                                                  \
+    " autoscale backup defragment delete deploy doctor env events exec export heal import interrupt list logs metrics" \
+    " plan plugins recover releases restart restore resume rollback rotate scale schema services show start status"    \
+    " stop update validate wait "
+
+#endif

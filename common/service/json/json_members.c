@@ -1,0 +1,76 @@
+/* json_members.c - takes some members out of a JSON object, see json_members.h */
+#include "common/service/json/json_members.h"
+
+#include <string.h>
+
+static void add_member(struct buffer *object, struct json_span name, struct json_span value)
+{
+    buffer_add(object, "\"");
+    buffer_add_bytes(object, name.bytes, name.length);
+    buffer_add(object, "\":");
+    buffer_add_bytes(object, value.bytes, value.length);
+    buffer_add(object, ",");
+}
+
+static int take_members(struct json_reader *reader, struct json_member *members, struct buffer *others,
+                        struct problem *problem)
+{
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT))
+        return problem_invalid(problem, NULL, "an object is expected, not %s",
+                               json_kind_name(json_reader_peek(reader)));
+    for (struct json_span name, value; json_reader_member(reader, &name) && json_reader_skip(reader, &value);) {
+        struct json_member *member = members;
+        while (member->name && !json_span_is(name, member->name))
+            member++;
+        if (member->name && member->value.bytes)
+            return problem_invalid(problem, member->name, "this member comes twice; give it once");
+        if (member->name)
+            member->value = (struct json_span){ value.bytes, *value.bytes == 'n' ? 0 : value.length };
+        else if (others)
+            add_member(others, name, value);
+    }
+    return 0;
+}
+
+int json_members_take(struct json_span object, struct json_member *members, struct buffer *others,
+                      struct problem *problem)
+{
+    struct json_reader reader = json_reader_of(object.length ? object.bytes : "", object.length);
+    if (others)
+        buffer_add(others, "{");
+    return json_reader_finish(&reader, take_members(&reader, members, others, problem), problem);
+}
+
+void json_members_add(struct buffer *object, const struct json_member *member)
+{
+    if (member->value.length)
+        add_member(object, (struct json_span){ member->name, strlen(member->name) }, member->value);
+}
+
+void json_members_end(struct buffer *object)
+{
+    if (object->length && object->data[object->length - 1] == ',')
+        object->length--;
+    buffer_add(object, "}");
+}
+
+bool json_member_is(const struct json_member *member, const char *text)
+{
+    struct json_reader reader = json_member_reader(member);
+    struct json_span string;
+    return json_reader_string(&reader, &string) && json_span_is(string, text);
+}
+
+char *json_member_text(const struct json_member *member, struct arena *arena)
+{
+    struct json_reader reader = json_member_reader(member);
+    struct json_span string;
+    return json_reader_string(&reader, &string) ? json_span_text(string, arena, NULL) : NULL;
+}
+
+bool json_member_is_boolean(const struct json_member *member, bool expected)
+{
+    struct json_reader reader = json_member_reader(member);
+    bool value;
+    return json_reader_boolean(&reader, &value) && value == expected;
+}

@@ -1,0 +1,21 @@
+/* endpoint.h - HOST:PORT, checked so that it can stand in HAProxy's file as it is */
+#ifndef COMMON_SERVICE_SUPPORT_ENDPOINT_H
+#define COMMON_SERVICE_SUPPORT_ENDPOINT_H
+
+#include <stdbool.h>
+
+struct endpoint {
+    char host[256]; /* a name or an IP address, without brackets */
+    int family;     /* AF_INET, AF_INET6, or AF_UNSPEC for a name */
+    unsigned port;
+};
+
+/* NAME:PORT, IPV4:PORT or [IPV6]:PORT. */
+bool endpoint_parse(const char *text, struct endpoint *endpoint);
+
+bool endpoint_is_loopback(const struct endpoint *endpoint);
+
+/* Whether this is a name of DNS, or an address of IP version 4. */
+bool endpoint_is_host(const char *text);
+
+#endif
