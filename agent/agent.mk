@@ -9,8 +9,8 @@ include agent/schedule/schedule.mk
 include agent/systemd/systemd.mk
 include agent/visit/visit.mk
 include agent/web/web.mk
-agent_cflags = $(server_cflags)
-agent_libs = agent/libagent.a common/product/libinstallation.la core/libmemories-core.la $(server_libs)
+agent_cflags = $(service_cflags)
+agent_libs = agent/libagent.a common/product/libinstallation.la core/libmemories-core.la $(service_libs)
 noinst_LIBRARIES += agent/libagent.a
 agent_libagent_a_AR = $(AR) cr
 agent_libagent_a_SOURCES = $(agent_sources)

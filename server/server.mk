@@ -3,13 +3,10 @@ server_sources =
 include server/api/api.mk
 include server/client/client.mk
 include server/embedding/embedding.mk
-include server/gateway/gateway.mk
-include server/http/http.mk
 include server/ingress/ingress.mk
 include server/log/log.mk
 include server/notes/notes.mk
 include server/page/page.mk
-include server/program/program.mk
 include server/relay/relay.mk
 include server/search/search.mk
 include server/store/store.mk

@@ -25,8 +25,7 @@ upward_includes() {
     grep -rn --include='*.[ch]' '^#include "' "$1" | floors=$floors awk -F '[/"]' '
         BEGIN { for (count = split(ENVIRON["floors"], names, "\n"); count; count--) floor[names[count]] = count }
         !($2 in floor) { if (!told[$2]++) print $1 "/" $2 " is not in the table"; next }
-        $1 == "agent" && $4 == "server" && $5 ~ /^(http|program)$/ { next }
-        $1 == "worker" && $4 == "server" && $5 ~ /^(notes|http|gateway|program)$/ { next }
+        $1 == "worker" && $4 == "server" && $5 == "notes" { next }
         $4 != "common" && !($4 == $1 && floor[$5] >= floor[$2])'
 }
 

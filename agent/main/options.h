@@ -4,8 +4,8 @@
 
 #include <json-c/json.h>
 
+#include "common/service/program/command_line.h"
 #include "common/service/support/endpoint.h"
-#include "server/program/command_line.h"
 
 /* NULL or false: not given. */
 struct options {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "agent/notices/mime.h"
-#include "server/program/text_file.h"
+#include "common/service/program/text_file.h"
 
 void recipients_check_addresses(const struct option_values *addresses)
 {

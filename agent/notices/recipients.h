@@ -2,7 +2,7 @@
 #ifndef AGENT_NOTICES_RECIPIENTS_H
 #define AGENT_NOTICES_RECIPIENTS_H
 
-#include "server/program/command_line.h"
+#include "common/service/program/command_line.h"
 
 void recipients_check_addresses(const struct option_values *addresses);
 /* The URL in the file of --webhook-file, which the caller frees. NULL if `path` is. */

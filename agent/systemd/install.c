@@ -14,7 +14,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/wrap.h"
-#include "server/program/text_file.h"
+#include "common/service/program/text_file.h"
 
 /* ---- The unit file ---- */
 

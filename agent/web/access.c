@@ -11,8 +11,8 @@
 #include "agent/base/log.h"
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
+#include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
-#include "server/program/text_file.h"
 
 #define PAGE_TOKEN_FILE "page.token"
 #define METRICS_TOKEN_FILE "metrics.token"

@@ -8,7 +8,7 @@
 #define AGENT_WEB_ACCESS_H
 
 #include "agent/base/settings.h"
-#include "server/http/tokens.h"
+#include "common/service/http/tokens.h"
 
 /* Creates those that are missing. */
 int access_read_tokens(const struct settings *settings, struct tokens *tokens, struct problem *problem);

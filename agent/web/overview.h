@@ -4,7 +4,7 @@
 
 #include <json-c/json.h>
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 
 /* Makes "status" of an entry of board_read the one to show, and removes a "seen" and an "error" that say nothing of the
  * deployment as it is meant to be. With members it adds "member_count" and "healthy_count". Not 0: no memory. */

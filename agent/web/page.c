@@ -2,7 +2,7 @@
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/embedded.h"
-#include "server/http/static_files.h"
+#include "common/service/http/static_files.h"
 
 EMBED_FILE(ui_agent_css, "agent/web/ui/agent.css");
 EMBED_FILE(ui_api_js, "agent/web/ui/api.js");

@@ -2,7 +2,7 @@
 #ifndef AGENT_WEB_ROUTES_H
 #define AGENT_WEB_ROUTES_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 
 extern const struct route page_routes[], overview_routes[], details_routes[], logs_routes[], metrics_routes[];
 

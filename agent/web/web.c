@@ -15,9 +15,9 @@
 #include "agent/web/contexts.h"
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
+#include "common/service/http/service.h"
+#include "common/service/program/sockets.h"
 #include "common/service/support/failure.h"
-#include "server/http/service.h"
-#include "server/program/sockets.h"
 
 #define DEFAULT_HOST "127.0.0.1"
 /* For a request to arrive. */

@@ -1,6 +1,9 @@
 # What the programs that serve HTTP share: the server, its worker, a node's gateway and the agent.
 service_sources =
+include common/service/gateway/gateway.mk
+include common/service/http/http.mk
 include common/service/json/json.mk
+include common/service/program/program.mk
 include common/service/support/support.mk
 # The assembler finds the files of common/base/embedded.h by -I. A search has the same scores on any processor only if no
 # multiplication is fused with an addition, as GCC does on arm64.

@@ -2,8 +2,8 @@
 #include <inttypes.h>
 
 #include "common/base/clock.h"
+#include "common/service/http/tally.h"
 #include "server/api/api.h"
-#include "server/http/tally.h"
 
 #define REQUESTS "memories_http_requests_total"
 #define DURATION "memories_http_request_duration_seconds"

@@ -10,7 +10,7 @@
 
 #include <sys/socket.h>
 
-#include "server/gateway/haproxy.h"
+#include "common/service/gateway/haproxy.h"
 #include "server/ingress/figures.h"
 #include "server/ingress/placeholder.h"
 #include "server/ingress/runtime.h"

@@ -7,11 +7,11 @@
 #ifndef SERVER_INGRESS_GENERATION_H
 #define SERVER_INGRESS_GENERATION_H
 
-#include "server/gateway/haproxy.h"
+#include "common/service/gateway/haproxy.h"
+#include "common/service/program/scratch.h"
 #include "server/ingress/configuration.h"
 #include "server/ingress/figures.h"
 #include "server/ingress/placeholder.h"
-#include "server/program/scratch.h"
 
 struct generation {
     struct haproxy haproxy;

@@ -9,9 +9,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/service/program/sockets.h"
+#include "common/service/program/text_file.h"
 #include "server/ingress/dns.h"
-#include "server/program/sockets.h"
-#include "server/program/text_file.h"
 
 #define DNS_PORT 53
 #define DOCKER_DNS "127.0.0.11"

@@ -7,9 +7,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
+#include "common/service/program/sockets.h"
 #include "common/service/support/failure.h"
 #include "server/ingress/log.h"
-#include "server/program/sockets.h"
 
 int proxy_init(struct proxy *proxy, const char *address, const char *proxy_from, struct problem *problem)
 {

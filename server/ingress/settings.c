@@ -7,8 +7,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/json/json_members.h"
+#include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
-#include "server/program/text_file.h"
 
 #define DEFAULT_HOLD_S 90
 #define HOLD_MAX_S 3600

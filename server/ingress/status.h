@@ -4,8 +4,8 @@
 
 #include <pthread.h>
 
+#include "common/service/program/daemon.h"
 #include "server/ingress/phase.h"
-#include "server/program/daemon.h"
 
 /* The requests have threads of their own, so a check is answered even while HAProxy is being started. */
 struct status {

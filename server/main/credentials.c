@@ -2,8 +2,8 @@
 #include "server/main/credentials.h"
 
 #include "common/base/cleanup.h"
+#include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
-#include "server/program/text_file.h"
 
 int credentials_read_tokens(const struct options *options, struct tokens *tokens, struct problem *problem)
 {

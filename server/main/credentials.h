@@ -2,7 +2,7 @@
 #ifndef SERVER_MAIN_CREDENTIALS_H
 #define SERVER_MAIN_CREDENTIALS_H
 
-#include "server/http/tokens.h"
+#include "common/service/http/tokens.h"
 #include "server/main/options.h"
 
 /* Those that clients may send. */

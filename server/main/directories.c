@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
+#include "common/service/program/scratch.h"
 #include "common/service/support/failure.h"
-#include "server/program/scratch.h"
 #include "server/store/files.h"
 #include "server/store/store.h"
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "server/program/daemon.h"
+#include "common/service/program/daemon.h"
 
 /* GDAL reads ten notes a request, as fast as it gets them, and takes a refusal for their end. */
 #define DEFAULT_RATE 20000

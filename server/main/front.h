@@ -2,7 +2,7 @@
 #ifndef SERVER_MAIN_FRONT_H
 #define SERVER_MAIN_FRONT_H
 
-#include "server/gateway/gateway.h"
+#include "common/service/gateway/gateway.h"
 #include "server/main/options.h"
 
 enum tunnel { TUNNEL_LOG, TUNNEL_WORKER };

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "common/product/wrap.h"
+#include "common/service/program/sockets.h"
 #include "common/service/support/failure.h"
 #include "server/main/directories.h"
 #include "server/main/serve.h"
-#include "server/program/sockets.h"
 
 static int probe(const struct options *options, struct problem *problem)
 {

@@ -6,8 +6,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/product/gateway.h"
-#include "server/gateway/gateway.h"
-#include "server/program/sockets.h"
+#include "common/service/gateway/gateway.h"
+#include "common/service/program/sockets.h"
 
 #define RATE_MAX 1000000000
 #define HOLD_MAX_S 3600

@@ -2,8 +2,8 @@
 #ifndef SERVER_MAIN_OPTIONS_H
 #define SERVER_MAIN_OPTIONS_H
 
+#include "common/service/program/command_line.h"
 #include "server/ingress/ingress.h"
-#include "server/program/command_line.h"
 
 /* Texts that were not given are NULL. */
 struct options {

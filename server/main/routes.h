@@ -2,7 +2,7 @@
 #ifndef SERVER_MAIN_ROUTES_H
 #define SERVER_MAIN_ROUTES_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 
 /* Without health_routes. The last one is NULL. */
 extern const struct route *const route_tables[];

@@ -9,14 +9,14 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/product/gateway.h"
+#include "common/service/program/daemon.h"
+#include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
 #include "server/api/api.h"
 #include "server/main/credentials.h"
 #include "server/main/directories.h"
 #include "server/main/front.h"
 #include "server/main/routes.h"
-#include "server/program/daemon.h"
-#include "server/program/text_file.h"
 
 #define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
 

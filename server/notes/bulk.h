@@ -2,8 +2,8 @@
 #ifndef SERVER_NOTES_BULK_H
 #define SERVER_NOTES_BULK_H
 
+#include "common/service/http/bulk_format.h"
 #include "common/service/json/text_window.h"
-#include "server/http/bulk_format.h"
 #include "server/notes/note.h"
 
 /* At first all zero, but for the format and the window's source. */

@@ -8,9 +8,9 @@
 
 #include "common/base/arena.h"
 #include "common/base/buffer.h"
+#include "common/service/http/space.h"
 #include "common/service/json/json_reader.h"
 #include "common/service/support/problem.h"
-#include "server/http/space.h"
 
 #define NOTE_ID_BYTES_MAX 256
 #define NOTE_BYTES_MAX ((size_t)64 << 10) /* text, place and tags together */

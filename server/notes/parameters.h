@@ -2,7 +2,7 @@
 #ifndef SERVER_NOTES_PARAMETERS_H
 #define SERVER_NOTES_PARAMETERS_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 #include "server/notes/filter.h"
 
 /* Refuses parameters that come twice, or are not among `known`, whose last one is NULL. NULL: there are none. */

@@ -1,8 +1,8 @@
 /* page.c - serves the page for people: the files in ui/, and Leaflet and the outlines where configure has found them */
 #include "common/base/cleanup.h"
 #include "common/base/embedded.h"
+#include "common/service/http/static_files.h"
 #include "server/api/api.h"
-#include "server/http/static_files.h"
 
 EMBED_FILE(page_index_html, "server/page/ui/index.html");
 EMBED_FILE(page_icon_svg, "server/page/ui/icon.svg");

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "common/base/clock.h"
+#include "common/service/http/relayed.h"
 #include "common/service/support/failure.h"
-#include "server/http/relayed.h"
 #include "server/relay/refusal.h"
 
 #define PAUSE_MS 1000

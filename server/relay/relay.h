@@ -7,8 +7,8 @@
 #ifndef SERVER_RELAY_RELAY_H
 #define SERVER_RELAY_RELAY_H
 
-#include "server/http/relayed.h"
-#include "server/http/request.h"
+#include "common/service/http/relayed.h"
+#include "common/service/http/request.h"
 
 #define RELAY_CALLS_MAX 48u /* at one time: fewer than the connections that one address may have */
 #define RELAY_ANSWER_BYTES_MAX ((size_t)64 << 20) /* of an answer that is not a stream */

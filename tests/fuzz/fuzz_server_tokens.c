@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/service/http/tokens.h"
 #include "common/service/support/endpoint.h"
-#include "server/http/tokens.h"
 
 #define SPECIAL " \t\r\n#'\"\\$%{}(),"
 

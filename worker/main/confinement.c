@@ -13,8 +13,8 @@
 #include <sys/syscall.h>
 
 #include "common/base/cleanup.h"
+#include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
-#include "server/program/text_file.h"
 
 /* A stack counts as a whole against the limit, used or not, and there is one for each connection. */
 #define STACK_BYTES ((size_t)2 << 20)

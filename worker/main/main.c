@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "common/product/wrap.h"
+#include "common/service/http/relayed.h"
+#include "common/service/program/sockets.h"
 #include "common/service/support/failure.h"
-#include "server/http/relayed.h"
-#include "server/program/sockets.h"
 #include "worker/main/serve.h"
 
 static int probe(const struct options *options, struct problem *problem)

@@ -2,8 +2,8 @@
 #include "worker/main/options.h"
 
 #include "common/base/cleanup.h"
-#include "server/program/command_line.h"
-#include "server/program/sockets.h"
+#include "common/service/program/command_line.h"
+#include "common/service/program/sockets.h"
 
 #define MEMORY_MIB_LEAST 64
 #define MEMORY_MIB_MOST (1 << 20)

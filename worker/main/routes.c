@@ -4,7 +4,7 @@
 #include <memories/version.h>
 
 #include "common/base/clock.h"
-#include "server/http/relayed.h"
+#include "common/service/http/relayed.h"
 #include "worker/models/models.h"
 
 #ifdef HAVE_GDAL

@@ -8,9 +8,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/service/program/daemon.h"
+#include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
-#include "server/program/daemon.h"
-#include "server/program/text_file.h"
 #include "worker/fetch/fetch.h"
 #include "worker/main/confinement.h"
 #include "worker/main/routes.h"

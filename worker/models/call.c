@@ -5,8 +5,8 @@
 #include <strings.h>
 
 #include "common/base/clock.h"
-#include "server/http/error.h"
-#include "server/http/relayed.h"
+#include "common/service/http/error.h"
+#include "common/service/http/relayed.h"
 #include "worker/fetch/fetch.h"
 #include "worker/models/key.h"
 #include "worker/models/refusal.h"

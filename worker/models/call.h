@@ -2,7 +2,7 @@
 #ifndef WORKER_MODELS_CALL_H
 #define WORKER_MODELS_CALL_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 #include "worker/models/translation.h"
 
 /* It takes the body. The connection to the endpoint is closed when the client leaves. */

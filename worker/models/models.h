@@ -2,7 +2,7 @@
 #ifndef WORKER_MODELS_MODELS_H
 #define WORKER_MODELS_MODELS_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 
 /* Their context is a struct settings, or begins with one. The last one's path is NULL. */
 extern const struct route model_routes[];

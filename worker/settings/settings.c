@@ -5,7 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/service/json/json_reader.h"
-#include "server/program/text_file.h"
+#include "common/service/program/text_file.h"
 
 #define NAME_BYTES_MAX 63
 #define ENTRIES_MAX 256 /* of each list */

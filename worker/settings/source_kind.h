@@ -2,7 +2,7 @@
 #ifndef WORKER_SETTINGS_SOURCE_KIND_H
 #define WORKER_SETTINGS_SOURCE_KIND_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 #include "worker/settings/settings.h"
 
 #define SOURCE_TIMEOUT_MS 30000 /* for one request of a client */

@@ -2,7 +2,7 @@
 #ifndef WORKER_SOURCES_SOURCES_H
 #define WORKER_SOURCES_SOURCES_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 #include "worker/settings/settings.h"
 
 struct sources;

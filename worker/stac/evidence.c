@@ -5,7 +5,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "server/http/error.h"
+#include "common/service/http/error.h"
 #include "worker/stac/links.h"
 #include "worker/stac/numbers.h"
 

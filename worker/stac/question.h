@@ -2,7 +2,7 @@
 #ifndef WORKER_STAC_QUESTION_H
 #define WORKER_STAC_QUESTION_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 #include "server/notes/filter.h"
 
 /* A place in the order of scenes, which is by time and then by id, both falling. */

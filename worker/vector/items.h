@@ -2,7 +2,7 @@
 #ifndef WORKER_VECTOR_ITEMS_H
 #define WORKER_VECTOR_ITEMS_H
 
-#include "server/http/request.h"
+#include "common/service/http/request.h"
 #include "worker/vector/map.h"
 
 /* The deadline is of the monotonic clock. */

@@ -3,6 +3,9 @@ EXTRA_DIST += %D%/service/fixture.h
 check_PROGRAMS += %D%/service/json/test_decimal %D%/service/json/test_json_reader
 %C%_service_json_test_decimal_LDADD = $(service_libs) $(CHECK_LIBS)
 %C%_service_json_test_json_reader_LDADD = $(service_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/service/http/test_service %D%/service/http/test_tokens
+%C%_service_http_test_service_LDADD = $(service_libs) $(CHECK_LIBS)
+%C%_service_http_test_tokens_LDADD = $(service_libs) $(CHECK_LIBS)
 
 # Each file here finds the headers of the services' libraries.
 %D%/%.o: AM_CFLAGS += $(MICROHTTPD_CFLAGS) $(NETTLE_CFLAGS)

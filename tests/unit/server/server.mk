@@ -2,11 +2,6 @@
 check_PROGRAMS += %D%/test_memories_server
 %C%_test_memories_server_LDADD = $(CHECK_LIBS)
 
-# server/http, server/gateway
-check_PROGRAMS += %D%/http/test_service %D%/http/test_tokens
-%C%_http_test_service_LDADD = $(server_libs) $(CHECK_LIBS)
-%C%_http_test_tokens_LDADD = $(server_libs) $(CHECK_LIBS)
-
 # server/notes
 check_PROGRAMS += %D%/notes/test_bulk
 %C%_notes_test_bulk_LDADD = $(server_libs) $(CHECK_LIBS)

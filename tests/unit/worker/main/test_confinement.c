@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
-#include "server/program/scratch.h"
+#include "common/service/program/scratch.h"
 #include "worker/main/confinement.h"
 
 static struct scratch top;

@@ -1,0 +1,209 @@
+/* haproxy.c - starts a process of HAProxy, and ends it; see haproxy.h */
+#include "common/service/gateway/haproxy.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/write.h"
+#include "common/service/support/failure.h"
+#include "common/service/support/local_socket.h"
+
+#define READY_FILE "ready.cfg"
+#define READY_SOCKET "ready.sock"
+#define THREADS_MAX 4
+#define START_TIMEOUT_MS 60000
+#define STOP_GRACE_MS 1000
+#define STOP_POLL_MS 2
+#define SHORT_LIFE_MS 10000
+#define SHORT_LIVES_MAX 3 /* in a row */
+#define EXIT_NOT_RUN 127
+
+/* Relative directories don't count: HAProxy is started in another one. */
+static bool search_program(const char *directories, char path[PATH_MAX])
+{
+    for (const char *at = directories; *at; at += strspn(at, ":")) {
+        int length = (int)strcspn(at, ":");
+        if (*at == '/' && snprintf(path, PATH_MAX, "%.*s/haproxy", length, at) < PATH_MAX && !access(path, X_OK))
+            return true;
+        at += length;
+    }
+    return false;
+}
+
+bool haproxy_find_program(char path[PATH_MAX])
+{
+    const char *directories = secure_getenv("PATH");
+    return (directories && search_program(directories, path)) || search_program("/usr/sbin:/sbin", path);
+}
+
+unsigned haproxy_count_threads(void)
+{
+    cpu_set_t processors;
+    int count = sched_getaffinity(0, sizeof processors, &processors) ? THREADS_MAX : CPU_COUNT(&processors);
+    return count < THREADS_MAX ? (unsigned)count : THREADS_MAX;
+}
+
+int haproxy_write_file(const char *directory, const char *name, const struct buffer *text, struct problem *problem)
+{
+    char path[PATH_MAX];
+    if (text->failed)
+        return problem_no_memory(problem);
+    snprintf(path, sizeof path, "%s/%s", directory, name);
+    AUTO_FD int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (fd < 0 || write_all(fd, text->data, text->length))
+        return FAIL(problem, "can't write the gateway's %s: %m", name);
+    return 0;
+}
+
+/* A listener for HAProxy, with a request waiting in it. Its answer shows that HAProxy runs, its reset that it has
+ * ended. */
+static int open_ready_sockets(const char *directory, int *listener, int *client, struct problem *problem)
+{
+    static const char request[] = "GET / HTTP/1.0\r\n\r\n";
+    AUTO_BUFFER struct buffer text = { 0 };
+    if (local_socket_listen(directory, READY_SOCKET, listener, problem) ||
+        local_socket_connect(directory, READY_SOCKET, client, problem))
+        return problem->status;
+    if (send(*client, request, strlen(request), MSG_NOSIGNAL) < 0)
+        return FAIL(problem, "can't ask the gateway: %m");
+    buffer_printf(&text, "frontend ready\n    mode http\n    bind fd@%d\n    http-request return status 200\n",
+                  *listener);
+    return haproxy_write_file(directory, READY_FILE, &text, problem);
+}
+
+static bool keep_open(const int *descriptors, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (descriptors[i] >= 0 && fcntl(descriptors[i], F_SETFD, 0))
+            return false;
+    return true;
+}
+
+/* In the child of a process with threads: only calls that are async-signal-safe. HAProxy gets a process group of its
+ * own and ignores SIGTERM, which systemd sends to all processes of a unit, so that it does not end before the service.
+ * It gets no environment, where a token may be. */
+static void become_haproxy(const struct haproxy *haproxy, pid_t parent)
+{
+    const char *const arguments[] = { "haproxy", "-db", "-f", CONFIGURATION_FILE, "-f", READY_FILE, NULL };
+    char *const environment[] = { NULL };
+    sigset_t none;
+    sigemptyset(&none);
+    signal(SIGTERM, SIG_IGN);
+    if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent && !setpgid(0, 0) &&
+        !sigprocmask(SIG_SETMASK, &none, NULL) && dup2(haproxy->messages, STDERR_FILENO) >= 0 &&
+        !chdir(haproxy->directory))
+        execve(haproxy->program, (char *const *)arguments, environment);
+}
+
+static int spawn(struct haproxy *haproxy, const int *listeners, size_t listener_count, int *client,
+                 struct problem *problem)
+{
+    AUTO_FD int ready_listener = -1;
+    if (open_ready_sockets(haproxy->directory, &ready_listener, client, problem))
+        return problem->status;
+    pid_t parent = getpid(), child = fork();
+    if (child < 0)
+        return FAIL(problem, "can't start the gateway: %m");
+    if (!child) {
+        if (keep_open(listeners, listener_count) && keep_open(&ready_listener, 1))
+            become_haproxy(haproxy, parent);
+        _exit(EXIT_NOT_RUN);
+    }
+    haproxy->pid = child;
+    haproxy->started_ms = monotonic_ms();
+    return 0;
+}
+
+/* Whether the process has ended within that time, and how. */
+static bool reap(struct haproxy *haproxy, int64_t patience_ms, int *status)
+{
+    for (int64_t end_ms = monotonic_ms() + patience_ms; !waitpid(haproxy->pid, status, WNOHANG);) {
+        if (monotonic_ms() >= end_ms)
+            return false;
+        poll(NULL, 0, STOP_POLL_MS);
+    }
+    haproxy->pid = 0;
+    return true;
+}
+
+static int end_process(struct haproxy *haproxy, int64_t patience_ms)
+{
+    int status = 0;
+    if (!reap(haproxy, patience_ms, &status)) {
+        kill(haproxy->pid, SIGKILL);
+        waitpid(haproxy->pid, &status, 0);
+        haproxy->pid = 0;
+    }
+    return status;
+}
+
+static int describe_end(const struct haproxy *haproxy, int status, struct problem *problem)
+{
+    if (WIFSIGNALED(status))
+        return FAIL(problem, "%s was ended by signal %d", haproxy->program, WTERMSIG(status));
+    if (WEXITSTATUS(status) == EXIT_NOT_RUN)
+        return FAIL(problem, "%s can't be run", haproxy->program);
+    return FAIL(problem,
+                "%s has ended with status %d, for the reason above; if that is an unknown keyword, install version "
+                "2.6 or later",
+                haproxy->program, WEXITSTATUS(status));
+}
+
+static int await_ready(struct haproxy *haproxy, int client, struct problem *problem)
+{
+    struct pollfd readable = { .fd = client, .events = POLLIN };
+    char byte;
+    bool has_reacted = TEMP_FAILURE_RETRY(poll(&readable, 1, START_TIMEOUT_MS)) > 0;
+    if (has_reacted && recv(client, &byte, 1, 0) == 1)
+        return 0;
+    describe_end(haproxy, end_process(haproxy, STOP_GRACE_MS), problem);
+    if (!has_reacted)
+        return FAIL(problem, "the gateway has not started within %d s", START_TIMEOUT_MS / 1000);
+    return FAIL(problem, "the gateway can't start: %s", problem->message);
+}
+
+int haproxy_start(struct haproxy *haproxy, const int *listeners, size_t listener_count, struct problem *problem)
+{
+    AUTO_FD int client = -1;
+    if (spawn(haproxy, listeners, listener_count, &client, problem))
+        return problem->status;
+    return await_ready(haproxy, client, problem);
+}
+
+bool haproxy_has_ended(struct haproxy *haproxy, struct problem *problem)
+{
+    int status = 0;
+    if (!haproxy->pid || !reap(haproxy, 0, &status))
+        return false;
+    describe_end(haproxy, status, problem);
+    return true;
+}
+
+void haproxy_stop(struct haproxy *haproxy)
+{
+    if (!haproxy->pid)
+        return;
+    kill(haproxy->pid, SIGUSR1);
+    end_process(haproxy, STOP_GRACE_MS);
+}
+
+void haproxy_kill(struct haproxy *haproxy)
+{
+    if (haproxy->pid)
+        end_process(haproxy, 0);
+}
+
+int haproxy_count_end(const struct haproxy *haproxy, unsigned *short_lives, struct problem *problem)
+{
+    *short_lives = monotonic_ms() - haproxy->started_ms < SHORT_LIFE_MS ? *short_lives + 1 : 0;
+    return *short_lives < SHORT_LIVES_MAX ? 0 : FAIL(problem, "the gateway ends again and again: %s", problem->message);
+}

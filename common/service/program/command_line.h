@@ -1,0 +1,35 @@
+/* command_line.h - reads a program's options by a table. Wrong ones end it with status 2. */
+#ifndef COMMON_SERVICE_PROGRAM_COMMAND_LINE_H
+#define COMMON_SERVICE_PROGRAM_COMMAND_LINE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define OPTION_VALUES_MAX 32
+
+struct option_values {
+    const char *items[OPTION_VALUES_MAX];
+    size_t count;
+};
+
+/* An option, and where its value goes: one of the four pointers is set. */
+struct option_rule {
+    const char *name;
+    bool *flag;
+    const char **text;
+    struct option_values *values;
+    long *number, least, most;
+    const char *abbreviation; /* that worked before another option began with the same letters; or NULL */
+};
+
+struct command_line {
+    const char *program, *usage;
+    const struct option_rule *rules; /* but for --help and --version, which end the program */
+    size_t rule_count;
+};
+
+void command_line_read(const struct command_line *line, int count, char **arguments);
+
+__attribute__((format(printf, 1, 2), noreturn)) void wrong_usage(const char *format, ...);
+
+#endif

@@ -1,0 +1,89 @@
+/* scratch.c - a program's temporary directory. It holds a lock on it, so one without a lock is abandoned. */
+#include "common/service/program/scratch.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
+
+#define SCRATCH_PREFIX "memories-server-tmp."
+#define SCRATCH_ATTEMPTS 5
+#define OPEN_DIRECTORIES_MAX 8
+
+static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
+{
+    (void)status;
+    (void)place;
+    return type == FTW_DP ? rmdir(path) : unlink(path); /* `remove` gives up where only rmdir is allowed */
+}
+
+bool remove_tree(const char *path)
+{
+    return !nftw(path, remove_entry, OPEN_DIRECTORIES_MAX, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) || errno == ENOENT;
+}
+
+/* The descriptor; -1 unless the directory is this user's, unlocked and still there. */
+static int lock_scratch(const char *path)
+{
+    struct stat status;
+    int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (fd >= 0 && !fstat(fd, &status) && status.st_uid == geteuid() && !flock(fd, LOCK_EX | LOCK_NB) &&
+        !access(path, F_OK))
+        return fd;
+    cleanup_fd(&fd);
+    return -1;
+}
+
+static void remove_abandoned(const char *parent)
+{
+    DIR *directory = opendir(parent);
+    if (!directory)
+        return;
+    for (struct dirent *entry; (entry = readdir(directory));) {
+        char path[SCRATCH_PATH_BYTES];
+        if (strncmp(entry->d_name, SCRATCH_PREFIX, strlen(SCRATCH_PREFIX)) ||
+            snprintf(path, sizeof path, "%s/%s", parent, entry->d_name) >= (int)sizeof path)
+            continue;
+        AUTO_FD int lock = lock_scratch(path);
+        if (lock >= 0)
+            remove_tree(path);
+    }
+    closedir(directory);
+}
+
+int scratch_ensure(struct scratch *scratch, struct problem *problem)
+{
+    if (*scratch->path)
+        return 0;
+    const char *parent = secure_getenv("TMPDIR");
+    if (!parent || *parent != '/' || strlen(parent) + sizeof "/" SCRATCH_PREFIX "XXXXXX" > sizeof scratch->path)
+        parent = "/tmp";
+    remove_abandoned(parent);
+    /* Another program may take the directory for abandoned before it is locked. */
+    for (int attempt = 0; attempt < SCRATCH_ATTEMPTS; attempt++) {
+        snprintf(scratch->path, sizeof scratch->path, "%s/" SCRATCH_PREFIX "XXXXXX", parent);
+        if (!mkdtemp(scratch->path))
+            break;
+        if ((scratch->lock = lock_scratch(scratch->path)) >= 0)
+            return 0;
+        rmdir(scratch->path);
+    }
+    *scratch->path = '\0';
+    return FAIL(problem, "can't create a directory in %s: %m; set TMPDIR to one that can be written", parent);
+}
+
+void scratch_remove(struct scratch *scratch)
+{
+    if (!*scratch->path)
+        return;
+    remove_tree(scratch->path);
+    close(scratch->lock);
+    *scratch->path = '\0';
+}

@@ -1,0 +1,97 @@
+/* sockets.c - the socket on which a program listens, and the request of --probe; see sockets.h */
+#include "common/service/program/sockets.h"
+
+#include <arpa/inet.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
+
+#define CHECK_TIMEOUT_S 3
+/* Otherwise the kernel keeps megabytes for each client that does not read. Connections inherit it from the listener. */
+#define UNSENT_BYTES_MAX (128 << 10)
+
+/* Large enough for either family. */
+union address {
+    struct sockaddr any;
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+};
+
+/* Returns its size; 0 if the text is not an address. */
+static socklen_t make_address(const char *text, long port, union address *address)
+{
+    memset(address, 0, sizeof *address);
+    if (inet_pton(AF_INET, text, &address->v4.sin_addr) == 1) {
+        address->v4.sin_family = AF_INET;
+        address->v4.sin_port = htons((uint16_t)port);
+        return sizeof address->v4;
+    }
+    if (inet_pton(AF_INET6, text, &address->v6.sin6_addr) == 1) {
+        address->v6.sin6_family = AF_INET6;
+        address->v6.sin6_port = htons((uint16_t)port);
+        return sizeof address->v6;
+    }
+    return 0;
+}
+
+bool socket_is_address(const char *text)
+{
+    union address address;
+    return make_address(text, 0, &address);
+}
+
+int socket_listen(const char *text, long *port, int *fd, struct problem *problem)
+{
+    union address address;
+    socklen_t size = make_address(text, *port, &address);
+    int yes = 1, unsent_bytes = UNSENT_BYTES_MAX;
+    *fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (*fd < 0 || setsockopt(*fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) || bind(*fd, &address.any, size) ||
+        listen(*fd, SOMAXCONN) || getsockname(*fd, &address.any, &size))
+        return FAIL(problem, "can't listen on %s port %ld: %m", text, *port);
+    setsockopt(*fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &unsent_bytes, sizeof unsent_bytes);
+    *port = ntohs(address.any.sa_family == AF_INET ? address.v4.sin_port : address.v6.sin6_port);
+    return 0;
+}
+
+int socket_connect_datagrams(const char *text, long port)
+{
+    union address address;
+    socklen_t size = make_address(text, port, &address);
+    int fd = socket(address.any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (fd < 0 || !connect(fd, &address.any, size))
+        return fd;
+    close(fd);
+    return -1;
+}
+
+int socket_check_health(const char *text, long port, struct health_answer *answer, struct problem *problem)
+{
+    static const char request[] = "GET /healthz HTTP/1.0\r\n\r\n";
+    static const struct timeval patience = { .tv_sec = CHECK_TIMEOUT_S };
+    union address address;
+    *answer = (struct health_answer){ "" };
+    socklen_t size = make_address(text, port, &address);
+    AUTO_FD int fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience) ||
+        connect(fd, &address.any, size) || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0 ||
+        recv(fd, answer->head, sizeof answer->head - 1, MSG_WAITALL) < 0)
+        return FAIL(problem, "no answer from %s port %ld: %m", text, port);
+    int status = 0;
+    if (sscanf(answer->head, "HTTP/%*d.%*d %d", &status) == 1 && status == 200)
+        return 0;
+    return FAIL(problem, "%s port %ld is not well: %.*s", text, port, (int)strcspn(answer->head, "\r\n"), answer->head);
+}
+
+const char *health_header(const struct health_answer *answer, const char *header, char value[HEALTH_HEADER_BYTES])
+{
+    char name[HEALTH_HEADER_BYTES];
+    snprintf(name, sizeof name, "\r\n%s: ", header);
+    const char *line = strcasestr(answer->head, name), *found = line ? line + strlen(name) : "";
+    snprintf(value, HEALTH_HEADER_BYTES, "%.*s", (int)strcspn(found, "\r\n"), found);
+    return value;
+}

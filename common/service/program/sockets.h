@@ -1,0 +1,30 @@
+/* sockets.h - the socket on which a program listens, and the request of --probe */
+#ifndef COMMON_SERVICE_PROGRAM_SOCKETS_H
+#define COMMON_SERVICE_PROGRAM_SOCKETS_H
+
+#include <stdbool.h>
+
+#include "common/service/support/problem.h"
+
+/* Whether this is an IP address. The others take only such. */
+bool socket_is_address(const char *text);
+
+/* *port becomes the one that it really has. The caller closes *fd unless it is -1, also after a failure. */
+int socket_listen(const char *address, long *port, int *fd, struct problem *problem);
+
+/* A socket for UDP to this address, which does not block; -1 if it can't be reached. */
+int socket_connect_datagrams(const char *address, long port);
+
+#define HEALTH_HEADER_BYTES 512
+
+struct health_answer {
+    char head[4 * HEALTH_HEADER_BYTES];
+};
+
+/* Fails unless the server there answers /healthz with 200. */
+int socket_check_health(const char *address, long port, struct health_answer *answer, struct problem *problem);
+
+/* Returns `value`, which gets the answer's header of this name, or "". */
+const char *health_header(const struct health_answer *answer, const char *header, char value[HEALTH_HEADER_BYTES]);
+
+#endif
