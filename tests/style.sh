@@ -45,6 +45,8 @@ upward_includes() {
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "common/ uses <memories/…> and common/… only" "$(grep -nE '#include "[^"]*/' $product | grep ^common/ | grep -v '"common/')"
+    rule "a record's members have accessors: core/store/members.h" \
+        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|sdk/trial)/' | grep -v '^core/store/')"
     rule "cli/terminal knows no command" "$(grep -nE '#include "' cli/terminal/* | grep -vE '"(cli/terminal|common)/')"
     rule "in-tree plugins use <memories/…>, common/… and plugins/… only" "$(grep -nE '#include "(core|cli|agent|server|worker)/' $product | grep '^plugins/')"
 }

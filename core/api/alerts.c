@@ -98,7 +98,7 @@ char *memories_alerts(memories_context *context, const char *id, memories_error 
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session)
         return NULL;
-    json_object *spec = json_get_object(session->record, "spec");
+    json_object *spec = record_spec(session->record);
     AUTO_JSON json_object *rules = care_alerts(spec);
     AUTO_JSON json_object *nodes = json_index(json_get_array(spec, "nodes"), "name");
     AUTO_JSON json_object *raised = json_object_new_array(), *result = json_object_new_object();

@@ -65,7 +65,7 @@ static char *read_audit(memories_context *context, const char *id, int64_t last,
         return NULL;
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *record = store_deployment_find(store, id, &problem);
-    const char *full_id = record ? json_get_string(record, "id") : id;
+    const char *full_id = record ? record_id(record) : id;
     AUTO_JSON json_object *trail = store_audit_list(store, full_id, last, error);
     if (!trail)
         return NULL;
@@ -221,7 +221,7 @@ int memories_events(memories_context *context, const char *id, uint32_t last, in
     AUTO_JSON json_object *record = store ? store_deployment_find(store, id, &problem) : NULL;
     if (!store || !id)
         return error_move(error, STEAL(problem));
-    AUTO_FREE char *full_id = record ? strdup(json_get_string(record, "id")) : store_audit_find_deleted(store, id);
+    AUTO_FREE char *full_id = record ? strdup(record_id(record)) : store_audit_find_deleted(store, id);
     struct listening listening = { .store = store,
                                    .id = full_id,
                                    .last = last ? (int64_t)last : STORE_ALL,

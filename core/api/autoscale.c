@@ -42,7 +42,7 @@ struct decision {
 
 static int not_scaled(json_object *record, const char *what, const char *hint, memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "%s can't be scaled by its load: %s", json_get_string(record, "id"), what);
+    error_set(error, MEMORIES_INVALID, "%s can't be scaled by its load: %s", record_id(record), what);
     error_hint(error, "%s", hint);
     return MEMORIES_INVALID;
 }
@@ -56,8 +56,8 @@ static int64_t past_ms(json_object *scaled, const char *key, int64_t now_ms)
 
 static int read_wish(json_object *record, struct decision *decision, memories_error **error)
 {
-    json_object *scaling = json_get_object(json_get_object(record, "spec"), "scaling");
-    json_object *scaled = json_get_object(record, "scaled");
+    json_object *scaling = json_get_object(record_spec(record), "scaling");
+    json_object *scaled = record_scaled(record);
     decision->group = json_get_string(scaling, "automatic");
     if (!decision->group)
         return not_scaled(record, "its topology has no group of nodes that may grow",
@@ -236,10 +236,10 @@ static int record_decision(struct loop *loop, struct session *session, const str
 static int make_decision(struct session *session, struct decision *decision, memories_error **error)
 {
     int failed = read_wish(session->record, decision, error);
-    const char *status = json_get_string(session->record, "status");
+    const char *status = record_status(session->record);
     if (failed)
         return failed;
-    if (json_get_bool(session->record, "leased", false)) {
+    if (record_is_leased(session->record)) {
         none(decision, "something else is being done to the deployment");
     } else if (strcmp(status, "running")) {
         none(decision, "the deployment is not running");

@@ -14,10 +14,14 @@
 
 static json_object *entry_of(json_object *record)
 {
-    static const char *const copied[] = { "goal", "revision", "last_work", NULL };
     AUTO_JSON json_object *entry =
-        outcome_summary(record, record_is_interrupted(record) ? "interrupted" : json_get_string(record, "status"));
-    return !entry || json_take_members(entry, record, copied) ? NULL : STEAL(entry);
+        outcome_summary(record, record_is_interrupted(record) ? "interrupted" : record_status(record));
+    json_object *last_work = record_last_work(record);
+    if (json_set_string(entry, "goal", record_goal(record)) ||
+        json_set_int(entry, "revision", record_revision(record)) ||
+        (last_work && json_set(entry, "last_work", json_ref(last_work))))
+        return NULL;
+    return STEAL(entry);
 }
 
 char *memories_records(memories_context *context, memories_error **error)
@@ -40,11 +44,9 @@ char *memories_care(memories_context *context, const char *id, memories_error **
 {
     context_begin(context);
     AUTO_JSON json_object *record = context_find_record(context, id, error);
-    json_object *config = json_get(record, "config");
-    const struct plugin *topology =
-        record ? context_topology(context, json_get_string(record, "topology"), config, error) : NULL;
-    const struct plugin *provider =
-        topology ? context_provider(context, json_get_string(record, "provider"), config, error) : NULL;
+    json_object *config = record_config(record);
+    const struct plugin *topology = record ? context_topology(context, record_topology(record), config, error) : NULL;
+    const struct plugin *provider = topology ? context_provider(context, record_provider(record), config, error) : NULL;
     if (!provider)
         return NULL;
     AUTO_JSON json_object *care = care_of(record, topology->description, provider->description);
@@ -98,7 +100,7 @@ int memories_remark(memories_context *context, const char *id, const char *progr
     AUTO_JSON json_object *record = remark ? context_find_record(context, id, &problem) : NULL;
     if (!record)
         return error_move(error, STEAL(problem));
-    return store_audit_add(context->store, json_get_string(record, "id"), "remark", remark, error);
+    return store_audit_add(context->store, record_id(record), "remark", remark, error);
 }
 
 /* *warnings: a new array; it stays NULL if there are none. */
@@ -129,7 +131,7 @@ int memories_care_warn(memories_context *context, const char *id, const char *co
     AUTO_JSON json_object *record = context_find_record(context, id, &problem);
     if (!record)
         return error_move(error, STEAL(problem));
-    if (strcmp(json_get_string(record, "id"), id) != 0)
+    if (strcmp(record_id(record), id) != 0)
         return error_set(error, MEMORIES_INVALID, "\"%s\" is not the whole id of a deployment", id);
     return warnings_write(context->state_dir, id, warnings, error);
 }

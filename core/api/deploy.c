@@ -108,8 +108,8 @@ static bool id_is_used(struct store *store, const char *id)
 {
     AUTO_JSON json_object *trail = store_audit_list(store, id, STORE_ALL, NULL);
     AUTO_JSON json_object *record = store_deployment_find(store, id, NULL);
-    const char *name = json_get_string(record, "name");
-    return json_count(trail) || (record && !strcmp(json_get_string(record, "id"), id)) || (name && !strcmp(name, id));
+    const char *name = record_name(record);
+    return json_count(trail) || (record && !strcmp(record_id(record), id)) || (name && !strcmp(name, id));
 }
 
 static char *make_free_id(memories_context *context, const memories_config *config, memories_error **error)
@@ -180,25 +180,6 @@ char *memories_plan(memories_context *context, const memories_config *given, mem
     return text;
 }
 
-static json_object *new_record(const struct session *session, const memories_config *config,
-                               const struct blueprint *blueprint)
-{
-    AUTO_JSON json_object *record = json_object_new_object();
-    int64_t now = clock_now_ms();
-    if (json_set_string(record, "id", session->id) || json_set_string(record, "name", config->name) ||
-        json_set_string(record, "topology", config->topology) ||
-        json_set_string(record, "provider", config->provider) || json_set_string(record, "status", "deploying") ||
-        json_set_string(record, "goal", "running") || json_set_int(record, "created_at_ms", now) ||
-        json_set_int(record, "updated_at_ms", now) || json_set_int(record, "generation", 1) ||
-        json_set(record, "config", json_ref(config->config)) || json_set(record, "spec", json_ref(blueprint->spec)) ||
-        json_set(record, "choices", json_ref(blueprint->choices)) ||
-        json_set(record, "resources", json_ref(blueprint->resources)) ||
-        json_set(record, "secrets", json_ref(blueprint->secrets)) ||
-        json_set(record, "notes", json_ref(blueprint->notes)))
-        return NULL;
-    return STEAL(record);
-}
-
 /* Designs the deployment and puts it on record, under an id that is free. The session has the lease. */
 static struct session *design_and_record(memories_context *context, memories_config *config,
                                          struct blueprint *blueprint, memories_error **error)
@@ -207,7 +188,7 @@ static struct session *design_and_record(memories_context *context, memories_con
         struct session *session = design(context, config, blueprint, error);
         if (!session)
             return NULL;
-        AUTO_JSON json_object *record = new_record(session, config, blueprint);
+        AUTO_JSON json_object *record = blueprint_new_record(blueprint, session->id, config, "deploying");
         AUTO_ERROR memories_error *problem = NULL;
         int failed = record && !session_put_sources(session, record) ? 0 : error_no_memory(&problem);
         if (!failed && config->backup)

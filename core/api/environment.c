@@ -165,7 +165,7 @@ static int add_common(struct environment *environment, json_object *answer)
                                             { "MEMORIES_CLIENT_CERTIFICATE", "client_certificate" },
                                             { "MEMORIES_CLIENT_KEY", "client_key" } };
     json_object *record = environment->session->record, *services = json_get_array(answer, "services");
-    json_object *endpoints = json_get_array(json_get_object(record, "result"), "endpoints");
+    json_object *endpoints = json_get_array(record_result(record), "endpoints");
     json_object *list = json_object_new_array();
     int failed =
         json_set(environment->document, "endpoints", endpoints ? json_ref(endpoints) : json_object_new_array()) ||
@@ -188,7 +188,7 @@ static json_object *describe(struct session *session, memories_error **error)
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *answer = session_topology_status(session, resources, NULL, error);
     AUTO_JSON json_object *choices =
-        answer ? static_ips_choices(session, json_get_object(session->record, "choices"), error) : NULL;
+        answer ? static_ips_choices(session, record_choices(session->record), error) : NULL;
     if (!choices)
         return NULL;
     AUTO_JSON json_object *document = json_object_new_object();

@@ -34,13 +34,13 @@ static int hide(struct store *store, const char *id, json_object *text, memories
  * the caller wants to see them. New reference. */
 static json_object *hide_secrets(memories_context *context, json_object *record, memories_error **error)
 {
-    const char *id = json_get_string(record, "id");
-    json_object *recorded = json_get_object(record, "config");
+    const char *id = record_id(record);
+    json_object *recorded = record_config(record);
     if (context->reveals && recorded)
         return json_ref(recorded);
-    const struct plugin *topology = context_topology(context, json_get_string(record, "topology"), recorded, error);
+    const struct plugin *topology = context_topology(context, record_topology(record), recorded, error);
     const struct plugin *provider =
-        topology ? context_provider(context, json_get_string(record, "provider"), recorded, error) : NULL;
+        topology ? context_provider(context, record_provider(record), recorded, error) : NULL;
     AUTO_JSON json_object *document = provider ? blueprint_schema(topology, provider, error) : NULL;
     struct schema *schema = document ? schema_compile(document, "the schema of this configuration", error) : NULL;
     if (!schema)
@@ -63,9 +63,9 @@ memories_config *memories_export(memories_context *context, const char *id, memo
     if (!config)
         return NULL;
     memories_config exported = { .file = (char *)"",
-                                 .topology = (char *)json_get_string(record, "topology"),
-                                 .provider = (char *)json_get_string(record, "provider"),
-                                 .name = (char *)json_get_string(record, "name"),
+                                 .topology = (char *)record_topology(record),
+                                 .provider = (char *)record_provider(record),
+                                 .name = (char *)record_name(record),
                                  .config = config };
     memories_config *copy = config_copy(&exported, error);
     json_object_put(config);
@@ -128,13 +128,13 @@ static json_object *values_of(struct filling *filling, const char *id)
     AUTO_JSON json_object *record = store_deployment_find(store, id, &problem);
     AUTO_JSON json_object *index = json_object_new_object();
     bool is_gone =
-        record ? strcmp(json_get_string(record, "id"), id) != 0
+        record ? strcmp(record_id(record), id) != 0
                : memories_error_code(problem) == MEMORIES_NOT_FOUND || memories_error_code(problem) == MEMORIES_INVALID;
     if (!index || (!record && !is_gone)) {
         error_move(filling->error, STEAL(problem));
         return NULL;
     }
-    if (!is_gone && add_texts(store, id, json_get(record, "config"), index, filling->error))
+    if (!is_gone && add_texts(store, id, record_config(record), index, filling->error))
         return NULL;
     if (json_set(filling->known, id, json_ref(index)))
         return error_null(filling->error);
@@ -210,12 +210,11 @@ int export_fill(memories_context *context, memories_config *config, memories_err
 json_object *export_settle(memories_context *context, const memories_config *config, json_object *record,
                            memories_error **error)
 {
-    AUTO_JSON json_object *recorded = json_copy(json_get_object(record, "config"));
-    if ((!recorded && json_get_object(record, "config")) ||
-        sources_put_changed(pending_get(record, PENDING_SOURCES), recorded))
+    AUTO_JSON json_object *recorded = json_copy(record_config(record));
+    if ((!recorded && record_config(record)) || sources_put_changed(pending_get(record, PENDING_SOURCES), recorded))
         return error_null(error);
     AUTO_CONFIG memories_config *settled = config_on_top(config, recorded, error);
-    const char *topology = json_get_string(record, "topology"), *provider = json_get_string(record, "provider");
+    const char *topology = record_topology(record), *provider = record_provider(record);
     if (!settled || context_settle_typed(context, settled, topology, provider, error) ||
         export_fill(context, settled, error) || packing_replace_paths(context, settled, topology, provider, error))
         return NULL;

@@ -21,8 +21,8 @@ static bool role_matches(json_object *node, const char *role)
 
 static int no_such_node(json_object *record, const char *name, memories_error **error)
 {
-    error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", json_get_string(record, "id"), name);
-    error_hint(error, "`memories status %s` names them", json_get_string(record, "id"));
+    error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", record_id(record), name);
+    error_hint(error, "`memories status %s` names them", record_id(record));
     return MEMORIES_NOT_FOUND;
 }
 
@@ -153,7 +153,7 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
     if (context_begin_change(context, flags, error) || healing_open(&healing, context, id, given, error) ||
         session_lock(healing.session, error) || healing_choose(&healing, flags, error))
         return NULL;
-    AUTO_JSON json_object *config = json_ref(json_get(healing.session->record, "config"));
+    AUTO_JSON json_object *config = json_ref(record_config(healing.session->record));
     const struct update update = { .reason = FOR_HEAL,
                                    .config = config,
                                    .replaced = json_count(healing.names) ? healing.names : NULL,
@@ -172,8 +172,8 @@ char *memories_plan_heal(memories_context *context, const char *id, const struct
         return NULL;
     struct session *session = healing.session;
     session->reason = FOR_HEAL;
-    if (session_release_check(session, json_get_object(session->record, "spec"), healing.names,
-                              healing.options.force_new_cluster, false, healing.losses, error))
+    if (session_release_check(session, record_spec(session->record), healing.names, healing.options.force_new_cluster,
+                              false, healing.losses, error))
         return NULL;
     AUTO_JSON json_object *plan = json_object_new_object();
     bool failed = json_set_string(plan, "deployment_id", session->id) ||

@@ -20,10 +20,10 @@ struct change {
 /* The status while the work goes on. Resumed work keeps its status, such as "updating", if that is known. */
 static const char *status_under_way(const struct change *change, json_object *record)
 {
-    const char *recorded = json_get_string(record, "status");
+    const char *recorded = record_status(record);
     if (!change->goal && (record_is_under_way(recorded) || !strcmp(recorded, "starting")))
         return recorded;
-    const char *goal = change->goal ? change->goal : json_get_string(record, "goal");
+    const char *goal = change->goal ? change->goal : record_goal(record);
     if (!strcmp(goal, "running"))
         return change->goal ? "starting" : "resuming";
     return !strcmp(goal, "deleted") ? "deleting" : "stopping";
@@ -31,8 +31,7 @@ static const char *status_under_way(const struct change *change, json_object *re
 
 static int refuse_undelete(struct session *session, const struct change *change, memories_error **error)
 {
-    if (!change->goal || !strcmp(change->goal, "deleted") ||
-        strcmp(json_get_string(session->record, "goal"), "deleted") != 0)
+    if (!change->goal || !strcmp(change->goal, "deleted") || strcmp(record_goal(session->record), "deleted") != 0)
         return 0;
     error_set(error, MEMORIES_CONFLICT, "%s is being deleted", session->id);
     error_hint(error, "finish with: memories delete %s", session->id);
@@ -57,12 +56,12 @@ static int carry_out(struct session *session, const struct change *change, uint3
         failed = refuse_undelete(session, change, error);
     if (failed)
         return failed;
-    const char *goal = change->goal ? change->goal : json_get_string(session->record, "goal");
+    const char *goal = change->goal ? change->goal : record_goal(session->record);
     /* Nodes that are restarted get as much time from the topology as after a start. */
     session->reason = !change->goal && pending_restarts_nodes(session->record) ? FOR_START : change->reason;
     if (flags & MEMORIES_ALLOW_DATA_LOSS && !strcmp(goal, "running"))
         failed = replacement_allow(session, error);
-    if (!failed && !strcmp(goal, "stopped") && !strcmp(json_get_string(session->record, "status"), "running"))
+    if (!failed && !strcmp(goal, "stopped") && !strcmp(record_status(session->record), "running"))
         forget_learn(session, true);
     if (!failed)
         failed = session_set_goal(session, goal, status_under_way(change, session->record), error);
@@ -74,7 +73,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
         return 0;
     AUTO_ERROR memories_error *problem = NULL;
     failed = session_realize(session, !(flags & MEMORIES_NO_WAIT), &problem);
-    goal = json_get_string(session->record, "goal");
+    goal = record_goal(session->record);
     if (!strcmp(goal, "running")) /* it may finish an update */
         rollback_if_due(session, true, &problem);
     else if (!strcmp(goal, "deleted"))
@@ -86,7 +85,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
 /* Who names a deployment by the beginning of its id may have meant another one. */
 static void say_which_is_deleted(struct session *session, const char *given)
 {
-    const char *name = json_get_string(session->record, "name");
+    const char *name = record_name(session->record);
     if (!strcmp(given, session->id) || (name && !strcmp(given, name)))
         return;
     AUTO_FREE char *line = text_format("\"%s\" is the beginning of %s%s%s%s, which is deleted with all its data", given,

@@ -9,6 +9,7 @@
 #include "core/base/text.h"
 #include "core/record/names.h"
 #include "core/record/pending.h"
+#include "core/record/record.h"
 
 /* Results call the id "deployment_id", lists call it "id". Each has the other name too, so that one query can read
  * both. For the same reason "type" is there as "topology" too, as plans and configurations call it. */
@@ -16,15 +17,13 @@ static int put_summary(json_object *target, const char *id_name, const char *oth
                        const char *status)
 {
     char created_at[CLOCK_TEXT_BYTES];
-    clock_format(json_get_int(record, "created_at_ms", 0), 0, created_at);
-    const char *name = json_get_string(record, "name");
-    if (json_set_string(target, id_name, json_get_string(record, "id")) ||
-        json_set_string(target, other_name, json_get_string(record, "id")) ||
-        (name && json_set_string(target, "name", name)) ||
-        json_set_string(target, "type", json_get_string(record, "topology")) ||
-        json_set_string(target, "topology", json_get_string(record, "topology")) ||
-        json_set_string(target, "provider", json_get_string(record, "provider")) ||
-        json_set_string(target, "status", status) || json_set_string(target, "created_at", created_at))
+    clock_format(record_created_at_ms(record), 0, created_at);
+    const char *name = record_name(record);
+    if (json_set_string(target, id_name, record_id(record)) || json_set_string(target, other_name, record_id(record)) ||
+        (name && json_set_string(target, "name", name)) || json_set_string(target, "type", record_topology(record)) ||
+        json_set_string(target, "topology", record_topology(record)) ||
+        json_set_string(target, "provider", record_provider(record)) || json_set_string(target, "status", status) ||
+        json_set_string(target, "created_at", created_at))
         return MEMORIES_NO_MEMORY;
     return 0;
 }
@@ -32,7 +31,7 @@ static int put_summary(json_object *target, const char *id_name, const char *oth
 /* {"worker_count": 8}: how many nodes of each kind are wanted. */
 static int put_counts(json_object *target, json_object *record)
 {
-    json_object *scaling = json_get_object(json_get_object(record, "spec"), "scaling");
+    json_object *scaling = json_get_object(record_spec(record), "scaling");
     json_object *groups = json_get_object(scaling, "groups");
     json_each_member(groups, name, group) {
         AUTO_FREE char *key = text_format("%s_count", name);
@@ -47,12 +46,12 @@ static int put_result(json_object *target, json_object *record)
 {
     if (put_counts(target, record))
         return MEMORIES_NO_MEMORY;
-    json_object *result = json_get_object(record, "result");
+    json_object *result = record_result(record);
     json_each_member(result, key, value) {
         if (!json_object_object_get_ex(target, key, NULL) && json_set(target, key, json_ref(value)))
             return MEMORIES_NO_MEMORY;
     }
-    json_object *notes = json_get_array(record, "notes"), *client = json_get_object(record, "client");
+    json_object *notes = record_notes(record), *client = record_client(record);
     if (client && json_set(target, "client", json_ref(client)))
         return MEMORIES_NO_MEMORY;
     return json_set(target, "notes", notes ? json_ref(notes) : json_object_new_array());
@@ -61,14 +60,14 @@ static int put_result(json_object *target, json_object *record)
 memories_deployment *outcome_of(json_object *record, memories_error **error)
 {
     AUTO_JSON json_object *json = json_object_new_object();
-    if (put_summary(json, "deployment_id", "id", record, json_get_string(record, "status")) || put_result(json, record))
+    if (put_summary(json, "deployment_id", "id", record, record_status(record)) || put_result(json, record))
         return error_null(error);
     return deployment_new(STEAL(json), error);
 }
 
 int outcome_put_holder(json_object *target, json_object *record)
 {
-    json_object *holder = json_get_object(record, "holder");
+    json_object *holder = record_holder(record);
     return holder ? json_set(target, "holder", json_ref(holder)) : 0;
 }
 
@@ -103,7 +102,7 @@ memories_deployment *outcome_details(json_object *record, const char *status, js
         failed = !resource || json_add(list, resource);
     }
     if (failed || json_set(json, "resources", STEAL(list)) ||
-        json_set(json, "service_names", names_of_services(json_get_object(record, "spec"))) || put_result(json, record))
+        json_set(json, "service_names", names_of_services(record_spec(record))) || put_result(json, record))
         return error_null(error);
     return deployment_new(STEAL(json), error);
 }

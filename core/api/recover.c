@@ -40,7 +40,7 @@ static json_object *new_entry(memories_context *context, const char *id, const c
     AUTO_JSON json_object *entry = json_object_new_object();
     AUTO_JSON json_object *record = store_deployment_find(context->store, id, NULL);
     AUTO_FREE char *topology = topology_of(id, provider);
-    bool recorded = record && !strcmp(json_get_string(record, "id"), id);
+    bool recorded = record && !strcmp(record_id(record), id);
     json_object *resources = json_object_new_array();
     if (json_set(entry, "resources", resources) || json_set_string(entry, "deployment_id", id) ||
         json_set_string(entry, "type", topology) || json_set_string(entry, "provider", provider) ||
@@ -143,7 +143,7 @@ static int refuse_wrong(memories_context *context, const char *id, const memorie
     AUTO_FREE char *prefix = text_format("%s-%s-", config->topology, config->provider);
     if (!store)
         return MEMORIES_FAILED;
-    if (record && !strcmp(json_get_string(record, "id"), id)) {
+    if (record && !strcmp(record_id(record), id)) {
         error_set(error, MEMORIES_CONFLICT, "%s is on record already", id);
         error_hint(error, "look at it with: memories show %s", id);
         return MEMORIES_CONFLICT;
@@ -433,27 +433,15 @@ static bool is_stopped(const struct recovery *recovery)
 static json_object *new_record(const struct recovery *recovery, const char *secrets_known)
 {
     const struct session *session = recovery->session;
-    const struct blueprint *blueprint = &recovery->blueprint;
     const char *goal = is_stopped(recovery) ? "stopped" : "running";
-    const char *status = recovery->is_whole ? goal : "interrupted";
-    AUTO_JSON json_object *record = json_object_new_object();
-    json_object *recovered = json_object_new_object(), *config = recovery->config->config;
-    int64_t now = clock_now_ms();
-    if (json_set(record, "recovered", recovered) || json_set_int(recovered, "at_ms", now) ||
+    AUTO_JSON json_object *record = blueprint_new_record(&recovery->blueprint, session->id, recovery->config,
+                                                         recovery->is_whole ? goal : "interrupted");
+    json_object *recovered = json_object_new_object();
+    if (record_set_recovered(record, recovered) || json_set_int(recovered, "at_ms", clock_now_ms()) ||
         json_set_int(recovered, "generation", session->engine.generation_floor) ||
-        json_set_string(recovered, "secrets", secrets_known) || json_set_string(record, "id", session->id) ||
-        json_set_string(record, "name", recovery->config->name) ||
-        json_set_string(record, "topology", recovery->config->topology) ||
-        json_set_string(record, "provider", recovery->config->provider) || json_set_string(record, "status", status) ||
-        json_set_string(record, "goal", goal) ||
-        json_set_int(record, "created_at_ms", created_at(session->id, recovery->config)) ||
-        json_set_int(record, "updated_at_ms", now) || json_set_int(record, "generation", 1) ||
-        json_set(record, "config", config ? json_ref(config) : json_object_new_object()) ||
-        json_set(record, "spec", json_ref(blueprint->spec)) ||
-        json_set(record, "choices", json_ref(blueprint->choices)) ||
-        json_set(record, "resources", json_ref(blueprint->resources)) ||
-        json_set(record, "secrets", json_ref(blueprint->secrets)) ||
-        json_set(record, "notes", json_ref(blueprint->notes)))
+        json_set_string(recovered, "secrets", secrets_known) || record_set_goal(record, goal) ||
+        record_set_created_at_ms(record, created_at(session->id, recovery->config)) ||
+        (!record_config(record) && record_set_config(record, json_object_new_object())))
         return NULL;
     return STEAL(record);
 }
@@ -472,7 +460,7 @@ static int recover(struct recovery *recovery)
         return error_no_memory(recovery->error);
     failed = store_deployment_adopt(session->store, session->record, recovery->adopted, recovery->error);
     if (!failed)
-        session_audit(session, "recover", json_ref(json_get(session->record, "recovered")));
+        session_audit(session, "recover", json_ref(record_recovered(session->record)));
     return failed;
 }
 

@@ -37,7 +37,7 @@ static int put_on_record(struct session *session, json_object *state, memories_e
 {
     AUTO_JSON json_object *changes = json_object_new_object();
     if (pending_put(changes, session->record, PENDING_RESTORING, json_ref(state)) ||
-        json_set_string(changes, "goal", "running") || json_set_string(changes, "status", "restoring"))
+        record_set_goal(changes, "running") || record_set_status(changes, "restoring"))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);
 }

@@ -16,9 +16,9 @@
 /* Refuses if not all nodes can get new certificates: the others would not accept them any more. */
 static int require_reach(struct session *session, memories_error **error)
 {
-    if (!certificates_are_used(json_get_array(session->record, "resources")))
+    if (!certificates_are_used(record_resources(session->record)))
         return error_set(error, MEMORIES_UNSUPPORTED, "the nodes of %s have no certificates", session->id);
-    if (!certificates_are_changeable(session->provider, json_get_array(session->record, "resources")))
+    if (!certificates_are_changeable(session->provider, record_resources(session->record)))
         return error_set(error, MEMORIES_UNSUPPORTED,
                          "provider %s can't give other certificates to nodes that are there", session->provider->name);
     return 0;

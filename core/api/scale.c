@@ -13,14 +13,13 @@
 
 static json_object *groups_of(json_object *record)
 {
-    return json_get_object(json_get_object(json_get_object(record, "spec"), "scaling"), "groups");
+    return json_get_object(json_get_object(record_spec(record), "scaling"), "groups");
 }
 
 /* Whether an update can add and remove nodes of this topology. */
 static bool can_update_nodes(memories_context *context, json_object *record)
 {
-    const struct plugin *topology =
-        context_topology(context, json_get_string(record, "topology"), json_get(record, "config"), NULL);
+    const struct plugin *topology = context_topology(context, record_topology(record), record_config(record), NULL);
     return topology && topology->ops.topology.release;
 }
 
@@ -32,7 +31,7 @@ static int no_such_group(memories_context *context, json_object *record, const c
         text_printf(&names, "%s%s", names.length ? ", " : "", name);
     }
     AUTO_FREE char *listed = text_take(&names);
-    const char *id = json_get_string(record, "id"), *topology = json_get_string(record, "topology");
+    const char *id = record_id(record), *topology = record_topology(record);
     error_set(error, MEMORIES_INVALID, "%s has no group of nodes \"%s\" that can be scaled", id, group);
     if (groups)
         error_hint(error, "topology %s scales: %s", topology, listed ? listed : "");
@@ -48,7 +47,7 @@ static int no_such_group(memories_context *context, json_object *record, const c
 static json_object *scaled_config(memories_context *context, json_object *record,
                                   const struct memories_group_size *sizes, size_t count, memories_error **error)
 {
-    const memories_config recorded = { .file = (char *)"", .config = json_get_object(record, "config") };
+    const memories_config recorded = { .file = (char *)"", .config = record_config(record) };
     AUTO_CONFIG memories_config *config = config_copy(&recorded, error);
     int failed = !config;
     for (size_t i = 0; !failed && i < count; i++) {
@@ -96,7 +95,7 @@ memories_deployment *scale_nodes(memories_context *context, const char *id, cons
     if (!record)
         return NULL;
     if (!count) {
-        error_set(error, MEMORIES_INVALID, "no number of nodes to scale %s to", json_get_string(record, "id"));
+        error_set(error, MEMORIES_INVALID, "no number of nodes to scale %s to", record_id(record));
         return NULL;
     }
     AUTO_JSON json_object *config = scaled_config(context, record, sizes, count, error);

@@ -85,7 +85,7 @@ static json_object *list_programs(struct session *session, json_object *resource
 {
     AUTO_JSON json_object *programs = units_are_used(session) ? units_ask(session, resources, status, 0, NULL)
                                                               : programs_ask(session, resources, 0, NULL);
-    AUTO_JSON json_object *services = describe_programs(json_get_object(session->record, "spec"), status, programs);
+    AUTO_JSON json_object *services = describe_programs(record_spec(session->record), status, programs);
     if (json_count(services))
         return STEAL(services);
     if (!services)

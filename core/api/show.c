@@ -58,8 +58,8 @@ static bool is_settled(const char *status)
 /* The status to show. If the record says "deploying" and no process holds its lease, the work was interrupted. */
 static const char *shown_status(json_object *record, json_object *observed)
 {
-    const char *recorded = json_get_string(record, "status");
-    if (json_get_bool(record, "leased", false))
+    const char *recorded = record_status(record);
+    if (record_is_leased(record))
         return recorded;
     if (record_is_interrupted(record))
         return "interrupted";
@@ -76,7 +76,7 @@ static json_object *ask_members(struct session *session, json_object *resources,
 {
     json_object *status = inspect_status(session, resources, error);
     const char *word = json_get_string(status, "status");
-    if (word && is_cheap(session) && !json_get_bool(session->record, "leased", false))
+    if (word && is_cheap(session) && !record_is_leased(session->record))
         unwell_note(session->context->state_dir, session->id,
                     strcmp(word, "running") != 0 && record_has_goal(session->record, "running"));
     return status;
@@ -124,13 +124,13 @@ memories_deployment *memories_show(memories_context *context, const char *id, me
  * asked, the entry shows the recorded status. */
 static json_object *list_entry(memories_context *context, json_object *record)
 {
-    const char *recorded = json_get_string(record, "status"), *shown = NULL;
+    const char *recorded = record_status(record), *shown = NULL;
     const struct plugin *provider = NULL;
     struct session *session = NULL; /* `shown` may belong to the session, which is freed last */
-    if (is_settled(recorded) && !json_get_bool(record, "leased", false))
-        provider = context_provider(context, json_get_string(record, "provider"), json_get(record, "config"), NULL);
+    if (is_settled(recorded) && !record_is_leased(record))
+        provider = context_provider(context, record_provider(record), record_config(record), NULL);
     if (provider && json_get_bool(provider->description, "cheap_read", false)) {
-        session = session_find(context, json_get_string(record, "id"), NULL);
+        session = session_find(context, record_id(record), NULL);
         AUTO_JSON json_object *observed = session ? session_refresh(session, NULL) : NULL;
         if (observed)
             shown = seems_well(session, observed) ? shown_status(session->record, observed)
@@ -182,12 +182,12 @@ char *memories_secret(memories_context *context, const char *id, const char *nam
     context_begin(context);
     struct store *store = argument_given(name, "name", error) ? NULL : context_store(context, error);
     AUTO_JSON json_object *record = store ? store_deployment_find(store, id, error) : NULL;
-    const char *value = record ? secret_values_get(json_get(record, "spec"), json_get(record, "secrets"), name) : NULL;
+    const char *value = record ? secret_values_get(record_spec(record), record_secrets(record), name) : NULL;
     char *copy = value ? strdup(value) : NULL;
     if (value && !copy)
         error_no_memory(error);
     if (record && !value) {
-        error_set(error, MEMORIES_NOT_FOUND, "%s has no secret \"%s\"", json_get_string(record, "id"), name);
+        error_set(error, MEMORIES_NOT_FOUND, "%s has no secret \"%s\"", record_id(record), name);
         error_hint(error, "a configuration refers to it as secret:%s", name);
     }
     return copy;

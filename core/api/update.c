@@ -16,13 +16,13 @@
 
 static int check_fixed(json_object *record, const memories_config *config, memories_error **error)
 {
-    const char *id = json_get_string(record, "id"), *provider = json_get_string(record, "provider");
+    const char *id = record_id(record), *provider = record_provider(record);
     /* the deployment may be on another provider than its configuration names, see config_provider_for_all */
     const char *for_all = config_provider_for_all();
     bool is_redirected = for_all && !strcmp(for_all, provider);
     const struct {
         const char *what, *wanted, *present;
-    } fixed[] = { { "topology", config->topology, json_get_string(record, "topology") },
+    } fixed[] = { { "topology", config->topology, record_topology(record) },
                   { "provider", is_redirected ? provider : config->provider, provider } };
     for (size_t i = 0; i < ARRAY_COUNT(fixed); i++) {
         if (!fixed[i].wanted || !strcmp(fixed[i].wanted, fixed[i].present))
@@ -59,11 +59,11 @@ static memories_deployment *update_locked(struct session *session, const memorie
                                    .secrets = config->secrets,
                                    .file = config->file,
                                    .roll_back = flags & (MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY) };
-    int64_t generation = json_get_int(session->record, "generation", 1);
-    AUTO_JSON json_object *former_result = json_ref(json_get_object(session->record, "result"));
+    int64_t generation = record_generation(session->record);
+    AUTO_JSON json_object *former_result = json_ref(record_result(session->record));
     AUTO_ERROR memories_error *problem = NULL;
     int failed = change_carry_out(session, &update, flags, &problem);
-    bool was_refused = json_get_int(session->record, "generation", 1) == generation;
+    bool was_refused = record_generation(session->record) == generation;
     if (!was_refused)
         rollback_if_due(session, false, &problem);
     service_changes_say_addresses(session, former_result);

@@ -157,7 +157,7 @@ int backup_data_read(struct session *session, struct backup_output *output, memo
 
 int backup_data_read_held(struct session *session, struct backup_output *output, memories_error **error)
 {
-    AUTO_FREE char *status = strdup(json_get_string(session->record, "status"));
+    AUTO_FREE char *status = strdup(record_status(session->record));
     int failed = status ? session_set_goal(session, NULL, "updating", error) : error_no_memory(error);
     if (failed)
         return failed;

@@ -22,7 +22,7 @@ static json_object *make_header(struct session *session, bool is_sealed, memorie
     clock_format(clock_now_ms(), 0, now);
     if (json_set_string(header, "memories", PACKAGE_VERSION) || json_set_string(header, "created_at", now) ||
         json_set_string(header, "deployment_id", session->id) ||
-        json_set_string(header, "name", json_get_string(session->record, "name")) ||
+        json_set_string(header, "name", record_name(session->record)) ||
         json_set_string(header, "topology", session->topology->name) ||
         json_set_string(header, "provider", session->provider->name))
         return error_null(error);
@@ -36,7 +36,7 @@ static json_object *make_header(struct session *session, bool is_sealed, memorie
 static int list_bundles(struct backup_output *output, json_object *header, memories_error **error)
 {
     AUTO_JSON json_object *digests = json_object_new_object();
-    if (!digests || bundle_collect(json_get(output->session->record, "config"), digests))
+    if (!digests || bundle_collect(record_config(output->session->record), digests))
         return error_no_memory(error);
     json_each_member(digests, digest, unused) {
         AUTO_ERROR memories_error *problem = NULL;

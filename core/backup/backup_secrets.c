@@ -28,7 +28,7 @@ static json_object *names_of(json_object *secrets)
 
 int backup_secrets_put(struct session *session, json_object *header, memories_error **error)
 {
-    json_object *config = json_get(session->record, "config"), *secrets = json_get_object(session->record, "secrets");
+    json_object *config = record_config(session->record), *secrets = record_secrets(session->record);
     AUTO_JSON json_object *shown =
         config ? blueprint_redact(session->topology, session->provider, config, error) : json_object_new_object();
     if (!shown)
@@ -197,7 +197,7 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
 
 void backup_secrets_compare(struct session *session, const struct backup_file *file)
 {
-    json_object *values = json_get_object(session->record, "secrets");
+    json_object *values = record_secrets(session->record);
     if (!values)
         return;
     AUTO_JSON json_object *whole = read_whole(session->store, file);

@@ -16,7 +16,7 @@
 
 static json_object *hooks_of(const struct session *session)
 {
-    return json_get_object(json_get_object(session->record, "spec"), "backup");
+    return json_get_object(record_spec(session->record), "backup");
 }
 
 bool hooks_are_given(const struct session *session)

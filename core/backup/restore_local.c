@@ -172,14 +172,14 @@ static int sweep(struct session *session, memories_error **error)
 static int switch_off(struct session *session, memories_error **error)
 {
     session_say(session, MEMORIES_EVENT_PHASE, "stop", "switching the nodes off, to replace their data");
-    return session_run_engine(session, json_get_array(session->record, "resources"), true, error);
+    return session_run_engine(session, record_resources(session->record), true, error);
 }
 
 static int begin_wanted(struct session *session, memories_error **error)
 {
     json_object *state = pending_get(session->record, PENDING_RESTORING);
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
-    int failed = session_run_engine(session, json_get_array(session->record, "resources"), true, error);
+    int failed = session_run_engine(session, record_resources(session->record), true, error);
     if (!failed)
         failed = restore_open_wanted(session, &file, error);
     if (!failed)
@@ -242,7 +242,7 @@ static int undo(struct session *session, memories_error **error)
 static int halt(struct session *session, memories_error **error)
 {
     session_say(session, MEMORIES_EVENT_PHASE, "stop", "switching the nodes off, so that their data stay as they are");
-    return session_run_engine(session, json_get_array(session->record, "resources"), true, error);
+    return session_run_engine(session, record_resources(session->record), true, error);
 }
 
 const struct restore_method restore_local = {

@@ -5,6 +5,7 @@
 
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
+#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
@@ -28,6 +29,7 @@
 #include "core/engine/graph.h"
 #include "core/loader/document.h"
 #include "core/pki/pki.h"
+#include "core/record/record.h"
 
 extern const char schema_spec[];
 extern const char schema_resources[];
@@ -427,26 +429,24 @@ int blueprint_require_programs(const struct plugin *provider, void *instance,
 {
     if (!json_get_bool(json_get_object(provider->description, "architecture"), "of_this_machine", false))
         return 0;
-    struct blueprint blueprint = { .spec = json_ref(json_get_object(record, "spec")),
+    struct blueprint blueprint = { .spec = json_ref(record_spec(record)),
                                    .notes = json_object_new_array(),
                                    .reason = "restart" };
-    int failed = blueprint.notes
-                     ? prepare(provider, instance, environment, json_get_object(record, "choices"), &blueprint, error)
-                     : error_no_memory(error);
+    int failed = blueprint.notes ? prepare(provider, instance, environment, record_choices(record), &blueprint, error)
+                                 : error_no_memory(error);
     blueprint_clear(&blueprint);
     return failed;
 }
 
 int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error)
 {
-    blueprint->request = topology_request(json_get_string(record, "id"), json_get(record, "config"),
-                                          json_get_object(record, "membership"), json_get_object(record, "spec"),
-                                          secrets_revocations_are_read(json_get_object(record, "spec")));
-    blueprint->config = json_ref(json_get_object(record, "config"));
-    blueprint->secrets = json_ref(json_get_object(record, "secrets"));
-    blueprint->spec = json_ref(json_get_object(record, "spec"));
-    blueprint->choices = json_ref(json_get_object(record, "choices"));
-    blueprint->resources = json_ref(json_get_array(record, "resources"));
+    blueprint->request = topology_request(record_id(record), record_config(record), record_membership(record),
+                                          record_spec(record), secrets_revocations_are_read(record_spec(record)));
+    blueprint->config = json_ref(record_config(record));
+    blueprint->secrets = json_ref(record_secrets(record));
+    blueprint->spec = json_ref(record_spec(record));
+    blueprint->choices = json_ref(record_choices(record));
+    blueprint->resources = json_ref(record_resources(record));
     return !blueprint->request || keep_revision(blueprint->request, blueprint->spec) ? error_no_memory(error) : 0;
 }
 
@@ -468,14 +468,33 @@ int blueprint_with_care(const struct plugin *topology, const struct plugin *prov
     return failed ? failed : care_require_secrets(blueprint, error);
 }
 
+int blueprint_put(const struct blueprint *blueprint, json_object *record)
+{
+    return record_set_spec(record, json_ref(blueprint->spec)) ||
+           record_set_choices(record, json_ref(blueprint->choices)) ||
+           record_set_resources(record, json_ref(blueprint->resources)) ||
+           record_set_secrets(record, json_ref(blueprint->secrets)) ||
+           record_set_notes(record, json_ref(blueprint->notes));
+}
+
+json_object *blueprint_new_record(const struct blueprint *blueprint, const char *id, const memories_config *config,
+                                  const char *status)
+{
+    AUTO_JSON json_object *record = json_object_new_object();
+    int64_t now = clock_now_ms();
+    if (record_set_id(record, id) || record_set_name(record, config->name) ||
+        record_set_topology(record, config->topology) || record_set_provider(record, config->provider) ||
+        record_set_status(record, status) || record_set_goal(record, "running") ||
+        record_set_created_at_ms(record, now) || record_set_updated_at_ms(record, now) ||
+        record_set_generation(record, 1) || record_set_config(record, json_ref(config->config)) ||
+        blueprint_put(blueprint, record))
+        return NULL;
+    return STEAL(record);
+}
+
 json_object *blueprint_design(const struct blueprint *blueprint)
 {
-    AUTO_JSON json_object *design = json_object_new_object();
-    if (json_set(design, "config", json_ref(blueprint->config)) ||
-        json_set(design, "secrets", json_ref(blueprint->secrets)) ||
-        json_set(design, "spec", json_ref(blueprint->spec)))
-        return NULL;
-    return STEAL(design);
+    return design_new(blueprint->config, blueprint->secrets, blueprint->spec);
 }
 
 /* ---- For people to see ---- */

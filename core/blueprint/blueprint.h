@@ -62,6 +62,11 @@ int blueprint_recorded(json_object *record, struct blueprint *blueprint, memorie
 int blueprint_with_care(const struct plugin *topology, const struct plugin *provider, json_object *record,
                         const memories_config *config, struct blueprint *blueprint, memories_error **error);
 
+/* Sets spec, choices, resources, secrets and notes in a record, or in its changes. Non-zero: no memory. */
+int blueprint_put(const struct blueprint *blueprint, json_object *record);
+/* The record of a deployment that is created now, with the goal "running". New reference; NULL without memory. */
+json_object *blueprint_new_record(const struct blueprint *blueprint, const char *id, const memories_config *config,
+                                  const char *status);
 /* {"config", "secrets", "spec"} as a record has them, to be compared with one. New reference; NULL without memory. */
 json_object *blueprint_design(const struct blueprint *blueprint);
 

@@ -109,21 +109,20 @@ int given_secrets_check(const struct blueprint *blueprint, json_object *given, m
 
 int given_secrets_report(json_object *record, json_object *status, memories_error **error)
 {
-    AUTO_JSON json_object *found = find_all(json_get(record, "config"));
+    AUTO_JSON json_object *found = find_all(record_config(record));
     int failed = !found;
     for (size_t i = 0; !failed && i < json_count(found); i++) {
         json_object *entry = json_object_array_get_idx(found, i);
         const char *text = json_get_string(entry, "text"), *name = secret_name(text);
-        const char *pem = name ? secret_values_get(json_get(record, "spec"), json_get(record, "secrets"), name) : text;
+        const char *pem = name ? secret_values_get(record_spec(record), record_secrets(record), name) : text;
         int64_t until_ms = json_get_bool(entry, "is_certificate", false) ? gateway_site_until_ms(pem) : 0;
         if (!until_ms || until_ms - clock_true_ms() > WARNING_MS)
             continue;
         char date[CLOCK_TEXT_BYTES];
         clock_format(until_ms, 0, date);
-        AUTO_FREE char *warning =
-            text_format("%s %s %s; give a new one with: memories update %s --secret %s=FILE",
-                        json_get_string(entry, "where"), until_ms > clock_true_ms() ? "ends at" : "has ended at", date,
-                        json_get_string(record, "id"), name ? name : "NAME");
+        AUTO_FREE char *warning = text_format(
+            "%s %s %s; give a new one with: memories update %s --secret %s=FILE", json_get_string(entry, "where"),
+            until_ms > clock_true_ms() ? "ends at" : "has ended at", date, record_id(record), name ? name : "NAME");
         json_object *ending = json_object_new_object();
         failed = json_add(json_ensure_array(status, "site_certificates"), ending) || !warning ||
                  json_set_string(ending, "valid_until", date) || json_set_string(ending, "warning", warning) ||

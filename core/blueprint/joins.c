@@ -15,15 +15,15 @@ static json_object *wanted_joins(json_object *config)
 /* Only whole ids and names count: the beginning of an id could mean another deployment tomorrow. */
 static bool is_called(json_object *record, const char *text)
 {
-    const char *id = json_get_string(record, "id"), *name = json_get_string(record, "name");
+    const char *id = record_id(record), *name = record_name(record);
     return (id && !strcmp(id, text)) || (name && !strcmp(name, text));
 }
 
 static int add_one(json_object *joined, json_object *record, const char *name)
 {
     json_object *one = json_object_new_object();
-    if (json_set_string(one, "name", name) || json_set_string(one, "id", json_get_string(record, "id")) ||
-        json_set_string(one, "provider", json_get_string(record, "provider"))) {
+    if (json_set_string(one, "name", name) || json_set_string(one, "id", record_id(record)) ||
+        json_set_string(one, "provider", record_provider(record))) {
         json_object_put(one);
         return MEMORIES_NO_MEMORY;
     }

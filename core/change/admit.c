@@ -104,16 +104,16 @@ static json_object *with_openings(json_object *resources, json_object *openings)
 /* The recorded choices with these operators. New reference; NULL without memory. */
 static json_object *choices_with(struct session *session, json_object *blocks)
 {
-    AUTO_JSON json_object *choices = json_copy(json_get_object(session->record, "choices"));
+    AUTO_JSON json_object *choices = json_copy(record_choices(session->record));
     return json_set(choices, "operators", json_ref(blocks)) ? NULL : STEAL(choices);
 }
 
 static int record(struct session *session, json_object *openings, json_object *blocks, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
-    json_object *resources = with_openings(json_get_array(session->record, "resources"), openings);
+    json_object *resources = with_openings(record_resources(session->record), openings);
     json_object *choices = choices_with(session, blocks);
-    return json_set(changes, "resources", resources) || json_set(changes, "choices", choices) || !resources || !choices
+    return record_set_resources(changes, resources) || record_set_choices(changes, choices) || !resources || !choices
                ? error_no_memory(error)
                : session_update(session, STEAL(changes), error);
 }
@@ -123,7 +123,7 @@ static int design(struct session *session, struct admission_change *change, memo
 {
     struct blueprint blueprint = { 0 };
     if (!change->is_new) {
-        change->designed = json_ref(json_get_array(session->record, "resources"));
+        change->designed = json_ref(record_resources(session->record));
         return 0;
     }
     int failed = blueprint_recorded(session->record, &blueprint, error);
@@ -159,7 +159,7 @@ static int let_in(struct session *session, const struct admission_change *change
 
 int session_admit(struct session *session, const struct blueprint *blueprint, memories_error **error)
 {
-    json_object *before = json_get_array(json_get_object(session->record, "choices"), "operators");
+    json_object *before = json_get_array(record_choices(session->record), "operators");
     json_object *blocks = json_get_array(blueprint->choices, "operators");
     if (!before || !blocks) /* all addresses are let in */
         return 0;

@@ -15,7 +15,7 @@
 /* Otherwise an update has to finish what an earlier command has begun. */
 static bool is_at_rest(json_object *record)
 {
-    const char *status = json_get_string(record, "status");
+    const char *status = record_status(record);
     return releases_record_is_one(record) && !record_is_under_way(status) && strcmp(status, "interrupted") != 0 &&
            !pending_get(record, PENDING_RESTORING);
 }
@@ -28,7 +28,7 @@ static json_object *other_keys(const struct session *session, json_object *confi
 int care_change_design(struct session *session, const struct update *update, struct blueprint *blueprint,
                        memories_error **error)
 {
-    json_object *record = session->record, *recorded = json_get_object(record, "config");
+    json_object *record = session->record, *recorded = record_config(record);
     bool has_same_keys = json_same_members(recorded, update->config);
     if (update->reason != FOR_UPDATE || !is_at_rest(record) || (has_same_keys && !update->secrets))
         return 0;
@@ -44,8 +44,7 @@ int care_change_design(struct session *session, const struct update *update, str
     if (failed)
         return failed;
     AUTO_JSON json_object *design = blueprint_design(blueprint);
-    AUTO_JSON json_object *marked =
-        config_changes_mark_secrets(after, json_get_object(record, "secrets"), blueprint->secrets);
+    AUTO_JSON json_object *marked = config_changes_mark_secrets(after, record_secrets(record), blueprint->secrets);
     if (!design || !marked)
         return error_no_memory(error);
     blueprint->only_care = json_equal(marked, after) && !releases_are_same(record, design);
@@ -56,8 +55,8 @@ int care_change_record(struct session *session, const struct update *update, con
                        memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
-    if (json_set(changes, "config", json_ref(blueprint->config)) ||
-        json_set(changes, "secrets", json_ref(blueprint->secrets)) || session_put_sources(session, changes))
+    if (record_set_config(changes, json_ref(blueprint->config)) ||
+        record_set_secrets(changes, json_ref(blueprint->secrets)) || session_put_sources(session, changes))
         return error_no_memory(error);
     session_say_new_notes(session, blueprint->notes);
     plan_details_say(session, blueprint);

@@ -9,6 +9,7 @@
 #include "core/preview/config_changes.h"
 #include "core/realize/realize.h"
 #include "core/realize/release.h"
+#include "core/record/record.h"
 #include "core/status/unattended.h"
 
 /* With MEMORIES_NO_WAIT, nodes that the topology has to release first are left to memories_resume: this may take long.
@@ -24,7 +25,7 @@ static int realize(struct session *session, uint32_t flags, memories_error **err
  * reference; NULL after a warning. */
 static json_object *describe(struct session *session, json_object *before)
 {
-    AUTO_JSON json_object *detail = session_shown_config(session, json_get(session->record, "config"));
+    AUTO_JSON json_object *detail = session_shown_config(session, record_config(session->record));
     AUTO_JSON json_object *lines = detail ? config_changes(session, before, session->record, false, NULL) : NULL;
     json_object *keys = json_count(lines) ? json_set_new_array(detail, "changed_keys") : NULL;
     for (size_t i = 0; keys && i < json_count(lines); i++)
@@ -34,9 +35,9 @@ static json_object *describe(struct session *session, json_object *before)
 
 int change_carry_out(struct session *session, const struct update *update, uint32_t flags, memories_error **error)
 {
-    static const char *const compared[] = { "config", "secrets", "spec", NULL };
-    AUTO_JSON json_object *before = json_object_new_object();
-    if (!before || json_take_members(before, session->record, compared))
+    AUTO_JSON json_object *before =
+        design_new(record_config(session->record), record_secrets(session->record), record_spec(session->record));
+    if (!before)
         return error_no_memory(error);
     session->reason = update->reason;
     AUTO_BLUEPRINT struct blueprint care = { 0 };
@@ -49,6 +50,6 @@ int change_carry_out(struct session *session, const struct update *update, uint3
     session_audit(session, reasons[update->reason].word,
                   update->detail ? json_ref(update->detail) : describe(session, before));
     unattended_say(session, before);
-    return care.only_care ? session_settle(session, json_get_string(session->record, "status"), error)
+    return care.only_care ? session_settle(session, record_status(session->record), error)
                           : realize(session, flags, error);
 }

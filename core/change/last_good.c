@@ -11,7 +11,7 @@
 
 static bool is_running(const struct session *session)
 {
-    const char *status = json_get_string(session->record, "status");
+    const char *status = record_status(session->record);
     return status && !strcmp(status, "running");
 }
 
@@ -28,7 +28,7 @@ int last_good_proven_choices(struct session *session, const struct update *updat
     AUTO_JSON json_object *last = NULL;
     bool asks_store = !update->former_choices && pending_get(session->record, PENDING_UNTRIED);
     int failed = asks_store ? releases_last(session, &last, error) : 0;
-    *choices = json_ref(asks_store ? json_get_object(last, "choices") : update->former_choices);
+    *choices = json_ref(asks_store ? record_choices(last) : update->former_choices);
     return failed;
 }
 
@@ -36,7 +36,7 @@ int last_good_proven_spec(struct session *session, json_object **spec, memories_
 {
     AUTO_JSON json_object *last = NULL;
     int failed = releases_last(session, &last, error);
-    *spec = json_ref(json_get_object(last, "spec"));
+    *spec = json_ref(record_spec(last));
     return failed;
 }
 

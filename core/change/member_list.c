@@ -16,7 +16,7 @@ static bool can_ask(struct session *session)
 
 static bool adds_nodes(const struct session *session, json_object *spec)
 {
-    json_object *present = choice_nodes(json_get_object(session->record, "choices"));
+    json_object *present = choice_nodes(record_choices(session->record));
     json_object *nodes = json_get_array(spec, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++)
         if (!json_get(present, json_get_string(json_object_array_get_idx(nodes, i), "name")))

@@ -16,8 +16,8 @@ static int note_joined(json_object *joined, json_object *present, const char *na
 static json_object *joined_after(struct session *session, json_object *wanted, json_object *replaced,
                                  json_object *listed)
 {
-    json_object *before = choice_nodes(json_get(session->record, "choices"));
-    json_object *earlier = json_get_object(json_get_object(session->record, "membership"), "joined");
+    json_object *before = choice_nodes(record_choices(session->record));
+    json_object *earlier = json_get_object(record_membership(session->record), "joined");
     AUTO_JSON json_object *joined = json_object_new_object();
     AUTO_JSON json_object *present = json_object_new_object();
     AUTO_JSON json_object *again = json_object_new_object();
@@ -42,8 +42,8 @@ static json_object *joined_after(struct session *session, json_object *wanted, j
 
 json_object *membership_choices(struct session *session, memories_error **error)
 {
-    json_object *going = json_get_object(json_get_object(session->record, "membership"), "going");
-    AUTO_JSON json_object *choices = json_ref(json_get_object(session->record, "choices"));
+    json_object *going = json_get_object(record_membership(session->record), "going");
+    AUTO_JSON json_object *choices = json_ref(record_choices(session->record));
     if (!going)
         return STEAL(choices);
     AUTO_JSON json_object *recorded = session_recorded(session, error);
@@ -73,8 +73,8 @@ static json_object *going_after(json_object *choices, json_object *wanted)
 /* As long as no node has come or left, those of the first deployment are those that there are. */
 static json_object *founders_of(json_object *record)
 {
-    json_object *known = json_get_array(json_get_object(record, "membership"), "founders");
-    return known ? json_ref(known) : json_keys(choice_nodes(json_get(record, "choices")));
+    json_object *known = json_get_array(record_membership(record), "founders");
+    return known ? json_ref(known) : json_keys(choice_nodes(record_choices(record)));
 }
 
 json_object *membership_after(struct session *session, const struct update *update, json_object *earlier,

@@ -82,13 +82,12 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     struct session *session = redesign->session;
     const struct update *update = &redesign->update;
     memories_config config = { .file = (char *)update->file, .config = update->config, .secrets = update->secrets };
-    blueprint->secrets =
-        json_ref(update->former_secrets ? update->former_secrets : json_get_object(session->record, "secrets"));
+    blueprint->secrets = json_ref(update->former_secrets ? update->former_secrets : record_secrets(session->record));
     blueprint->reason = reasons[update->reason].word;
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
     blueprint->is_new_config = reasons[update->reason].has_new_config && !update->former_spec;
     blueprint->revokes = redesign->revokes;
-    blueprint->earlier = json_ref(update->former_spec ? update->former_spec : json_get_object(session->record, "spec"));
+    blueprint->earlier = json_ref(update->former_spec ? update->former_spec : record_spec(session->record));
     int failed = last_good_proven_choices(session, update, &blueprint->proven, error);
     return failed ? failed
                   : blueprint_plan(session->context, session->topology, session->provider, &session->environment,
@@ -111,7 +110,7 @@ static json_object *expect_membership(struct redesign *redesign, json_object *ch
 {
     struct blueprint blueprint = { 0 };
     AUTO_JSON json_object *names = json_object_new_object();
-    int failed = plan(redesign, json_get_object(redesign->session->record, "membership"), &blueprint, error);
+    int failed = plan(redesign, record_membership(redesign->session->record), &blueprint, error);
     json_object *nodes = json_get_array(blueprint.spec, "nodes"), *membership = NULL;
     json_object_put(STEAL(redesign->listed));
     if (!failed)
@@ -134,7 +133,7 @@ static json_object *expect_membership(struct redesign *redesign, json_object *ch
 static int design_with_members(struct redesign *redesign, memories_error **error)
 {
     struct session *session = redesign->session;
-    json_object *before = json_get_object(session->record, "membership");
+    json_object *before = record_membership(session->record);
     AUTO_JSON json_object *choices = membership_choices(session, error);
     AUTO_JSON json_object *expected = choices ? expect_membership(redesign, choices, error) : NULL;
     if (!expected)
@@ -145,7 +144,7 @@ static int design_with_members(struct redesign *redesign, memories_error **error
     json_object *designed_with = membership_has_same_joined(expected, before) ? before : expected;
     int failed = design(redesign, choices, designed_with, error);
     if (!failed)
-        failed = check_nodes(session, json_get_object(session->record, "choices"), redesign->blueprint.choices, error);
+        failed = check_nodes(session, record_choices(session->record), redesign->blueprint.choices, error);
     if (failed)
         return failed;
     json_object_put(redesign->membership);
@@ -170,7 +169,7 @@ static int design_abandoned(struct redesign *redesign, memories_error **error)
     redesign->is_abandoned = true;
     redesign->update.force_new_cluster = NULL;
     redesign->revokes = old_keys_can_be_revoked(redesign->session);
-    return design(redesign, json_get_object(redesign->session->record, "choices"), NULL, error);
+    return design(redesign, record_choices(redesign->session->record), NULL, error);
 }
 
 /* Refuses a design that replaces nodes which hold data. When the caller allows the loss, these nodes are released like
@@ -193,7 +192,7 @@ static int settle_losses(struct redesign *redesign, bool is_allowed, memories_er
     if (!redesign->lost)
         return error_no_memory(error);
     redesign->update.replaced = redesign->lost;
-    size_t staying = count_staying(json_get_object(session->record, "choices"), blueprint->choices);
+    size_t staying = count_staying(record_choices(session->record), blueprint->choices);
     return staying == json_count(redesign->lost) ? design_abandoned(redesign, error)
                                                  : design_with_members(redesign, error);
 }
@@ -203,8 +202,8 @@ static int settle_losses(struct redesign *redesign, bool is_allowed, memories_er
 /* When nodes were last added and removed: scaling by load waits some time after that, whoever did it. */
 static json_object *scaled_after(json_object *record, const struct blueprint *blueprint)
 {
-    size_t before = node_count(json_get_object(record, "choices")), after = node_count(blueprint->choices);
-    json_object *scaled = json_get_object(record, "scaled");
+    size_t before = node_count(record_choices(record)), after = node_count(blueprint->choices);
+    json_object *scaled = record_scaled(record);
     AUTO_JSON json_object *changed = json_object_new_object();
     int64_t now = clock_now_ms();
     if (json_set_int(changed, "up_ms", after > before ? now : json_get_int(scaled, "up_ms", 0)) ||
@@ -220,15 +219,10 @@ static json_object *changes_of(const struct redesign *redesign)
     const struct blueprint *blueprint = &redesign->blueprint;
     AUTO_JSON json_object *changes = json_object_new_object();
     json_object *scaled = scaled_after(session->record, blueprint);
-    if (json_set(changes, "membership", json_ref(redesign->membership)) || json_set(changes, "scaled", scaled) ||
-        !scaled || json_set(changes, "config", json_ref(update->config)) ||
-        json_set(changes, "spec", json_ref(blueprint->spec)) ||
-        json_set(changes, "choices", json_ref(blueprint->choices)) ||
-        json_set(changes, "resources", json_ref(blueprint->resources)) ||
-        json_set(changes, "notes", json_ref(blueprint->notes)) ||
-        json_set(changes, "secrets", json_ref(blueprint->secrets)) ||
-        json_set_int(changes, "generation", json_get_int(session->record, "generation", 1) + 1) ||
-        json_set_string(changes, "status", reasons[update->reason].status))
+    if (record_set_membership(changes, json_ref(redesign->membership)) || record_set_scaled(changes, scaled) ||
+        !scaled || record_set_config(changes, json_ref(update->config)) || blueprint_put(blueprint, changes) ||
+        record_set_generation(changes, record_generation(session->record) + 1) ||
+        record_set_status(changes, reasons[update->reason].status))
         return NULL;
     return STEAL(changes);
 }

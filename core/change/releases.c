@@ -17,25 +17,24 @@
 
 bool releases_record_is_one(json_object *record)
 {
-    const char *status = json_get_string(record, "status");
-    return !pending_get(record, PENDING_UNTRIED) &&
-           ((status && !strcmp(status, "running")) || json_get_object(record, "result"));
+    const char *status = record_status(record);
+    return !pending_get(record, PENDING_UNTRIED) && ((status && !strcmp(status, "running")) || record_result(record));
 }
 
 static json_object *pins_of(json_object *design)
 {
-    return json_get_object(json_get_object(design, "spec"), "pinned");
+    return json_get_object(record_spec(design), "pinned");
 }
 
 /* The design may have more secrets: values stay on record when nothing refers to them any more. */
 bool releases_are_same(json_object *release, json_object *design)
 {
-    json_object *secrets = json_get_object(release, "secrets");
+    json_object *secrets = record_secrets(release);
     json_each_member(secrets, name, value) {
-        if (secret_is_name(name) && !secret_values_agree(secrets, json_get_object(design, "secrets"), name))
+        if (secret_is_name(name) && !secret_values_agree(secrets, record_secrets(design), name))
             return false;
     }
-    return json_same_members(json_get_object(release, "config"), json_get_object(design, "config")) &&
+    return json_same_members(record_config(release), record_config(design)) &&
            json_same_members(pins_of(release), pins_of(design));
 }
 
@@ -72,7 +71,7 @@ static json_object *find_cause(json_object *trail)
 /* A record has no origin until its first change, and after a change by an older version. */
 static json_object *infer_origin(struct store *store, json_object *record, memories_error **error)
 {
-    const char *id = json_get_string(record, "id");
+    const char *id = record_id(record);
     AUTO_JSON json_object *last = NULL;
     AUTO_JSON json_object *trail = store_audit_list(store, id, STORE_ALL, error);
     if (!trail || store_release_find(store, id, STORE_LATEST_RELEASE, &last, error))
@@ -80,7 +79,7 @@ static json_object *infer_origin(struct store *store, json_object *record, memor
     json_object *cause = find_cause(trail);
     int64_t number = releases_number(last) + (last && releases_are_same(last, record) ? 0 : 1), at_ms;
     if (!cause || clock_parse(json_get_string(cause, "at"), &at_ms))
-        at_ms = json_get_int(record, "created_at_ms", 0);
+        at_ms = record_created_at_ms(record);
     json_object *origin = new_origin(number, at_ms, json_get_string(cause, "actor"), json_get_string(cause, "event"));
     return origin ? origin : error_null(error);
 }
@@ -94,20 +93,24 @@ static json_object *recorded_origin(struct store *store, json_object *record, me
     return origin ? origin : error_null(error);
 }
 
+static json_object *or_empty(json_object *member)
+{
+    return member ? json_ref(member) : json_object_new_object();
+}
+
 json_object *releases_recorded(struct store *store, json_object *record, memories_error **error)
 {
-    /* The spec is kept so that the services run under the same accounts as when they worked. */
-    static const char *const members[] = { "spec", "config", "secrets", "choices" };
     AUTO_JSON json_object *release = json_object_new_object();
     json_object *origin = recorded_origin(store, record, error);
     if (!origin)
         return NULL;
-    int failed = json_set(release, "origin", origin);
-    for (size_t i = 0; !failed && i < ARRAY_COUNT(members); i++) {
-        json_object *value = json_get_object(record, members[i]);
-        failed = json_set_new(release, members[i], value ? json_ref(value) : json_object_new_object());
-    }
-    return failed ? error_null(error) : STEAL(release);
+    /* The spec is kept so that the services run under the same accounts as when they worked. */
+    if (json_set(release, "origin", origin) || record_set_spec(release, or_empty(record_spec(record))) ||
+        record_set_config(release, or_empty(record_config(record))) ||
+        record_set_secrets(release, or_empty(record_secrets(record))) ||
+        record_set_choices(release, or_empty(record_choices(record))))
+        return error_null(error);
+    return STEAL(release);
 }
 
 int releases_last(const struct session *session, json_object **release, memories_error **error)
@@ -170,7 +173,7 @@ json_object *releases_next_origin(const struct session *session, const struct up
 
 json_object *releases_list(struct store *store, json_object *record, memories_error **error)
 {
-    const char *id = json_get_string(record, "id");
+    const char *id = record_id(record);
     AUTO_JSON json_object *answer = json_object_new_object();
     AUTO_JSON json_object *origins = store_release_origins(store, id, error);
     AUTO_JSON json_object *recorded = origins ? recorded_origin(store, record, error) : NULL;

@@ -53,7 +53,7 @@ static bool is_due(struct session *session, bool wants_nodes_on, const memories_
         return !strcmp(wish, AFTER_ANY_FAILURE) || problem->is_unhealthy || leaves_node_down(session, problem, false);
     /* The way back from a way back leads nowhere. */
     bool is_going_back = json_get_string(pending_get(session->record, PENDING_UNTRIED), "failure");
-    return wants_nodes_on && !is_going_back && json_get_object(session->record, "result") && is_refusal(problem) &&
+    return wants_nodes_on && !is_going_back && record_result(session->record) && is_refusal(problem) &&
            leaves_node_down(session, problem, true);
 }
 
@@ -119,10 +119,10 @@ static void advise_way_back(struct session *session, memories_error **error)
 static struct update update_to(json_object *release, const char *failure)
 {
     return (struct update){ .reason = FOR_ROLL_BACK,
-                            .config = json_get(release, "config"),
-                            .former_secrets = json_get(release, "secrets"),
-                            .former_spec = json_get(release, "spec"),
-                            .former_choices = json_get(release, "choices"),
+                            .config = record_config(release),
+                            .former_secrets = record_secrets(release),
+                            .former_spec = record_spec(release),
+                            .former_choices = record_choices(release),
                             .restores = releases_number(release),
                             .failure = failure };
 }
@@ -159,7 +159,7 @@ void rollback_if_due(struct session *session, bool wants_nodes_on, memories_erro
 
 int rollback_run(struct session *session, json_object *release, uint32_t flags, memories_error **error)
 {
-    AUTO_JSON json_object *former_result = json_ref(json_get_object(session->record, "result"));
+    AUTO_JSON json_object *former_result = json_ref(record_result(session->record));
     memories_error *problem = NULL;
     int failed = go_back(session, release, NULL, flags, &problem);
     service_changes_say_addresses(session, former_result);

@@ -15,7 +15,7 @@ static int refuse_unknown(const struct session *session, const char *service, js
                           memories_error **error)
 {
     AUTO_JSON json_object *names = json_object_new_object();
-    json_object *spec = json_get_object(session->record, "spec");
+    json_object *spec = record_spec(session->record);
     bool failed = !names || (services ? names_add(names, services) : names_add_programs(names, spec));
     AUTO_FREE char *list = failed ? NULL : names_list(names);
     error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"", session->id, service);
@@ -50,7 +50,7 @@ static int require_entry(struct session *session, json_object *nodes, memories_e
 /* *nodes: those that have it, as a new reference; NULL for a service that the topology restarts. */
 static int require(struct session *session, const char *service, json_object **nodes, memories_error **error)
 {
-    json_object *services = json_get_array(json_get_object(session->record, "spec"), "services");
+    json_object *services = json_get_array(record_spec(session->record), "services");
     bool is_known = names_find(services, service);
     if (json_get_bool(session->topology->description, "restarts_services", false))
         return is_known ? 0 : refuse_unknown(session, service, services, error);

@@ -48,7 +48,7 @@ int update_check_ask(struct session *session, struct blueprint *blueprint, memor
     if (failed)
         return failed;
     json_object *pinned = json_get_object(blueprint->check, "pinned");
-    if ((pinned && json_set(json_get_object(session->record, "spec"), "pinned", json_ref(pinned))) ||
+    if ((pinned && json_set(record_spec(session->record), "pinned", json_ref(pinned))) ||
         complete_losses(json_get_array(blueprint->check, "data_loss"), request))
         return error_no_memory(error);
     return 0;

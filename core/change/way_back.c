@@ -16,7 +16,7 @@
 
 static int keep_later_secrets(json_object *release, json_object *record)
 {
-    json_object *present = json_get_object(record, "secrets"), *former = json_ensure_object(release, "secrets");
+    json_object *present = record_secrets(record), *former = json_ensure_object(release, "secrets");
     int failed = former ? 0 : MEMORIES_NO_MEMORY;
     json_each_member(present, name, value) {
         if (!failed && secret_is_name(name) && !json_get(former, name))
@@ -37,7 +37,7 @@ static bool was_scaled_after(json_object *origins, int64_t number)
 
 static json_object *groups_of(json_object *release)
 {
-    return json_get_object(json_get_object(json_get_object(release, "spec"), "scaling"), "groups");
+    return json_get_object(json_get_object(record_spec(release), "scaling"), "groups");
 }
 
 /* The present number of a group's nodes, within the limits that the release has for it. */
@@ -52,7 +52,7 @@ static int64_t count_for(json_object *group, json_object *present_group)
 static int keep_counts(const struct session *session, json_object *release, memories_error **error)
 {
     AUTO_JSON json_object *last = NULL;
-    memories_config config = { .config = json_get_object(release, "config") };
+    memories_config config = { .config = record_config(release) };
     int failed = releases_last(session, &last, error);
     json_each_member(groups_of(release), name, group) {
         int64_t count = count_for(group, json_get(groups_of(last), name));

@@ -189,7 +189,7 @@ int memories_interrupt(memories_context *context, const char *id, memories_error
     struct store *store = context_store(context, &problem);
     AUTO_JSON json_object *record = store ? store_deployment_find(store, id, &problem) : NULL;
     if (record)
-        store_lease_interrupt(store, json_get_string(record, "id"), &problem);
+        store_lease_interrupt(store, record_id(record), &problem);
     return error_move(error, STEAL(problem));
 }
 

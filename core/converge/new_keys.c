@@ -57,11 +57,11 @@ static json_object *resources_of(const struct plan *plan)
 /* Records the dates of the new certificates before the nodes get them. */
 static int date(struct session *session, const struct plan *plan, memories_error **error)
 {
-    json_object *wanted = json_get_array(session->record, "resources");
+    json_object *wanted = record_resources(session->record);
     AUTO_JSON json_object *made = resources_of(plan);
     AUTO_JSON json_object *changes = json_object_new_object();
     bool dated = false, ignored;
-    if (!made || json_set(changes, "resources", json_ref(wanted)))
+    if (!made || record_set_resources(changes, json_ref(wanted)))
         return error_no_memory(error);
     int failed = certificates_date(session->provider, session->secrets, wanted, &dated, error);
     if (!failed)
@@ -72,12 +72,11 @@ static int date(struct session *session, const struct plan *plan, memories_error
 int new_keys_make(struct session *session, const struct plan *plan, memories_error **error)
 {
     AUTO_JSON json_object *names = find_successors(plan);
-    AUTO_JSON json_object *spec = names ? spec_of(json_get_object(session->record, "spec"), names) : NULL;
+    AUTO_JSON json_object *spec = names ? spec_of(record_spec(session->record), names) : NULL;
     if (!spec)
         return error_no_memory(error);
     if (!json_count(json_get_array(spec, "nodes")))
         return 0;
-    int failed =
-        session_issue_certificates(session, spec, json_get_object(session->record, "choices"), RENEW_NODES, error);
+    int failed = session_issue_certificates(session, spec, record_choices(session->record), RENEW_NODES, error);
     return failed ? failed : date(session, plan, error);
 }

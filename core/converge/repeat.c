@@ -50,7 +50,7 @@ static int timed_out(struct session *session, const struct session_steps *steps,
     /* If nobody knows what the programs do, a missing permission may be the reason. The hint is dropped with a first
      * deployment that is removed. */
     AUTO_FREE char *left_out = admission_reason(&session->admission);
-    bool has_users = !left_out && bootstrap_has_users(json_get_object(session->record, "spec"));
+    bool has_users = !left_out && bootstrap_has_users(record_spec(session->record));
     error_cause(error, "%s%s%s%s", message ? message : "the topology gave no reason", left_out ? "; " : "",
                 left_out ? left_out : "",
                 has_users ? " (its programs are not root: one that has to be needs user: root in its configuration)"

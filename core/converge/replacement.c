@@ -65,7 +65,7 @@ static bool loses_data(const struct keeping *keeping, const struct plan_operatio
 json_object *replacement_losses(struct session *session, json_object *spec, const struct plan *plan,
                                 memories_error **error)
 {
-    json_object *recorded_spec = json_get_object(session->record, "spec");
+    json_object *recorded_spec = record_spec(session->record);
     AUTO_JSON json_object *by_node = json_object_new_object();
     AUTO_JSON json_object *losses = json_object_new_array();
     int failed = !by_node || !losses || add_data(by_node, spec) || add_data(by_node, recorded_spec);
@@ -86,7 +86,7 @@ json_object *replacement_deletions(struct session *session, const struct plan *p
 {
     AUTO_JSON json_object *by_node = json_object_new_object();
     AUTO_JSON json_object *deletions = json_object_new_array();
-    int failed = !by_node || !deletions || add_data(by_node, json_get_object(session->record, "spec"));
+    int failed = !by_node || !deletions || add_data(by_node, record_spec(session->record));
     for (size_t i = 0; !failed && i < plan->count; i++) {
         const struct plan_operation *operation = &plan->operations[i];
         json_object *data = operation->node ? json_get(by_node, operation->node) : NULL;
@@ -111,8 +111,8 @@ json_object *replacement_losses_of(struct session *session, json_object *spec, j
 
 json_object *replacement_losses_now(struct session *session, memories_error **error)
 {
-    json_object *spec = json_get_object(session->record, "spec");
-    json_object *wanted = json_get_array(session->record, "resources");
+    json_object *spec = record_spec(session->record);
+    json_object *wanted = record_resources(session->record);
     AUTO_JSON json_object *present = session_refresh(session, error);
     return present ? replacement_losses_of(session, spec, wanted, present, error) : NULL;
 }
@@ -129,7 +129,7 @@ json_object *replacement_nodes(json_object *losses)
 json_object *replacement_holders(struct session *session, json_object *names)
 {
     AUTO_JSON json_object *by_node = json_object_new_object(), *holders = json_object_new_array();
-    if (!by_node || add_data(by_node, json_get_object(session->record, "spec")))
+    if (!by_node || add_data(by_node, record_spec(session->record)))
         return NULL;
     for (size_t i = 0; i < json_count(names); i++) {
         const char *name = json_object_get_string(json_object_array_get_idx(names, i));
@@ -229,6 +229,6 @@ int replacement_approve(const struct plan *plan, void *user_data, memories_error
     /* If the deployment has never worked, its nodes have stored nothing yet. */
     if (!record_has_worked(session->record))
         return 0;
-    AUTO_JSON json_object *losses = replacement_losses(session, json_get_object(session->record, "spec"), plan, error);
+    AUTO_JSON json_object *losses = replacement_losses(session, record_spec(session->record), plan, error);
     return losses ? replacement_refuse(session, losses, error) : MEMORIES_NO_MEMORY;
 }

@@ -33,7 +33,7 @@ static bool has_new_programs(json_object *record)
 /* How long the nodes' programs are to be watched, because they are of a version that has not worked yet; else 0. */
 static int64_t watch_ms_of(json_object *record)
 {
-    json_object *wish = json_get_object(json_get_object(record, "config"), "update");
+    json_object *wish = json_get_object(record_config(record), "update");
     return has_new_programs(record) ? json_get_int(wish, "watch_s", WATCH_S) * 1000 : 0;
 }
 
@@ -43,8 +43,8 @@ static int store_result(struct session *session, json_object *answer, memories_e
     AUTO_JSON json_object *changes = json_object_new_object();
     AUTO_JSON json_object *resources = balancer_of(session->record) ? session_recorded(session, NULL) : NULL;
     const char *address = balancer_address(session, resources);
-    if (json_set(changes, "result", result ? json_ref(result) : json_object_new_object()) ||
-        (address && json_set_string(json_get(changes, "result"), "load_balancer_address", address)) ||
+    if (record_set_result(changes, result ? json_ref(result) : json_object_new_object()) ||
+        (address && json_set_string(record_result(changes), "load_balancer_address", address)) ||
         (restart_of_topology(session) && pending_put(changes, session->record, PENDING_RESTART, NULL)))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);

@@ -6,6 +6,7 @@
 
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/store/members.h"
 
 #define EVERYBODY "0.0.0.0/0"
 
@@ -14,11 +15,11 @@
 /* The addresses that the record names. For a recovered deployment they are unknown until its next change. */
 static char *blocks_of(json_object *record)
 {
-    json_object *blocks = json_get_array(json_get_object(record, "choices"), "operators");
+    json_object *blocks = json_get_array(record_choices(record), "operators");
     struct text text = TEXT_INIT;
     if (!json_count(blocks) || json_has_string(blocks, EVERYBODY))
         return NULL;
-    if (json_get(record, "recovered") && json_get_int(record, "generation", 1) == 1)
+    if (record_recovered(record) && record_generation(record) == 1)
         return strdup("its former operators");
     for (size_t i = 0; i < json_count(blocks); i++)
         text_printf(&text, "%s%s", i ? ", " : "", json_object_get_string(json_object_array_get_idx(blocks, i)));
@@ -45,13 +46,13 @@ static bool is_unasked(void)
  * one. There is no advice for a first deployment: if it fails, it is deleted. */
 static char *advice_of(json_object *record, bool is_new)
 {
-    json_object *spec = json_get_object(record, "spec");
+    json_object *spec = record_spec(record);
     bool is_asked = json_get_array(json_get_object(spec, "operators"), "source_ranges");
     if (!is_asked && !has_public_nodes(spec))
         return NULL;
     return is_asked || is_new || is_unasked()
                ? strdup("add this machine to network.operators")
-               : text_format("memories update %s lets in this machine", json_get_string(record, "id"));
+               : text_format("memories update %s lets in this machine", record_id(record));
 }
 
 void admission_clear(struct admission *admission)

@@ -42,7 +42,7 @@ char *log_header_name(const char *bytes, size_t count)
  * its majority can't tell what runs on it. */
 static int add_planned(struct session *session, json_object *names)
 {
-    json_object *spec = json_get_object(session->record, "spec");
+    json_object *spec = record_spec(session->record);
     int failed = names_add(names, json_get_array(spec, "services"));
     return failed ? failed : names_add_programs(names, spec);
 }

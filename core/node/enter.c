@@ -147,7 +147,7 @@ static int choose_host(struct execution *execution, memories_error **error)
 
 static int choose_for_service(struct execution *execution, memories_error **error)
 {
-    bool has_containers = json_get_array(json_get_object(execution->session->record, "spec"), "services");
+    bool has_containers = json_get_array(record_spec(execution->session->record), "services");
     return has_containers ? choose_container(execution, error) : choose_host(execution, error);
 }
 

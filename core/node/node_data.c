@@ -68,7 +68,7 @@ static int add_places(json_object *words, json_object *node)
 /* How long the services may take to start; in this time they may also end again. */
 static int add_start_period(struct session *session, json_object *words, json_object *node)
 {
-    json_object *health = json_get_object(json_get_object(session->record, "spec"), "health");
+    json_object *health = json_get_object(record_spec(session->record), "health");
     json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
     int64_t delay_ms = 0;
     for (size_t i = 0; i < json_count(services); i++) {

@@ -24,7 +24,7 @@ extern const char script_units[];
 static const char *unit_prefix(const struct session *session)
 {
     const struct plugin *provider = session->provider;
-    json_object *choices = json_get_object(session->record, "choices");
+    json_object *choices = record_choices(session->record);
     return json_get_string(provider->ops.provider.programs ? choices : provider->description, "service_units");
 }
 

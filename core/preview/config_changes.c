@@ -28,7 +28,7 @@ json_object *config_changes_mark_secrets(json_object *config, json_object *old_v
 
 static json_object *config_of(json_object *design)
 {
-    json_object *config = json_get_object(design, "config");
+    json_object *config = record_config(design);
     return config ? json_ref(config) : json_object_new_object();
 }
 
@@ -44,7 +44,7 @@ json_object *config_changes(const struct session *session, json_object *before, 
     AUTO_JSON json_object *old_config = config_of(before);
     AUTO_JSON json_object *new_config = config_of(after);
     AUTO_JSON json_object *marked =
-        config_changes_mark_secrets(new_config, json_get_object(before, "secrets"), json_get_object(after, "secrets"));
+        config_changes_mark_secrets(new_config, record_secrets(before), record_secrets(after));
     if (!lines || !old_config || !marked)
         return error_null(error);
     if (json_equal(old_config, marked))
@@ -60,23 +60,21 @@ json_object *config_changes(const struct session *session, json_object *before, 
 
 static json_object *care_keys(const struct session *session, json_object *design)
 {
-    return care_keys_of(json_get(design, "config"), session->topology->description, session->provider->description);
+    return care_keys_of(record_config(design), session->topology->description, session->provider->description);
 }
 
 int config_changes_care(const struct session *session, json_object *before, json_object *after)
 {
     AUTO_JSON json_object *old_keys = care_keys(session, before), *new_keys = care_keys(session, after);
     AUTO_JSON json_object *marked =
-        config_changes_mark_secrets(new_keys, json_get_object(before, "secrets"), json_get_object(after, "secrets"));
+        config_changes_mark_secrets(new_keys, record_secrets(before), record_secrets(after));
     return old_keys && marked ? !json_equal(old_keys, marked) : -1;
 }
 
 bool config_changes_programs(json_object *before, json_object *after)
 {
-    AUTO_JSON json_object *old_spec =
-        secret_values_put(json_get_object(before, "spec"), json_get_object(before, "secrets"));
-    AUTO_JSON json_object *new_spec =
-        secret_values_put(json_get_object(after, "spec"), json_get_object(after, "secrets"));
+    AUTO_JSON json_object *old_spec = secret_values_put(record_spec(before), record_secrets(before));
+    AUTO_JSON json_object *new_spec = secret_values_put(record_spec(after), record_secrets(after));
     AUTO_JSON json_object *old_nodes = json_index(json_get_array(old_spec, "nodes"), "name");
     json_object *nodes = json_get_array(new_spec, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++) {

@@ -138,7 +138,7 @@ static void print_addresses(struct text *text, json_object *addresses)
 void service_changes_say_addresses(struct session *session, json_object *former_result)
 {
     AUTO_JSON json_object *former = json_index(json_get_array(former_result, "services"), "name");
-    json_object *services = json_get_array(json_get_object(session->record, "result"), "services");
+    json_object *services = json_get_array(record_result(session->record), "services");
     for (size_t i = 0; i < json_count(services); i++) {
         json_object *service = json_object_array_get_idx(services, i);
         const char *name = json_get_string(service, "name");

@@ -14,9 +14,9 @@
 static int record_design(struct session *session, const struct blueprint *blueprint, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
-    if (json_set(changes, "spec", json_ref(blueprint->spec)) ||
-        json_set(changes, "choices", json_ref(blueprint->choices)) ||
-        json_set(changes, "resources", json_ref(blueprint->resources)))
+    if (record_set_spec(changes, json_ref(blueprint->spec)) ||
+        record_set_choices(changes, json_ref(blueprint->choices)) ||
+        record_set_resources(changes, json_ref(blueprint->resources)))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);
 }
@@ -26,12 +26,12 @@ static int record_design(struct session *session, const struct blueprint *bluepr
 static bool choose_elsewhere(struct session *session)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    struct blueprint blueprint = { .secrets = json_ref(json_get_object(session->record, "secrets")),
-                                   .earlier = json_ref(json_get_object(session->record, "spec")) };
-    json_object *choices = json_get_object(session->record, "choices");
-    memories_config config = { .config = json_get(session->record, "config") };
+    struct blueprint blueprint = { .secrets = json_ref(record_secrets(session->record)),
+                                   .earlier = json_ref(record_spec(session->record)) };
+    json_object *choices = record_choices(session->record);
+    memories_config config = { .config = record_config(session->record) };
     int failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment, &config,
-                                json_get_object(session->record, "membership"), &blueprint, &problem);
+                                record_membership(session->record), &blueprint, &problem);
     if (!failed)
         failed =
             blueprint_lower(session->provider, session->instance, &session->environment, choices, &blueprint, &problem);
@@ -50,8 +50,8 @@ static int make_where_room_is(struct session *session, json_object *nodes, memor
     const struct engine_exceptions exceptions = { .nodes = nodes, .are_not_lost = true };
     for (;;) {
         AUTO_ERROR memories_error *problem = NULL;
-        int failed = session_run_engine_except(session, json_get_array(session->record, "resources"), false,
-                                               &exceptions, &problem);
+        int failed =
+            session_run_engine_except(session, record_resources(session->record), false, &exceptions, &problem);
         if (failed == MEMORIES_CAPACITY && problem->is_from_creation && choose_elsewhere(session)) {
             session_say(session, MEMORIES_EVENT_PHASE, "place", "what found no room is created elsewhere");
             continue;
@@ -64,7 +64,7 @@ static int make_where_room_is(struct session *session, json_object *nodes, memor
  * of nodes that the deployment can work without changing, or NULL. */
 static int create_all_except(struct session *session, json_object *nodes, memories_error **error)
 {
-    AUTO_JSON json_object *before = static_ips_choices(session, json_get_object(session->record, "choices"), error);
+    AUTO_JSON json_object *before = static_ips_choices(session, record_choices(session->record), error);
     int failed = before ? make_where_room_is(session, nodes, error) : MEMORIES_FAILED;
     if (failed || !static_ips_have_changed(session, before))
         return failed;
@@ -88,7 +88,7 @@ static int add_later_nodes(struct session *session, json_object *nodes, bool *ha
     AUTO_JSON json_object *present = json_index(recorded, "node");
     if (!recorded || !present)
         return recorded ? error_no_memory(error) : MEMORIES_FAILED;
-    json_object *rollout = json_get_object(json_get_object(session->record, "spec"), "rollout");
+    json_object *rollout = json_get_object(record_spec(session->record), "rollout");
     int64_t missing = 0, at_once = json_get_int(rollout, "max_joining", 1);
     for (size_t i = 0; i < json_count(wanted); i++) {
         const char *name = json_get_string(json_object_array_get_idx(wanted, i), "name");

@@ -18,7 +18,7 @@
 /* The name goes to the audit trail, by which `wait` and `events` still find the deployment. */
 static void audit_deletion(struct session *session)
 {
-    const char *name = json_get_string(session->record, "name");
+    const char *name = record_name(session->record);
     AUTO_JSON json_object *detail = name ? json_object_new_object() : NULL;
     session_audit(session, "deleted", detail && !json_set_string(detail, "name", name) ? STEAL(detail) : NULL);
 }
@@ -78,7 +78,7 @@ int deletion_remove_record(struct session *session, memories_error **error)
     if (failed)
         return failed;
     packing_sweep(session->context);
-    return json_set_string(session->record, "status", "deleted") ? error_no_memory(error) : 0;
+    return record_set_status(session->record, "deleted") ? error_no_memory(error) : 0;
 }
 
 char *deletion_list_left(struct session *session)

@@ -13,15 +13,14 @@
 
 bool old_keys_can_be_revoked(const struct session *session)
 {
-    json_object *resources = json_get_array(session->record, "resources");
+    json_object *resources = record_resources(session->record);
     return secrets_have_authority(session->secrets) && certificates_are_used(resources) &&
            certificates_are_changeable(session->provider, resources);
 }
 
 bool old_keys_are_revoked(const struct session *session)
 {
-    return secrets_revocations_are_read(json_get_object(session->record, "spec")) &&
-           secrets_have_authority(session->secrets);
+    return secrets_revocations_are_read(record_spec(session->record)) && secrets_have_authority(session->secrets);
 }
 
 int old_keys_revoke(struct session *session, json_object *nodes, memories_error **error)
@@ -61,7 +60,7 @@ static void warn_of_valid_keys(struct session *session, json_object *left, json_
 
 int old_keys_settle(struct session *session, json_object *left, json_object *replaced, memories_error **error)
 {
-    if (certificates_are_used(json_get_array(session->record, "resources")))
+    if (certificates_are_used(record_resources(session->record)))
         warn_of_valid_keys(session, left, replaced);
     if (!old_keys_are_revoked(session))
         return 0;
@@ -75,7 +74,7 @@ json_object *old_keys_unaware_nodes(struct session *session, memories_error **er
     AUTO_JSON json_object *recorded = session_refresh(session, error);
     if (!recorded)
         return NULL;
-    AUTO_JSON json_object *wanted = json_index(json_get_array(session->record, "resources"), "key");
+    AUTO_JSON json_object *wanted = json_index(record_resources(session->record), "key");
     AUTO_JSON json_object *nodes = json_object_new_object();
     int failed = !wanted || !nodes;
     for (size_t i = 0; !failed && i < json_count(recorded); i++) {

@@ -61,7 +61,7 @@ static int pack_for_node(struct own_programs *programs, memories_context *contex
 int own_programs_pack(struct own_programs *programs, memories_context *context, json_object *record,
                       memories_error **error)
 {
-    json_object *nodes = record_nodes(record), *choices = json_get_object(record, "choices");
+    json_object *nodes = record_nodes(record), *choices = record_choices(record);
     programs->packed = json_object_new_object();
     programs->of_nodes = json_object_new_object();
     int failed = programs->packed && programs->of_nodes ? 0 : error_no_memory(error);

@@ -27,7 +27,7 @@ json_object *session_find_lost(struct session *session, memories_error **error)
 int session_add_unwanted(struct session *session, json_object *nodes, memories_error **error)
 {
     AUTO_JSON json_object *there = session_recorded(session, error);
-    AUTO_JSON json_object *names = json_index(json_get_array(session->record, "resources"), "node");
+    AUTO_JSON json_object *names = json_index(record_resources(session->record), "node");
     int failed = !there ? MEMORIES_FAILED : names ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(there); i++) {
         const char *node = json_get_string(json_object_array_get_idx(there, i), "node");
@@ -117,7 +117,7 @@ int power_require_switchable(struct session *session, json_object *nodes, memori
 
 int power_switch_all(struct session *session, json_object *lost, bool stopped, memories_error **error)
 {
-    json_object *wanted = json_get_array(session->record, "resources");
+    json_object *wanted = record_resources(session->record);
     AUTO_JSON json_object *unwanted = json_object_new_object();
     if (session_add_unwanted(session, unwanted, error))
         return MEMORIES_FAILED;

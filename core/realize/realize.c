@@ -209,9 +209,9 @@ static void note_failure(struct session *session, int code, const memories_error
 int session_realize(struct session *session, bool wait, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    const char *goal = json_get_string(session->record, "goal");
+    const char *goal = record_goal(session->record);
     int failed;
-    session->winds_down = !strcmp(goal, "deleted") || !strcmp(json_get_string(session->record, "status"), "stopping");
+    session->winds_down = !strcmp(goal, "deleted") || !strcmp(record_status(session->record), "stopping");
     if (!strcmp(goal, "deleted"))
         failed = walk(session, to_deleted, wait, &problem);
     else if (!strcmp(goal, "stopped"))

@@ -248,7 +248,7 @@ static json_object *replaced_nodes(struct session *session)
 static json_object *recorded_leaving(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_recorded(session, error);
-    AUTO_JSON json_object *wanted = recorded ? nodes_of(json_get_array(session->record, "resources")) : NULL;
+    AUTO_JSON json_object *wanted = recorded ? nodes_of(record_resources(session->record)) : NULL;
     json_object *leaving = wanted ? find_leaving(recorded, wanted, replaced_nodes(session)) : NULL;
     if (recorded && !leaving)
         error_no_memory(error);
@@ -373,8 +373,7 @@ void session_advise_on_lost(struct session *session, memories_error **error)
         if (json_add_string(names, name))
             return;
     }
-    int failed =
-        session_release_check(session, json_get_object(session->record, "spec"), names, NULL, false, NULL, &problem);
+    int failed = session_release_check(session, record_spec(session->record), names, NULL, false, NULL, &problem);
     if (failed != MEMORIES_UNSUPPORTED || !memories_error_hint(problem))
         return;
     free(STEAL((*error)->hint));

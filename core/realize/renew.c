@@ -17,7 +17,7 @@ int renew_staying(struct session *session, bool *all, memories_error **error)
     if (!others || session_add_unwanted(session, others, error))
         return MEMORIES_FAILED;
     *all = !json_object_object_length(others);
-    return session_run_engine_except(session, json_get_array(session->record, "resources"), false,
+    return session_run_engine_except(session, record_resources(session->record), false,
                                      &(struct engine_exceptions){ .nodes = others }, error);
 }
 

@@ -63,14 +63,14 @@ static int plan(struct reservation *reservation, json_object *wanted, json_objec
 
 int reservation_make(struct session *session, memories_error **error)
 {
-    AUTO_JSON json_object *holders = static_ips_holders(json_get_object(session->record, "choices"));
+    AUTO_JSON json_object *holders = static_ips_holders(record_choices(session->record));
     if (!holders || !json_object_object_length(holders))
         return holders ? 0 : error_no_memory(error);
     AUTO_JSON json_object *recorded = session_refresh(session, error);
     if (!recorded)
         return MEMORIES_FAILED;
     __attribute__((cleanup(reservation_clear))) struct reservation reservation;
-    if (plan(&reservation, json_get_array(session->record, "resources"), recorded, holders))
+    if (plan(&reservation, record_resources(session->record), recorded, holders))
         return error_no_memory(error);
     int failed = 0;
     if (reservation.is_due) {
@@ -89,7 +89,7 @@ int reservation_make_for_new_nodes(struct session *session, memories_error **err
     AUTO_JSON json_object *recorded = session_recorded(session, error);
     if (!recorded)
         return MEMORIES_FAILED;
-    AUTO_JSON json_object *holders = static_ips_holders(json_get_object(session->record, "choices"));
+    AUTO_JSON json_object *holders = static_ips_holders(record_choices(session->record));
     AUTO_JSON json_object *present = json_index(recorded, "node");
     if (!holders || !present)
         return error_no_memory(error);

@@ -95,7 +95,7 @@ static void tell(struct session *session, json_object *chosen, const char *doing
 
 int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error)
 {
-    json_object *resources = json_get_array(session->record, "resources");
+    json_object *resources = record_resources(session->record);
     tell(session, chosen, doing);
     AUTO_JSON json_object *others = others_than(session, chosen);
     if (!others)

@@ -281,7 +281,7 @@ static int remove_certain(struct session *session, memories_error **error)
     if (!resources)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *recorded = json_index(resources, "key");
-    AUTO_JSON json_object *wanted = json_index(json_get_array(session->record, "resources"), "key");
+    AUTO_JSON json_object *wanted = json_index(record_resources(session->record), "key");
     AUTO_JSON json_object *held = recorded && wanted ? held_by(doubts, recorded, wanted) : NULL;
     if (!held)
         return error_no_memory(error);
@@ -366,7 +366,7 @@ static int clear(struct session *session, memories_error **error)
     if (failed || !strays)
         return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "clear", "removing what was made twice, for want of an answer");
-    return session_run_engine(session, json_get_array(session->record, "resources"), false, error);
+    return session_run_engine(session, record_resources(session->record), false, error);
 }
 
 int strays_remove(struct session *session, memories_error **error)

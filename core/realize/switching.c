@@ -18,8 +18,8 @@ static int await_reunion(struct session *session, memories_error **error)
     AUTO_ERROR memories_error *problem = NULL;
     session->reunites = true;
     int failed =
-        session_release_check(session, json_get_object(session->record, "spec"),
-                              pending_get(session->record, PENDING_REPLACING), survivor, false, NULL, &problem);
+        session_release_check(session, record_spec(session->record), pending_get(session->record, PENDING_REPLACING),
+                              survivor, false, NULL, &problem);
     session->reunites = false;
     return failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY ? error_move(error, STEAL(problem)) : 0;
 }

@@ -38,7 +38,7 @@ static int add_names(json_object *ordered, json_object *names, json_object *sick
 
 int turns_take(struct session *session, json_object *names, bool is_first, turn_fn *take, memories_error **error)
 {
-    json_object *rollout = json_get_object(json_get_object(session->record, "spec"), "rollout");
+    json_object *rollout = json_get_object(record_spec(session->record), "rollout");
     size_t count = json_count(names), at_once = (size_t)json_get_int(rollout, "max_unavailable", 0);
     AUTO_JSON json_object *sick = count > 1 ? find_sick(session) : json_object_new_object();
     AUTO_JSON json_object *ordered = json_object_new_array();

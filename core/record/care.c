@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/config/care_keys.h"
+#include "core/record/record.h"
 
 /* The defaults, as core/schemas/config.json tells them. */
 #define HEAL_AFTER_S 120
@@ -133,14 +134,13 @@ static int put_log_keep(json_object *care, json_object *spec, json_object *provi
 
 json_object *care_of(json_object *record, json_object *topology, json_object *provider)
 {
-    AUTO_JSON json_object *keys = care_keys_of(json_get_object(record, "config"), topology, provider);
+    AUTO_JSON json_object *keys = care_keys_of(record_config(record), topology, provider);
     AUTO_JSON json_object *care = json_object_new_object();
-    json_object *secrets = json_get_object(record, "secrets");
+    json_object *secrets = record_secrets(record);
     int failed = !keys || json_set_bool(care, "is_cheap", json_get_bool(provider, "cheap_read", false)) ||
-                 put_healing(care, keys) || put_scaling(care, json_get_object(record, "spec")) ||
+                 put_healing(care, keys) || put_scaling(care, record_spec(record)) ||
                  put_backup(care, json_get_object(keys, "backup"), secrets) ||
                  put_notify(care, json_get_object(keys, "notify"), secrets) ||
-                 put_alerts(care, json_get_object(record, "spec"), provider) ||
-                 put_log_keep(care, json_get_object(record, "spec"), provider);
+                 put_alerts(care, record_spec(record), provider) || put_log_keep(care, record_spec(record), provider);
     return failed ? NULL : STEAL(care);
 }

@@ -5,6 +5,7 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/record/record.h"
 
 /* The names are part of the store's format. */
 static const struct {
@@ -21,15 +22,15 @@ static const struct {
 
 json_object *pending_get(json_object *record, enum pending work)
 {
-    return json_get(json_get_object(record, "membership"), kinds[work].name);
+    return json_get(record_membership(record), kinds[work].name);
 }
 
 int pending_put(json_object *changes, json_object *record, enum pending work, json_object *value)
 {
-    json_object *recorded = json_get_object(record, "membership");
-    if (!json_get_object(changes, "membership"))
-        json_set_new(changes, "membership", recorded ? json_copy(recorded) : json_object_new_object());
-    json_object *membership = json_get_object(changes, "membership");
+    json_object *recorded = record_membership(record);
+    if (!record_membership(changes))
+        record_set_membership(changes, recorded ? json_copy(recorded) : json_object_new_object());
+    json_object *membership = record_membership(changes);
     if (value || !membership)
         return json_set(membership, kinds[work].name, value);
     json_object_object_del(membership, kinds[work].name);

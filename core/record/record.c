@@ -19,15 +19,23 @@ bool record_is_under_way(const char *status)
 
 bool record_is_interrupted(json_object *record)
 {
-    const char *status = json_get_string(record, "status");
-    return status && !json_get_bool(record, "leased", false) &&
-           (record_is_under_way(status) || !strcmp(status, "interrupted"));
+    const char *status = record_status(record);
+    return status && !record_is_leased(record) && (record_is_under_way(status) || !strcmp(status, "interrupted"));
 }
 
 int record_note_client(json_object *record, const struct secrets *secrets, memories_error **error)
 {
     json_object *files = secrets_client_files(secrets);
-    return files && json_set(record, "client", files) ? error_no_memory(error) : 0;
+    return files && record_set_client(record, files) ? error_no_memory(error) : 0;
+}
+
+json_object *design_new(json_object *config, json_object *secrets, json_object *spec)
+{
+    AUTO_JSON json_object *design = json_object_new_object();
+    if (record_set_config(design, json_ref(config)) || record_set_secrets(design, json_ref(secrets)) ||
+        record_set_spec(design, json_ref(spec)))
+        return NULL;
+    return STEAL(design);
 }
 
 json_object *choice_nodes(json_object *choices)
@@ -37,16 +45,16 @@ json_object *choice_nodes(json_object *choices)
 
 json_object *record_nodes(json_object *record)
 {
-    return json_get_array(json_get_object(record, "spec"), "nodes");
+    return json_get_array(record_spec(record), "nodes");
 }
 
 bool record_has_goal(json_object *record, const char *goal)
 {
-    const char *recorded = json_get_string(record, "goal");
+    const char *recorded = record_goal(record);
     return recorded && !strcmp(recorded, goal);
 }
 
 bool record_has_worked(json_object *record)
 {
-    return json_get_object(record, "result") || json_get_object(record, "recovered");
+    return record_result(record) || record_recovered(record);
 }

@@ -9,6 +9,7 @@
 #include <memories/memories.h>
 
 #include "core/pki/pki.h"
+#include "core/store/members.h"
 
 /* Whether the status means that there is, or was, work on the deployment: "deploying", "scaling". */
 bool record_is_under_way(const char *status);
@@ -17,6 +18,9 @@ bool record_is_interrupted(json_object *record);
 
 /* Adds to the record which files a client needs to connect. Results have them as "client". */
 int record_note_client(json_object *record, const struct secrets *secrets, memories_error **error);
+
+/* A design: these three members of a record, which tell what an update changes. New reference; NULL: no memory. */
+json_object *design_new(json_object *config, json_object *secrets, json_object *spec);
 
 /* {name: choice}: what the provider has chosen for each node. Borrowed. */
 json_object *choice_nodes(json_object *choices);

@@ -8,12 +8,12 @@
 
 json_object *balancer_of(json_object *record)
 {
-    return json_get_object(json_get(record, "spec"), "load_balancer");
+    return json_get_object(record_spec(record), "load_balancer");
 }
 
 static json_object *choice_of(json_object *record)
 {
-    return json_get_object(json_get(record, "choices"), "load_balancer");
+    return json_get_object(record_choices(record), "load_balancer");
 }
 
 bool balancer_is_provided(const struct session *session)
@@ -23,7 +23,7 @@ bool balancer_is_provided(const struct session *session)
 
 int64_t balancer_drain_s(json_object *record)
 {
-    return gateway_drain_s(json_get(record, "spec"), json_get(record, "choices"));
+    return gateway_drain_s(record_spec(record), record_choices(record));
 }
 
 const char *balancer_address(const struct session *session, json_object *resources)

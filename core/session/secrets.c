@@ -21,7 +21,7 @@ static bool has_client(struct session *session)
 
 static bool was_recovered_without(struct session *session)
 {
-    const char *known = json_get_string(json_get_object(session->record, "recovered"), "secrets");
+    const char *known = json_get_string(record_recovered(session->record), "secrets");
     return known && !strcmp(known, "lost");
 }
 
@@ -55,8 +55,8 @@ static int record_renewal(struct session *session, json_object *resources, memor
 {
     AUTO_JSON json_object *changes = json_object_new_object();
     session_say(session, MEMORIES_EVENT_PHASE, "renew", "renewing the nodes' certificates");
-    return json_set(changes, "resources", json_ref(resources)) ? error_no_memory(error)
-                                                               : session_update(session, STEAL(changes), error);
+    return record_set_resources(changes, json_ref(resources)) ? error_no_memory(error)
+                                                              : session_update(session, STEAL(changes), error);
 }
 
 int session_issue_certificates(struct session *session, json_object *spec, json_object *choices,
@@ -68,12 +68,11 @@ int session_issue_certificates(struct session *session, json_object *spec, json_
 
 int session_prepare_secrets(struct session *session, memories_error **error)
 {
-    json_object *resources = json_get_array(session->record, "resources");
+    json_object *resources = record_resources(session->record);
     bool renewed = false, rotates = secrets_rotation(session->secrets) == ROTATION_KEYS;
     int failed = session_refuse_lost_secrets(session, error);
     if (!failed)
-        failed = session_issue_certificates(session, json_get_object(session->record, "spec"),
-                                            json_get_object(session->record, "choices"),
+        failed = session_issue_certificates(session, record_spec(session->record), record_choices(session->record),
                                             rotates ? RENEW_ALL : RENEW_NOTHING, error);
     if (!failed)
         failed = server_secrets_certify(session, rotates ? RENEW_ALL : RENEW_NOTHING, error);

@@ -53,13 +53,12 @@ static json_object *list_addresses(json_object *nodes, json_object *resources)
 static bool keeps_addresses(const struct session *session)
 {
     bool restarts_service = pending_get(session->record, PENDING_RESTART) && !pending_restarts_nodes(session->record);
-    return json_get(json_get(session->record, "spec"), "services") &&
-           (session->reason == FOR_SCALE || restarts_service);
+    return json_get(record_spec(session->record), "services") && (session->reason == FOR_SCALE || restarts_service);
 }
 
 int server_secrets_certify(struct session *session, enum secrets_renewal renewal, memories_error **error)
 {
-    if (!tokens_of(json_get(session->record, "spec")) || !secrets_have_authority(session->secrets))
+    if (!tokens_of(record_spec(session->record)) || !secrets_have_authority(session->secrets))
         return 0;
     AUTO_JSON json_object *resources = session_recorded(session, error);
     if (!resources)
@@ -76,7 +75,7 @@ int server_secrets_certify(struct session *session, enum secrets_renewal renewal
 
 int server_secrets_drop_revoked(struct session *session, memories_error **error)
 {
-    return tokens_keep_only(secrets_directory(session->secrets), tokens_of(json_get(session->record, "spec")), error);
+    return tokens_keep_only(secrets_directory(session->secrets), tokens_of(record_spec(session->record)), error);
 }
 
 /* ---- The values ---- */
@@ -100,7 +99,7 @@ static int add_pem(json_object *values)
 
 json_object *server_secrets_values(struct session *session, json_object *record)
 {
-    json_object *recorded = json_get_object(record, "secrets"), *tokens = tokens_of(json_get(record, "spec"));
+    json_object *recorded = record_secrets(record), *tokens = tokens_of(record_spec(record));
     struct secrets *secrets = session->secrets;
     AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
     if (!values || !tokens)

@@ -113,7 +113,7 @@ void session_say_notes(struct session *session, json_object *notes)
 
 void session_say_new_notes(struct session *session, json_object *notes)
 {
-    json_object *recorded = json_get_array(session->record, "notes");
+    json_object *recorded = record_notes(session->record);
     AUTO_JSON json_object *known = json_object_new_object();
     AUTO_JSON json_object *fresh = json_object_new_array();
     for (size_t i = 0; i < json_count(recorded); i++)
@@ -238,9 +238,8 @@ void session_use_record(struct session *session, json_object *record)
 struct session *session_for_config(memories_context *context, json_object *record, json_object *config,
                                    memories_error **error)
 {
-    struct session *session =
-        session_new(context, json_get_string(record, "id"), json_get_string(record, "name"),
-                    json_get_string(record, "topology"), json_get_string(record, "provider"), config, error);
+    struct session *session = session_new(context, record_id(record), record_name(record), record_topology(record),
+                                          record_provider(record), config, error);
     if (session)
         session_use_record(session, json_ref(record));
     return session;
@@ -249,7 +248,7 @@ struct session *session_for_config(memories_context *context, json_object *recor
 struct session *session_find(memories_context *context, const char *id, memories_error **error)
 {
     AUTO_JSON json_object *record = context_find_record(context, id, error);
-    struct session *session = record ? session_for_config(context, record, json_get(record, "config"), error) : NULL;
+    struct session *session = record ? session_for_config(context, record, record_config(record), error) : NULL;
     if (session)
         session->follows_record = true;
     return session;
@@ -336,7 +335,7 @@ static int take_lease(struct session *session, memories_error **error)
 static int explain_conflict(struct session *session, json_object *record, memories_error *problem,
                             memories_error **error)
 {
-    const char *name = json_get_string(record, "name");
+    const char *name = record_name(record);
     AUTO_JSON json_object *other = name ? store_deployment_find(session->store, name, NULL) : NULL;
     if (!other || !record_is_interrupted(other))
         return error_move(error, problem);
@@ -375,8 +374,8 @@ int session_lock(struct session *session, memories_error **error)
     json_object *record = store_deployment_find(session->store, session->id, error);
     if (!record)
         return MEMORIES_NOT_FOUND;
-    json_object *config = json_get(record, "config");
-    bool is_stale = session->follows_record && !json_object_equal(config, json_get(session->record, "config"));
+    json_object *config = record_config(record);
+    bool is_stale = session->follows_record && !json_object_equal(config, record_config(session->record));
     session_use_record(session, record);
     return is_stale ? session_use_config(session, config, error) : 0;
 }
@@ -389,7 +388,7 @@ static int note_changes(struct session *session, json_object *changes, memories_
         if (json_set(session->record, key, json_ref(value)))
             return error_no_memory(error);
     }
-    if (json_get(changes, "choices"))
+    if (record_choices(changes))
         admission_learn(&session->admission, session->record);
     return 0;
 }
@@ -437,7 +436,7 @@ int session_require_running(struct session *session, memories_error **error)
 int session_settle(struct session *session, const char *status, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
-    if (json_set_string(changes, "status", status))
+    if (record_set_status(changes, status))
         return error_no_memory(error);
     lease_keeper_free(STEAL(session->keeper));
     int failed = store_deployment_settle(session->store, session->lease, changes, error);
@@ -450,7 +449,7 @@ int session_settle(struct session *session, const char *status, memories_error *
 int session_set_goal(struct session *session, const char *goal, const char *status, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
-    if ((goal && json_set_string(changes, "goal", goal)) || json_set_string(changes, "status", status))
+    if ((goal && record_set_goal(changes, goal)) || record_set_status(changes, status))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);
 }
@@ -460,12 +459,12 @@ int session_set_goal(struct session *session, const char *goal, const char *stat
 /* The earlier generations of a recovered deployment are not on record. Their tokens must not be used again. */
 static uint32_t generation_floor(json_object *record)
 {
-    return (uint32_t)json_get_int(json_get_object(record, "recovered"), "generation", 0);
+    return (uint32_t)json_get_int(record_recovered(record), "generation", 0);
 }
 
 static struct engine engine_of(struct session *session)
 {
-    json_object *rollout = json_get_object(json_get_object(session->record, "spec"), "rollout");
+    json_object *rollout = json_get_object(record_spec(session->record), "rollout");
     return (struct engine){ .store = session->store,
                             .deployment = session->id,
                             .fence = session->lease ? session->lease->fence : 0,

@@ -88,7 +88,7 @@ int static_ips_check(struct session *session, json_object *holders, memories_err
 
 bool static_ips_have_changed(struct session *session, json_object *before)
 {
-    AUTO_JSON json_object *now = static_ips_choices(session, json_get_object(session->record, "choices"), NULL);
+    AUTO_JSON json_object *now = static_ips_choices(session, record_choices(session->record), NULL);
     AUTO_JSON json_object *holders = static_ips_holders(now);
     if (!holders)
         return false;

@@ -61,7 +61,7 @@ static json_object *topology_nodes(struct session *session, json_object *spec, j
 json_object *session_topology_request_of(struct session *session, json_object *record, const char *reason,
                                          json_object *resources, memories_error **error)
 {
-    json_object *spec = json_get_object(record, "spec"), *mtu = json_get(json_get_object(record, "choices"), "mtu");
+    json_object *spec = record_spec(record), *mtu = json_get(record_choices(record), "mtu");
     AUTO_JSON json_object *request = json_object_new_object();
     json_object *nodes = topology_nodes(session, spec, resources);
     AUTO_JSON json_object *values = server_secrets_values(session, record);

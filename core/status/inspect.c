@@ -27,7 +27,7 @@ json_object *inspect_status(struct session *session, json_object *resources, mem
     if (json_object_object_get_ex(answer, "leader", &leader))
         failed = failed || json_object_object_add(status, "leader_node", json_object_get(leader));
     if (failed || alerts_put(status, json_get_array(report, "alerts")) ||
-        alerts_put_silent(status, json_get(session->record, "spec"), json_get_array(report, "silent")))
+        alerts_put_silent(status, record_spec(session->record), json_get_array(report, "silent")))
         failed = error_no_memory(error);
     else
         failed = programs_judge_status(session, resources, programs, status, error);

@@ -122,8 +122,7 @@ static json_object *find_present(const struct session *session, json_object *res
 int members_add_missing(const struct session *session, json_object *resources, json_object *status)
 {
     json_object *nodes = record_nodes(session->record), *members = json_get_array(status, "members");
-    if (!json_count(members) || json_get_bool(session->record, "leased", false) ||
-        !record_has_goal(session->record, "running"))
+    if (!json_count(members) || record_is_leased(session->record) || !record_has_goal(session->record, "running"))
         return 0;
     AUTO_JSON json_object *present = find_present(session, resources, members);
     if (!present)

@@ -26,7 +26,7 @@ static char *keys_in_need(const struct session *session, json_object *record)
                   { "alerts", "monitoring.alerts" } };
     json_object *topology = session->topology->description, *provider = session->provider->description;
     AUTO_JSON json_object *care = care_of(record, topology, provider);
-    AUTO_JSON json_object *written = care_keys_of(json_get(record, "config"), topology, provider);
+    AUTO_JSON json_object *written = care_keys_of(record_config(record), topology, provider);
     if (!care || !written)
         return NULL;
     if (!json_get(written, "healing")) /* nobody has asked for the default */
@@ -57,7 +57,7 @@ static int report_warnings(const struct session *session, json_object *status)
 
 static int report_backup(const struct session *session, json_object *status)
 {
-    if (!json_get(json_get(session->record, "config"), "backup"))
+    if (!json_get(record_config(session->record), "backup"))
         return 0;
     AUTO_JSON json_object *entries = store_audit_last_backup(session->store, session->id, NULL);
     const char *at = json_count(entries) ? json_get_string(json_object_array_get_idx(entries, 0), "at") : NULL;

@@ -17,6 +17,8 @@
 
 #include <memories/memories.h>
 
+#include "core/store/members.h"
+
 struct store;
 
 /* Opens or creates DIRECTORY/memories.db, and memories.key, the key that encrypts what may be secret (seal.h). Refuses
@@ -26,7 +28,7 @@ struct store *store_open(const char *directory, memories_error **error);
 void store_stay_open(struct store *store);
 void store_close(struct store *store);
 
-/* ---- Deployments: a record is one JSON object ----
+/* ---- Deployments: a record is one JSON object, with accessors in members.h ----
  * {"id", "name" or null, "topology", "provider", "status", "goal": "running"|"stopped"|"deleted",
  *  "created_at_ms", "updated_at_ms", "generation", "config", "spec", "choices", "resources" (as lowered), "result",
  *  "notes",

@@ -140,7 +140,7 @@ static int refuse_former(memories_context *context, const memories_config *confi
 {
     struct store *store = context_store(context, error);
     AUTO_JSON json_object *record = store ? store_deployment_find(store, config->name, NULL) : NULL;
-    const char *name = json_get_string(record, "name");
+    const char *name = record_name(record);
     if (!store)
         return MEMORIES_FAILED;
     if (!name || strcmp(name, config->name) != 0)

@@ -124,7 +124,7 @@ static int note_words(struct trial *trial)
 {
     static const char *const names[] = { "account", "project", "subscription", "tenant" };
     AUTO_JSON json_object *record = trial->id ? store_deployment_find(trial->context->store, trial->id, NULL) : NULL;
-    json_object *home = json_get_object(json_get_object(record, "choices"), "home");
+    json_object *home = json_get_object(record_choices(record), "home");
     int failed = 0;
     for (size_t i = 0; !failed && i < ARRAY_COUNT(names); i++) {
         const char *word = json_get_string(home, names[i]);
