@@ -11,7 +11,7 @@ dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.
 	docs/man/memories-update.1 docs/man/memories-validate.1 docs/man/memories-version.1
 
 # The pages for users, in the same folders as here, so that their links hold. tests/installed.sh follows them.
-dist_doc_DATA += docs/install.md
+dist_doc_DATA += docs/concepts.md docs/glossary.md docs/install.md docs/troubleshooting.md
 dist_doc_DATA += docs/agent.md docs/backup.md docs/compose.md docs/gateway.md docs/load-balancer.md docs/performance.md docs/server.md docs/shipping.md docs/store.md docs/upgrading.md docs/your-application.md
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/formats.md docs/team.md
 server_docdir = $(docdir)/server
@@ -28,6 +28,13 @@ dist_providers_doc_DATA = docs/providers/clouds.md docs/providers/local.md docs/
 	docs/providers/aws.md docs/providers/aws-policy.json \
 	docs/providers/gcp.md docs/providers/gcp-role.json \
 	docs/providers/azure.md docs/providers/azure-role.json
+
+# The index is installed without its last section, whose pages are not.
+EXTRA_DIST += docs/README.md
+nodist_doc_DATA = docs/installed/README.md
+CLEANFILES += docs/installed/README.md
+docs/installed/README.md: docs/README.md
+	$(AM_V_GEN)$(MKDIR_P) docs/installed && sed '/^## In the source tree/,$$d' '$(srcdir)/docs/README.md' >$@
 
 # The reference of the installed headers, in reference/html.
 reference:

@@ -136,8 +136,8 @@ bool replica_deploy(struct replica *replica, memories_context *context)
         return true;
     AUTO_FREE char *reason = reason_of(error);
     if (reason)
-        replica->why = text_format("it does not work on this machine: %s (\"Proofs\" in backup.md of the documentation "
-                                   "says how to look into it)",
+        replica->why = text_format("it does not work on this machine: %s (\"Restore tests\" in backup.md of the "
+                                   "documentation says how to look into it)",
                                    reason);
     const char *output = memories_error_output(error);
     replica->output = output ? strdup(output) : NULL;
