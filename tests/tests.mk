@@ -12,7 +12,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 #                    in the plain build, and run-tests.sh leaves them out without --all.
 sanitized_tests = $(check_PROGRAMS)
 plain_tests = tests/failed_tests.sh tests/lists.sh tests/pool.sh tests/style.sh
-plain_tests += tests/packages.sh tests/relocation.sh tests/tarball.sh
+plain_tests += tests/manual.sh tests/packages.sh tests/relocation.sh tests/tarball.sh
 system_tests =
 
 include tests/plugins/plugins.mk
@@ -33,6 +33,7 @@ TESTS = $(sanitized_tests)
 else
 TESTS = $(system_tests) $(plain_tests) $(sanitized_tests)
 endif
+EXTRA_DIST += tests/manual.py
 EXTRA_DIST += tests/durations.txt tests/env.sh $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))
 
 # Lines of LIST TEST.

@@ -1,0 +1,110 @@
+"""The manual's index is whole, its links resolve, and it has the field's words and the product's real messages."""
+import os
+import re
+import unittest
+from pathlib import Path
+
+TOP = Path(__file__).resolve().parent.parent
+DOCS = TOP / "docs"
+PRODUCT = ["agent", "cli", "common", "core", "node", "plugins", "sdk", "server"]
+
+# What a reader searches for, and a page that has it in a heading or in the first sentence below one.
+WORDS = {
+    "backoff": "agent.md",
+    "cron": "concepts.md",
+    "disaster recovery": "concepts.md",
+    "drain": "gateway.md",
+    "drift": "concepts.md",
+    "failover": "concepts.md",
+    "full-text search": "server/search.md",
+    "graceful shutdown": "gateway.md",
+    "high availability": "concepts.md",
+    "hybrid search": "server/search.md",
+    "orphan": "concepts.md",
+    "restore test": "backup.md",
+    "retention": "backup.md",
+    "reverse proxy": "gateway.md",
+    "rolling restart": "concepts.md",
+    "rolling update": "concepts.md",
+    "self-healing": "agent.md",
+    "semantic": "server/search.md",
+    "TLS termination": "load-balancer.md",
+    "troubleshooting": "troubleshooting.md",
+    "zero downtime": "load-balancer.md",
+}
+HEADING = re.compile(r"^#+ (.*)$", re.M)
+
+
+def pages():
+    """Those of the sources, and none of a build directory."""
+    folders = [*PRODUCT, "bench", "docs", "examples", "scripts", "tests"]
+    found = [*TOP.glob("*.md"), *(page for folder in folders for page in (TOP / folder).rglob("*.md"))]
+    return sorted(page for page in found if page.parent != DOCS / "installed")
+
+
+def prose(page):
+    """Without its fenced blocks."""
+    return re.sub(r"^```.*?^```$", "", page.read_text(encoding="utf-8"), flags=re.M | re.S)
+
+
+def anchors(page):
+    """As GitHub derives them from the headings."""
+    found = set()
+    for heading in HEADING.findall(prose(page)):
+        name = re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
+        anchor, repeats = name, 0
+        while anchor in found:
+            repeats += 1
+            anchor = f"{name}-{repeats}"
+        found.add(anchor)
+    return found
+
+
+def links(page):
+    """The relative ones: each as it is written, its file, and its anchor."""
+    for link in re.findall(r"\]\(([^)\s:]+)\)", re.sub(r"`[^`\n]*`", "", prose(page))):
+        path, _, anchor = link.partition("#")
+        yield link, Path(os.path.normpath(page.parent / path)) if path else page, anchor
+
+
+def openings(page):
+    """Its headings, and the first sentence below each."""
+    parts = HEADING.split(prose(page))[1:]
+    sentences = [re.split(r"\.\s|\n\n", body.strip())[0] for body in parts[1::2]]
+    return [" ".join(text.split()) for text in parts[::2] + sentences]
+
+
+def product_text():
+    """Its C, in which adjacent strings are joined."""
+    text = "".join(file.read_text(encoding="utf-8") for folder in PRODUCT for file in (TOP / folder).rglob("*.c"))
+    return re.sub(r'"\s*\n\s*"', "", text)
+
+
+class Manual(unittest.TestCase):
+    maxDiff = None
+
+    def test_the_index_links_every_page(self):
+        index = DOCS / "README.md"
+        linked = {index} | {file for _, file, _ in links(index)}
+        self.assertEqual([str(page.relative_to(TOP)) for page in pages()
+                          if DOCS in page.parents and page not in linked], [])
+
+    def test_links_and_anchors_resolve(self):
+        self.assertEqual([f"{page.relative_to(TOP)}: {link}" for page in pages() for link, file, anchor in links(page)
+                          if not file.exists() or anchor and anchor not in anchors(file)], [])
+
+    def test_the_fields_words_are_in_headings_or_first_sentences(self):
+        self.assertEqual([f"{page}: {word}" for word, page in WORDS.items()
+                          if not any(word.lower() in text.lower() for text in openings(DOCS / page))], [])
+
+    def test_troubleshooting_quotes_real_messages(self):
+        messages = re.findall(r"\*([^*\n]+)\*", prose(DOCS / "troubleshooting.md"))
+        self.assertGreater(len(messages), 10)
+        text = product_text()
+        patterns = {message: ".{0,40}".join(re.escape(part.strip()) for part in message.strip("… ").split("…"))
+                    for message in messages}
+        self.assertEqual([message for message, pattern in patterns.items() if not re.search(pattern, text)], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
