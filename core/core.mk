@@ -29,9 +29,10 @@ include core/backup/backup.mk
 include core/realize/realize.mk
 include core/preview/preview.mk
 include core/change/change.mk
-include core/compose/compose.mk
 include core/api/api.mk
-include core/trial/trial.mk
+# Tools on top of the core, which the library has for memories_import and memories_trial.
+include sdk/compose/compose.mk
+include sdk/trial/trial.mk
 
 noinst_LTLIBRARIES += core/libcore.la
 core_libcore_la_SOURCES = $(core_sources)

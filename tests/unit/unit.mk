@@ -12,6 +12,7 @@ include %D%/plugins/providers/azure/azure.mk
 include %D%/plugins/providers/gcp/gcp.mk
 include %D%/plugins/providers/local/local.mk
 include %D%/plugins/topologies/topologies.mk
+include %D%/sdk/sdk.mk
 include %D%/server/server.mk
 include %D%/worker/worker.mk
 

@@ -35,9 +35,6 @@ check_PROGRAMS += %D%/bundle/test_bundle
 check_PROGRAMS += %D%/change/test_care_change
 %C%_change_test_care_change_LDADD = $(api_test_libs)
 
-check_PROGRAMS += %D%/compose/test_import
-%C%_compose_test_import_LDADD = $(unit_libs)
-
 check_PROGRAMS += %D%/config/test_assignment %D%/config/test_check %D%/config/test_parse %D%/config/test_schema \
 	%D%/config/test_care_keys %D%/config/test_write
 %C%_config_test_assignment_LDADD = $(unit_libs)

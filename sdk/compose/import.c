@@ -5,8 +5,8 @@
 
 #include "core/base/argument.h"
 #include "core/base/file.h"
-#include "core/compose/compose.h"
 #include "core/config/config.h"
+#include "sdk/compose/compose.h"
 
 #define SERVICES_MAX 1000
 #define NAME_LENGTH_MAX 200

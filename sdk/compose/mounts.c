@@ -6,7 +6,7 @@
 
 #include "common/base/fnv.h"
 #include "core/base/secret.h"
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 #define SECRETS_DIRECTORY "/run/secrets/"
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"

@@ -1,7 +1,7 @@
 /* environment.c - `environment` and `env_file` of a service, see compose.h */
 #include <string.h>
 
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 void environment_normalize(struct import *import, json_object *from)
 {

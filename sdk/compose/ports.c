@@ -1,7 +1,7 @@
 /* ports.c - `ports` of a service, see compose.h */
 #include <string.h>
 
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 #define PORT_MAX 65535
 #define RANGE_PORTS_MAX 100

@@ -6,8 +6,8 @@
  * Each part takes the keys that it understands out of the file's tree, and leaves a note on what it can't carry over.
  * Keys that are left at the end get a note too, so that none is dropped without a word. Scalars of the tree are text.
  */
-#ifndef CORE_COMPOSE_COMPOSE_H
-#define CORE_COMPOSE_COMPOSE_H
+#ifndef SDK_COMPOSE_COMPOSE_H
+#define SDK_COMPOSE_COMPOSE_H
 
 #include <stdbool.h>
 #include <stdint.h>

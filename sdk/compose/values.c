@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 #define DIGITS "0123456789"
 #define DIGITS_MAX 15

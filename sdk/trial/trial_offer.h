@@ -1,6 +1,6 @@
 /* trial_offer.h - what a trial of a provider would deploy, and what that costs at most */
-#ifndef CORE_TRIAL_TRIAL_OFFER_H
-#define CORE_TRIAL_TRIAL_OFFER_H
+#ifndef SDK_TRIAL_TRIAL_OFFER_H
+#define SDK_TRIAL_TRIAL_OFFER_H
 
 #include "core/context/context.h"
 

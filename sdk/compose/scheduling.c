@@ -2,7 +2,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 #define REPLICAS_MAX 10000
 #define MANAGERS_MAX 7

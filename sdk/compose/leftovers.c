@@ -1,7 +1,7 @@
 /* leftovers.c - what to do about the keys that nothing has carried over, see compose.h */
 #include <string.h>
 
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 /* Mappings whose members are looked at one by one. */
 #define SECTIONS "deploy resources limits reservations placement"

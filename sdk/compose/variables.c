@@ -5,8 +5,8 @@
 
 #include "common/base/encoding.h"
 #include "core/base/file.h"
-#include "core/compose/compose.h"
 #include "core/config/config.h"
+#include "sdk/compose/compose.h"
 
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789"
 #define NESTING_MAX 32

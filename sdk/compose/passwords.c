@@ -8,7 +8,7 @@
 #include <strings.h>
 
 #include "core/base/secret.h"
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 #define NAME_CHARACTERS LETTERS "0123456789_.-"

@@ -3,7 +3,7 @@
  *
  * They use the same calls as any other program, so that a trial finds what its user would have found.
  */
-#include "core/trial/trial_steps.h"
+#include "sdk/trial/trial_steps.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -18,7 +18,7 @@
 #include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/session/discover.h"
-#include "core/trial/trial_offer.h"
+#include "sdk/trial/trial_offer.h"
 
 /* The pause between two looks for objects that a cloud may hide, or still show, for a while. */
 #define LOOK_MS 2000

@@ -13,9 +13,9 @@
 #include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/context/context.h"
-#include "core/trial/anonymous.h"
-#include "core/trial/trial_offer.h"
-#include "core/trial/trial_steps.h"
+#include "sdk/trial/anonymous.h"
+#include "sdk/trial/trial_offer.h"
+#include "sdk/trial/trial_steps.h"
 
 /* After this time no new step begins, unless the caller has set a shorter limit. */
 #define LIMIT_MS 3600000

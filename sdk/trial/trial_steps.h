@@ -1,6 +1,6 @@
 /* trial_steps.h - the steps of a trial, and what they share */
-#ifndef CORE_TRIAL_TRIAL_STEPS_H
-#define CORE_TRIAL_TRIAL_STEPS_H
+#ifndef SDK_TRIAL_TRIAL_STEPS_H
+#define SDK_TRIAL_TRIAL_STEPS_H
 
 #include "core/context/context.h"
 

@@ -1,5 +1,5 @@
 /* trial_offer.c - what a trial of a provider would deploy, see trial_offer.h */
-#include "core/trial/trial_offer.h"
+#include "sdk/trial/trial_offer.h"
 
 #include <string.h>
 

@@ -4,8 +4,8 @@
  * ARNs, e-mail addresses, GUIDs, numbers of AWS accounts, IPv4 addresses, the names of projects and subscriptions in
  * paths, and words that the caller knows are replaced.
  */
-#ifndef CORE_TRIAL_ANONYMOUS_H
-#define CORE_TRIAL_ANONYMOUS_H
+#ifndef SDK_TRIAL_ANONYMOUS_H
+#define SDK_TRIAL_ANONYMOUS_H
 
 #include <json-c/json.h>
 

@@ -1,7 +1,7 @@
 /* extends.c - services that extend another one of the same file, see compose.h */
 #include <string.h>
 
-#include "core/compose/compose.h"
+#include "sdk/compose/compose.h"
 
 #define CHAIN_MAX 32
 

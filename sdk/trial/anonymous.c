@@ -1,5 +1,5 @@
 /* anonymous.c - texts without what identifies an account, see anonymous.h */
-#include "core/trial/anonymous.h"
+#include "sdk/trial/anonymous.h"
 
 #include <ctype.h>
 #include <string.h>

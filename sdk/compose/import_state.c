@@ -1,8 +1,8 @@
 /* import_state.c - the notes, the error and the memory of an import, see compose.h */
 #include <string.h>
 
-#include "core/compose/compose.h"
 #include "core/config/config.h"
+#include "sdk/compose/compose.h"
 
 /* Leaves room for a number in a name of 63 characters. */
 #define LABEL_LENGTH_MAX 56
