@@ -31,7 +31,7 @@ include common/common.mk
 include core/core.mk
 include plugins/plugins.mk
 include server/server.mk
-include worker/worker.mk
+include server/worker/worker.mk
 include cli/cli.mk
 include agent/agent.mk
 include sdk/sdk.mk

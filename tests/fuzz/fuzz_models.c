@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "server/notes/prompt.h"
-#include "worker/models/refusal.h"
-#include "worker/models/translation.h"
+#include "server/worker/models/refusal.h"
+#include "server/worker/models/translation.h"
 
 #define KEY "sk-1/2+34567"
 

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "worker/fetch/reach.h"
-#include "worker/fetch/url.h"
+#include "server/worker/fetch/reach.h"
+#include "server/worker/fetch/url.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

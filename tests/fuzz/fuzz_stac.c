@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "worker/stac/calibration.h"
-#include "worker/stac/links.h"
-#include "worker/stac/page.h"
+#include "server/worker/stac/calibration.h"
+#include "server/worker/stac/links.h"
+#include "server/worker/stac/page.h"
 
 #define PAGE_URL "https://catalogue.test/search"
 

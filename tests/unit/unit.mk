@@ -14,7 +14,7 @@ include %D%/plugins/providers/local/local.mk
 include %D%/plugins/topologies/topologies.mk
 include %D%/sdk/sdk.mk
 include %D%/server/server.mk
-include %D%/worker/worker.mk
+include %D%/server/worker/worker.mk
 
 check_PROGRAMS += %D%/cli/test_cli
 %C%_cli_test_cli_LDADD = cli/libcli.la $(CHECK_LIBS) -lm

@@ -9,7 +9,7 @@ import { describeMoment } from "./list.js";
 import { describeValue, formatNumber } from "./plot.js";
 
 const PICTURE_PX = 512;
-const DIFFERENCE_RANGE = [-0.2, 1]; // of its colours in worker/raster/draw.c
+const DIFFERENCE_RANGE = [-0.2, 1]; // of its colours in server/worker/raster/draw.c
 const REST_MS = 150; // a key that is held down passes scenes without asking for their pictures
 
 const makeNotice = text => html("p", { className: "notice" }, text);

@@ -11,9 +11,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
-#include "worker/fetch/fetch.h"
-#include "worker/gdal/dataset.h"
-#include "worker/raster/raster.h"
+#include "server/worker/fetch/fetch.h"
+#include "server/worker/gdal/dataset.h"
+#include "server/worker/raster/raster.h"
 
 #define TIMEOUT_MS 300000
 

@@ -1,0 +1,37 @@
+/*
+ * remote_file.h - a file on another server, read by range requests
+ *
+ * What was fetched is kept, so no byte comes twice. A failure leaves its reason in the allowance.
+ */
+#ifndef SERVER_WORKER_GDAL_REMOTE_FILE_H
+#define SERVER_WORKER_GDAL_REMOTE_FILE_H
+
+#include <stdbool.h>
+
+#include "common/base/buffer.h"
+#include "server/worker/gdal/allowance.h"
+
+struct byte_range {
+    int64_t offset, count;
+};
+
+/* At first all zero, but for `url` and `allowance`. */
+struct remote_file {
+    const char *url;
+    struct allowance *allowance;
+    int64_t total_bytes;
+    struct buffer version; /* what its server has said of it at first */
+    struct piece *pieces;  /* in the order of the file; they don't overlap */
+    size_t piece_count;
+};
+
+/* Fetches its head, and so learns its length. */
+bool remote_file_open(struct remote_file *file);
+void remote_file_clear(struct remote_file *file);
+
+/* To read beyond the end is a failure: the file's own tables have pointed there. */
+bool remote_file_read(struct remote_file *file, struct byte_range range, void *bytes);
+/* Fetches what will be read, with one request for ranges that are neighbours. Sorts them. */
+bool remote_file_prefetch(struct remote_file *file, struct byte_range *ranges, size_t count);
+
+#endif

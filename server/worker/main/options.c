@@ -1,0 +1,67 @@
+/* options.c - the command line of memories-worker, see options.h */
+#include "server/worker/main/options.h"
+
+#include "common/base/cleanup.h"
+#include "common/service/program/command_line.h"
+#include "common/service/program/sockets.h"
+
+#define MEMORY_MIB_LEAST 64
+#define MEMORY_MIB_MOST (1 << 20)
+
+static const char usage[] =
+    "Usage: memories-worker --settings FILE --token FILE [OPTION]…\n"
+    "Read maps and satellite data and ask models for a memories-server, until SIGTERM or SIGINT.\n"
+    "\n"
+    "  --settings FILE      the sources and models, as JSON\n"
+    "  --token FILE         the one token that it takes\n"
+    "  --cache DIRECTORY    the only place where it writes (default: a temporary one)\n"
+    "  --listen ADDRESS     IP address to listen on (default: 127.0.0.1)\n"
+    "  --port N             TCP port, 0 for any free one (default: 8001)\n"
+    "  --plain              take the token by plain HTTP from anybody, not only from loopback\n"
+    "  --memory-mib N       the most memory that it may allocate (default: no limit)\n"
+    "  --gateway            put HAProxy in front, for TLS\n"
+    "  --certificate FILE   its certificate (PEM), with the key unless there is --key FILE\n"
+    "\n"
+    "In place of serving:\n"
+    "  --check              read the settings, and open the sources that are files\n"
+    "  --probe              print \"ready\" and end with 0 if the worker at --listen and --port is well\n"
+    "  --help               print this text\n"
+    "  --version            print the version\n";
+
+static void check(const struct options *options)
+{
+    if (options->check && options->probe)
+        wrong_usage("--check and --probe exclude each other");
+    if (!options->probe && !options->settings)
+        wrong_usage("--settings is missing");
+    if (!options->probe && !options->check && !options->token)
+        wrong_usage("--token is missing");
+    if (options->gateway != (options->certificate != NULL))
+        wrong_usage("--gateway and --certificate need each other");
+    if (options->key && !options->certificate)
+        wrong_usage("--key needs --certificate");
+    if (!socket_is_address(options->address))
+        wrong_usage("--listen: expected an IP address, found: %s", options->address);
+}
+
+void options_parse(int count, char **arguments, struct options *options)
+{
+    *options = (struct options){ .address = "127.0.0.1", .port = 8001 };
+    const struct option_rule rules[] = {
+        { "settings", .text = &options->settings },
+        { "token", .text = &options->token },
+        { "cache", .text = &options->cache },
+        { "listen", .text = &options->address },
+        { "port", .number = &options->port, .least = 0, .most = 65535 },
+        { "plain", .flag = &options->plain },
+        { "memory-mib", .number = &options->memory_mib, .least = MEMORY_MIB_LEAST, .most = MEMORY_MIB_MOST },
+        { "gateway", .flag = &options->gateway },
+        { "certificate", .text = &options->certificate },
+        { "key", .text = &options->key },
+        { "check", .flag = &options->check },
+        { "probe", .flag = &options->probe },
+    };
+    const struct command_line line = { "memories-worker", usage, rules, ARRAY_COUNT(rules) };
+    command_line_read(&line, count, arguments);
+    check(options);
+}

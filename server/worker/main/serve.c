@@ -1,0 +1,142 @@
+/* serve.c - puts the worker together, runs it, and takes it apart; see serve.h */
+#include "server/worker/main/serve.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include <memories/version.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/program/daemon.h"
+#include "common/service/program/text_file.h"
+#include "common/service/support/failure.h"
+#include "server/worker/fetch/fetch.h"
+#include "server/worker/main/confinement.h"
+#include "server/worker/main/routes.h"
+
+#define REQUEST_TIMEOUT_S 10
+#define ANY_RATE 1000000000 /* the servers' gateways limit the clients */
+
+struct program {
+    const struct options *options;
+    struct daemon daemon;
+    bool can_fetch;
+    struct worker worker;
+};
+
+static int blame_settings(const struct program *program, struct problem *problem)
+{
+    return FAIL(problem, "--settings %s: %s%s%s", program->options->settings, problem->where,
+                *problem->where ? ": " : "", problem->message);
+}
+
+/* The libraries get the cache for their temporary files. */
+static int confine(struct program *program, const char *cache, struct problem *problem)
+{
+    if (access(cache, R_OK | W_OK | X_OK) || setenv("TMPDIR", cache, true))
+        return FAIL(problem, "--cache %s: %m", cache);
+    if (confine_memory(program->options->memory_mib, problem))
+        return problem->status;
+    return confine_writing(cache, program->daemon.scratch.path, &program->worker.has_landlock, problem);
+}
+
+static int open_worker(struct program *program, struct problem *problem)
+{
+    const struct options *options = program->options;
+    struct worker *worker = &program->worker;
+    const char *cache = options->cache ? options->cache : program->daemon.scratch.path;
+    if (((options->gateway || !options->cache) && scratch_ensure(&program->daemon.scratch, problem)) ||
+        confine(program, cache, problem) || fetch_set_up(problem))
+        return problem->status;
+    program->can_fetch = true;
+    if (settings_read(options->settings, &worker->settings, problem) ||
+        sources_open(&worker->settings, cache, &worker->sources, problem))
+        return blame_settings(program, problem);
+    return 0;
+}
+
+static int read_token(struct program *program, struct problem *problem)
+{
+    AUTO_FREE char *token = NULL;
+    if (text_file_read_token("--token", program->options->token, &token, problem))
+        return problem->status;
+    return tokens_add_secret(&program->daemon.tokens, "--token", token, problem);
+}
+
+static int start_gateway(struct program *program, struct problem *problem)
+{
+    const struct options *options = program->options;
+    struct gateway_settings settings = {
+        .identity = { options->certificate, options->key },
+        .takes_plain_tokens = options->plain,
+        .rate = ANY_RATE,
+        .write_rate = ANY_RATE,
+        .timeout_s = REQUEST_TIMEOUT_S,
+        .requests_max = SERVICE_REQUESTS_MAX,
+    };
+    if (!haproxy_find_program(program->daemon.haproxy))
+        return FAIL(problem, "--gateway needs HAProxy: apt-get install haproxy");
+    return daemon_start_gateway(&program->daemon, &settings, worker_tables, problem);
+}
+
+static int start(struct program *program, struct problem *problem)
+{
+    const struct options *options = program->options;
+    struct service_settings settings = {
+        .probes = probe_routes,
+        .tables = worker_tables,
+        .context = &program->worker,
+        .takes_plain_tokens = options->plain,
+        .is_relayed = true,
+        .timeout_ms = REQUEST_TIMEOUT_S * 1000,
+    };
+    if (read_token(program, problem) || open_worker(program, problem) ||
+        daemon_listen(&program->daemon, options->address, options->port, problem) ||
+        (options->gateway && start_gateway(program, problem)))
+        return problem->status;
+    program->worker.started_ms = monotonic_ms();
+    return daemon_start_service(&program->daemon, &settings, problem);
+}
+
+/* Takes apart as much as has been put together. */
+static void stop(struct program *program)
+{
+    if (program->can_fetch)
+        fetch_interrupt();
+    daemon_stop(&program->daemon);
+    sources_close(program->worker.sources);
+    settings_clear(&program->worker.settings);
+    if (program->can_fetch)
+        fetch_tear_down();
+    daemon_clear(&program->daemon);
+}
+
+int serve(const struct options *options, struct problem *problem)
+{
+    struct program program = { .options = options };
+    daemon_init(&program.daemon);
+    int received = 0, status = start(&program, problem);
+    if (!status) {
+        fprintf(stderr, "memories-worker %s listens on %s port %ld (sources: %zu, models: %zu)\n", MEMORIES_VERSION,
+                options->address, program.daemon.port, program.worker.settings.source_count,
+                program.worker.settings.model_count);
+        status = daemon_run(&program.daemon, &received, problem);
+    }
+    stop(&program);
+    if (!status)
+        fprintf(stderr, "memories-worker: ended by SIG%s after %lld s\n", sigabbrev_np(received),
+                (long long)(monotonic_ms() - program.worker.started_ms) / 1000);
+    return status;
+}
+
+int check_settings(const struct options *options, struct problem *problem)
+{
+    struct program program = { .options = options };
+    daemon_init(&program.daemon);
+    int status = open_worker(&program, problem);
+    if (!status && sources_check_files(program.worker.sources, problem))
+        status = blame_settings(&program, problem);
+    stop(&program);
+    return status;
+}

@@ -1,0 +1,26 @@
+/* cut.h - the pixels of a grid that count for a box */
+#ifndef SERVER_WORKER_RASTER_CUT_H
+#define SERVER_WORKER_RASTER_CUT_H
+
+#include "server/worker/raster/grid.h"
+
+/* Arrays that belong to it have an item for each pixel of its parts, row by row. */
+struct cut {
+    const struct grid *grid;
+    struct window parts[2]; /* two if the box lies on both ends of a grid that goes around the Earth */
+    size_t part_count, count;
+    bool *is_wanted; /* NULL: all are */
+};
+
+void cut_clear(struct cut *cut);
+#define AUTO_CUT __attribute__((cleanup(cut_clear)))
+
+/* Wants the pixels whose centre is in the box, or else the one at its middle. `window` is the smallest one around them;
+ * it is empty, like the cut, if there are none. */
+int cut_box(const struct grid *grid, const struct box *box, OGRSpatialReferenceH wgs84, struct cut *cut,
+            struct window *window, struct problem *problem);
+
+/* For each pixel: the one of the other grid that holds its centre. None for those that are not wanted. */
+int cut_locate(const struct cut *cut, const struct grid *other, struct pixel *pixels, struct problem *problem);
+
+#endif

@@ -1,0 +1,51 @@
+/*
+ * settings.h - the worker's file of settings: its sources and models
+ *
+ * The file is the key `server` of a configuration, with this node's paths (memories-worker(1)). All texts last until
+ * settings_clear; those that were not given are NULL.
+ */
+#ifndef SERVER_WORKER_SETTINGS_SETTINGS_H
+#define SERVER_WORKER_SETTINGS_SETTINGS_H
+
+#include <json-c/json.h>
+#include <stdint.h>
+
+#include "common/base/arena.h"
+#include "server/worker/fetch/reach.h"
+
+struct source_settings {
+    const char *name, *kind, *title, *description;
+    const char *url;
+    struct reach reach; /* of url, assets_from, allow_addresses and authority */
+    json_object *entry; /* for the keys that only its kind knows */
+};
+
+enum model_use { MODEL_CHAT, MODEL_EMBEDDINGS };
+
+struct model_settings {
+    const char *name;
+    enum model_use use;
+    const char *url;      /* without a slash at its end: "https://api.example.com/v1" */
+    const char *key;      /* the content of key_file */
+    const char *upstream; /* the endpoint's name for it; never NULL */
+    const char *digest;   /* of the file that llama-server runs, and its pooling; NULL for other endpoints */
+    int64_t dimensions;   /* to ask for; 0: the model's own */
+    struct reach reach;
+};
+
+struct settings {
+    struct source_settings *sources;
+    size_t source_count;
+    struct model_settings *models;
+    size_t model_count;
+    int64_t cache_bytes;
+
+    json_object *document;
+    struct arena arena;
+};
+
+/* The problem names the key. Settings that have failed have to be cleared too. */
+int settings_read(const char *path, struct settings *settings, struct problem *problem);
+void settings_clear(struct settings *settings);
+
+#endif
