@@ -28,6 +28,7 @@ unit_cflags = $(AM_CFLAGS) $(CHECK_CFLAGS) $(JSON_C_CFLAGS)
 unit_libs = core/libcore.la $(CHECK_LIBS) $(core_libs)
 
 include common/common.mk
+include node/node.mk
 include core/core.mk
 include plugins/plugins.mk
 include server/server.mk

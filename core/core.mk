@@ -55,21 +55,13 @@ EXTRA_DIST += core/memories-core.map $(core_schemas)
 
 # A JSON Schema becomes a string that the library carries: core/schemas/a-b.json -> schema_a_b[] in core/schemas/a-b.json.c
 core_schema_sources = $(core_schemas:.json=.json.c)
-nodist_core_libcore_la_SOURCES += $(core_schema_sources) $(core_scripts:.sh=.sh.c)
+nodist_core_libcore_la_SOURCES += $(core_schema_sources) $(node_scripts:.sh=.sh.c)
 CLEANFILES += $(core_schema_sources)
 SUFFIXES = .json .json.c .sh .sh.c .py .py.c
 .json.json.c:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
 	  -e '1i extern const char schema_$(subst -,_,$(*F))[]; const char schema_$(subst -,_,$(*F))[] =' \
 	  -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
-
-# A script that nodes run becomes one, too: core/node/node_data.sh -> script_node_data[]
-core_scripts = core/node/units.sh core/node/unit_logs.sh core/node/node_data.sh core/bootstrap/install_haproxy.sh
-CLEANFILES += $(core_scripts:.sh=.sh.c)
-EXTRA_DIST += $(core_scripts)
-.sh.sh.c:
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
-	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
 
 pkgconfig_DATA += core/memories-core.pc
 EXTRA_DIST += core/memories-core.pc.in core/memories-core-uninstalled.pc.in

@@ -9,7 +9,7 @@ cross_compile = $(CROSS_CC) $(CROSS_SYSROOT) $(DEFS) $(server_libserver_a_CPPFLA
 
 # Each object is made again whenever its native twin is, which knows the headers and the files that are built in.
 cross_of_objects = $(addprefix server/cross/,$(server_memories_server_OBJECTS) $(server_libserver_a_OBJECTS) \
-	$(common_service_libservice_a_OBJECTS))
+	$(node_libingress_a_OBJECTS) $(common_service_libservice_a_OBJECTS))
 cross_of_base = $(patsubst %.lo,server/cross/%.$(OBJEXT),$(common_base_libbase_la_OBJECTS))
 cross_objects = $(cross_of_objects) $(cross_of_base)
 cross_compile_twin = $(AM_V_CC)$(MKDIR_P) $(@D) && $(cross_compile) -c -o $@ $(srcdir)/$(*D)/$(lastword $(subst -, ,$(*F))).c

@@ -3,7 +3,6 @@ server_sources =
 include server/api/api.mk
 include server/client/client.mk
 include server/embedding/embedding.mk
-include server/ingress/ingress.mk
 include server/log/log.mk
 include server/notes/notes.mk
 include server/page/page.mk
@@ -11,7 +10,7 @@ include server/relay/relay.mk
 include server/search/search.mk
 include server/store/store.mk
 server_cflags = $(service_cflags) $(SQLITE_CFLAGS)
-server_libs = server/libserver.a $(service_libs) $(SQLITE_LIBS)
+server_libs = server/libserver.a $(ingress_libs) $(SQLITE_LIBS)
 noinst_LIBRARIES += server/libserver.a
 server_libserver_a_AR = $(AR) cr
 server_libserver_a_SOURCES = $(server_sources)
@@ -33,10 +32,10 @@ static_server = server/image/memories-server
 image_SCRIPTS = $(static_server)
 EXTRA_DIST += server/main/without_tls.c
 # It is linked from the program's objects, unless these have sanitizers, which can't be linked statically.
-static_server_objects = $(server_memories_server_OBJECTS) server/libserver.a common/service/libservice.a
+static_server_objects = $(server_memories_server_OBJECTS) server/libserver.a node/libingress.a common/service/libservice.a
 if INSTRUMENTED
-static_server_inputs = $(addprefix $(srcdir)/,$(filter %.c,$(server_main_sources) $(server_sources) $(service_sources) \
-	$(base_sources)))
+static_server_inputs = $(addprefix $(srcdir)/,$(filter %.c,$(server_main_sources) $(server_sources) $(ingress_sources) \
+	$(service_sources) $(base_sources)))
 static_server_flags = $(filter -O%,$(CFLAGS)) $(filter-out $(SANITIZE),$(server_cflags))
 else
 static_server_inputs = $(static_server_objects) common/base/.libs/libbase.a

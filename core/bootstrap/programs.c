@@ -14,7 +14,7 @@
 
 /* The script is a C string in a generated file. The plugins have the same text under another name. */
 #define script_memories_server bootstrap_server_script
-#include "common/memories_server.py.c"
+#include "node/memories_server.py.c"
 
 static bool is_brought(json_object *description)
 {

@@ -13,7 +13,7 @@
 #define PLACE "%c/shipping/"
 #define SCRIPT "python3", "-I", "-S", PLACE "receiver.py"
 
-/* the text of common/receiver.py */
+/* the text of node/receiver.py */
 extern const char script_receiver[];
 
 json_object *shipment_of(json_object *node)

@@ -5,4 +5,4 @@ core_sources += \
 	core/node/receiver.c core/node/receiver.h \
 	core/node/unit_logs.c core/node/unit_logs.h \
 	core/node/units.c core/node/units.h
-nodist_core_libcore_la_SOURCES += common/updater.py.c
+nodist_core_libcore_la_SOURCES += node/updater.py.c

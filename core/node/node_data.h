@@ -2,7 +2,7 @@
  * node_data.h - the data of nodes that are other machines
  *
  * A provider whose description has "service_units" says how the systemd units of its nodes' services are called. Its
- * slot `enter` gives the command that runs the script core/node/node_data.sh on the node.
+ * slot `enter` gives the command that runs the script node/scripts/node_data.sh on the node.
  */
 #ifndef CORE_NODE_NODE_DATA_H
 #define CORE_NODE_NODE_DATA_H

@@ -19,7 +19,7 @@
 #define ANSWER_MS 120000
 #define TELL_EVERY_MS 100
 
-/* the text of common/updater.py */
+/* the text of node/updater.py */
 extern const char script_updater[];
 
 /* ---- Requests ---- */

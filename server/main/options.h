@@ -3,7 +3,7 @@
 #define SERVER_MAIN_OPTIONS_H
 
 #include "common/service/program/command_line.h"
-#include "server/ingress/ingress.h"
+#include "node/ingress/ingress.h"
 
 /* Texts that were not given are NULL. */
 struct options {

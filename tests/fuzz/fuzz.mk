@@ -165,14 +165,14 @@ EXTRA_DIST += tests/fuzz/corpus-dns
 check_PROGRAMS += tests/fuzz/replay_dns
 tests_fuzz_replay_dns_SOURCES = tests/fuzz/fuzz_dns.c tests/fuzz/replay.c
 tests_fuzz_replay_dns_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-dns"'
-tests_fuzz_replay_dns_CFLAGS = $(server_cflags)
-tests_fuzz_replay_dns_LDADD = $(server_libs)
+tests_fuzz_replay_dns_CFLAGS = $(service_cflags)
+tests_fuzz_replay_dns_LDADD = $(ingress_libs)
 if FUZZING
 fuzz_programs += tests/fuzz/fuzz_dns
 tests_fuzz_fuzz_dns_SOURCES = tests/fuzz/fuzz_dns.c
-tests_fuzz_fuzz_dns_CFLAGS = $(server_cflags)
+tests_fuzz_fuzz_dns_CFLAGS = $(service_cflags)
 tests_fuzz_fuzz_dns_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
-tests_fuzz_fuzz_dns_LDADD = $(server_libs)
+tests_fuzz_fuzz_dns_LDADD = $(ingress_libs)
 endif
 
 # What the worker reads from a STAC API

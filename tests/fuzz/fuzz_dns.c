@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "server/ingress/dns.h"
+#include "node/ingress/dns.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# node_data.sh - core/node/node_data.sh, which changes what a node of a cloud holds: cut off anywhere, all data are the former or
+# node_data.sh - node/scripts/node_data.sh, which changes what a node of a cloud holds: cut off anywhere, all data are the former or
 # the restored ones, and no service finds a part of them
 . "${srcdir:-.}/tests/env.sh"
 
@@ -25,7 +25,7 @@ cp "$MOVES" "$MOVES.safe"
 END
 chmod +x "$test_dir/bin/systemctl" "$test_dir/bin/mv" "$test_dir/bin/sleep" "$test_dir/bin/sync"
 export TOLD="$test_dir/told" MOVES="$test_dir/moves" SEEN="$test_dir/seen"
-script=$(sed "s,/etc/systemd/system,$test_dir/units," "$srcdir/core/node/node_data.sh")
+script=$(sed "s,/etc/systemd/system,$test_dir/units," "$srcdir/node/scripts/node_data.sh")
 
 # step CUT STEP PLACE… - on the node, cut off at this move; 0: nowhere
 step() {

@@ -4,7 +4,7 @@
 
 unshare -rm mount -t tmpfs none /run 2>/dev/null || skip "a test can't have mounts of its own here"
 
-cp "$srcdir/core/bootstrap/install_haproxy.sh" "$test_dir/script"
+cp "$srcdir/node/scripts/install_haproxy.sh" "$test_dir/script"
 cd "$test_dir" || exit 1
 mkdir bin
 printf '#!/bin/sh\n' >bin/sleep

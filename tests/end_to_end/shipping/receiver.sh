@@ -23,4 +23,4 @@ if unshare -m true 2>/dev/null; then
 else
     set -- python3 -B "$srcdir/tests/end_to_end/shipping/test_receiver.py" "$@"
 fi
-SCRIPTS=$builddir/common TEST_DIR=$test_dir "$@"
+SCRIPTS=$builddir/node TEST_DIR=$test_dir "$@"

@@ -1,5 +1,5 @@
 # How a user's own files and settings get to a node.
 sanitized_tests += %D%/cloud.sh
 plain_tests += %D%/guide.sh %D%/receiver.sh
-check_DATA += common/receiver.py common/updater.py
+check_DATA += node/receiver.py node/updater.py
 EXTRA_DIST += %D%/receiver_node.py %D%/test_receiver.py

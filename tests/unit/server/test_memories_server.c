@@ -37,7 +37,7 @@ static struct process start(const char *const *arguments)
     snprintf(program, sizeof program, "%s/server/memories-server", directory ? directory : ".");
     if (as_script) {
         directory = getenv("srcdir");
-        snprintf(program, sizeof program, "%s/common/memories_server.py", directory ? directory : ".");
+        snprintf(program, sizeof program, "%s/node/memories_server.py", directory ? directory : ".");
     }
     int ends[2];
     ck_assert_int_eq(pipe2(ends, O_CLOEXEC), 0);

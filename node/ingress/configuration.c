@@ -1,0 +1,196 @@
+/*
+ * configuration.c - the sections of HAProxy's file, see configuration.h
+ *
+ *     http:  "port-N" ───────────────────────────────────> "http-N" ─┐
+ *     auto:  "port-N" ─┬─> "sorted-N" ──> "requests-N" ──> "http-N" ─┼─> targets, else fallbacks,
+ *                      └─────────────────────────────────> "tcp-N" ──┤   else the queue (placeholder.h)
+ *     tcp:   "port-N" ───────────────────────────────────> "tcp-N" ──┘
+ */
+#include "node/ingress/configuration.h"
+
+#include <sys/socket.h>
+
+#include "common/service/gateway/haproxy.h"
+#include "node/ingress/figures.h"
+#include "node/ingress/placeholder.h"
+#include "node/ingress/runtime.h"
+
+#define ROUTE_CLIENTS_MAX 8192ul
+#define CONNECTIONS_MAX 32768ul
+#define SPARE_CONNECTIONS_MAX 4096ul /* their descriptors are for the checks of servers that are added later */
+#define CLIENT_PATIENCE_S 60u        /* beyond the time in the queue, where a TCP client counts as silent */
+#define OWN_FILES 192ul              /* for listeners, placeholders and threads */
+
+/* Each connection has two descriptors. */
+static unsigned long connections_max(const struct blueprint *blueprint)
+{
+    unsigned long possible = (blueprint->open_files - OWN_FILES) / 2, wanted = CONNECTIONS_MAX + SPARE_CONNECTIONS_MAX;
+    return possible < wanted ? possible : wanted;
+}
+
+/* Each route has its share, so that the clients of one can't keep out those of another. A client of `auto` may take two
+ * connections. */
+static unsigned long route_clients_max(const struct blueprint *blueprint, const struct port_route *route)
+{
+    unsigned long all = connections_max(blueprint) * CONNECTIONS_MAX / (CONNECTIONS_MAX + SPARE_CONNECTIONS_MAX);
+    unsigned long share = all / blueprint->settings->route_count / (route->protocol == PROTOCOL_AUTO ? 2 : 1);
+    return share < ROUTE_CLIENTS_MAX ? share : ROUTE_CLIENTS_MAX;
+}
+
+/* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit. */
+static void write_global(struct buffer *text, const struct blueprint *blueprint)
+{
+    buffer_printf(text,
+                  "global\n"
+                  "    maxconn %lu\n"
+                  "    no strict-limits\n"
+                  "    nbthread %u\n"
+                  "    stats socket unix@" RUNTIME_SOCKET " level admin\n"
+                  "    stats timeout 1m\n"
+                  "    ssl-default-bind-options ssl-min-ver TLSv1.2\n"
+                  "    ssl-load-extra-files none\n"
+                  "    set-var " CLOSING_VARIABLE " bool(false)\n",
+                  connections_max(blueprint), haproxy_count_threads());
+}
+
+/* Probes keep a silent client known to a cloud's balancer. Google's forgets it after a minute, and sends its next
+ * packet to another member if the healthy ones have changed. Probes also end the requests to a target whose machine has
+ * died. There is no `abortonclose`: a client that has closed its half of the connection may still want the answer. */
+static void write_defaults(struct buffer *text, const struct settings *settings)
+{
+    buffer_printf(text,
+                  "\ndefaults\n"
+                  "    backlog %d\n"
+                  "    timeout client %us\n"
+                  "    timeout client-fin 30s\n"
+                  "    timeout http-request 30s\n"
+                  "    timeout http-keep-alive 3m\n"
+                  "    timeout queue %us\n"
+                  "    timeout connect 3s\n"
+                  "    timeout check 5s\n"
+                  "    timeout server 1h\n"
+                  "    timeout tunnel 1h\n"
+                  "    option clitcpka\n"
+                  "    clitcpka-idle 30s\n"
+                  "    clitcpka-intvl 10s\n"
+                  "    clitcpka-cnt 9\n"
+                  "    option srvtcpka\n"
+                  "    srvtcpka-idle 4s\n"
+                  "    srvtcpka-intvl 2s\n"
+                  "    srvtcpka-cnt 4\n"
+                  "    balance roundrobin\n"
+                  "    option allbackups\n"
+                  "    option redispatch 1\n"
+                  "    retries 8\n",
+                  SOMAXCONN, settings->hold_s + CLIENT_PATIENCE_S, settings->hold_s);
+}
+
+/* The first line decides, so that a head that is broken, too large or too slow can't pass with a false X-Forwarded-For.
+ * HTTP goes through a socket to a frontend of its own. With `switch-mode`, HAProxy drops a connection whose client has
+ * closed its half before the switch is complete. */
+static void write_sorting(struct buffer *text, unsigned port)
+{
+    buffer_printf(text,
+                  "    tcp-request inspect-delay 1s\n"
+                  "    tcp-request content accept if HTTP\n"
+                  "    use_backend sorted-%u if { req.payload(0,0) -m reg '^[^ ]+ [^ ]+ HTTP/1[.]' }\n"
+                  "    default_backend " BACKEND_NAME "\n"
+                  "\nbackend sorted-%u\n"
+                  "    server requests unix@requests-%u.sock send-proxy-v2\n"
+                  "\nfrontend requests-%u\n"
+                  "    mode http\n"
+                  "    bind unix@requests-%u.sock accept-proxy\n",
+                  port, mode_name(MODE_TCP), port, port, port, port, port);
+}
+
+/* With `auto`, a client that can speak nothing but HTTP/2, as with gRPC, gets that, and its connection is passed on. */
+static void write_tls(struct buffer *text, const struct port_route *route)
+{
+    buffer_printf(text, " ssl crt " ROUTE_CERTIFICATE_FILE, route->port);
+    if (route->protocol != PROTOCOL_TCP)
+        buffer_add(text, route->protocol == PROTOCOL_HTTP ? " alpn http/1.1" : " alpn http/1.1,h2");
+}
+
+static void write_frontend(struct buffer *text, const struct blueprint *blueprint, size_t index)
+{
+    const struct port_route *route = &blueprint->settings->routes[index];
+    buffer_printf(text,
+                  "\nfrontend " FRONTEND_PREFIX "%u\n"
+                  "    mode %s\n"
+                  "    maxconn %lu\n"
+                  "    bind fd@%d",
+                  route->port, mode_name(route->protocol == PROTOCOL_HTTP ? MODE_HTTP : MODE_TCP),
+                  route_clients_max(blueprint, route), blueprint->listeners[index]);
+    if (route->certificate)
+        write_tls(text, route);
+    buffer_add(text, "\n");
+    if (blueprint->proxy_from)
+        buffer_printf(text, "    tcp-request connection expect-proxy layer4 if { src %s }\n", blueprint->proxy_from);
+    if (route->protocol == PROTOCOL_AUTO)
+        write_sorting(text, route->port);
+    if (route_has_mode(route, MODE_HTTP))
+        buffer_add(text, "    option disable-h2-upgrade\n");
+    buffer_printf(text, "    default_backend " BACKEND_NAME "\n",
+                  mode_name(route_has_mode(route, MODE_HTTP) ? MODE_HTTP : MODE_TCP), route->port);
+}
+
+/* Each request gets a connection of its own. On one that was kept, nobody could tell whether the target had closed it
+ * before a request or died of it, and the request could not be sent again. */
+static void write_http_rules(struct buffer *text, const struct port_route *route)
+{
+    buffer_printf(text,
+                  "    option http-server-close\n"
+                  "    http-reuse never\n"
+                  "    retry-on conn-failure empty-response\n"
+                  "    http-request disable-l7-retry unless { method GET HEAD OPTIONS }\n"
+                  "    http-request del-header Forwarded\n"
+                  "    http-request set-header X-Forwarded-For %%[src]\n"
+                  "    http-request set-header X-Forwarded-Proto %s\n"
+                  "    http-request set-header X-Forwarded-Port %u\n"
+                  "    http-after-response set-header Connection close if { var(" CLOSING_VARIABLE ") -m bool } "
+                  "{ status ge 200 }\n",
+                  route->certificate ? "https" : "http", route->public_port);
+}
+
+/* One connection that fails takes the server out, so that the next attempt goes elsewhere or waits. */
+void ingress_write_server(struct buffer *text, const struct server *server)
+{
+    buffer_printf(text,
+                  " %s minconn %d maxconn %d check inter 1s fastinter 250ms downinter 250ms rise 1 fall 2"
+                  " observe layer4 error-limit 1 on-error mark-down%s%s",
+                  server->address, SERVER_REQUESTS_MAX, SERVER_REQUESTS_MAX,
+                  server->role & ROLE_FALLBACK ? " backup" : "",
+                  server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "");
+}
+
+static void write_backend(struct buffer *text, const struct port_route *route, enum mode mode,
+                          const struct servers *working)
+{
+    buffer_printf(text, "\nbackend " BACKEND_NAME "\n    mode %s\n", mode_name(mode), route->port, mode_name(mode));
+    placeholder_write_rules(text);
+    if (mode == MODE_HTTP)
+        write_http_rules(text, route);
+    if (route->check)
+        buffer_printf(text, "    option httpchk\n    http-check send meth GET uri %s ver HTTP/1.1 hdr Host localhost\n",
+                      route->check);
+    for (size_t i = 0; working && i < working->count; i++) {
+        buffer_printf(text, "    server " SERVER_NAME, role_name(working->items[i].role), i);
+        ingress_write_server(text, &working->items[i]);
+        buffer_add(text, "\n");
+    }
+    placeholder_write_frontend(text, mode, route->port);
+}
+
+void ingress_write_configuration(struct buffer *text, const struct blueprint *blueprint, const struct servers *working)
+{
+    const struct settings *settings = blueprint->settings;
+    write_global(text, blueprint);
+    write_defaults(text, settings);
+    placeholder_write_common(text);
+    for (size_t i = 0; i < settings->route_count; i++) {
+        write_frontend(text, blueprint, i);
+        for (enum mode mode = 0; mode < MODE_COUNT; mode++)
+            if (route_has_mode(&settings->routes[i], mode))
+                write_backend(text, &settings->routes[i], mode, working ? &working[i] : NULL);
+    }
+}

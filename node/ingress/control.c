@@ -1,0 +1,182 @@
+/* control.c - reads commands from the control socket, and answers them; see control.h */
+#include "node/ingress/control.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/support/failure.h"
+#include "common/service/support/local_socket.h"
+#include "node/ingress/log.h"
+
+#define HOLD_WAIT_MS 30000
+#define HOLD_WAIT_SHARE 3          /* at most hold_s divided by this: those who wait need the rest for the restart */
+#define HOLD_WAIT_FOR_TCP_MS 10000 /* such a connection may well be idle */
+#define QUIET_MS 20                /* HAProxy counts a request a moment after it has chosen the server */
+
+int control_open(struct control *control, const char *path, struct problem *problem)
+{
+    const char *slash = strrchr(path, '/');
+    AUTO_FREE char *directory = slash ? strndup(path, (size_t)(slash - path)) : strdup(".");
+    struct stat status;
+    if (!directory)
+        return problem_no_memory(problem);
+    if (!lstat(path, &status) && !S_ISSOCK(status.st_mode))
+        return FAIL(problem, "--control %s: something is there that is not a socket", path);
+    AUTO_FD int place = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
+    char shortcut[sizeof "/proc/self/fd/2147483647"];
+    snprintf(shortcut, sizeof shortcut, "/proc/self/fd/%d", place);
+    bool is_far = place >= 0 && strlen(path) >= sizeof((struct sockaddr_un){ 0 }).sun_path;
+    mode_t former = umask(S_IRWXG | S_IRWXO);
+    int failed =
+        local_socket_listen(is_far ? shortcut : directory, slash ? slash + 1 : path, &control->listener, problem);
+    umask(former);
+    if (failed)
+        return FAIL(problem, "--control: %s", problem->message);
+    control->path = path;
+    return 0;
+}
+
+static void drop_client(struct control *control, size_t index)
+{
+    if (control->clients[index].holds)
+        ingress_log("a hold has ended");
+    close(control->clients[index].fd);
+    control->clients[index] = control->clients[--control->client_count];
+}
+
+void control_close(struct control *control)
+{
+    while (control->client_count)
+        drop_client(control, 0);
+    if (control->path)
+        unlink(control->path);
+    cleanup_fd(&control->listener);
+}
+
+size_t control_list_polled(const struct control *control, struct pollfd polled[CONTROL_POLLED_MAX])
+{
+    size_t count = 0;
+    if (control->client_count < CONTROL_CLIENTS_MAX)
+        polled[count++] = (struct pollfd){ .fd = control->listener, .events = POLLIN };
+    for (size_t i = 0; i < control->client_count; i++)
+        polled[count++] = (struct pollfd){ control->clients[i].fd, control->clients[i].owes ? 0 : POLLIN, 0 };
+    return count;
+}
+
+/* A client that has gone is noticed when it is read. */
+static void reply(struct control_client *client, const char *text)
+{
+    dprintf(client->fd, "%s\n", text);
+    client->owes = OWES_NOTHING;
+}
+
+/* "drain", or "drain SECONDS", which takes the place of --drain. */
+static bool is_drain(const char *command, int64_t *drain_ms)
+{
+    char digits[sizeof "9999"];
+    int length = 0;
+    if (sscanf(command, "drain %4[0-9]%n", digits, &length) != 1 || command[length])
+        return !strcmp(command, "drain");
+    *drain_ms = strtol(digits, NULL, 10) * 1000;
+    return true;
+}
+
+static void obey(struct control_client *client, const char *command, struct phase *phase)
+{
+    client->owes = OWES_PHASE;
+    if (is_drain(command, &phase->drain_ms)) {
+        phase_drain(phase);
+    } else if (!strcmp(command, "serve")) {
+        phase_serve(phase);
+    } else if (!strcmp(command, "hold")) {
+        ingress_log("holds the requests to its targets");
+        *client = (struct control_client){ client->fd, .holds = true, .owes = OWES_HELD, .asked_ms = monotonic_ms() };
+    } else {
+        reply(client, "error: expected hold, drain or serve");
+    }
+}
+
+/* Reads one line at most. Returns whether the connection goes on. */
+static bool read_client(struct control_client *client, struct phase *phase, bool *has_happened)
+{
+    struct pollfd hangup = { .fd = client->fd };
+    if (client->owes)
+        return poll(&hangup, 1, 0) <= 0;
+    for (char byte;;) {
+        ssize_t count = recv(client->fd, &byte, 1, 0);
+        if (count <= 0)
+            return count && errno == EAGAIN;
+        if (byte == '\n')
+            break;
+        if (client->length == sizeof client->line - 1)
+            return false;
+        client->line[client->length++] = byte;
+    }
+    client->line[client->length] = '\0';
+    client->length = 0;
+    obey(client, client->line, phase);
+    *has_happened = true;
+    return true;
+}
+
+bool control_read(struct control *control, struct phase *phase)
+{
+    bool has_happened = false;
+    while (control->listener >= 0 && control->client_count < CONTROL_CLIENTS_MAX) {
+        int fd = accept4(control->listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+        if (fd < 0)
+            break;
+        control->clients[control->client_count++] = (struct control_client){ .fd = fd };
+    }
+    for (size_t i = control->client_count; i--;) {
+        if (read_client(&control->clients[i], phase, &has_happened))
+            continue;
+        has_happened |= control->clients[i].holds;
+        drop_client(control, i);
+    }
+    return has_happened;
+}
+
+bool control_holds(const struct control *control)
+{
+    for (size_t i = 0; i < control->client_count; i++)
+        if (control->clients[i].holds)
+            return true;
+    return false;
+}
+
+static bool has_waited_enough(struct control_client *client, const struct traffic *traffic, unsigned hold_s)
+{
+    int64_t now_ms = monotonic_ms();
+    bool has_requests = !traffic->is_known || traffic->open_at[MODE_HTTP];
+    if (has_requests || traffic->open_at[MODE_TCP]) {
+        client->quiet_since_ms = 0;
+        int64_t waited_ms = now_ms - client->asked_ms;
+        return waited_ms >= (has_requests ? HOLD_WAIT_MS : HOLD_WAIT_FOR_TCP_MS) ||
+               waited_ms >= hold_s * 1000 / HOLD_WAIT_SHARE;
+    }
+    if (!client->quiet_since_ms)
+        client->quiet_since_ms = now_ms;
+    return now_ms - client->quiet_since_ms >= QUIET_MS;
+}
+
+bool control_answer(struct control *control, const struct phase *phase, const struct traffic *traffic, unsigned hold_s)
+{
+    bool is_any_left = false;
+    for (struct control_client *client = control->clients; client < control->clients + control->client_count;
+         client++) {
+        if (client->owes == OWES_PHASE)
+            reply(client, state_name(phase->state == STATE_WAITING ? STATE_SERVING : phase->state));
+        if (client->owes == OWES_HELD && has_waited_enough(client, traffic, hold_s))
+            reply(client, "held");
+        is_any_left |= client->owes != OWES_NOTHING;
+    }
+    return is_any_left;
+}

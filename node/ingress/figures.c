@@ -1,0 +1,121 @@
+/* figures.c - reads HAProxy's table of statistics, see figures.h */
+#include "node/ingress/figures.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/support/failure.h"
+#include "node/ingress/runtime.h"
+
+/* The columns of `show stat` that are read. Their places never change ("Management Guide", 9.1). */
+enum column { PROXY = 0, SERVER = 1, QUEUED = 2, SESSIONS = 4, STATUS = 17, ADDRESS = 73, COLUMN_COUNT };
+
+/* False if the line has too few. A comma between quotes ends no cell. */
+static bool split_cells(char *line, char *cells[COLUMN_COUNT])
+{
+    for (size_t i = 0; i < COLUMN_COUNT; i++) {
+        cells[i] = line;
+        for (bool is_quoted = false; *line != ',' || is_quoted; line++) {
+            if (!*line)
+                return false;
+            is_quoted ^= *line == '"';
+        }
+        *line++ = '\0';
+    }
+    return true;
+}
+
+static bool begins_with(const char *text, const char *prefix)
+{
+    return !strncmp(text, prefix, strlen(prefix));
+}
+
+static unsigned number_in(const char *cell)
+{
+    return (unsigned)strtoul(cell, NULL, 10);
+}
+
+/* Whether the name is this word, a hyphen and a number. */
+static bool read_name(const char *name, const char *word, unsigned *number)
+{
+    if (!begins_with(name, word) || name[strlen(word)] != '-')
+        return false;
+    *number = number_in(name + strlen(word) + 1);
+    return true;
+}
+
+static bool read_slot(char *const *cells, struct slot *slot)
+{
+    unsigned number;
+    for (enum role role = 0; role < ROLE_COUNT; role++) {
+        if (!read_name(cells[SERVER], role_name(role), &number))
+            continue;
+        *slot = (struct slot){ .server.role = role, .number = number, .open = number_in(cells[SESSIONS]) };
+        snprintf(slot->server.address, ADDRESS_BYTES, "%s", cells[ADDRESS]);
+        if (begins_with(cells[STATUS], "UP") || !strcmp(cells[STATUS], "no check"))
+            slot->state = SLOT_WORKING;
+        else if (begins_with(cells[STATUS], "DOWN"))
+            slot->state = SLOT_FAILING;
+        return true;
+    }
+    return false;
+}
+
+/* The line of a backend follows those of its servers. `next` is where the next slot goes. */
+static void read_line(char *const *cells, struct figures *figures, struct slot **next)
+{
+    if (begins_with(cells[PROXY], FRONTEND_PREFIX) && !strcmp(cells[SERVER], "FRONTEND"))
+        figures->clients += number_in(cells[SESSIONS]);
+    if (figures->backend_count == ARRAY_COUNT(figures->backends))
+        return;
+    struct backend *backend = &figures->backends[figures->backend_count];
+    for (enum mode mode = 0; mode < MODE_COUNT; mode++) {
+        if (!read_name(cells[PROXY], mode_name(mode), &backend->port))
+            continue;
+        if (read_slot(cells, *next)) {
+            ++*next;
+            backend->slot_count++;
+        } else if (!strcmp(cells[SERVER], "BACKEND")) {
+            backend->mode = mode;
+            backend->held = number_in(cells[QUEUED]);
+            backend->slots = *next - backend->slot_count;
+            figures->backend_count++;
+        }
+    }
+}
+
+int figures_read(const char *directory, struct figures *figures, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer command = { 0 };
+    AUTO_BUFFER struct buffer table = { 0 };
+    buffer_add(&command, "show stat");
+    if (runtime_run(directory, &command, &table, problem))
+        return problem->status;
+    if (table.length < 2 || strcmp(table.data + table.length - 2, "\n\n"))
+        return FAIL(problem, "HAProxy's figures are not whole");
+    struct figures fresh = { 0 };
+    struct slot *next = arena_take(&fresh.arena, table.length / COLUMN_COUNT + 1, sizeof *next);
+    if (!next)
+        return problem_no_memory(problem);
+    for (char *rest = table.data, *cells[COLUMN_COUNT]; rest;)
+        if (split_cells(strsep(&rest, "\n"), cells))
+            read_line(cells, &fresh, &next);
+    figures_clear(figures);
+    *figures = fresh;
+    return 0;
+}
+
+void figures_clear(struct figures *figures)
+{
+    arena_clear(&figures->arena);
+    *figures = (struct figures){ 0 };
+}
+
+const struct backend *figures_find(const struct figures *figures, unsigned port)
+{
+    for (size_t i = 0; i < figures->backend_count; i++)
+        if (figures->backends[i].port == port)
+            return &figures->backends[i];
+    return NULL;
+}

@@ -1,0 +1,46 @@
+/* figures.h - what a running HAProxy tells of its clients, queues and servers */
+#ifndef NODE_INGRESS_FIGURES_H
+#define NODE_INGRESS_FIGURES_H
+
+#include "node/ingress/servers.h"
+
+#define FRONTEND_PREFIX "port-" /* of the routes' frontends, before the port */
+
+enum slot_state {
+    SLOT_UNUSED,
+    SLOT_FAILING, /* or not checked yet */
+    SLOT_WORKING,
+};
+
+/* A server of a backend, as HAProxy has it. */
+struct slot {
+    struct server server;
+    size_t number;
+    enum slot_state state;
+    unsigned open; /* requests, or connections */
+};
+
+struct backend {
+    enum mode mode;
+    unsigned port;
+    unsigned held;
+    struct slot *slots;
+    size_t slot_count;
+};
+
+/* At first all zero. */
+struct figures {
+    struct arena arena;
+    unsigned clients; /* connections to the routes' ports */
+    struct backend backends[GATEWAY_ROUTES_MAX * MODE_COUNT];
+    size_t backend_count;
+};
+
+/* They stay as they were after a failure. */
+int figures_read(const char *directory, struct figures *figures, struct problem *problem);
+void figures_clear(struct figures *figures);
+
+/* A backend of the route with this port, or NULL. Two of one route have the same servers. */
+const struct backend *figures_find(const struct figures *figures, unsigned port);
+
+#endif

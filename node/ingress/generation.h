@@ -1,0 +1,54 @@
+/*
+ * generation.h - one process of HAProxy, with the ports and certificates that it was started with
+ *
+ * When these change, the next generation takes over the listeners. This one retires: it accepts no more clients, but
+ * goes on checking, following and holding for those that it has. HAProxy's own soft stop would end all that.
+ */
+#ifndef NODE_INGRESS_GENERATION_H
+#define NODE_INGRESS_GENERATION_H
+
+#include "common/service/gateway/haproxy.h"
+#include "common/service/program/scratch.h"
+#include "node/ingress/configuration.h"
+#include "node/ingress/figures.h"
+#include "node/ingress/placeholder.h"
+
+struct generation {
+    struct haproxy haproxy;
+    struct scratch scratch;
+    int messages; /* the end of the pipe on which HAProxy's come */
+    struct placeholders placeholders;
+    struct route_check {
+        unsigned port;
+        uint64_t digest; /* of the path */
+        bool is_outdated;
+    } checks[GATEWAY_ROUTES_MAX]; /* those that it was started with */
+    struct figures figures;
+    bool has_figures; /* they were read after the last command */
+    bool is_closing, is_retired;
+};
+
+/* What all generations are to do now. */
+struct course {
+    const struct settings *settings;
+    const struct servers *wanted; /* for each route */
+    const struct figures *newest; /* of the generation that has the checks of `settings` */
+    bool are_targets_held;
+    bool is_closing; /* HTTP clients are told to close their connections */
+};
+
+/* `working`: as in ingress_write_configuration. The problem is fit for anybody; HAProxy's own words go to the log. */
+int generation_start(const char *program, const struct blueprint *blueprint, const struct servers *working,
+                     struct generation **generation, struct problem *problem);
+
+/* Whether the process has ended, or is of no use any more. `problem` then says why. */
+bool generation_has_failed(struct generation *generation, struct problem *problem);
+
+/* Steers it, and reads its figures. */
+int generation_follow(struct generation *generation, const struct course *course, bool retires,
+                      struct problem *problem);
+
+/* Kills the process. Takes NULL. */
+void generation_end(struct generation *generation);
+
+#endif

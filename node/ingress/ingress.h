@@ -1,0 +1,25 @@
+/*
+ * ingress.h - the gateway of a node: stands between a load balancer and programs that come and go (docs/gateway.md)
+ *
+ * HAProxy carries the traffic and checks the targets. This process owns the listeners, follows the settings and DNS,
+ * and steers HAProxy by its commands. No client's byte passes through it.
+ */
+#ifndef NODE_INGRESS_INGRESS_H
+#define NODE_INGRESS_INGRESS_H
+
+#include <stdbool.h>
+
+#include "common/service/support/problem.h"
+
+struct ingress_options {
+    const char *file;
+    const char *control;    /* the path of a socket, or NULL */
+    const char *proxy_from; /* an IP address, or NULL */
+    long drain_s;
+    bool drains_on_stop;
+};
+
+/* Until SIGTERM or SIGINT. `port` is that of the health check. */
+int ingress_run(const struct ingress_options *options, const char *address, long port, struct problem *problem);
+
+#endif

@@ -1,0 +1,203 @@
+/* names.c - asks DNS for the targets' names again and again, see names.h */
+#include "node/ingress/names.h"
+
+#include <ifaddrs.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/random.h>
+#include <sys/socket.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/service/program/sockets.h"
+#include "common/service/program/text_file.h"
+#include "node/ingress/dns.h"
+
+#define DNS_PORT 53
+#define DOCKER_DNS "127.0.0.11"
+#define ASK_EVERY_MS 150
+#define ASK_UNKNOWN_EVERY_MS 500 /* such questions may leave the machine */
+#define SILENCE_MAX_MS 500
+#define ANSWERS_AT_ONCE_MAX 1024
+
+static struct name *find(const struct names *names, const char *host)
+{
+    for (size_t i = 0; i < names->count; i++)
+        if (!strcmp(names->items[i].host, host))
+            return &names->items[i];
+    return NULL;
+}
+
+const struct name *names_find(const struct names *names, const char *host)
+{
+    return find(names, host);
+}
+
+/* The first server of /etc/resolv.conf; without one, that of this machine, as in resolv.conf(5). */
+static struct endpoint find_system_server(void)
+{
+    struct endpoint server = { .host = "127.0.0.1", .port = DNS_PORT };
+    struct problem ignored;
+    AUTO_FREE char *text = NULL;
+    if (text_file_read("/etc/resolv.conf", &text, &ignored))
+        return server;
+    for (char *rest = text, address[INET6_ADDRSTRLEN]; rest;) {
+        if (sscanf(strsep(&rest, "\n"), "nameserver %45s", address) == 1 && socket_is_address(address)) {
+            snprintf(server.host, sizeof server.host, "%s", address);
+            break;
+        }
+    }
+    return server;
+}
+
+static bool is_name(const struct endpoint *endpoint)
+{
+    return endpoint->family == AF_UNSPEC && !endpoint_is_loopback(endpoint);
+}
+
+static void add_name(struct names *names, struct names *former, const char *host)
+{
+    struct name *name = &names->items[names->count++], *known = find(former, host);
+    if (known) {
+        *name = *known;
+        known->addresses = NULL;
+        return;
+    }
+    snprintf(name->host, sizeof name->host, "%s", host);
+    if (getrandom(&name->asked_id, sizeof name->asked_id, GRND_NONBLOCK) > 0)
+        name->answered_id = name->asked_id;
+}
+
+int names_set(struct names *names, const struct settings *settings, struct problem *problem)
+{
+    struct names former = *names;
+    size_t room = 1;
+    for (size_t i = 0; i < settings->route_count; i++)
+        room += settings->routes[i].target_count;
+    struct name *items = calloc(room, sizeof *items);
+    if (!items)
+        return problem_no_memory(problem);
+    *names = (struct names){ .fd = -1, .items = items };
+    names->server = settings->resolver.port ? settings->resolver : find_system_server();
+    for (const struct port_route *route = settings->routes; route < settings->routes + settings->route_count; route++)
+        for (const struct target *target = route->targets; target < route->targets + route->target_count; target++)
+            if (is_name(&target->endpoint) && !find(names, target->endpoint.host))
+                add_name(names, &former, target->endpoint.host);
+    names_clear(&former);
+    return 0;
+}
+
+void names_clear(struct names *names)
+{
+    for (size_t i = 0; i < names->count; i++)
+        free(names->items[i].addresses);
+    free(names->items);
+    cleanup_fd(&names->fd);
+    *names = (struct names){ .fd = -1 };
+}
+
+static in_addr_t address_in(const struct sockaddr *address)
+{
+    return ((const struct sockaddr_in *)(const void *)address)->sin_addr.s_addr;
+}
+
+static bool is_neighbour(const struct ifaddrs *interfaces, struct in_addr address)
+{
+    for (const struct ifaddrs *own = interfaces; own; own = own->ifa_next)
+        if (own->ifa_addr && own->ifa_netmask && own->ifa_addr->sa_family == AF_INET &&
+            !((address_in(own->ifa_addr) ^ address.s_addr) & address_in(own->ifa_netmask)))
+            return true;
+    return false;
+}
+
+/* Docker's own answers are about the networks that this container is in. Any other address is a stranger's. */
+static void drop_strangers(struct dns_answer *answer)
+{
+    struct ifaddrs *interfaces;
+    size_t kept = 0;
+    if (getifaddrs(&interfaces))
+        return;
+    for (size_t i = 0; i < answer->count; i++)
+        if (is_neighbour(interfaces, answer->addresses[i]))
+            answer->addresses[kept++] = answer->addresses[i];
+    answer->count = kept;
+    freeifaddrs(interfaces);
+}
+
+static int compare_addresses(const void *left, const void *right)
+{
+    return memcmp(left, right, sizeof(struct in_addr));
+}
+
+/* Returns whether they differ from the former ones. */
+static bool take_addresses(struct name *name, struct dns_answer *answer)
+{
+    size_t bytes = answer->count * sizeof *answer->addresses;
+    qsort(answer->addresses, answer->count, sizeof *answer->addresses, compare_addresses);
+    if (answer->count == name->count && (!bytes || !memcmp(answer->addresses, name->addresses, bytes)))
+        return false;
+    free(name->addresses);
+    name->addresses = bytes ? malloc(bytes) : NULL;
+    name->count = name->addresses ? answer->count : 0;
+    if (name->addresses)
+        memcpy(name->addresses, answer->addresses, bytes);
+    return true;
+}
+
+/* An answer that was passed on may come after a later one, and must not undo that. */
+static bool is_news(const struct name *name, uint16_t id)
+{
+    return (uint16_t)(name->asked_id - id) < (uint16_t)(name->asked_id - name->answered_id);
+}
+
+static bool take_answers(struct names *names)
+{
+    uint8_t message[DNS_ANSWER_BYTES_MAX];
+    struct dns_answer answer;
+    bool has_changed = false;
+    for (int i = 0; names->fd >= 0 && i < ANSWERS_AT_ONCE_MAX; i++) {
+        ssize_t length = recv(names->fd, message, sizeof message, 0);
+        if (length < 0)
+            break;
+        for (struct name *name = names->items; name < names->items + names->count; name++) {
+            if (!dns_read_answer(name->host, message, (size_t)length, &answer) || !is_news(name, answer.id))
+                continue;
+            name->answered_id = answer.id;
+            name->silent_since_ms = 0;
+            if (!strcmp(names->server.host, DOCKER_DNS))
+                drop_strangers(&answer);
+            has_changed |= take_addresses(name, &answer);
+        }
+    }
+    return has_changed;
+}
+
+/* A question that can't be sent is one without an answer. */
+static void ask(struct names *names, struct name *name, int64_t now_ms)
+{
+    uint8_t query[DNS_QUERY_BYTES_MAX];
+    size_t length = dns_write_query(name->host, ++name->asked_id, query);
+    name->asked_ms = now_ms;
+    if (!name->silent_since_ms)
+        name->silent_since_ms = now_ms;
+    if (names->fd < 0)
+        names->fd = socket_connect_datagrams(names->server.host, names->server.port);
+    if (length && names->fd >= 0)
+        send(names->fd, query, length, 0);
+}
+
+bool names_attend(struct names *names)
+{
+    int64_t now_ms = monotonic_ms();
+    bool has_changed = take_answers(names);
+    for (size_t i = 0; i < names->count; i++) {
+        struct name *name = &names->items[i];
+        if (name->count && name->silent_since_ms && now_ms - name->silent_since_ms >= SILENCE_MAX_MS) {
+            name->count = 0;
+            has_changed = true;
+        }
+        if (now_ms - name->asked_ms >= (name->count ? ASK_EVERY_MS : ASK_UNKNOWN_EVERY_MS))
+            ask(names, name, monotonic_ms());
+    }
+    return has_changed;
+}

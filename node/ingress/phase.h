@@ -1,0 +1,45 @@
+/* phase.h - whether the gateway serves, drains or stops, and when it goes from one to the next */
+#ifndef NODE_INGRESS_PHASE_H
+#define NODE_INGRESS_PHASE_H
+
+#include "node/ingress/traffic.h"
+
+enum state {
+    STATE_WAITING, /* for its first settings */
+    STATE_SERVING,
+    STATE_DRAINING,
+    STATE_DRAINED,
+};
+
+const char *state_name(enum state state);
+
+struct phase {
+    int64_t drain_ms; /* how long the balancer needs to follow the check */
+    bool has_settings;
+
+    enum state state;
+    int64_t since_ms;
+    int64_t asked_ms;   /* for the drain, the last time */
+    int64_t stopped_ms; /* when it was told to stop; or 0 */
+    bool closes_at_once;
+};
+
+struct phase phase_begin(int64_t drain_ms);
+
+void phase_drain(struct phase *phase);
+void phase_serve(struct phase *phase);
+
+/* Begins the last drain. The ports are closed when the balancer has had its time, or at once unless it
+ * `waits_for_balancer`. Then what is open is finished. */
+void phase_stop(struct phase *phase, bool waits_for_balancer);
+bool phase_closes_ports(const struct phase *phase);
+bool phase_has_ended(const struct phase *phase, const struct traffic *traffic);
+
+void phase_advance(struct phase *phase, const struct traffic *traffic);
+
+static inline bool phase_is_draining(const struct phase *phase)
+{
+    return phase->state == STATE_DRAINING || phase->state == STATE_DRAINED;
+}
+
+#endif

@@ -1,0 +1,13 @@
+/* runtime.h - commands to a running HAProxy (its "Management Guide", section 9) */
+#ifndef NODE_INGRESS_RUNTIME_H
+#define NODE_INGRESS_RUNTIME_H
+
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
+
+#define RUNTIME_SOCKET "runtime.sock"
+
+/* Sends a line of commands to the HAProxy of this directory, and waits until it has run them. `answer` may be NULL. */
+int runtime_run(const char *directory, const struct buffer *commands, struct buffer *answer, struct problem *problem);
+
+#endif

@@ -1,0 +1,86 @@
+/* servers.c - turns a route's targets into addresses, see servers.h */
+#include "node/ingress/servers.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+const char *mode_name(enum mode mode)
+{
+    return mode == MODE_HTTP ? "http" : "tcp";
+}
+
+bool route_has_mode(const struct port_route *route, enum mode mode)
+{
+    return route->protocol != (mode == MODE_HTTP ? PROTOCOL_TCP : PROTOCOL_HTTP);
+}
+
+const char *role_name(enum role role)
+{
+    static const char *const names[ROLE_COUNT] = { "target", "fallback", "proxied_target", "proxied_fallback" };
+    return names[role];
+}
+
+int server_compare(const void *left, const void *right)
+{
+    const struct server *one = left, *other = right;
+    return one->role != other->role ? (int)one->role - (int)other->role : strcmp(one->address, other->address);
+}
+
+static void add_server(struct servers *servers, enum role role, int family, const void *address, unsigned port)
+{
+    struct server *server = &servers->items[servers->count++];
+    char text[INET6_ADDRSTRLEN];
+    inet_ntop(family, address, text, sizeof text);
+    server->role = role;
+    snprintf(server->address, sizeof server->address, family == AF_INET6 ? "[%s]:%u" : "%s:%u", text, (uint16_t)port);
+}
+
+static void add_target(struct servers *servers, enum role role, const struct endpoint *endpoint,
+                       const struct names *names)
+{
+    const struct name *name = names_find(names, endpoint->host);
+    struct in6_addr address;
+    for (size_t i = 0; name && i < name->count; i++)
+        add_server(servers, role, AF_INET, &name->addresses[i], endpoint->port);
+    if (endpoint->family == AF_UNSPEC && endpoint_is_loopback(endpoint))
+        add_server(servers, role, AF_INET, &(struct in_addr){ htonl(INADDR_LOOPBACK) }, endpoint->port);
+    else if (endpoint->family != AF_UNSPEC && inet_pton(endpoint->family, endpoint->host, &address) == 1)
+        add_server(servers, role, endpoint->family, &address, endpoint->port);
+}
+
+static void sort_and_drop_repeated(struct servers *servers)
+{
+    size_t kept = 0;
+    qsort(servers->items, servers->count, sizeof *servers->items, server_compare);
+    for (size_t i = 0; i < servers->count; i++)
+        if (!kept || server_compare(&servers->items[kept - 1], &servers->items[i]))
+            servers->items[kept++] = servers->items[i];
+    servers->count = kept;
+}
+
+bool servers_of_route(const struct port_route *route, const struct names *names, struct arena *arena,
+                      struct servers *servers)
+{
+    size_t room = 1;
+    for (size_t i = 0; i < route->target_count; i++) {
+        const struct name *name = names_find(names, route->targets[i].endpoint.host);
+        room += name ? name->count : 1;
+    }
+    *servers = (struct servers){ .items = arena_take(arena, room, sizeof *servers->items) };
+    if (!servers->items)
+        return false;
+    for (const struct target *target = route->targets; target < route->targets + route->target_count; target++) {
+        enum role role =
+            (target->is_fallback ? ROLE_FALLBACK : 0) | (route->sends_proxy_protocol ? ROLE_PROXY_PROTOCOL : 0);
+        add_target(servers, role, &target->endpoint, names);
+    }
+    sort_and_drop_repeated(servers);
+    return true;
+}
+
+const struct server *servers_find(const struct servers *servers, const struct server *server)
+{
+    return servers->count ? bsearch(server, servers->items, servers->count, sizeof *server, server_compare) : NULL;
+}

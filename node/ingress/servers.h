@@ -1,0 +1,46 @@
+/*
+ * servers.h - the addresses to which a route leads now, and what HAProxy calls them
+ *
+ * A route has a backend for each of its modes, such as "http-8080". In it a server is named after its role and a
+ * number, such as "target-3". It can be given another address, but not another role.
+ */
+#ifndef NODE_INGRESS_SERVERS_H
+#define NODE_INGRESS_SERVERS_H
+
+#include "node/ingress/names.h"
+
+#define ADDRESS_BYTES (INET6_ADDRSTRLEN + sizeof "[]:65535")
+#define BACKEND_NAME "%s-%u" /* with the names of mode_name, and the route's port */
+#define SERVER_NAME "%s-%zu" /* with the names of role_name */
+
+enum mode { MODE_HTTP, MODE_TCP, MODE_COUNT };
+
+const char *mode_name(enum mode mode);
+bool route_has_mode(const struct port_route *route, enum mode mode);
+
+/* Bits. */
+enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_COUNT = 4 };
+
+const char *role_name(enum role role);
+
+struct server {
+    enum role role;
+    char address[ADDRESS_BYTES]; /* as HAProxy prints it: "10.0.0.1:80", "[::1]:80" */
+};
+
+/* In the order of server_compare, each once. */
+struct servers {
+    struct server *items;
+    size_t count;
+};
+
+int server_compare(const void *left, const void *right);
+
+/* False if memory runs out. */
+bool servers_of_route(const struct port_route *route, const struct names *names, struct arena *arena,
+                      struct servers *servers);
+
+/* NULL if it is not among them. */
+const struct server *servers_find(const struct servers *servers, const struct server *server);
+
+#endif

@@ -1,0 +1,142 @@
+/* steering.c - takes servers in and out by HAProxy's commands, see steering.h */
+#include "node/ingress/steering.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "node/ingress/configuration.h"
+#include "node/ingress/runtime.h"
+
+#define PATH_BYTES 64
+
+struct steering {
+    const char *directory;
+    const struct backend *backend;
+    bool *has_changed;
+    size_t next_unused[ROLE_COUNT]; /* no slot before this index is left for the role */
+    size_t next_number;
+};
+
+/* How commands name a server. */
+static const char *path_of(const struct backend *backend, enum role role, size_t number, char path[PATH_BYTES])
+{
+    snprintf(path, PATH_BYTES, BACKEND_NAME "/" SERVER_NAME, mode_name(backend->mode), backend->port, role_name(role),
+             number);
+    return path;
+}
+
+static int take_out(struct steering *steering, const struct slot *slot, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer command = { 0 };
+    char path[PATH_BYTES];
+    buffer_printf(&command, "set server %s state maint",
+                  path_of(steering->backend, slot->server.role, slot->number, path));
+    *steering->has_changed = true;
+    return runtime_run(steering->directory, &command, NULL, problem);
+}
+
+static const struct slot *take_unused_slot(struct steering *steering, enum role role)
+{
+    while (steering->next_unused[role] < steering->backend->slot_count) {
+        const struct slot *slot = &steering->backend->slots[steering->next_unused[role]++];
+        if (slot->state == SLOT_UNUSED && slot->server.role == role)
+            return slot;
+    }
+    return NULL;
+}
+
+static void write_new_address(struct buffer *commands, const char *path, const char *address)
+{
+    const char *colon = strrchr(address, ':');
+    int brackets = *address == '[';
+    buffer_printf(commands, "set server %s addr %.*s port %s", path, (int)(colon - address) - 2 * brackets,
+                  address + brackets, colon + 1);
+}
+
+/* A server that leaves maintenance counts as working. In the state `drain` it gets no requests until that is undone. */
+static int take_in(struct steering *steering, const struct server *server, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer commands = { 0 };
+    const struct slot *slot = take_unused_slot(steering, server->role);
+    char path[PATH_BYTES];
+    path_of(steering->backend, server->role, slot ? slot->number : steering->next_number++, path);
+    if (slot) {
+        write_new_address(&commands, path, server->address);
+    } else {
+        buffer_printf(&commands, "add server %s", path);
+        ingress_write_server(&commands, server);
+    }
+    buffer_printf(&commands, ";enable health %s;set server %s state drain;set server %s health down", path, path, path);
+    buffer_printf(&commands, ";set server %s state ready", path);
+    *steering->has_changed = true;
+    return runtime_run(steering->directory, &commands, NULL, problem);
+}
+
+/* One thread may queue a request just after another has emptied the queue. This command has the server look again. */
+static int wake_queue(const struct steering *steering, const struct slot *slot, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer command = { 0 };
+    char path[PATH_BYTES];
+    buffer_printf(&command, "set maxconn server %s %d",
+                  path_of(steering->backend, slot->server.role, slot->number, path), SERVER_REQUESTS_MAX);
+    return runtime_run(steering->directory, &command, NULL, problem);
+}
+
+static bool may_serve(const struct server *server, bool are_held)
+{
+    return !are_held || server->role & ROLE_FALLBACK;
+}
+
+int steer(const char *directory, const struct backend *backend, const struct servers *wanted, bool are_held,
+          bool *has_changed, struct problem *problem)
+{
+    struct steering steering = { .directory = directory, .backend = backend, .has_changed = has_changed };
+    AUTO_FREE bool *is_there = calloc(wanted->count + 1, sizeof *is_there);
+    if (!is_there)
+        return problem_no_memory(problem);
+    for (size_t i = 0; i < backend->slot_count; i++) {
+        const struct slot *slot = &backend->slots[i];
+        if (slot->number >= steering.next_number)
+            steering.next_number = slot->number + 1;
+        if (slot->state == SLOT_UNUSED)
+            continue;
+        const struct server *server = servers_find(wanted, &slot->server);
+        bool stays = server && may_serve(server, are_held);
+        if (stays)
+            is_there[server - wanted->items] = true;
+        if (stays ? backend->held && slot->state == SLOT_WORKING && wake_queue(&steering, slot, problem)
+                  : take_out(&steering, slot, problem))
+            return problem->status;
+    }
+    for (size_t i = 0; i < wanted->count; i++)
+        if (!is_there[i] && may_serve(&wanted->items[i], are_held) && take_in(&steering, &wanted->items[i], problem))
+            return problem->status;
+    return 0;
+}
+
+static bool works_in(const struct backend *backend, const struct server *server)
+{
+    for (size_t i = 0; i < backend->slot_count; i++)
+        if (backend->slots[i].state == SLOT_WORKING && !server_compare(&backend->slots[i].server, server))
+            return true;
+    return false;
+}
+
+int steer_health(const char *directory, const struct backend *backend, const struct backend *model, bool *has_changed,
+                 struct problem *problem)
+{
+    for (const struct slot *slot = backend->slots; slot < backend->slots + backend->slot_count; slot++) {
+        AUTO_BUFFER struct buffer commands = { 0 };
+        char path[PATH_BYTES];
+        bool works = slot->state == SLOT_WORKING;
+        if (slot->state == SLOT_UNUSED || works == works_in(model, &slot->server))
+            continue;
+        path_of(backend, slot->server.role, slot->number, path);
+        buffer_printf(&commands, "disable health %s;set server %s health %s", path, path, works ? "down" : "up");
+        *has_changed = true;
+        if (runtime_run(directory, &commands, NULL, problem))
+            return problem->status;
+    }
+    return 0;
+}

@@ -1,0 +1,24 @@
+/* traffic.h - what goes on at the gateway, in all generations together */
+#ifndef NODE_INGRESS_TRAFFIC_H
+#define NODE_INGRESS_TRAFFIC_H
+
+#include "node/ingress/generation.h"
+
+struct traffic {
+    bool is_known;                /* HAProxy has told all of it */
+    unsigned clients;             /* connections, also idle ones */
+    unsigned open;                /* requests and TCP connections that are held or passed on */
+    unsigned open_at[MODE_COUNT]; /* those at targets, without fallbacks */
+    struct route_traffic {
+        unsigned port;             /* the public one */
+        unsigned targets, working; /* addresses, with those of fallbacks */
+        unsigned held;
+    } routes[GATEWAY_ROUTES_MAX];
+    size_t route_count;
+};
+
+/* The newest generation is the last. */
+void traffic_sum_up(struct traffic *traffic, const struct course *course, struct generation *const *generations,
+                    size_t count);
+
+#endif

@@ -1,0 +1,52 @@
+/* watch.c - takes changes of the settings, or refuses them; see watch.h */
+#include "node/ingress/watch.h"
+
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "node/ingress/log.h"
+
+#define RETRY_FIRST_MS 500
+#define RETRY_MAX_MS 60000
+
+static void refuse(struct watch *watch, const struct problem *problem)
+{
+    if (strcmp(watch->refusal.message, problem->message))
+        ingress_log("%s: %s", watch->path, problem->message);
+    watch->refusal = *problem;
+}
+
+static void apply(struct watch *watch, struct proxy *proxy, struct settings *settings)
+{
+    struct problem problem;
+    bool is_retry = settings->digest == watch->refused_digest;
+    if (is_retry && monotonic_ms() < watch->retry_ms)
+        return;
+    if (!proxy_apply(proxy, settings, &problem)) {
+        ingress_log("%s: in force, with %zu routes", watch->path, proxy->settings.route_count);
+        *watch = (struct watch){ .path = watch->path };
+        return;
+    }
+    refuse(watch, &problem);
+    watch->refused_digest = settings->digest;
+    watch->retry_pause_ms = is_retry ? 2 * watch->retry_pause_ms : RETRY_FIRST_MS;
+    if (watch->retry_pause_ms > RETRY_MAX_MS)
+        watch->retry_pause_ms = RETRY_MAX_MS;
+    watch->retry_ms = monotonic_ms() + watch->retry_pause_ms;
+}
+
+/* The files are small, so they are simply read. That works however they are replaced, and on any file system. */
+void watch_attend(struct watch *watch, struct proxy *proxy)
+{
+    struct settings settings;
+    struct problem problem;
+    if (settings_read(watch->path, &settings, &problem)) {
+        refuse(watch, &problem);
+        watch->refused_digest = 0;
+    } else if (settings.digest == proxy->settings.digest) {
+        *watch = (struct watch){ .path = watch->path };
+    } else {
+        apply(watch, proxy, &settings);
+    }
+    settings_clear(&settings);
+}

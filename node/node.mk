@@ -1,0 +1,38 @@
+# What runs on nodes, for any application. It is installed only within the library, the plugins and memories-server.
+
+# The gateway of a node, which `memories-server --ingress` runs.
+ingress_sources =
+include node/ingress/ingress.mk
+ingress_libs = node/libingress.a $(service_libs)
+noinst_LIBRARIES += node/libingress.a
+node_libingress_a_AR = $(AR) cr
+node_libingress_a_SOURCES = $(ingress_sources)
+node_libingress_a_CFLAGS = $(service_cflags)
+
+# A script becomes a string that core and plugins carry: memories_server.py -> script_memories_server[]
+CLEANFILES += node/memories_server.py.c
+EXTRA_DIST += node/memories_server.py
+.py.py.c:
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/@VERSION@/$(VERSION)/g' -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
+	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
+
+# So does a shell script, which the core carries: node/scripts/node_data.sh -> script_node_data[]
+node_scripts = node/scripts/units.sh node/scripts/unit_logs.sh node/scripts/node_data.sh node/scripts/install_haproxy.sh
+CLEANFILES += $(node_scripts:.sh=.sh.c)
+EXTRA_DIST += $(node_scripts)
+.sh.sh.c:
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
+	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
+
+# Modules become one script, and so script_receiver[] and script_updater[]. Each comes after those that it imports.
+receiver_modules = node/receiver/launcher.py node/receiver/server.py
+updater_modules = node/updater/node.py node/updater/store.py node/updater/accounts.py node/updater/plan.py \
+	node/updater/files.py node/updater/processes.py node/updater/gateway.py node/updater/update.py \
+	node/updater/requests.py
+CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c
+EXTRA_DIST += node/join.awk node/receiver/__init__.py $(receiver_modules) node/updater/__init__.py $(updater_modules)
+join_modules = $(AM_V_GEN)$(MKDIR_P) $(@D) && join() { (cd $(srcdir) && $(AWK) -f node/join.awk "$$@") > $@.tmp && mv $@.tmp $@; } && join
+node/receiver.py: node/join.awk $(receiver_modules)
+	$(join_modules) $(receiver_modules)
+node/updater.py: node/join.awk $(updater_modules)
+	$(join_modules) $(updater_modules)
