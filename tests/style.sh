@@ -11,22 +11,32 @@ rule() {
     failed=1
 }
 
-product=$(find include common core plugins server worker cli agent sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c')
+product=$(find include common core plugins server node cli agent sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c' ! -name '*.sh.c')
 sources="$product $(find bench tests examples -name '*.[ch]')"
-texts="$sources $(find scripts docs tests bench examples agent cli common core plugins sdk server worker -type f \( -name '*.sh' -o -name '*.mk' \
+texts="$sources $(find scripts docs tests bench examples agent cli common core plugins sdk server node -type f \( -name '*.sh' -o -name '*.mk' \
     -o -name '*.md' -o -name '*.py' -o -name '*.[1-8]' \))
     $(find . -maxdepth 1 -name '*.md' -o -maxdepth 1 -name '*.sh') Makefile.am configure.ac"
 unsafe='strcpy|stpcpy|sprintf|vsprintf|gets|strtok|system|popen|tmpnam|mktemp|alloca|rand|srand|asctime|ctime|gmtime|localtime'
 
-# upward_includes TOP - prints the includes below core, server, worker or agent that point to a folder above their own, and the folders that
-# have no floor. The tables of docs/architecture.md have the floors from top to bottom.
+# includes FOLDER - prints the includes of the project's files below a folder, as FILE:LINE:#include "PATH"
+includes() {
+    grep -rn --include='*.[ch]' '^#include "' "$1"
+}
+
+# foreign_includes FOLDER ALLOWED - prints its includes of files that are not below a path that the expression matches
+foreign_includes() {
+    includes "$1" | grep -vE "#include \"($2)[/\"]"
+}
+
+# upward_includes TOP - of the includes on standard input, prints those that point to a folder of TOP above their own, or to one
+# without a floor; and the folders that have none. The tables of docs/architecture.md have the floors from top to bottom.
 upward_includes() {
-    floors=$(sed -n "s,^| \`$1/\([a-z]*\)\` |.*,\1,p" docs/architecture.md)
-    grep -rn --include='*.[ch]' '^#include "' "$1" | floors=$floors awk -F '[/"]' '
+    floors=$(sed -n "s,^| \`\($1/[a-z/]*\)\` |.*,\1,p" docs/architecture.md) awk -F '[:"]' -v top="$1/" '
+        function folder(path) { sub(/\/[^\/]*$/, "", path); return path }
         BEGIN { for (count = split(ENVIRON["floors"], names, "\n"); count; count--) floor[names[count]] = count }
-        !($2 in floor) { if (!told[$2]++) print $1 "/" $2 " is not in the table"; next }
-        $1 == "worker" && $4 == "server" && $5 == "notes" { next }
-        $4 != "common" && !($4 == $1 && floor[$5] >= floor[$2])'
+        { from = folder($1); to = folder($4) }
+        !(from in floor) { if (!told[from]++) print from " is not in the table"; next }
+        index($4, top) == 1 && !(to in floor && floor[to] >= floor[from])'
 }
 
 # shellcheck disable=SC2086 # lists of words on purpose; no name here has a space
@@ -39,15 +49,26 @@ upward_includes() {
     rule "calls that have a safer kind" "$(grep -nE "\\b($unsafe)\\(" $product)"
     rule "set-id programs must not obey their caller's environment: secure_getenv" \
         "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/terminal/screen\.c:')"
-    rule "a folder uses only those below it in docs/architecture.md" "$(upward_includes core; upward_includes server; upward_includes worker;
-        upward_includes agent)"
+    rule "a folder uses only those below it in docs/architecture.md" "$(
+        for top in common core agent server/worker; do includes $top | upward_includes $top; done
+        includes server | grep -v '^server/worker/' | upward_includes server)"
+    # The library, the plugins and the command don't link common/service.
+    base='common/(base|product)'
+    rule "common/ uses only common/" "$(foreign_includes common common)"
+    rule "node/ uses only common/" "$(foreign_includes node 'node|common')"
+    rule "the core uses no program and no plugin" "$(foreign_includes core "core|$base|node/memories_server\.py\.c")"
+    rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|$base")"
+    rule "the command and the agent know the core by <memories/…> only" \
+        "$(foreign_includes cli "cli|$base"; foreign_includes agent 'agent|common')"
+    rule "cli/terminal knows no command" "$(foreign_includes cli/terminal "cli/terminal|$base")"
+    rule "the server uses no other program than a node's gateway" "$(foreign_includes server 'server|node/ingress|common')"
+    rule "of the server the worker uses only notes" "$(foreign_includes server/worker 'server/(worker|notes)|common')"
+    rule "what the library has of sdk/ uses only the core" \
+        "$(for tool in sdk/compose sdk/trial; do foreign_includes $tool "$tool|core|$base"; done)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
-    rule "common/ uses <memories/…> and common/… only" "$(grep -nE '#include "[^"]*/' $product | grep ^common/ | grep -v '"common/')"
     rule "a record's members have accessors: core/store/members.h" \
         "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|sdk/trial)/' | grep -v '^core/store/')"
-    rule "cli/terminal knows no command" "$(grep -nE '#include "' cli/terminal/* | grep -vE '"(cli/terminal|common)/')"
-    rule "in-tree plugins use <memories/…>, common/… and plugins/… only" "$(grep -nE '#include "(core|cli|agent|server|worker)/' $product | grep '^plugins/')"
 }
 exit $failed
