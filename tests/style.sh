@@ -62,6 +62,7 @@ upward_includes() {
         "$(foreign_includes cli "cli|$base"; foreign_includes agent 'agent|common')"
     rule "cli/terminal knows no command" "$(foreign_includes cli/terminal "cli/terminal|$base")"
     rule "the server uses no other program than a node's gateway" "$(foreign_includes server 'server|node/ingress|common')"
+    rule "the server reaches its worker only by requests" "$(includes server | grep -v '^server/worker/' | grep '"server/worker/')"
     rule "of the server the worker uses only notes" "$(foreign_includes server/worker 'server/(worker|notes)|common')"
     rule "what the library has of sdk/ uses only the core" \
         "$(for tool in sdk/compose sdk/trial; do foreign_includes $tool "$tool|core|$base"; done)"

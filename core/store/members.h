@@ -2,7 +2,8 @@
  * members.h - reads and sets the members of a deployment's record (store.h), so that a misspelt one does not compile
  *
  * They serve for the changes of a record, for releases and for designs too, which have some of its members. Getters
- * and setters behave like those of common/base/json.h: a record may be NULL, results are borrowed, a document is taken over.
+ * and setters behave like those of common/base/json.h: a record may be NULL, results are borrowed, a document is taken
+ * over.
  */
 #ifndef CORE_STORE_MEMBERS_H
 #define CORE_STORE_MEMBERS_H
