@@ -95,7 +95,9 @@ char *memories_schema(memories_context *context, const char *topology, const cha
     context_begin(context);
     const struct plugin *topology_plugin = context_topology(context, topology, NULL, error);
     const struct plugin *provider_plugin = topology_plugin ? context_provider(context, provider, NULL, error) : NULL;
-    AUTO_JSON json_object *config = provider_plugin ? blueprint_schema(topology_plugin, provider_plugin, error) : NULL;
+    AUTO_JSON json_object *config =
+        provider_plugin ? config_schema_combine(topology_plugin->description, provider_plugin->description, error)
+                        : NULL;
     AUTO_JSON json_object *file = config ? config_schema_file(topology, provider, config, error) : NULL;
     char *text = file ? json_pretty(file) : NULL;
     if (file && !text)

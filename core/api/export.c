@@ -9,10 +9,10 @@
 #include "core/base/secret.h"
 #include "core/base/text.h"
 #include "core/blueprint/blueprint.h"
-#include "core/config/schema.h"
 #include "core/config/schema_node.h"
 #include "core/context/packing.h"
 #include "core/context/sources.h"
+#include "core/loader/schemas.h"
 #include "core/record/pending.h"
 
 #define PREFIX "secret:"
@@ -41,13 +41,11 @@ static json_object *hide_secrets(memories_context *context, json_object *record,
     const struct plugin *topology = context_topology(context, record_topology(record), recorded, error);
     const struct plugin *provider =
         topology ? context_provider(context, record_provider(record), recorded, error) : NULL;
-    AUTO_JSON json_object *document = provider ? blueprint_schema(topology, provider, error) : NULL;
-    struct schema *schema = document ? schema_compile(document, "the schema of this configuration", error) : NULL;
+    const struct schema *schema = provider ? schemas_config(topology, provider, error) : NULL;
     if (!schema)
         return NULL;
     AUTO_JSON json_object *config = recorded ? json_copy(recorded) : json_object_new_object();
     AUTO_JSON json_object *texts = config ? schema_secrets(schema, config) : NULL;
-    schema_free(schema);
     int failed = texts ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(texts);
          i++) /* these texts are parts of `config`, and are replaced there */

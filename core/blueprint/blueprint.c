@@ -22,12 +22,12 @@
 #include "core/bootstrap/shipment.h"
 #include "core/config/config.h"
 #include "core/config/resolve.h"
-#include "core/config/schema.h"
 #include "core/config/schema_node.h"
 #include "core/context/model_files.h"
 #include "core/context/packing.h"
 #include "core/engine/graph.h"
 #include "core/loader/document.h"
+#include "core/loader/schemas.h"
 #include "core/pki/pki.h"
 #include "core/record/record.h"
 
@@ -47,11 +47,6 @@ void blueprint_clear(struct blueprint *blueprint)
     json_object_put(blueprint->resources);
     json_object_put(blueprint->check);
     *blueprint = (struct blueprint){ 0 };
-}
-
-json_object *blueprint_schema(const struct plugin *topology, const struct plugin *provider, memories_error **error)
-{
-    return config_schema_combine(topology->description, provider->description, error);
 }
 
 static int add_note(json_object *notes, const char *where, const char *text)
@@ -165,7 +160,7 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
     return failed ? failed : bootstrap_bring_programs(blueprint->spec, provider->description, error);
 }
 
-/* Whether a configuration may refer to secrets. Most don't, and then their schema need not be compiled. */
+/* Whether a configuration may refer to secrets. Most don't, and then they need not be searched by their schema. */
 static bool may_refer(json_object *value)
 {
     bool refers = false;
@@ -196,16 +191,14 @@ static int note_plain_texts(struct blueprint *blueprint, json_object *texts)
     return 0;
 }
 
-static int settle_secrets(json_object *document, const memories_config *config, struct blueprint *blueprint,
+static int settle_secrets(const struct schema *schema, const memories_config *config, struct blueprint *blueprint,
                           memories_error **error)
 {
     if (!config->secrets && !may_refer(config->config))
         return 0;
-    struct schema *schema = schema_compile(document, "the schema of this configuration", error);
-    AUTO_JSON json_object *texts = schema ? schema_secrets(schema, config->config) : NULL;
-    schema_free(schema);
+    AUTO_JSON json_object *texts = schema_secrets(schema, config->config);
     if (!texts || note_plain_texts(blueprint, texts))
-        return schema ? error_no_memory(error) : MEMORIES_INTERNAL;
+        return error_no_memory(error);
     if (given_secrets_warn(blueprint, config->secrets))
         return error_no_memory(error);
     json_object *settled = secret_values_settle(texts, config->secrets, blueprint->secrets, error);
@@ -215,8 +208,9 @@ static int settle_secrets(json_object *document, const memories_config *config, 
 }
 
 /* What heals or brings back a deployment is not held up by what it has already. */
-static int settle_secrets_and_care(const struct plugin *topology, const struct plugin *provider, json_object *schema,
-                                   const memories_config *config, struct blueprint *blueprint, memories_error **error)
+static int settle_secrets_and_care(const struct plugin *topology, const struct plugin *provider,
+                                   const struct schema *schema, const memories_config *config,
+                                   struct blueprint *blueprint, memories_error **error)
 {
     AUTO_JSON json_object *recorded = json_ref(blueprint->secrets);
     int failed = settle_secrets(schema, config, blueprint, error);
@@ -291,7 +285,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
                    const struct call_environment *environment, const memories_config *config, json_object *membership,
                    struct blueprint *blueprint, memories_error **error)
 {
-    AUTO_JSON json_object *schema = blueprint_schema(topology, provider, error);
+    const struct schema *schema = schemas_config(topology, provider, error);
     if (!schema)
         return MEMORIES_INTERNAL;
     int failed = config_check(config, schema, error);
@@ -453,7 +447,7 @@ int blueprint_recorded(json_object *record, struct blueprint *blueprint, memorie
 int blueprint_with_care(const struct plugin *topology, const struct plugin *provider, json_object *record,
                         const memories_config *config, struct blueprint *blueprint, memories_error **error)
 {
-    AUTO_JSON json_object *schema = blueprint_schema(topology, provider, error);
+    const struct schema *schema = schemas_config(topology, provider, error);
     int failed = schema ? config_check(config, schema, error) : MEMORIES_INTERNAL;
     if (!failed)
         failed = blueprint_recorded(record, blueprint, error);
@@ -502,12 +496,10 @@ json_object *blueprint_design(const struct blueprint *blueprint)
 json_object *blueprint_redact(const struct plugin *topology, const struct plugin *provider, json_object *config,
                               memories_error **error)
 {
-    AUTO_JSON json_object *document = blueprint_schema(topology, provider, error);
-    struct schema *schema = document ? schema_compile(document, "the schema of this configuration", error) : NULL;
+    const struct schema *schema = schemas_config(topology, provider, error);
     json_object *redacted = schema ? schema_redact(schema, config) : NULL;
     if (schema && !redacted)
         error_no_memory(error);
-    schema_free(schema);
     return redacted;
 }
 

@@ -32,9 +32,6 @@ struct blueprint {
 void blueprint_clear(struct blueprint *blueprint);
 #define AUTO_BLUEPRINT __attribute__((cleanup(blueprint_clear)))
 
-/* The JSON Schema for configurations of this topology on this provider. New reference. */
-json_object *blueprint_schema(const struct plugin *topology, const struct plugin *provider, memories_error **error);
-
 /* Checks the configuration against the schema and the topology's own rules. Fills spec (the specifiers of addresses are
  * still there) and notes. membership: of the record (core/change/membership.h); NULL: no node has come or gone yet.
  * context: has the bundles that the configuration refers to; NULL: there are none. */

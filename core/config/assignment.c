@@ -240,12 +240,10 @@ static int settle_one(json_object *tree, const struct schema *schema, json_objec
     return failed;
 }
 
-int config_settle_typed(const memories_config *config, json_object *config_schema, memories_error **error)
+int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error)
 {
-    struct schema *schema = schema_compile(config_schema, "the schema of this configuration", error);
-    int failed = schema ? 0 : MEMORIES_INTERNAL;
+    int failed = 0;
     for (size_t i = 0; !failed && i < json_count(config->typed); i++)
         failed = settle_one(config->config, schema, json_object_array_get_idx(config->typed, i), error);
-    schema_free(schema);
     return failed;
 }

@@ -162,19 +162,14 @@ static bool has_services_by_name(json_object *config_schema)
     return services && !json_get(services, "items");
 }
 
-int config_check(const memories_config *config, json_object *config_schema, memories_error **error)
+int config_check(const memories_config *config, const struct schema *schema, memories_error **error)
 {
-    memories_error *broken = NULL;
-    struct schema *schema = schema_compile(config_schema, "the schema of this configuration", &broken);
-    if (!schema)
-        return error_move(error, broken);
     struct findings findings = { .config = config };
     AUTO_JSON json_object *value = config->config ? json_ref(config->config) : json_object_new_object();
     if (!value || schema_check(schema, value, "config", add_problem, &findings) == SCHEMA_UNCHECKED)
         findings.no_memory = true;
-    schema_free(schema);
     check_between_values(&findings);
-    if (findings.first && config->is_bare && !has_services_by_name(config_schema))
+    if (findings.first && config->is_bare && !has_services_by_name(schema_document(schema)))
         config_explain_foreign(config->config, config->file, &findings.first);
     if (!findings.no_memory)
         return findings.first ? error_move(error, findings.first) : 0;

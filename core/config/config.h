@@ -12,6 +12,8 @@
 
 #include <memories/memories.h>
 
+struct schema;
+
 struct memories_config {
     char *file;      /* the file's name, for errors; "": the configuration comes from no file */
     char *directory; /* that of the file, absolute: relative paths in the file begin there; NULL: there is none */
@@ -36,7 +38,7 @@ memories_config *config_copy(const memories_config *config, memories_error **err
 memories_config *config_on_top(const memories_config *config, json_object *recorded, memories_error **error);
 /* assignment.c: where the schema wants text, puts the values of memories_config_set into the tree as they were typed.
  */
-int config_settle_typed(const memories_config *config, json_object *config_schema, memories_error **error);
+int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error);
 static inline void cleanup_config(memories_config **config)
 {
     memories_config_free(*config);
@@ -92,6 +94,6 @@ void config_locate(const memories_config *config, memories_error *error);
 
 /* check.c: finds everything that is wrong with the tree. *error: the first problem, with the others chained to it.
  * Returns 0 if there is none. */
-int config_check(const memories_config *config, json_object *config_schema, memories_error **error);
+int config_check(const memories_config *config, const struct schema *schema, memories_error **error);
 
 #endif

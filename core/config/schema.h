@@ -17,6 +17,8 @@ struct schema;
 /* name: whose schema it is, for errors. The document must not change as long as the schema is used. */
 struct schema *schema_compile(json_object *document, const char *name, memories_error **error);
 void schema_free(struct schema *schema);
+/* What it was compiled from. Borrowed. */
+json_object *schema_document(const struct schema *schema);
 
 /* Something that is wrong with a value. The strings belong to the check, and are valid until the callback returns. */
 struct schema_problem {

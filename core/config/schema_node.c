@@ -74,6 +74,11 @@ static void free_node(struct node *node)
     free(node);
 }
 
+json_object *schema_document(const struct schema *schema)
+{
+    return schema->document;
+}
+
 void schema_free(struct schema *schema)
 {
     if (!schema)

@@ -46,6 +46,7 @@ struct memories_context {
     struct store *store;
     struct http_client *http;
     struct context_plugin *plugins; /* the plugins that this context has used */
+    struct known_schema *schemas;   /* and the schemas (core/loader/schemas.h) */
 };
 
 /* Begins a public call: a cancellation of an earlier call does not count any more. */

@@ -19,10 +19,10 @@
 #include "core/bundle/sweep.h"
 #include "core/config/care_keys.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
 #include "core/config/schema_node.h"
 #include "core/context/model_files.h"
 #include "core/context/sources.h"
+#include "core/loader/schemas.h"
 
 struct packed {
     char *path;
@@ -214,15 +214,13 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
     const struct plugin *maker = planner ? context_provider(context, provider, config->config, error) : NULL;
     if (!maker || care_keys_settle_paths(config, planner->description, maker->description, error))
         return MEMORIES_FAILED;
-    AUTO_JSON json_object *document = config_schema_combine(planner->description, maker->description, error);
-    struct schema *schema = document ? schema_compile(document, "the schema of this configuration", error) : NULL;
+    const struct schema *schema = schemas_config(planner, maker, error);
     if (!schema)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *places = schema_bundles(schema, config->config, "config");
-    schema_free(schema);
     if (!json_count(places))
         return places ? 0 : error_no_memory(error);
-    int failed = config_check(config, document, error);
+    int failed = config_check(config, schema, error);
     if (!failed)
         failed = open_intake(context->packing, error);
     for (size_t i = 0; !failed && i < json_count(places); i++) {

@@ -11,6 +11,7 @@
 #include "core/context/context.h"
 #include "core/loader/isolate.h"
 #include "core/loader/name.h"
+#include "core/loader/schemas.h"
 
 /* Whether the configuration's "isolate" is true or names this kind of plugin. */
 static bool config_isolates(json_object *config, const char *kind)
@@ -48,6 +49,7 @@ static const struct plugin *own_plugin(memories_context *context, const struct p
     }
     *own = (struct context_plugin){ context->plugins, loaded, *loaded };
     own->plugin.description = description;
+    own->plugin.schemas = &context->schemas;
     context->plugins = own;
     isolate_begin_use(loaded);
     return &own->plugin;
@@ -55,6 +57,7 @@ static const struct plugin *own_plugin(memories_context *context, const struct p
 
 void context_free_plugins(memories_context *context)
 {
+    schemas_free(STEAL(context->schemas));
     while (context->plugins) {
         struct context_plugin *first = context->plugins;
         context->plugins = first->next;
@@ -96,7 +99,6 @@ int context_settle_typed(memories_context *context, const memories_config *confi
     const struct plugin *planner = topology ? context_topology(context, topology, config->config, error) : NULL;
     const struct plugin *maker =
         planner || !topology ? context_provider(context, provider, config->config, error) : NULL;
-    AUTO_JSON json_object *schema =
-        maker ? config_schema_combine(planner ? planner->description : NULL, maker->description, error) : NULL;
+    const struct schema *schema = maker ? schemas_config(planner, maker, error) : NULL;
     return schema ? config_settle_typed(config, schema, error) : MEMORIES_FAILED;
 }

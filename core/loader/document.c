@@ -3,21 +3,16 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
-#include "core/config/schema.h"
+#include "core/loader/schemas.h"
 
 int document_check(const char *schema_text, json_object *document, const struct plugin *plugin, const char *what,
                    memories_error **error)
 {
-    AUTO_JSON json_object *parsed = json_parse(schema_text, what, error);
-    if (!parsed)
-        return MEMORIES_INTERNAL;
-    struct schema *schema = schema_compile(parsed, what, error);
+    const struct schema *schema = schemas_document(plugin, schema_text, what, error);
     if (!schema)
         return MEMORIES_INTERNAL;
     AUTO_ERROR memories_error *problem = NULL;
     int failed = schema_require(schema, document, what, &problem);
-    schema_free(schema);
     if (!failed)
         return 0;
     error_set(error, MEMORIES_INTERNAL, "plugin %s returned a wrong document: %s", plugin->name,

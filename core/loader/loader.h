@@ -32,6 +32,7 @@ enum load_failure {
 const char *load_failure_name(enum load_failure failure);
 
 struct decorator;
+struct known_schema;
 
 struct plugin {
     uint32_t kind;
@@ -49,6 +50,7 @@ struct plugin {
     /* the checked answer of describe(). Other threads read it at the same time, so nobody may take references to it or
      * its parts. Each context has a copy (core/context/plugins.c). */
     json_object *description;
+    struct known_schema **schemas; /* in a context's copy: those of the context (schemas.h); otherwise NULL */
     pthread_mutex_t *lock;    /* held during every call; NULL if the plugin allows several at a time */
     struct decorator *decorator; /* the first decorator, see decorator.h; or NULL */
 };

@@ -4,6 +4,7 @@ core_sources += \
 	core/loader/decorator.h \
 	core/loader/descriptor.c core/loader/descriptor.h \
 	core/loader/document.c core/loader/document.h \
+	core/loader/schemas.c core/loader/schemas.h \
 	core/loader/fault.c core/loader/fault.h \
 	core/loader/admission.c \
 	core/loader/admission.h \

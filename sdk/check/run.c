@@ -10,15 +10,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/blueprint/blueprint.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/blueprint/blueprint.h"
 #include "core/config/config.h"
 #include "core/http/http.h"
 #include "core/loader/name.h"
+#include "core/loader/schemas.h"
 #include "sdk/check/check.h"
 #include "sdk/check/guard.h"
 #include "sdk/check/probe.h"
@@ -468,6 +469,18 @@ struct planning {
     const memories_config *config;
 };
 
+/* There is no context here, so copies of the plugins get schemas of their own. */
+static int plan_with(struct plugin topology, struct plugin provider, const memories_config *config,
+                     struct blueprint *blueprint, memories_error **error)
+{
+    struct call_environment environment = { .deployment = CHECK_PLANNED_DEPLOYMENT };
+    struct known_schema *schemas = NULL;
+    topology.schemas = provider.schemas = &schemas;
+    int failed = blueprint_plan(NULL, &topology, &provider, &environment, config, NULL, blueprint, error);
+    schemas_free(schemas);
+    return failed;
+}
+
 /* Calls the topology in a child, because it is a plugin too. Reports the spec or the errors as one line. */
 static int plan_in_child(int report, void *data)
 {
@@ -475,13 +488,10 @@ static int plan_in_child(int report, void *data)
     memories_error *error = NULL;
     const char *path = planning->run->options->plugin_path;
     struct blueprint blueprint = { 0 };
-    struct call_environment environment = { .deployment = CHECK_PLANNED_DEPLOYMENT };
     const struct plugin *topology =
         loader_open(MEMORIES_PLUGIN_TOPOLOGY, planning->config->topology, path, NULL, &error);
     const struct plugin *provider = topology ? loader_open_file(planning->run->subject.file, NULL, &error) : NULL;
-    bool good =
-        provider &&
-        !blueprint_plan(NULL, topology, provider, &environment, planning->config, NULL, &blueprint, &error);
+    bool good = provider && !plan_with(*topology, *provider, planning->config, &blueprint, &error);
     AUTO_FREE char *text = good ? json_text(blueprint.spec) : memories_error_text(error);
     dprintf(report, "%s", text ? text : "");
     return good ? 0 : 1;

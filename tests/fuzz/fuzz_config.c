@@ -11,13 +11,14 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/config.h"
+#include "core/config/schema.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 /* Under valgrind and libFuzzer alike: made once, for the life of the process. */
-static json_object *combined_schema(void)
+static const struct schema *combined_schema(void)
 {
-    static json_object *schema;
+    static struct schema *schema;
     if (schema)
         return schema;
     AUTO_JSON json_object *topology = json_tokener_parse(
@@ -26,7 +27,8 @@ static json_object *combined_schema(void)
         " \"unevaluatedProperties\": false}}}}}");
     AUTO_JSON json_object *provider =
         json_tokener_parse("{\"version\": 1, \"resource_types\": {\"fuzz.node\": {\"is_node\": true}}}");
-    return schema = config_schema_combine(topology, provider, NULL);
+    AUTO_JSON json_object *document = config_schema_combine(topology, provider, NULL);
+    return schema = schema_compile(document, "schema", NULL);
 }
 
 static void use(memories_config *config, const char *assignment)

@@ -50,9 +50,11 @@ plain_tests += %D%/config/test_memory$(EXEEXT)
 EXTRA_PROGRAMS += %D%/config/test_memory
 CLEANFILES += %D%/config/test_memory$(EXEEXT)
 
-check_PROGRAMS += %D%/context/test_contexts %D%/context/test_guest %D%/context/test_threads
+check_PROGRAMS += %D%/context/test_contexts %D%/context/test_guest %D%/context/test_schemas %D%/context/test_threads
 %C%_context_test_contexts_LDADD = $(api_test_libs)
 %C%_context_test_guest_LDADD = $(api_test_libs)
+%C%_context_test_schemas_LDADD = $(api_test_libs)
+%C%_context_test_schemas_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=schema_compile
 %C%_context_test_threads_LDADD = $(api_test_libs)
 
 check_PROGRAMS += %D%/engine/test_engine %D%/engine/test_plan

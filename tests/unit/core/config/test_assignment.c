@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/config/config.h"
+#include "core/config/schema.h"
 
 #define ROUNDS 500
 
@@ -20,12 +21,15 @@ static const char schema_text[] =
 /* The configuration after the assignments; NULL with an error. */
 static json_object *assigned(const char *first, const char *second, memories_error **error)
 {
-    AUTO_JSON json_object *schema = config_parse_text(schema_text, strlen(schema_text), "schema", NULL);
+    AUTO_JSON json_object *document = config_parse_text(schema_text, strlen(schema_text), "schema", NULL);
     AUTO_CONFIG memories_config *changes = memories_config_recorded(NULL);
     if (memories_config_set(changes, first, error) || (second && memories_config_set(changes, second, error)))
         return NULL;
     AUTO_CONFIG memories_config *config = config_on_top(changes, NULL, error);
-    return config && !config_settle_typed(config, schema, error) ? json_ref(config->config) : NULL;
+    struct schema *schema = schema_compile(document, "schema", NULL);
+    bool is_settled = config && !config_settle_typed(config, schema, error);
+    schema_free(schema);
+    return is_settled ? json_ref(config->config) : NULL;
 }
 
 START_TEST(the_schema_decides_what_is_text)

@@ -8,6 +8,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/care_keys.h"
+#include "core/config/schema.h"
 #include "core/record/care.h"
 
 /* Names that a plugin may have chosen before the core had these keys. */
@@ -25,12 +26,15 @@ static memories_config config_of(const char *text, const char *directory)
 START_TEST(a_plugin_keeps_a_key_of_the_same_name)
 {
     AUTO_JSON json_object *topology = json_tokener_parse(older_topology);
-    AUTO_JSON json_object *schema = config_schema_combine(topology, NULL, NULL);
+    AUTO_JSON json_object *document = config_schema_combine(topology, NULL, NULL);
+    ck_assert_ptr_nonnull(document);
+    struct schema *schema = schema_compile(document, "schema", NULL);
     ck_assert_ptr_nonnull(schema);
     memories_config config = config_of("{backup: {to: bucket, nightly: true}, healing: false}", "/etc");
     AUTO_JSON json_object *record = json_object_new_object();
     ck_assert_int_eq(json_set(record, "config", config.config), 0);
     ck_assert_int_eq(config_check(&config, schema, NULL), 0);
+    schema_free(schema);
     ck_assert_int_eq(care_keys_settle_paths(&config, topology, NULL, NULL), 0);
 
     AUTO_JSON json_object *others = care_keys_without(config.config, topology, NULL);

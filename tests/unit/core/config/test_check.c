@@ -123,12 +123,14 @@ static char *combine(const char *topology_text, const char *provider_text, const
     AUTO_ERROR memories_error *error = NULL;
     AUTO_JSON json_object *topology = json_tokener_parse(topology_text);
     AUTO_JSON json_object *provider = json_tokener_parse(provider_text);
-    AUTO_JSON json_object *schema = config_schema_combine(topology, provider, &error);
+    AUTO_JSON json_object *document = config_schema_combine(topology, provider, &error);
+    struct schema *schema = document ? schema_compile(document, "the schema of this configuration", &error) : NULL;
     if (!schema)
         return memories_error_text(error);
     memories_config *config = memories_config_parse(NULL, config_text, strlen(config_text), "x.yaml", &error);
     ck_assert_ptr_nonnull(config);
     int failed = config_check(config, schema, &error);
+    schema_free(schema);
     memories_config_free(config);
     return failed ? memories_error_text(error) : strdup("");
 }

@@ -15,6 +15,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/config.h"
+#include "core/config/schema.h"
 
 /* ---- Allocations that fail --------------------------------------------------------------------------------------- */
 
@@ -147,12 +148,14 @@ static int assign(memories_error **error)
     return failed;
 }
 
-static json_object *schema;
+static json_object *document;
 
 static int check(const char *text, memories_error **error)
 {
     memories_config *config = memories_config_parse(NULL, text, strlen(text), "x.yaml", error);
-    int failed = config ? config_check(config, schema, error) : memories_error_code(*error);
+    struct schema *schema = config ? schema_compile(document, "schema", error) : NULL;
+    int failed = schema ? config_check(config, schema, error) : memories_error_code(*error);
+    schema_free(schema);
     memories_config_free(config);
     return failed;
 }
@@ -192,7 +195,7 @@ END_TEST
 
 START_TEST(checking)
 {
-    schema = json_tokener_parse(
+    document = json_tokener_parse(
         "{\"properties\": {\"nodes\": {\"items\": {\"$ref\": \"#/$defs/n\", \"required\": [\"id\"],"
         " \"unevaluatedProperties\": false}}, \"network\": true, \"list\": {\"uniqueItems\": true},"
         " \"tag\": {\"anyOf\": [{\"type\": \"string\", \"pattern\": \"^a\"}, {\"type\": \"integer\"}]}},"
@@ -200,7 +203,7 @@ START_TEST(checking)
         " \"title\": \"name\", \"description\": \"what\", \"examples\": [\"a\"]}, \"zone\": {\"enum\": [\"b\"]}}}}}");
     fail_each(check_right, 0, 1);
     fail_each(check_wrong, MEMORIES_INVALID, 1);
-    json_object_put(schema);
+    json_object_put(document);
 }
 END_TEST
 

@@ -32,16 +32,14 @@ static json_object *parse_yaml(const char *text, const char *name)
 }
 
 /* A topology gets references to bundles in their place. */
-static void replace_paths(json_object *document, json_object *config)
+static void replace_paths(const struct schema *schema, json_object *config)
 {
-    struct schema *schema = schema_compile(document, "the schema of this configuration", NULL);
     AUTO_JSON json_object *places = schema_bundles(schema, config, "config");
     for (size_t i = 0; i < json_count(places); i++) {
         AUTO_FREE char *reference = NULL;
         ck_assert_int_gt(asprintf(&reference, "bundle:%064zu", i), 0);
         ck_assert(json_object_set_string(json_get(json_object_array_get_idx(places, i), "value"), reference));
     }
-    schema_free(schema);
 }
 
 /* The configuration is one that the core would let through. */
@@ -52,7 +50,8 @@ static void check_against_schema(const struct memories_topology_ops *ops, json_o
     ck_assert_int_eq(ops->describe(call), MEMORIES_OK);
     AUTO_JSON json_object *provider = json_tokener_parse(
         "{\"version\":1,\"summary\":\"none\",\"resource_types\":{\"none.node\":{\"is_node\":true}}}");
-    AUTO_JSON json_object *schema = config_schema_combine(fake_call_result(call), provider, &error);
+    AUTO_JSON json_object *document = config_schema_combine(fake_call_result(call), provider, &error);
+    struct schema *schema = document ? schema_compile(document, "the schema of this configuration", &error) : NULL;
     ck_assert_msg(schema, "%s: %s", error ? memories_error_where(error) : "",
                   error ? memories_error_message(error) : "");
     memories_config checked = { .config = config };
@@ -60,6 +59,7 @@ static void check_against_schema(const struct memories_topology_ops *ops, json_o
     ck_assert_msg(code == 0, "%s: %s", error ? memories_error_where(error) : "",
                   error ? memories_error_message(error) : "");
     replace_paths(schema, config);
+    schema_free(schema);
     fake_call_free(call);
 }
 

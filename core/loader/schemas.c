@@ -1,0 +1,68 @@
+/* schemas.c - the schemas that are used with plugins, each compiled once for a context, see schemas.h */
+#include "core/loader/schemas.h"
+
+#include <stdlib.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/config/config.h"
+
+struct known_schema {
+    struct known_schema *next;
+    const void *source, *other_source; /* what it was made of: a text and NULL, or a provider and a topology */
+    struct schema *schema;
+};
+
+static const struct schema *find(const struct known_schema *known, const void *source, const void *other_source)
+{
+    while (known && (known->source != source || known->other_source != other_source))
+        known = known->next;
+    return known ? known->schema : NULL;
+}
+
+/* Takes the document over. It is NULL if the error is set already. */
+static const struct schema *add(struct known_schema **schemas, const void *source, const void *other_source,
+                                json_object *document, const char *name, memories_error **error)
+{
+    AUTO_JSON json_object *owned = document;
+    struct schema *schema = owned ? schema_compile(owned, name, error) : NULL;
+    if (!schema)
+        return NULL;
+    struct known_schema *known = malloc(sizeof *known);
+    if (!known) {
+        schema_free(schema);
+        return error_null(error);
+    }
+    *known = (struct known_schema){ *schemas, source, other_source, schema };
+    *schemas = known;
+    return schema;
+}
+
+const struct schema *schemas_config(const struct plugin *topology, const struct plugin *provider,
+                                    memories_error **error)
+{
+    const struct schema *schema = find(*provider->schemas, provider, topology);
+    if (schema)
+        return schema;
+    json_object *document =
+        config_schema_combine(topology ? topology->description : NULL, provider->description, error);
+    return add(provider->schemas, provider, topology, document, "the schema of this configuration", error);
+}
+
+const struct schema *schemas_document(const struct plugin *plugin, const char *text, const char *name,
+                                      memories_error **error)
+{
+    const struct schema *schema = find(*plugin->schemas, text, NULL);
+    return schema ? schema : add(plugin->schemas, text, NULL, json_parse(text, name, error), name, error);
+}
+
+void schemas_free(struct known_schema *schemas)
+{
+    while (schemas) {
+        struct known_schema *first = schemas;
+        schemas = first->next;
+        schema_free(first->schema);
+        free(first);
+    }
+}
