@@ -25,6 +25,9 @@ struct installed_directory installed_helpers(void);
 
 /* Of the programs and images that are brought to nodes; or MEMORIES_IMAGE_DIR, if that is absolute. */
 struct installed_directory installed_images(void);
+/* Formats for one that is not there: the problem, which goes on with who needs it, and the hint. %s: its package. */
+#define MISSING_PACKAGE "this machine lacks the package %s, which "
+#define MISSING_PACKAGE_HINT "install it: apt-get install %s"
 
 /* Of what `memories-plugin new` writes projects from; or MEMORIES_TEMPLATE_DIR. */
 struct installed_directory installed_templates(void);

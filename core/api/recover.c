@@ -21,6 +21,7 @@
 #include "core/base/secret.h"
 #include "core/base/text.h"
 #include "core/blueprint/certificates.h"
+#include "core/bootstrap/notes.h"
 #include "core/config/config.h"
 #include "core/context/packing.h"
 #include "core/session/discover.h"
@@ -129,10 +130,7 @@ struct recovery {
 static int note(struct recovery *recovery, const char *where, char *text)
 {
     AUTO_FREE char *owned = text;
-    json_object *entry = json_object_new_object();
-    int failed = !owned || json_add(recovery->blueprint.notes, entry) || json_set_string(entry, "where", where) ||
-                 json_set_string(entry, "text", owned);
-    return failed ? error_no_memory(recovery->error) : 0;
+    return notes_add(recovery->blueprint.notes, where, owned) ? error_no_memory(recovery->error) : 0;
 }
 
 static int refuse_wrong(memories_context *context, const char *id, const memories_config *config,

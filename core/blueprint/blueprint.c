@@ -18,6 +18,7 @@
 #include "core/bootstrap/architecture.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/bootstrap/gateway.h"
+#include "core/bootstrap/notes.h"
 #include "core/bootstrap/server.h"
 #include "core/bootstrap/shipment.h"
 #include "core/config/config.h"
@@ -49,21 +50,11 @@ void blueprint_clear(struct blueprint *blueprint)
     *blueprint = (struct blueprint){ 0 };
 }
 
-static int add_note(json_object *notes, const char *where, const char *text)
-{
-    json_object *note = json_object_new_object();
-    if (!note || json_set_string(note, "where", where) || json_set_string(note, "text", text)) {
-        json_object_put(note);
-        return MEMORIES_NO_MEMORY;
-    }
-    return json_add(notes, note);
-}
-
 static int add_warnings(struct blueprint *blueprint)
 {
     json_object *warnings = json_get_array(blueprint->spec, "warnings");
     for (size_t i = 0; i < json_count(warnings); i++)
-        if (add_note(blueprint->notes, NULL, json_object_get_string(json_object_array_get_idx(warnings, i))))
+        if (notes_add(blueprint->notes, NULL, json_object_get_string(json_object_array_get_idx(warnings, i))))
             return MEMORIES_NO_MEMORY;
     return 0;
 }
@@ -76,8 +67,8 @@ static int note_static_ips(const struct plugin *provider, struct blueprint *blue
         return 0;
     for (size_t i = 0; i < json_count(nodes); i++)
         if (json_get_bool(json_object_array_get_idx(nodes, i), "static_ip", false))
-            return add_note(blueprint->notes, "config.network.static_ips",
-                            "it is recorded, not honoured: the provider's description lacks `static_ips` (since 1.2)");
+            return notes_add(blueprint->notes, "config.network.static_ips",
+                             "it is recorded, not honoured: the provider's description lacks `static_ips` (since 1.2)");
     return 0;
 }
 
@@ -88,12 +79,15 @@ static int note_balancer(const struct plugin *provider, struct blueprint *bluepr
     json_object *asked = json_get(json_get(blueprint->config, "network"), "load_balancer");
     bool is_asked_for = json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
     if (!json_get(blueprint->spec, "load_balancer"))
-        return is_asked_for ? add_note(blueprint->notes, where, "it is recorded, not honoured: the topology has no gateways") : 0;
+        return is_asked_for
+                   ? notes_add(blueprint->notes, where, "it is recorded, not honoured: the topology has no gateways")
+                   : 0;
     if (json_get_bool(provider->description, "load_balancer", false))
         return 0;
-    return add_note(blueprint->notes, where,
-                    "this provider has no load balancer: the nodes get their gateways, and the endpoints are those of "
-                    "one node; a balancer of your own can check them at port " MEMORIES_STRINGIFY(GATEWAY_CHECK_PORT) ", path " GATEWAY_CHECK_PATH);
+    return notes_add(blueprint->notes, where,
+                     "this provider has no load balancer: the nodes get their gateways, and the endpoints are those of "
+                     "one node; a balancer of your own can check them at port " MEMORIES_STRINGIFY(
+                         GATEWAY_CHECK_PORT) ", path " GATEWAY_CHECK_PATH);
 }
 
 /* Adds {key: value} of what an earlier spec has said of a node's machine, the present one does not say, and the
@@ -127,7 +121,7 @@ static int note_kept(struct blueprint *blueprint)
     json_object_object_foreach(kept, key, value) {
         AUTO_FREE char *text = text_format("%s is not given any more: nodes keep %s until another one is named", key,
                                            json_object_get_string(value));
-        if (!text || add_note(blueprint->notes, NULL, text))
+        if (notes_add(blueprint->notes, NULL, text))
             return MEMORIES_NO_MEMORY;
     }
     return 0;
@@ -185,8 +179,8 @@ static int note_plain_texts(struct blueprint *blueprint, json_object *texts)
     for (size_t i = 0; i < json_count(texts); i++) {
         const char *text = json_object_get_string(json_object_array_get_idx(texts, i));
         if (secret_looks_like_one(text) && !secret_name(text))
-            return add_note(blueprint->notes, "config",
-                            "a value that begins with `secret:` is used as it is: no name of a secret follows");
+            return notes_add(blueprint->notes, "config",
+                             "a value that begins with `secret:` is used as it is: no name of a secret follows");
     }
     return 0;
 }

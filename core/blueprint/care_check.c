@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/base/text.h"
+#include "core/bootstrap/notes.h"
 #include "core/config/care_keys.h"
 
 /* The longest passphrase that memories(1) reads. */
@@ -44,9 +45,7 @@ static int refuse_secret(const char *name, const char *where, const char *fault,
 static int warn_missing(struct blueprint *blueprint, const char *name, const char *where)
 {
     AUTO_FREE char *text = text_format("the secret %s is not given; give it with --secret %s=FILE", name, name);
-    json_object *note = json_object_new_object();
-    return json_add(blueprint->notes, note) || !text || json_set_string(note, "where", where) ||
-           json_set_string(note, "text", text) || json_set_bool(note, "warning", true);
+    return notes_warn(blueprint->notes, where, text);
 }
 
 static int take_back_random(json_object *care, const memories_config *config, json_object *recorded,
@@ -146,11 +145,9 @@ static int note_copy_without_file(json_object *copy, struct blueprint *blueprint
     for (size_t i = 1; i < json_count(copy); i++)
         if (names_file(json_object_get_string(json_object_array_get_idx(copy, i))))
             return 0;
-    json_object *note = json_object_new_object();
-    int failed = json_add(blueprint->notes, note) || json_set_string(note, "where", "config.backup.copy") ||
-                 json_set_string(note, "text",
-                                 "no argument has %f, so the command is not told which file to copy; a backup counts "
-                                 "as copied whenever it exits with 0");
+    int failed = notes_add(blueprint->notes, "config.backup.copy",
+                           "no argument has %f, so the command is not told which file to copy; a backup counts "
+                           "as copied whenever it exits with 0");
     return failed ? error_no_memory(error) : 0;
 }
 

@@ -10,6 +10,7 @@
 #include "core/base/secret.h"
 #include "core/base/text.h"
 #include "core/blueprint/secret_values.h"
+#include "core/bootstrap/notes.h"
 #include "core/pki/gateway.h"
 
 /* Certificates for 90 days are renewed 30 days ahead, so an earlier warning would come when nothing is wrong. */
@@ -72,10 +73,7 @@ int given_secrets_warn(struct blueprint *blueprint, json_object *given)
         AUTO_FREE char *text =
             text_format("the secret %s is not given%s; give it with --secret %s=FILE", name,
                         json_get_bool(entry, "is_certificate", false) ? "" : ", so the model gets a random key", name);
-        json_object *note = json_object_new_object();
-        failed = json_add(blueprint->notes, note) || !text || json_set_string(note, "text", text) ||
-                 json_set_string(note, "where", json_get_string(entry, "where")) ||
-                 json_set_bool(note, "warning", true);
+        failed = notes_warn(blueprint->notes, json_get_string(entry, "where"), text);
     }
     return failed;
 }

@@ -6,11 +6,13 @@
 #include <sys/utsname.h>
 
 #include "common/product/architecture.h"
+#include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/bootstrap/gateway.h"
+#include "core/bootstrap/notes.h"
 #include "core/bootstrap/server.h"
 
 struct knowledge {
@@ -171,12 +173,6 @@ static json_object *find_unserved(const struct knowledge *known, json_object *no
     return NULL;
 }
 
-static int add_note(json_object *notes, const char *where, const char *text)
-{
-    json_object *note = json_object_new_object();
-    return json_add(notes, note) || json_set_string(note, "where", where) || json_set_string(note, "text", text);
-}
-
 /* A note where something stands in for the program, and else a refusal. problem, hint: NULL without memory. */
 static int tell_lack(const struct shipped *shipped, int code, const char *problem, const char *hint, json_object *notes,
                      memories_error **error)
@@ -185,7 +181,7 @@ static int tell_lack(const struct shipped *shipped, int code, const char *proble
         return error_no_memory(error);
     if (shipped->stand_in) {
         AUTO_FREE char *text = text_format("%s, so it %s; %s", problem, shipped->stand_in, hint);
-        return !text || add_note(notes, shipped->where, text) ? error_no_memory(error) : 0;
+        return notes_add(notes, shipped->where, text) ? error_no_memory(error) : 0;
     }
     error_set(error, code, "%s", problem);
     error_where(error, "%s", shipped->where);
@@ -200,9 +196,9 @@ static int check_installed(const struct knowledge *known, json_object *nodes, co
         json_object *node = json_object_array_get_idx(nodes, i);
         if (!shipped->is_wanted(node) || architecture_has(architecture_of(known, node), shipped->program))
             continue;
-        AUTO_FREE char *problem = text_format("this machine lacks the package %s, which %s needs", shipped->package,
-                                              json_get_string(node, "name"));
-        AUTO_FREE char *hint = text_format("install it: apt-get install %s", shipped->package);
+        AUTO_FREE char *problem =
+            text_format(MISSING_PACKAGE "%s needs", shipped->package, json_get_string(node, "name"));
+        AUTO_FREE char *hint = text_format(MISSING_PACKAGE_HINT, shipped->package);
         return tell_lack(shipped, MEMORIES_UNSUPPORTED, problem, hint, notes, error);
     }
     return 0;

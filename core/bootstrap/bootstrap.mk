@@ -1,5 +1,5 @@
 core_sources += core/bootstrap/bootstrap.c core/bootstrap/bootstrap.h core/bootstrap/programs.c core/bootstrap/users.c
-core_sources += core/bootstrap/architecture.c core/bootstrap/architecture.h
+core_sources += core/bootstrap/architecture.c core/bootstrap/architecture.h core/bootstrap/notes.h
 core_sources += core/bootstrap/shipment.c core/bootstrap/shipment.h
 # programs.c includes it.
 $(core_libcore_la_OBJECTS): | node/memories_server.py.c

@@ -11,6 +11,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/bootstrap/bootstrap.h"
+#include "core/bootstrap/notes.h"
 
 static json_object *index_nodes(json_object *spec)
 {
@@ -88,9 +89,7 @@ static int add_notes(json_object *notes, json_object *told, const char *before, 
         AUTO_FREE char *where = text_format("service %s", service);
         const char *first = json_object_get_string(json_object_array_get_idx(names, 0));
         AUTO_FREE char *text = more ? text_format("%s on %s%s%s", before, first, more, after) : NULL;
-        json_object *note = text && where ? json_object_new_object() : NULL;
-        if (!note || json_add(notes, note) || json_set_string(note, "where", where) ||
-            json_set_string(note, "text", text))
+        if (!where || notes_add(notes, where, text))
             return MEMORIES_NO_MEMORY;
     }
     return 0;

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "common/product/architecture.h"
+#include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -37,9 +38,9 @@ static int pack_once(struct own_programs *programs, const char *path, memories_c
 /* Each comes in a package of its own name. */
 static int refuse_missing(const char *name, const char *path, memories_error **error)
 {
-    error_set(error, MEMORIES_UNSUPPORTED, "this machine lacks the package %s, which a node needs", name);
+    error_set(error, MEMORIES_UNSUPPORTED, MISSING_PACKAGE "a node needs", name);
     error_cause(error, "there is no %s", path);
-    error_hint(error, "install it: apt-get install %s", name);
+    error_hint(error, MISSING_PACKAGE_HINT, name);
     return MEMORIES_UNSUPPORTED;
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/product/architecture.h"
+#include "common/product/installation.h"
 #include "plugins/common/cleanup.h"
 #include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/images/images.h"
@@ -68,11 +69,8 @@ static int warn_if_missing(struct memories_call *call, json_object *request, jso
     const char *path = builtin_path(call, request, service, BUILTIN_IMAGE ".tar");
     if (!path || !access(path, F_OK) || json_get(result, "notes"))
         return !path;
-    const char *text =
-        plugin_format(call,
-                      "this machine lacks the package " BUILTIN_IMAGE ", which has the image of service %s; "
-                      "install it: apt-get install " BUILTIN_IMAGE,
-                      json_get_string(service, "name"));
+    const char *text = plugin_format(call, MISSING_PACKAGE "has the image of service %s; " MISSING_PACKAGE_HINT,
+                                     BUILTIN_IMAGE, json_get_string(service, "name"), BUILTIN_IMAGE);
     json_object *note = json_add_new_object(json_set_new_array(result, "notes"));
     return !text || json_set_string(note, "where", "config.services") || json_set_string(note, "text", text) ||
            json_set_bool(note, "warning", true);
