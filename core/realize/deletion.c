@@ -8,8 +8,8 @@
 #include "core/base/text.h"
 #include "core/context/packing.h"
 #include "core/converge/run.h"
+#include "core/realize/orphans.h"
 #include "core/realize/power.h"
-#include "core/realize/strays.h"
 #include "core/record/unwell.h"
 #include "core/record/warnings.h"
 
@@ -30,7 +30,7 @@ static int delete_recorded(struct session *session, memories_error **error)
 
 static int delete_resources(struct session *session, memories_error **error)
 {
-    static session_step *const steps[] = { strays_await, delete_recorded, strays_remove_last };
+    static session_step *const steps[] = { orphans_await, delete_recorded, orphans_remove_last };
     AUTO_ERROR memories_error *problems = NULL;
     int failed = 0;
     bool goes_on = true;

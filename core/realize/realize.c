@@ -14,6 +14,7 @@
 #include "core/realize/create.h"
 #include "core/realize/deletion.h"
 #include "core/realize/forget_secrets.h"
+#include "core/realize/orphans.h"
 #include "core/realize/release.h"
 #include "core/realize/renew.h"
 #include "core/realize/reservation.h"
@@ -21,7 +22,6 @@
 #include "core/realize/revive.h"
 #include "core/realize/ship.h"
 #include "core/realize/ship_server.h"
-#include "core/realize/strays.h"
 #include "core/realize/switching.h"
 #include "core/session/secrets.h"
 #include "core/session/server_secrets.h"
@@ -137,7 +137,7 @@ static const struct step to_running[] = {
     { renew_finish_rotation, IF_WAITING },
     { server_secrets_drop_revoked, IF_WAITING },
     { note_working, IF_WAITING },
-    { strays_remove, ALWAYS },
+    { orphans_remove, ALWAYS },
     { settle_unseen, IF_NOT_WAITING },
     { settle_running, IF_WAITING },
     { NULL, 0 },

@@ -12,7 +12,7 @@ core_sources += \
 	core/realize/restarts.c core/realize/restarts.h \
 	core/realize/revive.c core/realize/revive.h \
 	core/realize/ship.c core/realize/ship.h \
-	core/realize/strays.c core/realize/strays.h \
+	core/realize/orphans.c core/realize/orphans.h \
 	core/realize/switching.c core/realize/switching.h \
 	core/realize/turns.c core/realize/turns.h
 core_sources += core/realize/ship_server.c core/realize/ship_server.h

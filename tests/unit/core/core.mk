@@ -93,13 +93,13 @@ check_PROGRAMS += %D%/pki/test_pki %D%/pki/test_revocation
 check_PROGRAMS += %D%/preview/test_differences
 %C%_preview_test_differences_LDADD = $(unit_libs)
 
-check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize/test_strays
+check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize/test_orphans
 %C%_realize_test_crash_SOURCES = %D%/realize/test_crash.c $(crash_points)
 %C%_realize_test_crash_CPPFLAGS = $(crash_cppflags)
 %C%_realize_test_crash_CFLAGS = $(unit_cflags) $(SQLITE_CFLAGS)
 %C%_realize_test_crash_LDADD = $(unit_libs)
 %C%_realize_test_static_ips_LDADD = $(api_test_libs)
-%C%_realize_test_strays_LDADD = $(api_test_libs)
+%C%_realize_test_orphans_LDADD = $(api_test_libs)
 
 check_PROGRAMS += %D%/store/test_history %D%/store/test_seal %D%/store/test_store
 %C%_store_test_history_CFLAGS = $(unit_cflags) $(SQLITE_CFLAGS)

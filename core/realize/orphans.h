@@ -1,25 +1,25 @@
 /*
- * strays.h - objects of a deployment that are not on record
+ * orphans.h - objects of a deployment that are not on record
  *
  * A creation that got no answer is in doubt (core/store/store.h): the object may exist, cost money, and appear minutes
  * later, when another one has been created in its place. It stays in doubt until it is seen, or until the provider
  * can't hide it any longer (consistent_after_s of its description).
  */
-#ifndef CORE_REALIZE_STRAYS_H
-#define CORE_REALIZE_STRAYS_H
+#ifndef CORE_REALIZE_ORPHANS_H
+#define CORE_REALIZE_ORPHANS_H
 
 #include "core/session/session.h"
 
 /* For a running deployment: deletes objects whose creation got no answer and was repeated, as far as the provider shows
  * them, and says what is still in doubt. If nothing is in doubt, the provider is not asked. */
-int strays_remove(struct session *session, memories_error **error);
+int orphans_remove(struct session *session, memories_error **error);
 
 /* To be called before the last resources of a deployment are deleted: deletes the recorded ones, except those that an
  * object in doubt may depend on. Waits, with a message, as long as something is in doubt. Objects that appear are
  * recorded and deleted too. */
-int strays_await(struct session *session, memories_error **error);
+int orphans_await(struct session *session, memories_error **error);
 
 /* To be called after a deployment was deleted: deletes objects that still have its tags. */
-int strays_remove_last(struct session *session, memories_error **error);
+int orphans_remove_last(struct session *session, memories_error **error);
 
 #endif

@@ -1,5 +1,5 @@
-/* strays.c - objects of a deployment that are not on record, see strays.h */
-#include "core/realize/strays.h"
+/* orphans.c - objects of a deployment that are not on record, see orphans.h */
+#include "core/realize/orphans.h"
 
 #include <string.h>
 
@@ -18,7 +18,7 @@
 /* Tags contain at least this many characters of a token. */
 #define TOKEN_LENGTH_MIN 8
 
-/* ---- What is a stray ---- */
+/* ---- What is an orphan ---- */
 
 /* Whether both are the same object. The time when its outputs were noted does not matter. */
 static bool same_outputs(json_object *recorded, json_object *found)
@@ -64,11 +64,11 @@ struct search {
     json_object *recorded;
     json_object *doubts;  /* the list of store_doubt_list */
     bool only_doubts;     /* all other objects are in use */
-    json_object *strays;  /* the objects that were found */
+    json_object *orphans; /* the objects that were found */
     json_object *settled; /* those of `doubts` that are resolved */
 };
 
-static bool is_stray(const struct search *search, json_object *known, json_object *found, json_object *doubt)
+static bool is_orphan(const struct search *search, json_object *known, json_object *found, json_object *doubt)
 {
     if (!search->only_doubts)
         return !is_recorded(known, found);
@@ -76,8 +76,9 @@ static bool is_stray(const struct search *search, json_object *known, json_objec
     return doubt && !(recorded && same_token(json_get_string(recorded, "token"), json_get_string(found, "token")));
 }
 
-/* A free key such as "network (stray 1)". NULL if the object has got one before (*is_known), or without memory. */
-static char *key_of_stray(json_object *known, json_object *found, bool *is_known)
+/* A free key such as "network (stray 1)". Its form is part of the store's format: by it an object is found that has got
+ * one before (*is_known). NULL then, or without memory. */
+static char *key_of_orphan(json_object *known, json_object *found, bool *is_known)
 {
     for (size_t number = 1;; number++) {
         AUTO_FREE char *key = text_format("%s (stray %zu)", json_get_string(found, "key"), number);
@@ -91,20 +92,20 @@ static char *key_of_stray(json_object *known, json_object *found, bool *is_known
 /* Adds an object. It is deleted before everything on record, because it may be inside of that, such as an instance in a
  * subnet. While the deployment runs, it does not count as a node, because the other nodes would first have to release
  * it. */
-static int add_stray(const struct search *search, json_object *known, json_object *found)
+static int add_orphan(const struct search *search, json_object *known, json_object *found)
 {
     bool is_known;
-    AUTO_FREE char *key = key_of_stray(known, found, &is_known);
+    AUTO_FREE char *key = key_of_orphan(known, found, &is_known);
     if (!key)
         return is_known ? 0 : MEMORIES_NO_MEMORY;
-    json_object *stray = json_object_new_object(), *depends_on = json_object_new_array();
-    int failed = json_add(search->strays, stray) || json_set(stray, "depends_on", depends_on) ||
-                 json_set_string(stray, "key", key) || json_set_string(stray, "type", json_get_string(found, "type")) ||
-                 json_set_string(stray, "node", search->only_doubts ? NULL : json_get_string(found, "node")) ||
-                 json_set_string(stray, "state", json_get_string(found, "state")) ||
-                 json_set(stray, "inputs", json_object_new_object()) ||
-                 json_set(stray, "outputs", json_ref(json_get(found, "outputs"))) ||
-                 json_set(known, key, json_ref(stray));
+    json_object *orphan = json_object_new_object(), *depends_on = json_object_new_array();
+    int failed =
+        json_add(search->orphans, orphan) || json_set(orphan, "depends_on", depends_on) ||
+        json_set_string(orphan, "key", key) || json_set_string(orphan, "type", json_get_string(found, "type")) ||
+        json_set_string(orphan, "node", search->only_doubts ? NULL : json_get_string(found, "node")) ||
+        json_set_string(orphan, "state", json_get_string(found, "state")) ||
+        json_set(orphan, "inputs", json_object_new_object()) ||
+        json_set(orphan, "outputs", json_ref(json_get(found, "outputs"))) || json_set(known, key, json_ref(orphan));
     for (size_t i = 0; !failed && i < json_count(search->recorded); i++)
         failed = json_add_string(depends_on, json_get_string(json_object_array_get_idx(search->recorded, i), "key"));
     return failed;
@@ -128,8 +129,8 @@ static int sort_out(struct search *search, json_object *resources)
         json_object *doubt = doubt_about(search->doubts, found);
         if (doubt)
             failed = json_add(search->settled, json_ref(doubt));
-        if (!failed && is_stray(search, known, found, doubt))
-            failed = add_stray(search, known, found);
+        if (!failed && is_orphan(search, known, found, doubt))
+            failed = add_orphan(search, known, found);
     }
     return failed;
 }
@@ -140,7 +141,7 @@ static void search_clear(struct search *search)
 {
     json_object_put(search->recorded);
     json_object_put(search->doubts);
-    json_object_put(search->strays);
+    json_object_put(search->orphans);
     json_object_put(search->settled);
 }
 
@@ -180,13 +181,13 @@ static int look(struct search *search, memories_error **error)
     search->doubts = search->recorded ? store_doubt_list(session->store, session->id, error) : NULL;
     if (!search->doubts)
         return MEMORIES_FAILED;
-    search->strays = json_object_new_array();
+    search->orphans = json_object_new_array();
     search->settled = json_object_new_array();
     int failed = ask_provider(session, &answer, error);
     if (!failed && sort_out(search, json_get_array(answer, "resources")))
         failed = error_no_memory(error);
-    if (!failed && json_count(search->strays))
-        failed = store_resource_adopt(session->store, session->id, session->lease->fence, search->strays, error);
+    if (!failed && json_count(search->orphans))
+        failed = store_resource_adopt(session->store, session->id, session->lease->fence, search->orphans, error);
     return failed ? failed
                   : store_doubt_end(session->store, session->id, session->lease->fence, search->settled, error);
 }
@@ -333,7 +334,7 @@ static int remove_and_look(struct session *session, int64_t *left_ms, char **key
     return failed;
 }
 
-int strays_await(struct session *session, memories_error **error)
+int orphans_await(struct session *session, memories_error **error)
 {
     bool doubts = false, said = false;
     int failed = session->provider->ops.provider.discover ? has_doubts(session, &doubts, error) : 0;
@@ -361,15 +362,15 @@ static int clear(struct session *session, memories_error **error)
 {
     struct search search = { .session = session, .only_doubts = true };
     int failed = look(&search, error);
-    size_t strays = json_count(search.strays);
+    size_t orphans = json_count(search.orphans);
     search_clear(&search);
-    if (failed || !strays)
+    if (failed || !orphans)
         return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "clear", "removing what was made twice, for want of an answer");
     return session_run_engine(session, record_resources(session->record), false, error);
 }
 
-int strays_remove(struct session *session, memories_error **error)
+int orphans_remove(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_FREE char *keys = NULL;
@@ -396,16 +397,16 @@ int strays_remove(struct session *session, memories_error **error)
     return 0;
 }
 
-int strays_remove_last(struct session *session, memories_error **error)
+int orphans_remove_last(struct session *session, memories_error **error)
 {
     if (!session->provider->ops.provider.discover)
         return 0;
     for (int looks = 1;; looks++) {
         struct search search = { .session = session };
         int failed = look(&search, error);
-        size_t strays = json_count(search.strays);
+        size_t orphans = json_count(search.orphans);
         search_clear(&search);
-        if (failed || !strays)
+        if (failed || !orphans)
             return failed;
         if (looks == LAST_LOOKS_MAX)
             return error_set(error, MEMORIES_FAILED, "something with the marks of %s comes back after it was removed",

@@ -1,4 +1,4 @@
-/* test_strays.c - deleting a deployment while something that was asked for is in doubt */
+/* test_orphans.c - deleting a deployment while something that was asked for is in doubt */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -65,8 +65,8 @@ END_TEST
 int main(void)
 {
     api_begin();
-    Suite *suite = suite_create("strays");
-    TCase *test_case = tcase_create("strays");
+    Suite *suite = suite_create("orphans");
+    TCase *test_case = tcase_create("orphans");
     tcase_add_checked_fixture(test_case, set_up, api_tear_down);
     tcase_set_timeout(test_case, 60);
     tcase_add_test(test_case, what_is_there_goes_before_the_wait);
