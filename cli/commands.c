@@ -87,8 +87,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_UNINSTALL] = { "uninstall", NULL, "stop that unit and remove it", WORDS_NONE, 0 },
     [OPTION_LISTEN] = { "listen", "[ADDRESS:]PORT", "serve a page and /metrics there, on loopback", WORDS_NONE, 0 },
     [OPTION_LINK] = { "link", NULL, "print the link to the page of the agent that runs, with its token", WORDS_NONE, 0 },
-    [OPTION_MAIL] = { "mail", "ADDRESS", "send every notice to this e-mail address (repeatable)", WORDS_NONE, 0 },
-    [OPTION_WEBHOOK_FILE] = { "webhook-file", "FILE", "send every notice to the URL in this file", WORDS_FILE, 0 },
+    [OPTION_MAIL] = { "mail", "ADDRESS", "send every notification to this e-mail address (repeatable)", WORDS_NONE, 0 },
+    [OPTION_WEBHOOK_FILE] = { "webhook-file", "FILE", "send every notification to the URL in this file", WORDS_FILE, 0 },
     [OPTION_JSON] = { "json", NULL, "print the result as one JSON document", WORDS_NONE, 'j' },
     [OPTION_QUIET] = { "quiet", NULL, "no progress, only results, warnings and errors", WORDS_NONE, 'q' },
     [OPTION_VERBOSE] = { "verbose", NULL, "report every step and what plugins log", WORDS_NONE, 'v' },
@@ -365,7 +365,7 @@ const struct command commands[] = {
     {
         .name = "defragment",
         .arguments = "ID",
-        .summary = "Give free room in a cluster's databases back, one member after the other",
+        .summary = "Reclaim free space in a cluster's databases, one member at a time",
         .details = "A cluster that is full loses its old revisions first, and then takes writes again.",
         .options = { OPTION(TIMEOUT), OPTION(EVENTS) },
         .arguments_min = 1,
@@ -398,7 +398,7 @@ const struct command commands[] = {
     {
         .name = "restart",
         .arguments = "ID...",
-        .summary = "Switch a deployment's nodes off and on again, in turns where it is a cluster",
+        .summary = "Switch a deployment's nodes off and on again; a rolling restart in a cluster",
         .details = "With --service one service is restarted instead, on one node after the other.",
         .options = { OPTION(RESTARTED_NODE), OPTION(RESTARTED_SERVICE), WORK_OPTIONS },
         .arguments_min = 1,
@@ -444,7 +444,7 @@ const struct command commands[] = {
         .arguments = "ID FILE",
         .summary = "Write a deployment's data and configuration to a file",
         .details = "A consensus cluster goes on working; services whose files are read are off for that time. FILE may "
-                   "be - for standard output. A sealed backup needs only its passphrase on another machine. With "
+                   "be - for standard output. An encrypted backup needs only its passphrase on another machine. With "
                    "--allow-data-loss a backup without data may replace one that has some. On a terminal it asks before "
                    "it replaces a file.",
         .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(YES), OPTION(EVENTS) },
@@ -467,7 +467,7 @@ const struct command commands[] = {
     {
         .name = "agent",
         .arguments = "",
-        .summary = "Look after all deployments: heal, scale, make backups and send notices",
+        .summary = "Look after all deployments: heal, scale, back up and send notifications",
         .details = "It runs in the foreground until Ctrl-C, and does what each deployment's configuration asks for.",
         .options = { OPTION(INSTALL), OPTION(UNINSTALL), OPTION(LISTEN), OPTION(LINK), OPTION(MAIL),
                      OPTION(WEBHOOK_FILE) },

@@ -195,7 +195,7 @@ static int unseal(struct program *program, const char *path, memories_backup_fil
     if (!passphrase && has_terminal())
         return unseal_by_asking(program, file);
     if (!passphrase)
-        return report_problem(program, EXIT_FAILED, HOW_TO_GIVE, "%s is sealed with a passphrase",
+        return report_problem(program, EXIT_FAILED, HOW_TO_GIVE, "%s is encrypted with a passphrase",
                               strcmp(path, "-") ? path : "the backup");
     int failed = memories_backup_file_unseal(program->context, file, passphrase, &error);
     passphrase_free(passphrase);

@@ -104,7 +104,7 @@ bool backups_are_reachable(const struct visit *visit)
         incident_end(visit_subject(visit), DIRECTORY_INCIDENT);
         return true;
     }
-    incident_begin(visit_subject(visit), DIRECTORY_INCIDENT, "no backup can be made, copied or proven: %s",
+    incident_begin(visit_subject(visit), DIRECTORY_INCIDENT, "no backup can be made, copied or tested: %s",
                    why ? why : "out of memory");
     return false;
 }

@@ -65,9 +65,9 @@ bool directory_has_room(const char *directory, int64_t bytes, char **why)
     uint64_t free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
     if (free_bytes >= (uint64_t)bytes)
         return true;
-    *why =
-        text_format("the disk of %s has %" PRIu64 " MiB free, and about %" PRId64 " MiB are needed (make room there)",
-                    directory, free_bytes / MIB_BYTES, (bytes + MIB_BYTES - 1) / MIB_BYTES);
+    *why = text_format("the disk of %s has %" PRIu64 " MiB free, and about %" PRId64
+                       " MiB are needed (free some space there)",
+                       directory, free_bytes / MIB_BYTES, (bytes + MIB_BYTES - 1) / MIB_BYTES);
     return false;
 }
 

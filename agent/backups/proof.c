@@ -36,7 +36,7 @@ static void note_proven(struct visit *visit, const char *path)
     json_set_int(done, "proven_ms", clock_ms());
     json_set_int(done, "proven_number", json_get_int(done, "last_number", 0));
     json_set_int(done, "proven_of_ms", json_get_int(done, "last_ms", 0));
-    act_succeed(visit, "proved %s: it was restored on this machine, and worked", path);
+    act_succeed(visit, "tested %s: it was restored on this machine, and worked", path);
     report_forget(visit);
 }
 
@@ -59,7 +59,7 @@ static void prove(struct visit *visit)
     struct replica replica = { .path = json_get_string(backups_done(visit), "last_file"),
                                .passphrase = json_get_string(wish, "passphrase"),
                                .isolation = json_get_string(wish, "prove_isolation") };
-    if (!act_begin(visit, "proving %s", replica.path))
+    if (!act_begin(visit, "testing the restore of %s", replica.path))
         return;
     if (restore(visit, &replica)) {
         note_proven(visit, replica.path);
@@ -79,7 +79,7 @@ static bool is_gone(struct visit *visit)
         return false;
     int64_t number = json_get_int(backups_done(visit), "last_number", 0);
     if (number != json_get_int(visit->state, "gone_number", 0))
-        visit_remark(visit, "%s is not proven, because it is gone", path);
+        visit_remark(visit, "%s gets no restore test, because it is gone", path);
     json_set_int(visit->state, "gone_number", number);
     return true;
 }

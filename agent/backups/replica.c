@@ -117,9 +117,10 @@ static bool can_run_here(struct replica *replica, memories_context *context, con
     if (error)
         explain_unplanned(replica, error);
     if (count > NODES_MAX)
-        replica->why = text_format("the file is whole, but it has %zu nodes, and a proof starts at most %d (restore it "
-                                   "now and then yourself, and set backup.prove_every to false)",
-                                   count, NODES_MAX);
+        replica->why =
+            text_format("the file is whole, but it has %zu nodes, and a restore test starts at most %d (restore it "
+                        "now and then yourself, and set backup.prove_every to false)",
+                        count, NODES_MAX);
     return plan && count <= NODES_MAX;
 }
 

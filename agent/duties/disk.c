@@ -27,12 +27,13 @@ void disk_run(struct visit *visit)
     uint64_t least_bytes = scarce_below(all_bytes, PLENTY_BYTES),
              least_files = scarce_below(disk.f_files, PLENTY_FILES);
     if (free_bytes < least_bytes)
-        incident_begin(agent, visit->duty,
-                       "the disk of %s is nearly full: %ju of %ju MiB are free; make room, since no deployment can be "
-                       "changed or healed on a full one",
-                       directory, (uintmax_t)(free_bytes / MIB), (uintmax_t)(all_bytes / MIB));
+        incident_begin(
+            agent, visit->duty,
+            "the disk of %s is nearly full: %ju of %ju MiB are free; free some space, since no deployment can be "
+            "changed or healed on a full one",
+            directory, (uintmax_t)(free_bytes / MIB), (uintmax_t)(all_bytes / MIB));
     else if (disk.f_favail < least_files)
-        incident_begin(agent, visit->duty, "the disk of %s has room for only %ju more files; remove some", directory,
+        incident_begin(agent, visit->duty, "the disk of %s has inodes for only %ju more files; remove some", directory,
                        (uintmax_t)disk.f_favail);
     else if (free_bytes >= RELIEF_FACTOR * least_bytes && disk.f_favail >= RELIEF_FACTOR * least_files)
         incident_end(agent, visit->duty);

@@ -83,7 +83,7 @@ static json_object *read_document(void)
 {
     AUTO_FREE char *text = ledger_read(&book.ledger);
     if (!text && errno != ENOENT)
-        log_line(LOG_WARNING, NULL, "can't read %s.*: %s; open incidents will be told again", book.ledger.path,
+        log_line(LOG_WARNING, NULL, "can't read %s.*: %s; open incidents will be reported again", book.ledger.path,
                  errno == EBADMSG ? "they are damaged" : strerror(errno));
     return text ? json_tokener_parse(text) : json_object_new_object();
 }
@@ -349,7 +349,7 @@ void incidents_settle(const char *id, const char *route, bool is_delivered)
     book.has_changed = true;
     json_object_object_foreach(book.open, name, incident) {
         if (key && strcmp(json_get_string(incident, "key"), key) == 0 && (is_delivered || !is_waited_for(route)))
-            end(name, is_delivered ? NULL : "the notices were given up");
+            end(name, is_delivered ? NULL : "the notifications were given up");
     }
     leave();
 }

@@ -21,7 +21,7 @@ static void drop(json_object *outbox, size_t index)
 {
     json_object *notice = json_object_array_get_idx(outbox, index);
     AUTO_FREE char *line = notice_line(notice);
-    log_line(LOG_ERR, json_get_string(notice, "deployment_id"), "too many notices wait; this one is given up: %s",
+    log_line(LOG_ERR, json_get_string(notice, "deployment_id"), "too many notifications wait; this one is given up: %s",
              line ? line : "");
     json_object_array_del_idx(outbox, index, 1);
 }

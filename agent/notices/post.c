@@ -85,7 +85,7 @@ static void conclude(const char *route, json_object *delivery, enum outcome outc
     json_object *notice = json_get(delivery, "notice");
     const char *deployment = json_get_string(notice, "deployment_id");
     AUTO_FREE char *whom = route_describe(route);
-    AUTO_FREE char *text = whom ? text_format("can't send notices to %s: %s", whom, reason) : NULL;
+    AUTO_FREE char *text = whom ? text_format("can't send notifications to %s: %s", whom, reason) : NULL;
     const char *words = text ? text : reason;
     if (outcome == OUTCOME_REFUSED || (failures_of(route) >= FAILURES_GIVEN_UP && is_too_old(notice))) {
         log_line(LOG_ERR, deployment, "%s; one is given up", words);
@@ -217,7 +217,7 @@ static bool await(int64_t until_ms)
 static bool take_over(void)
 {
     if (!receipts_lock(post.receipts))
-        log_line(LOG_INFO, NULL, "waiting for notices that the former agent has sent off");
+        log_line(LOG_INFO, NULL, "waiting for notifications that the former agent has sent off");
     while (!receipts_lock(post.receipts))
         if (!await(monotonic_ms() + SHORTEST_PAUSE_MS))
             return false;
@@ -263,7 +263,7 @@ bool post_start(const struct settings *settings)
     int failed = post.failing ? pthread_create(&post.thread, NULL, run, NULL) : ENOMEM;
     if (!failed)
         return true;
-    log_line(LOG_ERR, NULL, "can't start the thread that sends notices: %s", strerror(failed));
+    log_line(LOG_ERR, NULL, "can't start the thread that sends notifications: %s", strerror(failed));
     post_clear();
     return false;
 }

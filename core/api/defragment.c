@@ -31,7 +31,7 @@ static int take_steps(struct session *session, uint32_t flags, json_object **ans
     const struct session_steps steps = { .slot_name = "converge",
                                          .slot = session->topology->ops.topology.converge,
                                          .request = request,
-                                         .doing = "defragmenting the nodes in turns",
+                                         .doing = "defragmenting the nodes one at a time",
                                          .too_late = "was not defragmented" };
     return request ? session_repeat(session, &steps, answer, error) : MEMORIES_FAILED;
 }

@@ -51,7 +51,7 @@ static int require_healthy(struct session *session, memories_error **error)
         return MEMORIES_FAILED;
     if (!word || !strcmp(word, "running"))
         return 0;
-    error_set(error, MEMORIES_CONFLICT, "%s is %s, and its nodes are restarted in turns", session->id, word);
+    error_set(error, MEMORIES_CONFLICT, "%s is %s, and a rolling restart needs all of its nodes", session->id, word);
     if (message)
         error_cause(error, "%s", message);
     error_hint(error, "bring all of it back first: memories heal %s", session->id);

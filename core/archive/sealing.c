@@ -126,7 +126,7 @@ int sealing_open(struct sealing **sealing, const char *line, const char *passphr
     }
     sealing_free(derived);
     error_set(error, MEMORIES_DENIED, "the passphrase of %s is wrong", name);
-    error_hint(error, "give the one that it was sealed with; nothing else opens it");
+    error_hint(error, "give the one that it was encrypted with; nothing else opens it");
     return MEMORIES_DENIED;
 }
 

@@ -216,7 +216,7 @@ int backup_source_read(const memories_backup_file *source, struct backup_file *f
 {
     if (source->path)
         return backup_file_open(file, source->path, source->name, error);
-    error_set(error, MEMORIES_DENIED, "%s is sealed with a passphrase", source->name);
+    error_set(error, MEMORIES_DENIED, "%s is encrypted with a passphrase", source->name);
     error_hint(error, "give the passphrase that it was written with");
     return MEMORIES_DENIED;
 }

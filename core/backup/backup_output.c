@@ -157,7 +157,7 @@ static int judge_former(struct backup_output *output, const struct glance *own, 
     if (id && strcmp(id, output->session->id) != 0)
         backup_output_warn(output, "%s was a backup of another deployment: %s", output->file, id);
     if (former.is_locked)
-        backup_output_warn(output, "%s was sealed %s", output->file,
+        backup_output_warn(output, "%s was encrypted %s", output->file,
                            output->options->passphrase ? "with another passphrase" : "before, and is in clear now");
     return 0;
 }

@@ -106,8 +106,8 @@ static json_object *find_misfit(const struct knowledge *known, json_object *node
 static int refuse(const struct knowledge *known, json_object *node, json_object *executable, memories_error **error)
 {
     const char *has = architecture_of(known, node), *needs = json_get_string(executable, "architecture");
-    error_set(error, MEMORIES_INVALID, "%s is for %s processors, and %s is %s", json_get_string(executable, "what"),
-              needs, known->own ? "this machine" : json_get_string(node, "name"), has);
+    error_set(error, MEMORIES_INVALID, "%s is for %s CPUs, and %s is %s", json_get_string(executable, "what"), needs,
+              known->own ? "this machine" : json_get_string(node, "name"), has);
     error_where(error, "%s", json_get_string(executable, "where"));
     const char *hint = json_get_string(executable, "hint");
     if (known->own)
@@ -217,8 +217,8 @@ static int check_shipped(const struct knowledge *known, json_object *nodes, cons
     if (!node)
         return known->needs_programs && access(path, F_OK) ? check_installed(known, nodes, shipped, notes, error) : 0;
     const char *has = architecture_of(known, node);
-    AUTO_FREE char *problem = text_format("the %s of this installation is for %s processors, and %s is %s",
-                                          shipped->what, built_for, json_get_string(node, "name"), has);
+    AUTO_FREE char *problem = text_format("the %s of this installation is for %s CPUs, and %s is %s", shipped->what,
+                                          built_for, json_get_string(node, "name"), has);
     AUTO_FREE char *hint = text_format("install the one for %s as docs/install.md tells, or choose a machine type or "
                                        "hardware.cpu.architecture with %s",
                                        has, built_for);

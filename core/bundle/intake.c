@@ -43,7 +43,7 @@ static int fail(const struct intake *intake, memories_error **error)
     error_set(error, MEMORIES_FAILED, "can't keep files in %s", intake->directory);
     error_cause(error, "%s", strerror(number));
     if (number == ENOSPC || number == EDQUOT)
-        error_hint(error, "make room there: the state directory holds a copy of what is deployed");
+        error_hint(error, "free some disk space there: the state directory holds a copy of what is deployed");
     return MEMORIES_FAILED;
 }
 

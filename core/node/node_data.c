@@ -42,7 +42,7 @@ static const struct {
     { "receive", "take the data" },
     { "put", "put the restored data in place" },
     { "back", "put its former data back" },
-    { "forget", "remove what is left of the restoration" },
+    { "forget", "remove what is left of the restore" },
 };
 
 static const char *describe(const char *step)

@@ -34,7 +34,8 @@ static int refuse(const struct receiver *receiver, int status, json_object *answ
     if (output && *output)
         error_output(error, "%s", output);
     if (status == 507)
-        error_hint(error, "make room on the node, give it a larger disk, or leave files out with .memoriesignore");
+        error_hint(error,
+                   "free some disk space on the node, give it a larger disk, or leave files out with .memoriesignore");
     return MEMORIES_FAILED;
 }
 

@@ -53,7 +53,7 @@ static int make_where_room_is(struct session *session, json_object *nodes, memor
         int failed =
             session_run_engine_except(session, record_resources(session->record), false, &exceptions, &problem);
         if (failed == MEMORIES_CAPACITY && problem->is_from_creation && choose_elsewhere(session)) {
-            session_say(session, MEMORIES_EVENT_PHASE, "place", "what found no room is created elsewhere");
+            session_say(session, MEMORIES_EVENT_PHASE, "place", "what found no capacity is created elsewhere");
             continue;
         }
         return failed ? error_move(error, STEAL(problem)) : 0;

@@ -65,7 +65,7 @@ int old_keys_settle(struct session *session, json_object *left, json_object *rep
     if (!old_keys_are_revoked(session))
         return 0;
     session_say(session, MEMORIES_EVENT_PHASE, "revoke",
-                "the other nodes will restart in turns, to refuse the keys of those that left");
+                "the other nodes will get a rolling restart, to refuse the keys of those that left");
     return session_prepare_secrets(session, error);
 }
 

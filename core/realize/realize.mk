@@ -3,6 +3,7 @@ core_sources += \
 	core/realize/deletion.c core/realize/deletion.h \
 	core/realize/forget_secrets.c core/realize/forget_secrets.h \
 	core/realize/old_keys.c core/realize/old_keys.h \
+	core/realize/orphans.c core/realize/orphans.h \
 	core/realize/own_programs.c core/realize/own_programs.h \
 	core/realize/power.c core/realize/power.h \
 	core/realize/realize.c core/realize/realize.h \
@@ -12,7 +13,6 @@ core_sources += \
 	core/realize/restarts.c core/realize/restarts.h \
 	core/realize/revive.c core/realize/revive.h \
 	core/realize/ship.c core/realize/ship.h \
-	core/realize/orphans.c core/realize/orphans.h \
 	core/realize/switching.c core/realize/switching.h \
 	core/realize/turns.c core/realize/turns.h
 core_sources += core/realize/ship_server.c core/realize/ship_server.h

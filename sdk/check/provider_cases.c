@@ -544,7 +544,7 @@ static void check_point(struct check *check, const char *metric, json_object *po
         check_fail(check, "metrics", "a period without a sample has no point", "a point of %s has the value %g", metric,
                    number);
     else if (!strcmp(metric, "cpu_utilization") && number > 100)
-        check_fail(check, "metrics", "per cent of the node's processors", "cpu_utilization is %g per cent", number);
+        check_fail(check, "metrics", "per cent of the node's CPUs", "cpu_utilization is %g per cent", number);
     *last_ms = at_ms;
 }
 

@@ -42,7 +42,7 @@ static void carry_amount(struct import_service *service, const char *kind, const
     struct setting memory = take_setting(service, amount, path, "memory", older_memory);
     double number = 0, bytes = 0;
     if (cpus.text && (!compose_read_number(cpus.text, &number) || number > 1024))
-        import_note_wrong(import, cpus.key, "a number of processors such as 0.5");
+        import_note_wrong(import, cpus.key, "a number of CPUs such as 0.5");
     else if (number > 0)
         import_check(import, json_set_new(amount_of(service, kind), "cpus", json_new_double(fmax(number, 0.001))));
     if (memory.text && (!compose_read_bytes(memory.text, &bytes) || bytes > 16e12))

@@ -13,7 +13,7 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
     query.filter.space = request->space;
     if (embedder_complete_query(api->embedder, &query, &request->arena, &failure)) {
         problem_set(&failure, failure.status, failure.code,
-                    "this search went by words alone, since the embedding model gave no vector: %s", failure.message);
+                    "this search was full-text only, since the embedding model gave no vector: %s", failure.message);
         if (!(searched->warning = arena_copy(&request->arena, failure.message, strlen(failure.message))))
             return problem_no_memory(&request->problem);
     }

@@ -102,9 +102,10 @@ static size_t strikes_of(const struct filler *filler, const struct sweep *sweep)
 
 static void report_refusal(const struct note *note, const struct problem *problem)
 {
-    fprintf(stderr,
-            "memories-server: the note \"%s\" of the space %s gets no vector, and is found by its words only: %s\n",
-            note->id, note->space, problem->message);
+    fprintf(
+        stderr,
+        "memories-server: the note \"%s\" of the space %s gets no vector, and is found by full-text search only: %s\n",
+        note->id, note->space, problem->message);
 }
 
 static void adapt_batch(struct filler *filler, size_t count, int64_t took_ms)

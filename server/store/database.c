@@ -34,9 +34,8 @@ int database_problem(const struct database *database, struct problem *problem)
     case SQLITE_NOMEM:
         return problem_no_memory(problem);
     case SQLITE_FULL:
-        return problem_set(
-            problem, 507, "disk_full",
-            "the server's disk is full, and nothing was changed; delete notes, or make room on the disk");
+        return problem_set(problem, 507, "disk_full",
+                           "the server's disk is full, and nothing was changed; delete notes, or free some disk space");
     case SQLITE_BUSY:
         return problem_set(problem, 503, "store_busy", "another process has locked the store; try again later");
     case SQLITE_CORRUPT:

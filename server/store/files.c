@@ -34,7 +34,7 @@ int files_database_problem(const struct database *database, const char *verb, co
             "%s is damaged, or is not a store of notes: %s; restore a backup, or move its directory away", path,
             database->reason);
     return problem_set(problem, problem->status, problem->code, "cannot %s %s: %s; %s", verb, path, database->reason,
-                       failure == SQLITE_FULL ? "make room on the disk" : "check the disk, and who owns the files");
+                       failure == SQLITE_FULL ? "free some disk space" : "check the disk, and who owns the files");
 }
 
 int files_path(const char *directory, const char *name, char path[PATH_MAX])

@@ -142,7 +142,7 @@ cases:
           vcpus: 1.5
     expect:
       - 'x.yaml:2: config.hardware.cpu.vcpus: expected a whole number, found 1.5'
-      - '  Number of virtual processors; for example 4'
+      - '  Number of vCPUs; for example 4'
   - name: 'type: yes for true'
     topology: standalone
     text: |
@@ -255,7 +255,7 @@ cases:
       hardware: {cpu: {vcpus: 0}}
     expect:
       - 'x.yaml:1: config.hardware.cpu.vcpus: must be at least 1, found 0'
-      - '  Number of virtual processors; for example 4'
+      - '  Number of vCPUs; for example 4'
   - name: 'range: no memory'
     topology: standalone
     text: |
@@ -276,7 +276,7 @@ cases:
       scaling: {target_cpu_utilization: 170}
     expect:
       - 'x.yaml:1: config.scaling.target_cpu_utilization: must be at most 100, found 170'
-      - '  The mean load of the nodes'' processors to aim at, in per cent; for example 70'
+      - '  The mean load of the nodes'' CPUs to aim at, in per cent; for example 70'
   - name: 'range: negative cooldown'
     topology: standalone
     text: |
@@ -852,7 +852,7 @@ cases:
         webhook: chat.example.com/hooks/key
         mail: [-operator@example.com]
     expect:
-      - 'x.yaml:2: config.notify.webhook: the value can''t be the URL that gets each notice'
+      - 'x.yaml:2: config.notify.webhook: the value can''t be the URL that gets each notification'
       - '  A URL with https:// or http://, or secret:NAME; for example "secret:webhook"'
       - 'x.yaml:3: config.notify.mail[0]: "-operator@example.com" can''t be the e-mail address'
       - '  for example "operator@example.com"'

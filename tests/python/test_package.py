@@ -615,7 +615,7 @@ except MemoriesError as error:
         with self.assertRaisesRegex(TypeError, "the passphrase must be str, not bytes"):
             here.backup_deployment("saved", sealed, passphrase=b"open")
 
-        with self.assertRaisesRegex(MemoriesError, "is sealed with a passphrase"):
+        with self.assertRaisesRegex(MemoriesError, "is encrypted with a passphrase"):
             there.deploy_backup(sealed, config=config)
         with self.assertRaisesRegex(MemoriesError, "can't be read here: key"):
             there.deploy_backup(plain, config=config)

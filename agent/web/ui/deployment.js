@@ -16,7 +16,7 @@ const ADDRESSES_MAX = 3;
 
 // By the library's names. `factor` turns its unit into that of describe().
 const METRICS = {
-    cpu_utilization: { name: "Processor", describe: describePercent, least: 1 },
+    cpu_utilization: { name: "CPU", describe: describePercent, least: 1 },
     memory_usage: { name: "Memory", describe: describeBytes, least: 1e6, factor: 1e9 },
     disk_io: { name: "Disk", describe: describeBytes, least: 1e3, suffix: "/s" },
     network_traffic: { name: "Network", describe: describeBytes, least: 1e3, suffix: "/s" },
@@ -51,11 +51,11 @@ function makeFacts({ id, name, topology, provider, created_at: created, seen, se
     return [name && name !== id && id, `${topology} on ${provider}`, seen?.load_balancer?.address ?? seen?.address,
             `created ${describeDate(Date.parse(created))}`,
             until && `certificates until ${describeDate(Date.parse(until))}`,
-            seenMs && makeAge(seenMs, nowMs, "visited ")].filter(Boolean).map(fact => html("span", {}, fact));
+            seenMs && makeAge(seenMs, nowMs, "checked ")].filter(Boolean).map(fact => html("span", {}, fact));
 }
 
 function describeAbsence({ goal, error }) {
-    return goal !== "running" ? `The deployment is to be ${goal}.` : error ? "Not known." : "Not visited yet.";
+    return goal !== "running" ? `The deployment is to be ${goal}.` : error ? "Not known." : "Not checked yet.";
 }
 
 // Of many nodes, those that are not healthy come first.
@@ -83,7 +83,7 @@ function makeBackup(state, nowMs) {
                     " of the configuration asks for them.");
     const pairs = [["Made", makeAge(lastMs, nowMs)],
                    ["Size", bytes && describeBytes(bytes) + (state.last_is_empty ? ", without data" : "")],
-                   ["Last proof", provenMs ? makeAge(provenMs, nowMs) : "none"],
+                   ["Last restore test", provenMs ? makeAge(provenMs, nowMs) : "none"],
                    ["Last copy", copiedMs && makeAge(copiedMs, nowMs)], ["File", file && html("code", {}, file)]];
     return html("dl", { className: "pairs" }, ...pairs.filter(([, value]) => value)
         .flatMap(([name, value]) => [html("dt", {}, name), html("dd", {}, value)]));

@@ -7,7 +7,7 @@ import { describeWork, makeAge, makeDetail, makeNotices, makeStatus, makeTable, 
 import { count } from "./words.js";
 
 const PAUSE_MS = 3000;
-const HEADINGS = ["Name", "Status", "Healthy nodes", "Topology", "Provider", "Last backup", "Visited"];
+const HEADINGS = ["Name", "Status", "Healthy nodes", "Topology", "Provider", "Last backup", "Checked"];
 const TONE_ORDER = ["bad", "busy", "good", "idle"];
 
 const collator = new Intl.Collator([], { numeric: true });

@@ -83,7 +83,7 @@ static int open_nameless(const char *directory)
 static int fail_to_spool(struct problem *problem)
 {
     if (errno == ENOSPC || errno == EDQUOT || errno == EFBIG)
-        return problem_set(problem, 507, "disk_full", "the server's disk has no room for this body: send less");
+        return problem_set(problem, 507, "disk_full", "the server's disk has no space for this body: send less");
     return problem_set(problem, 500, "internal_error", "the server can't keep this body in a file: %m");
 }
 

@@ -138,7 +138,7 @@ static int32_t choose_subnets(struct chooser *chooser, json_object *subnets)
             if (cidr && !block_parse(cidr, &block))
                 return bad_cidr(chooser, name, cidr);
             if (!cidr && !carve(chooser, subnets, &block))
-                return problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the network has no room for the subnet %s",
+                return problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the network has no free block for the subnet %s",
                                    name);
             if (add_subnet(chooser, subnets, name, block))
                 return chooser->preparation->problem.code;
@@ -179,7 +179,7 @@ static int32_t choose_network(struct chooser *chooser)
     if (chooser->network.prefix > NETWORK_PREFIX_MAX) {
         problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the network %s is too small", cidr);
         problem_where(&chooser->preparation->problem, "config.network.cidr");
-        problem_hint(&chooser->preparation->problem, "it needs room for 16 addresses at least, as /%d has",
+        problem_hint(&chooser->preparation->problem, "it needs 16 addresses at least, as /%d has",
                      NETWORK_PREFIX_MAX);
         return chooser->preparation->problem.code;
     }
@@ -270,7 +270,7 @@ static int32_t give_private_address(struct chooser *chooser, struct subnet_curso
             return set_private_address(choice, cursor, address) ? problem_no_memory(&chooser->preparation->problem) : 0;
     }
     block_format(cursor->block, address);
-    problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the subnet %s (%s) has no room for another node",
+    problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the subnet %s (%s) has no free address for another node",
                 cursor->name, address);
     problem_where(&chooser->preparation->problem, "node %s", json_get_string(node, "name"));
     return chooser->preparation->problem.code;

@@ -44,7 +44,7 @@ static int check_machine(json_object *checks, const struct local *local)
 {
     struct machine machine;
     machine_describe(&machine, local->state, false);
-    return add(checks, "machine", "ok", NULL, "%ld processors (%s), %.1f GB of memory, %.1f GB free on disk",
+    return add(checks, "machine", "ok", NULL, "%ld CPUs (%s), %.1f GB of memory, %.1f GB free on disk",
                machine.processors, machine.architecture, machine.memory_gb, machine.disk_free_gb);
 }
 

@@ -63,7 +63,7 @@ static int note_size(json_object *notes, const char *where, json_object *value, 
 {
     return notes_add(
         notes, where,
-        "%s is recorded, not honoured: the nodes share this machine's %ld processors and %.1f GB of memory",
+        "%s is recorded, not honoured: the nodes share this machine's %ld CPUs and %.1f GB of memory",
         json_object_get_string(value), machine->processors, machine->memory_gb);
 }
 
@@ -79,12 +79,12 @@ static int note_processors(json_object *notes, const char *where, json_object *v
 {
     int64_t wanted = json_object_get_int64(value);
     if (wanted > machine->processors)
-        return notes_add(notes, where, "%lld processors are recorded, not honoured: this machine has %ld",
+        return notes_add(notes, where, "%lld CPUs are recorded, not honoured: this machine has %ld",
                          (long long)wanted, machine->processors);
     if (machine->limits_processors)
         return 0;
     return notes_add(notes, where,
-                     "%lld processors are recorded, not honoured: limits need root; each node may use all %ld",
+                     "%lld CPUs are recorded, not honoured: limits need root; each node may use all %ld",
                      (long long)wanted, machine->processors);
 }
 

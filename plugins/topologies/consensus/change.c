@@ -49,8 +49,8 @@ static int32_t check_client_port(const struct change *change)
     return plugin_fail(
         call, MEMORIES_CONFLICT, "config.consensus.client_port",
         plugin_format(call, "change it for all at once: memories stop %s; this update; memories start %s", id, id),
-        "the port can't change from %d to %d while the members run: they restart in turns, and the old port closes "
-        "for all of them",
+        "the port can't change from %d to %d while the members run: they restart one at a time, and the old port "
+        "closes for all of them",
         before, after);
 }
 
@@ -75,8 +75,8 @@ static int32_t check_quota(const struct change *change)
     if (code || space_has_room(cluster))
         return code;
     const struct member *member = space_largest(cluster);
-    const char *hint = plugin_format(cluster->call, "choose a larger one, or make room first: memories defragment %s",
-                                     cluster->deployment);
+    const char *hint = plugin_format(
+        cluster->call, "choose a larger one, or free some space first: memories defragment %s", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.consensus.quota_mib", hint,
                        "with a quota of %" PRIu64 " MiB nothing could be written: the database of %s has %s",
                        cluster->quota_bytes >> 20, member->name, space_text(cluster, member->db_size_bytes));

@@ -181,7 +181,7 @@ static int32_t settle_corruption(struct cluster *cluster)
     return code ? code : wait_on(cluster, "disarming the alarm CORRUPT of the former cluster", poll_after_ms(cluster));
 }
 
-/* Disarms NOSPACE if all members have room again. *takes_writes: afterwards. */
+/* Disarms NOSPACE if all members are within their storage quota again. *takes_writes: afterwards. */
 static int32_t settle_space(struct cluster *cluster, bool *takes_writes)
 {
     *takes_writes = space_has_room(cluster);
@@ -189,7 +189,8 @@ static int32_t settle_space(struct cluster *cluster, bool *takes_writes)
         return MEMORIES_OK;
     int32_t code = alarm_disarm(cluster, ALARM_NOSPACE, takes_writes);
     if (!code && *takes_writes)
-        plugin_log(cluster->call, MEMORIES_LOG_INFO, "the alarm NOSPACE is disarmed: all members have room");
+        plugin_log(cluster->call, MEMORIES_LOG_INFO,
+                   "the alarm NOSPACE is disarmed: all members are within their storage quota");
     return code;
 }
 
@@ -250,8 +251,8 @@ static int32_t await_turn(struct cluster *cluster)
             ? cluster_way_out(cluster)
             : plugin_format(cluster->call, "bring all of them back first: memories heal %s", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint,
-                       "the members of %s are defragmented in turns, and not all of them work; %s", cluster->deployment,
-                       why);
+                       "the members of %s are defragmented one at a time, and not all of them work; %s",
+                       cluster->deployment, why);
 }
 
 static int32_t defragment(struct cluster *cluster)
@@ -269,7 +270,7 @@ static int32_t defragment(struct cluster *cluster)
     if (state.problem)
         return plugin_fail(call, MEMORIES_FAILED, NULL,
                            plugin_format(call,
-                                         "a member needs room on its disk for a copy of its database; look with: "
+                                         "a member needs free disk space for a copy of its database; look with: "
                                          "memories logs %s",
                                          cluster->deployment),
                            "%s can't be defragmented: %s", cluster->deployment, state.problem);

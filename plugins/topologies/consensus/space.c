@@ -76,7 +76,7 @@ static const char *advise(struct cluster *cluster, const struct member *member)
     const char *id = cluster->deployment;
     json_object *etcd = json_get_object(json_get_object(cluster->request, "spec"), "etcd");
     if (has_few_data(cluster, member) || !space_has_room(cluster))
-        return plugin_format(cluster->call, "make room with `memories defragment %s`", id);
+        return plugin_format(cluster->call, "free some space with `memories defragment %s`", id);
     if (!json_get_int(etcd, "compact_after_s", 0))
         return plugin_format(cluster->call,
                              "it keeps all old revisions: limit them with `memories update %s --set "
@@ -137,15 +137,16 @@ const char *alarm_text(struct cluster *cluster, enum alarm alarm)
     for (size_t i = 0; i < cluster->count; i++)
         if (cluster->members[i].answered && cluster->members[i].id == id)
             name = cluster->members[i].name;
-    const char *meaning = alarm == ALARM_NOSPACE
-                              ? plugin_format(cluster->call,
-                                              "its database is full, and nothing can be written; make room with "
-                                              "`memories defragment %s`",
-                                              cluster->deployment)
-                              : plugin_format(cluster->call,
-                                              "its data differ from those of the others, and nothing can be read or "
-                                              "written; go back to a backup with `memories restore %s FILE`",
-                                              cluster->deployment);
+    const char *meaning =
+        alarm == ALARM_NOSPACE
+            ? plugin_format(
+                  cluster->call,
+                  "its database is full, and nothing can be written; free some space with `memories defragment %s`",
+                  cluster->deployment)
+            : plugin_format(cluster->call,
+                            "its data differ from those of the others, and nothing can be read or "
+                            "written; go back to a backup with `memories restore %s FILE`",
+                            cluster->deployment);
     return cluster_keep(cluster, plugin_format(cluster->call, "alarm %s of %s: %s", alarm_names[alarm],
                                                cluster_keep(cluster, name), cluster_keep(cluster, meaning)));
 }

@@ -27,7 +27,7 @@ on_day 0
 await_proof 1
 equal "$(cat "$test_dir/seen")" "green hunter2"
 is_cleared || fail "the replica is left"
-await_event "proved $(file_of 1)"
+await_event "tested $(file_of 1)"
 state_is '.backup.proven_ms >= .backup.last_ms' true || fail "the time of the proof is not known"
 
 echo "the proven backup is kept beside the newest"
@@ -56,13 +56,13 @@ rm -r "$vault"
 mkdir "$vault"
 expect 0 memories update one --set backup.every=1d
 on_day 4
-await_event "no backup can be made, copied or proven: $vault is not the directory that has got the earlier backups"
+await_event "no backup can be made, copied or tested: $vault is not the directory that has got the earlier backups"
 agent_stop
 attempts=$(state .proof.attempts)
 expect 0 memories update one --set backup.every=9d
 touch "$vault/.memories-backups"
 on_day 4
-await_event "is not proven, because it is gone"
+await_event "gets no restore test, because it is gone"
 wait_until 30 events_say_over one "is not the directory"
 agent_stop
 equal "$(state .proof.attempts)" "$attempts"
@@ -99,7 +99,7 @@ rm "$test_dir/pid"
 expect 0 memories update one --set 'backup.copy=["true", "%f"]'
 await_event "copied $(file_of 1)"
 agent_stop
-equal "$(grep -cF "proving $(file_of 1)" "$agent_log")" 1
+equal "$(grep -cF "testing the restore of $(file_of 1)" "$agent_log")" 1
 rm "$data/colour" # or the original would behave as a replica
 expect 0 memories start one
 on_day 0

@@ -58,7 +58,7 @@ mv "$vault" "$test_dir/disk"
 on_day 5
 await_event "$vault is not there"
 [ ! -e "$vault" ] || fail "the directory was created again"
-shows_incident() { memories status "$id" | grep -q "^Warning: incident since .*: no backup can be made, copied or proven: "; }
+shows_incident() { memories status "$id" | grep -q "^Warning: incident since .*: no backup can be made, copied or tested: "; }
 wait_until 30 shows_incident
 mv "$test_dir/disk" "$vault"
 wait_until 30 has_numbers "8 9"

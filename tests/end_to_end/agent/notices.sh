@@ -66,7 +66,7 @@ wait_until 20 was_asked $web 1
 wait_until 20 notices_are $all "$(key 2)" begun # the others don't wait
 agent_kill
 start
-wait_until 20 agent_has_logged "waiting for notices that the former agent has sent off"
+wait_until 20 agent_has_logged "waiting for notifications that the former agent has sent off"
 rm "$inbox/$web.hold"
 clear_alerts
 wait_until 20 notices_are $web "$(key 2)" "begun over"
@@ -80,8 +80,8 @@ raise 3
 wait_until 20 notices_are $all "$(key 3)" begun
 raise 4
 wait_until 20 notices_are $all "$(key 4)" begun
-wait_until 20 grep -q "can't send notices to the webhook of .*: it has answered with HTTP 302; redirects are not" "$inbox/$all"
-wait_until 20 grep -q "can't send notices to ops@example.com: sendmail has ended with code 75: sendmail: not now" "$inbox/$all"
+wait_until 20 grep -q "can't send notifications to the webhook of .*: it has answered with HTTP 302; redirects are not" "$inbox/$all"
+wait_until 20 grep -q "can't send notifications to ops@example.com: sendmail has ended with code 75: sendmail: not now" "$inbox/$all"
 [ ! -e "$inbox/elsewhere.asked" ] || fail "a redirect was followed"
 equal "$(sort -u "$inbox/$web.asked" | wc -l)" 1
 agent_stop

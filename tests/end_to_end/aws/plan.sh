@@ -102,7 +102,7 @@ END
 refused 3 "The following supplied instance types do not exist: [t9.huge]" <<'END'
 {instance_type: t9.huge}
 END
-refused 3 "m7i.large is not what the hardware asks for: it has 2 virtual processors, fewer than 4" <<'END'
+refused 3 "m7i.large is not what the hardware asks for: it has 2 vCPUs, fewer than 4" <<'END'
 {instance_type: m7i.large, hardware: {cpu: {vcpus: 4}}}
 END
 refused 3 "it has 8192 MiB of memory, less than 16 GB" <<'END'
@@ -180,7 +180,7 @@ END
 expect 0 memories plan --topology standalone --provider aws "$test_dir/config.yaml"
 
 aws_steer settings '{"vcpu_limit": 1}'
-refused 1 "the account may run 1 virtual processors of these types in us-west-2 (quota L-1216C47A), 0 run, and the nodes need 2 more" <<'END'
+refused 1 "the account may run 1 vCPUs of these types in us-west-2 (quota L-1216C47A), 0 run, and the nodes need 2 more" <<'END'
 {}
 END
 contains "$err" "request-service-quota-increase"

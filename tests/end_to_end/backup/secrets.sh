@@ -40,9 +40,9 @@ if grep -qa -e "$first" -e db-password -e standalone "$sealed"; then fail "the s
 echo "a passphrase that is mistyped or forgotten does not go unnoticed"
 cp "$sealed" "$test_dir/nightly.backup"
 expect 0 env MEMORIES_PASSPHRASE="correct house" memories backup db "$test_dir/nightly.backup"
-contains "$err" "nightly.backup was sealed with another passphrase"
+contains "$err" "nightly.backup was encrypted with another passphrase"
 expect 0 memories backup db "$test_dir/nightly.backup"
-contains "$err" "nightly.backup was sealed before, and is in clear now"
+contains "$err" "nightly.backup was encrypted before, and is in clear now"
 
 echo "a configuration file gets the backup's secrets"
 memories backup db - 2>/dev/null | memories deploy "$config" --from - --name second --quiet >/dev/null
@@ -72,7 +72,7 @@ expect 0 memories delete db
 
 echo "there a sealed file needs its passphrase, and nothing else"
 expect 1 memories deploy --from "$sealed"
-contains "$err" "is sealed with a passphrase"
+contains "$err" "is encrypted with a passphrase"
 expect 1 env MEMORIES_PASSPHRASE=wrong memories deploy --from "$sealed"
 contains "$err" "the passphrase of $sealed is wrong"
 printf '\357\273\277correct horse\r\n' >"$test_dir/passphrase"

@@ -28,10 +28,10 @@ arm='hardware: {cpu: {architecture: arm64}}'
 echo "what needs no cloud"
 for provider in aws gcp azure; do
     swarm 3 validate $provider "$arm"
-    contains "$err" "service memories-api, which comes with memories, is for x86_64 processors, and manager-1 is arm64"
+    contains "$err" "service memories-api, which comes with memories, is for x86_64 CPUs, and manager-1 is arm64"
     swarm 0 validate $provider "$arm, $(web arm)"
     swarm 3 validate $provider "$(web arm)"
-    contains "$err" "config.services[0].image_archive: the image of service web is for arm64 processors"
+    contains "$err" "config.services[0].image_archive: the image of service web is for arm64 CPUs"
 done
 swarm 3 validate aws 'instance_type: m6gd.large'
 swarm 0 validate aws 'instance_type: g4dn.xlarge'
@@ -51,7 +51,7 @@ echo "nodes on this machine have its processor, whatever is asked for"
 if [ "$(uname -m)" = x86_64 ]; then
     swarm 0 validate local "$arm"
     swarm 3 validate local "$arm, $(web arm)"
-    contains "$err" "is for arm64 processors, and this machine is x86_64"
+    contains "$err" "is for arm64 CPUs, and this machine is x86_64"
     archive old 386
     swarm 0 validate local "$(web old)"
     if setarch i686 true; then
@@ -81,15 +81,15 @@ for topology in standalone consensus; do
     contains "$out$err" "is arm64, so it answers only /healthz and /v1/info; install the one for arm64"
 done
 one 3 consensus "$arm, $balanced"
-contains "$err" "the gateway of this installation is for x86_64 processors, and node1 is arm64"
+contains "$err" "the gateway of this installation is for x86_64 CPUs, and node1 is arm64"
 program arm64/memories-server '\267'
 one 0 consensus "$arm, $balanced"
 lacks "$out$err" arm64
 one 3 standalone "$arm, $with_models"
-contains "$err" "the worker of this installation is for x86_64 processors, and node1 is arm64"
+contains "$err" "the worker of this installation is for x86_64 CPUs, and node1 is arm64"
 program memories-server '\267'
 one 3 consensus "$balanced"
-contains "$err" "the gateway of this installation is for arm64 processors, and node1 is x86_64"
+contains "$err" "the gateway of this installation is for arm64 CPUs, and node1 is x86_64"
 
 echo "a swarm gets the image for its processor, if it has one kind"
 sh "$srcdir/server/image.sh" --haproxy-of-node "$test_dir/arm64/memories-server" "$test_dir/arm64/memories-server.tar" \
@@ -98,9 +98,9 @@ swarm 0 validate aws "$arm, $balanced"
 swarm 0 validate gcp 'machine_type: t2a-standard-1'
 swarm 0 validate azure 'vm_size: Standard_D2ps_v5'
 swarm 3 validate aws "$mixed"
-contains "$err" "give all nodes one kind of processor"
+contains "$err" "give all nodes one architecture"
 swarm 3 validate aws "$arm, $with_models"
-contains "$err" "service memories-worker, which comes with memories, is for x86_64 processors, and worker-1 is arm64"
+contains "$err" "service memories-worker, which comes with memories, is for x86_64 CPUs, and worker-1 is arm64"
 program arm64/memories-worker/memories-worker '\267'
 swarm 0 validate aws "$arm, $with_models"
 one 0 standalone "$arm, $with_models"
@@ -109,7 +109,7 @@ echo "the cloud knows the other types"
 start_aws
 swarm 0 validate aws "region: us-west-2, instance_type: t3.small, $(web mainframe)"
 swarm 3 deploy aws "region: us-west-2, instance_type: t3.small, $(web mainframe)"
-contains "$err" "is for s390x processors, and manager-1 is x86_64"
+contains "$err" "is for s390x CPUs, and manager-1 is x86_64"
 cloud_is state '{}'
 swarm 0 plan aws "region: us-west-2, instance_type: m7g.large, $(web arm)"
 

@@ -64,7 +64,7 @@ refused 'node_specs=[{id: a}, {id: b}, {id: c}]' "no member would stay"
 fill three
 expect 0 memories status three
 contains "$out" "Status: degraded"
-contains "$out" "make room with \`memories defragment"
+contains "$out" "free some space with \`memories defragment"
 refused consensus.quota_mib=8 "with a quota of 8 MiB nothing could be written"
 expect 0 memories restart three --node node1
 contains "$err" "is full"

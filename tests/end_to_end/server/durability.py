@@ -147,7 +147,7 @@ class Durability(unittest.TestCase):
             self.assertGreater(len(acknowledged), 30)
 
             snapshot = subprocess.run([program(), "--data", disk, "--snapshot"], stderr=subprocess.PIPE, text=True)
-            self.assertIn("make room on the disk", snapshot.stderr)
+            self.assertIn("free some disk space", snapshot.stderr)
             self.assertEqual(sorted(os.listdir(disk)), ["notes", "other"])
 
             self.delete(server, acknowledged, 10)

@@ -208,7 +208,7 @@ class OwnStore(WithModel):
         self.endpoint.hanging = True
         answer = search(server, "cow")
         self.assertEqual([(hit["id"], hit["found_by"]) for hit in answer["memories"]], [("cow", ["text"])])
-        self.assertIn("by words alone", answer["warnings"][0])
+        self.assertIn("full-text only", answer["warnings"][0])
         wait_until(lambda: "a moment ago" in recall()["warnings"][0], "a search that does not ask the model")
         self.endpoint.hanging = False
         self.assertEqual(wait_until(lambda: recall()["memories"], "the model to be asked again")[0]["id"], "maize")

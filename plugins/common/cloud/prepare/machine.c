@@ -55,8 +55,7 @@ const char *machine_lacks(struct memories_call *call, const struct machine *mach
     const char *architecture = json_get_string(cpu, "architecture");
     double ram_gb = json_object_get_double(json_get(json_get_object(hardware, "memory"), "ram"));
     if (machine->processors < (double)processors)
-        return plugin_format(call, "it has %.0f virtual processors, fewer than %lld", machine->processors,
-                             (long long)processors);
+        return plugin_format(call, "it has %.0f vCPUs, fewer than %lld", machine->processors, (long long)processors);
     if (machine->memory_mib * BYTES_PER_MIB < ram_gb * BYTES_PER_GB)
         return plugin_format(call, "it has %.0f MiB of memory, less than %g GB", machine->memory_mib, ram_gb);
     if (architecture && strcmp(architecture, machine->architecture) != 0)

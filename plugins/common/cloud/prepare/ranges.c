@@ -194,7 +194,7 @@ int32_t ranges_check_room(struct preparation *preparation)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
                            zone ? "give the subnet a larger block, or spread the nodes over more zones"
                                 : "give the subnet a larger block",
-                           "%u nodes are to be in %s (%s), which has room for %u", count, zone ? zone : key,
+                           "%u nodes are to be in %s (%s), which has addresses for %u", count, zone ? zone : key,
                            json_get_string(subnet, "cidr"), block_size(block) - kept);
     }
     return MEMORIES_OK;

@@ -107,7 +107,7 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
     if (!found)
         return plugin_fail(preparation->call, MEMORIES_INVALID,
                            range->is_fixed ? "config.network.subnets" : "config.network.cidr", "give it a larger block",
-                           "the block of the subnet %s has no room for %zu nodes", range->name, nodes);
+                           "the block of the subnet %s has too few addresses for %zu nodes", range->name, nodes);
     if (find_subnet(chosen_subnets(preparation), "name", name))
         name = plugin_format(preparation->call, "%.55s-%s", range->name, pool ? "pool" : "fixed");
     block_format(block, text);

@@ -44,7 +44,7 @@ static int32_t add_nat_range(struct preparation *preparation, struct ranges *ran
     }
     return ranges_refuse(preparation, "config.network.nat",
                          "enable config.network.subnets.public, give a larger config.network.cidr, or say nat: false",
-                         "there is no room in the network for the subnet of the NAT gateway");
+                         "the network has no free block for the subnet of the NAT gateway");
 }
 
 /* Nodes without public addresses reach nothing through an internet gateway: their subnet counts as a private one. */
@@ -283,7 +283,7 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
         return plugin_fail(preparation->call, MEMORIES_INVALID,
                            range->is_fixed ? "config.network.subnets" : "config.network.cidr",
                            "give it a larger block, or name fewer zones",
-                           "the block of the %s has no room for the nodes of %s in one more zone (%s)",
+                           "the block of the %s has too few addresses for the nodes of %s in one more zone (%s)",
                            range->is_fixed ? "subnet" : "network", range->name, zone);
     block_format(block, text);
     json_object *subnet = json_add_new_object(chosen_subnets(preparation));

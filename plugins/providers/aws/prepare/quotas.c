@@ -128,7 +128,7 @@ static int32_t check_quota(struct preparation *preparation, size_t which)
                                      "request-service-quota-increase --service-code ec2 --quota-code %s "
                                      "--desired-value %.0f",
                                      quota, running + needed),
-                       "the account may run %.0f virtual processors of these types in %s (quota %s), %.0f run, and the "
+                       "the account may run %.0f vCPUs of these types in %s (quota %s), %.0f run, and the "
                        "nodes need %.0f more",
                        allowed, preparation->region, quota, running, needed);
 }

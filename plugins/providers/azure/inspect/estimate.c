@@ -25,6 +25,6 @@ int32_t azure_estimate(void *instance, struct memories_call *call, const char *r
 {
     return calls_estimate(
         instance, call, request, add_kinds,
-        "one for each look while something is not ready yet; when the deployment works, a list and one for "
+        "one for each poll while something is not ready yet; when the deployment works, a list and one for "
         "each node, whose secrets leave the user data");
 }

@@ -382,10 +382,10 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
                            "ask for less, or name a vm_size", "no size in %s has the hardware that is asked for",
                            preparation->region);
     demand->chosen_type = name_of(best);
-    preparation_note(preparation, preparation_where(preparation, demand),
-                     "%s is taken: the smallest size with what the hardware asks for (it has %.0f virtual processors, "
-                     "%g GiB of memory)",
-                     demand->chosen_type, size_number(best, "vCPUs"), size_number(best, "MemoryGB"));
+    preparation_note(
+        preparation, preparation_where(preparation, demand),
+        "%s is taken: the smallest size with what the hardware asks for (it has %.0f vCPUs, %g GiB of memory)",
+        demand->chosen_type, size_number(best, "vCPUs"), size_number(best, "MemoryGB"));
     return MEMORIES_OK;
 }
 

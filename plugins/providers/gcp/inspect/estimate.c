@@ -50,6 +50,6 @@ int32_t gcp_estimate(void *instance, struct memories_call *call, const char *req
 {
     return calls_estimate(
         instance, call, request, add_kinds,
-        "one for each further look while something is not ready yet; when the deployment works, a list and one for "
+        "one for each further poll while something is not ready yet; when the deployment works, a list and one for "
         "each node, whose secrets leave the metadata");
 }

@@ -332,8 +332,8 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
                            demand->zone ? demand->zone : preparation->region);
     demand->chosen_type = name_of(best);
     preparation_note(preparation, preparation_where(preparation, demand),
-                     "%s is taken: the smallest machine type with what the hardware asks for (it has %.0f virtual "
-                     "processors, %.0f MiB of memory)",
+                     "%s is taken: the smallest machine type with what the hardware asks for (it has %.0f vCPUs, %.0f "
+                     "MiB of memory)",
                      demand->chosen_type, number(best, "guestCpus"), number(best, "memoryMb"));
     return MEMORIES_OK;
 }

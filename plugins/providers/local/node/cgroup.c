@@ -225,7 +225,7 @@ void cgroups_join(struct cgroups *groups, const char *path, uint32_t vcpus, stru
             continue;
         }
         if (limit_processors(hierarchy, directory, vcpus))
-            first_note(note, errno, "limit the processors of", directory);
+            first_note(note, errno, "limit the CPUs of", directory);
         hierarchy->joined = !write_value(directory, "cgroup.procs", "0");
         if (!hierarchy->joined)
             first_note(note, errno, "enter", directory);

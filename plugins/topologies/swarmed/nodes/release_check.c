@@ -204,6 +204,6 @@ int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **lo
         code = check_volumes(&check);
     if (code || !has_lists(swarm))
         return code;
-    code = check_reservations(&check, "cpus", "NanoCPUs", 1000000000, "processors");
+    code = check_reservations(&check, "cpus", "NanoCPUs", 1000000000, "CPUs");
     return code ? code : check_reservations(&check, "memory_mb", "MemoryBytes", 1000000, "MB of memory");
 }

@@ -47,7 +47,7 @@ static int add_executable(struct memories_call *call, json_object *result, json_
     const char *what = plugin_format(call, "the image of service %s%s", json_get_string(service, "name"),
                                      is_own ? "" : ", which comes with memories,");
     const char *where = is_own ? plugin_format(call, "config.services[%zu].image_archive", index) : "config.services";
-    const char *hint = "give all nodes one kind of processor and install the programs for it as docs/install.md tells";
+    const char *hint = "give all nodes one architecture and install the programs for it as docs/install.md tells";
     json_object *executable = json_add_new_object(json_ensure_array(result, "executables"));
     return !what || !where || json_set_string(executable, "architecture", processor_for(architecture)) ||
            json_set_string(executable, "what", what) || json_set_string(executable, "where", where) ||

@@ -150,7 +150,7 @@ static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
     int64_t replicas = json_get_int(asked, "replicas", nodes < API_REPLICAS ? nodes : API_REPLICAS);
     if (replicas > nodes && !server_is_balanced(spec))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "add nodes, or lower replicas",
-                           "each node has room for one server: expected at most %d replicas, found %lld", nodes,
+                           "each node can run only one server: expected at most %d replicas, found %lld", nodes,
                            (long long)replicas);
     json_object *api = add_api(spec, replicas);
     if (!worker_is_wanted(spec))

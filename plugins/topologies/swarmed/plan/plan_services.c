@@ -132,7 +132,7 @@ static int32_t check_room(struct services *services, json_object *asked, size_t 
         return MEMORIES_OK;
     return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "replicas"),
                        "add nodes, or lower replicas, or publish no port",
-                       "service %s publishes a port, so that each node has room for one of its tasks: expected at most "
+                       "service %s publishes a port, so that each node can run only one of its tasks: expected at most "
                        "%d replicas, found %lld",
                        name_of(asked), room, (long long)replicas);
 }

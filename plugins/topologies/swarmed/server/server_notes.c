@@ -66,10 +66,10 @@ int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count)
     *count = number_of(&run);
     if (code || *count >= 0)
         return code;
-    return plugin_fail(swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
-                       "see that " SERVER_DATABASE_NODE " has room for a copy of the notes, and run the command again",
-                       SERVER_DATABASE " can't copy its notes: %s",
-                       run.problem ? run.problem : "it does not tell their number");
+    return plugin_fail(
+        swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
+        "see that " SERVER_DATABASE_NODE " has disk space for a copy of the notes, and run the command again",
+        SERVER_DATABASE " can't copy its notes: %s", run.problem ? run.problem : "it does not tell their number");
 }
 
 int32_t notes_drop_snapshot(struct swarm *swarm)

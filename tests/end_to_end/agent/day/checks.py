@@ -13,7 +13,7 @@ def await_rest(day):
     for writer in day.writers:
         writer.await_write()
         writer.stop()
-    world.wait_until("a backup is proven", lambda: ": proved " in day.agent.log.read_text())
+    world.wait_until("a backup is proven", lambda: ": tested " in day.agent.log.read_text())
     for name in WEBHOOKS:
         world.wait_until(f"all that was told to {name} is over", lambda: not world.open_incidents(name))
     faults.await_fleet(day, world.CLOUD_NODES)

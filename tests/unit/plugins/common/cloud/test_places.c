@@ -175,7 +175,7 @@ START_TEST(too_small_a_block_is_told)
 {
     begin(0, 5, "10.0.1.0/29", NULL);
     ck_assert_int_eq(place(), MEMORIES_INVALID);
-    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->message, "has no room for 5 nodes"));
+    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->message, "has too few addresses for 5 nodes"));
 }
 END_TEST
 
@@ -227,7 +227,7 @@ static const struct {
 } wishes[] = {
     { "{}", NULL },
     { "{\"cpu\":{\"vcpus\":4,\"architecture\":\"x86_64\"},\"memory\":{\"ram\":16}}", NULL },
-    { "{\"cpu\":{\"vcpus\":5}}", "it has 4 virtual processors, fewer than 5" },
+    { "{\"cpu\":{\"vcpus\":5}}", "it has 4 vCPUs, fewer than 5" },
     { "{\"memory\":{\"ram\":18}}", "it has 16384 MiB of memory, less than 18 GB" },
     { "{\"cpu\":{\"architecture\":\"arm64\"}}", "it is x86_64, not arm64" },
     { "{\"gpu\":{\"type\":\"nvidia_tesla_t4\",\"memory\":16}}", NULL },

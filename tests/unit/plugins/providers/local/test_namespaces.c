@@ -361,7 +361,7 @@ static const struct {
       "'10.0.0.128/25'}]}",
       "subnet two: 10.0.0.128/25 is not within 10.0.0.0/16, or overlaps another subnet" },
     { "{'cidr': '10.0.0.0/16', 'subnets': [{'name': 'one', 'cidr': '10.0.0.0/30'}, {'name': 'two', 'cidr': null}]}",
-      "the subnet one (10.0.0.0/30) has no room for another node" },
+      "the subnet one (10.0.0.0/30) has no free address for another node" },
     { "{'subnets': [{'name': 'one'}]}", "the network has no subnet two" },
 };
 

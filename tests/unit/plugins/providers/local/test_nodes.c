@@ -540,7 +540,7 @@ START_TEST(what_is_not_honoured_is_noted_at_its_key)
         { "config.instance_type", "g4dn.xlarge is recorded, not honoured" },
         { "config.region", "it is recorded, not honoured: every node is on this machine" },
         { "config.hardware.cpu.architecture", "sparc is recorded" },
-        { "config.hardware.cpu.vcpus", "100000 processors are recorded" },
+        { "config.hardware.cpu.vcpus", "100000 CPUs are recorded" },
         { "config.hardware.memory.ram", "16 GB are recorded" },
         { "config.hardware.storage", "the disk is recorded" },
         { "config.hardware.gpu", "GPUs are recorded" },

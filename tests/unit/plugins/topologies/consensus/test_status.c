@@ -273,7 +273,7 @@ static const struct {
       "ready ready ready",
       "degraded",
       "3 of 3 members are healthy; alarm NOSPACE of node2: its database is full, and nothing can be written; "
-      "make room with `memories defragment consensus-x`",
+      "free some space with `memories defragment consensus-x`",
       "node3",
       "follower follower leader",
       4,

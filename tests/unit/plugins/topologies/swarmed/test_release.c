@@ -469,7 +469,7 @@ START_TEST(reservations_need_room_on_the_nodes_that_stay)
     static const struct {
         const char *config, *message;
     } cases[] = {
-        { RESERVES("'cpus':1.5"), "the nodes that stay have 4 processors, and the services reserve 6" },
+        { RESERVES("'cpus':1.5"), "the nodes that stay have 4 CPUs, and the services reserve 6" },
         { RESERVES("'memory_mb':2001"), "the nodes that stay have 8000 MB of memory, and the services reserve 8004" },
         { RESERVES("'cpus':1,'memory_mb':2000"), NULL },
         { "'services':[{'name':'web','image':'web:1','mode':'global','resources':{'reservations':{'memory_mb':4001}}}]",
