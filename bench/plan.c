@@ -11,10 +11,10 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/engine/plan.h"
 
 #define RUNS 21
@@ -36,21 +36,23 @@ static json_object *parse(char *text)
 }
 
 /* As lowered, or, with `state`, as recorded. */
-static void add(struct text *text, const char *state, const char *key, const char *type, const char *inputs,
+static void add(struct buffer *text, const char *state, const char *key, const char *type, const char *inputs,
                 const char *depends_on)
 {
-    text_printf(text, "{\"key\":\"%s\",\"type\":\"%s\",\"inputs\":{%s},\"depends_on\":[%s]", key, type, inputs, depends_on);
+    buffer_printf(text, "{\"key\":\"%s\",\"type\":\"%s\",\"inputs\":{%s},\"depends_on\":[%s]", key, type, inputs,
+                  depends_on);
     if (state)
-        text_printf(text, ",\"state\":\"%s\",\"generation\":1,\"token\":\"t\",\"outputs\":{\"id\":\"%s-1\"}", state, key);
-    text_append(text, "},");
+        buffer_printf(text, ",\"state\":\"%s\",\"generation\":1,\"token\":\"t\",\"outputs\":{\"id\":\"%s-1\"}", state,
+                      key);
+    buffer_add(text, "},");
 }
 
 static json_object *resources(int nodes, const char *state, const char *cidr)
 {
     const char *network = state ? "\"network-1\"" : "{\"$output\":[\"network\",\"id\"]}";
     const char *firewall = state ? "\"firewall-1\"" : "{\"$output\":[\"firewall\",\"id\"]}";
-    struct text text = TEXT_INIT;
-    text_append(&text, "[");
+    struct buffer text = { 0 };
+    buffer_add(&text, "[");
     AUTO_FREE char *network_inputs = text_format("\"cidr\":\"%s\"", cidr);
     AUTO_FREE char *firewall_inputs = text_format("\"network\":%s,\"ports\":[2379,2380]", network);
     add(&text, state, "network", "b.network", network_inputs, "");
@@ -65,9 +67,9 @@ static json_object *resources(int nodes, const char *state, const char *cidr)
             network, firewall, i, i % 250);
         add(&text, state, key, "b.node", inputs, "\"network\",\"firewall\"");
     }
-    text_truncate(&text, text.length - 1);
-    text_append(&text, "]");
-    return parse(text_take(&text));
+    buffer_truncate(&text, text.length - 1);
+    buffer_add(&text, "]");
+    return parse(buffer_take(&text));
 }
 
 static double now_ms(void)

@@ -13,6 +13,7 @@
 
 #include "cli/interrupt.h"
 #include "cli/report.h"
+#include "common/base/json.h"
 
 enum { ARGUMENTS_MAX = 9, LOOK_AGAIN_MS = 20 };
 
@@ -70,7 +71,7 @@ static size_t count_resumes(struct program *program, const char *id)
     json_object *audit = text ? json_tokener_parse(text) : NULL;
     size_t count = 0;
     for (size_t i = 0; audit && i < json_object_array_length(audit); i++) {
-        const char *event = document_string(json_object_array_get_idx(audit, i), "event");
+        const char *event = json_get_string(json_object_array_get_idx(audit, i), "event");
         count += event && strcmp(event, "resume") == 0;
     }
     json_object_put(audit);

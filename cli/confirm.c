@@ -45,12 +45,11 @@ static bool read_yes(void)
 
 bool confirm_ask(const char *format, ...)
 {
-    char *question;
     va_list arguments;
     va_start(arguments, format);
-    int length = vasprintf(&question, format, arguments);
+    char *question = text_vformat(format, arguments);
     va_end(arguments);
-    if (length < 0)
+    if (!question)
         return false;
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);

@@ -10,18 +10,12 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
 #include "common/product/wrap.h"
 
 enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2 };
-
-static int64_t now_ms(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 /* Copies a text that may be too long, without cutting a character. */
 static void copy_text(char *to, const char *from)
@@ -97,7 +91,7 @@ static unsigned draw_head(struct progress *progress, FILE *stream, unsigned colu
     if (progress->done < progress->total && !progress->bytes_total)
         fprintf(tail_stream, "  %u of %u", progress->done, progress->total);
     fputs("  ", tail_stream);
-    print_elapsed(tail_stream, now_ms() - progress->began_ms);
+    print_elapsed(tail_stream, clock_monotonic_ms() - progress->began_ms);
     fclose(tail_stream);
     if (!tail)
         return 0;
@@ -258,8 +252,8 @@ static void *teller_main(void *user_data)
     struct progress *progress = user_data;
     pthread_mutex_lock(&progress->lock);
     while (!progress->stop) {
-        if (progress->held && now_ms() - progress->last_line_ms >= LINE_MS)
-            put_line(progress, progress->held, progress->held_gist, now_ms());
+        if (progress->held && clock_monotonic_ms() - progress->last_line_ms >= LINE_MS)
+            put_line(progress, progress->held, progress->held_gist, clock_monotonic_ms());
         wait_frame(progress);
     }
     pthread_mutex_unlock(&progress->lock);
@@ -354,7 +348,8 @@ void progress_begin(struct progress *progress, const char *title)
     progress->told_count = 0;
     progress->title = title;
     copy_text(progress->phase, title);
-    progress->began_ms = progress->last_line_ms = now_ms(); /* work that ends within this time needs no line */
+    /* Work that ends before the first line is due needs none. */
+    progress->began_ms = progress->last_line_ms = clock_monotonic_ms();
     if (progress->live && !(progress->painting = start_thread(progress, painter_main)))
         progress_lines(progress);
     else if (progress->plain)
@@ -378,7 +373,7 @@ void progress_end(struct progress *progress, bool success, const memories_error 
     if (!success || !progress->total || progress->json || (!progress->live && !progress->plain))
         return;
     fprintf(stderr, "%u operation%s in ", progress->done, progress->done == 1 ? "" : "s");
-    print_elapsed(stderr, now_ms() - progress->began_ms);
+    print_elapsed(stderr, clock_monotonic_ms() - progress->began_ms);
     fputc('\n', stderr);
 }
 
@@ -537,7 +532,7 @@ static void show(struct progress *progress, const struct memories_event *event)
             fprintf(stderr, "%s\n", event->json);
         return;
     }
-    int64_t now = now_ms();
+    int64_t now = clock_monotonic_ms();
     uint64_t gist = progress->verbose ? 0 : gist_of(event);
     if (progress->json || !worth_line(progress, event) || was_told(progress, gist))
         return;

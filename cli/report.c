@@ -147,9 +147,7 @@ static int report_formatted(const struct program *program, int exit_code, const 
 static int report_formatted(const struct program *program, int exit_code, const char *hint, const char *format,
                             va_list arguments)
 {
-    char *message = NULL;
-    if (vasprintf(&message, format, arguments) < 0)
-        message = NULL;
+    char *message = text_vformat(format, arguments);
     const char *text = message ? message : "out of memory";
     if (program_has(program, OPTION_JSON) || program->settings.json_seen) {
         json_object *json = json_object_new_object();
@@ -360,20 +358,4 @@ json_object *document_read(const struct program *program, const char *text)
     if (!json)
         report_problem(program, EXIT_FAILED, NULL, "cannot read the library's answer");
     return json;
-}
-
-const char *document_string(json_object *object, const char *key)
-{
-    json_object *value;
-    if (!json_object_object_get_ex(object, key, &value) || !json_object_is_type(value, json_type_string))
-        return NULL;
-    return json_object_get_string(value);
-}
-
-json_object *document_array(json_object *object, const char *key)
-{
-    json_object *value;
-    if (!json_object_object_get_ex(object, key, &value) || !json_object_is_type(value, json_type_array))
-        return NULL;
-    return value;
 }

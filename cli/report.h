@@ -11,8 +11,7 @@
 #include <stdio.h>
 
 #include "cli/command.h"
-
-#define PRINTF_LIKE(text, first) __attribute__((format(printf, text, first)))
+#include "common/base/text.h"
 
 /* Prints an error of the library with all errors that are chained to it, and frees it. Returns the exit code. */
 int report_error(const struct program *program, memories_error *error);
@@ -54,8 +53,5 @@ int print_finish(const struct program *program, int exit_code);
 bool document_put(FILE *stream, json_object *json, int form, const char *end);
 /* Parses a document of the library. NULL if it can't be read; the error has been printed. */
 json_object *document_read(const struct program *program, const char *text);
-/* Members of a document. NULL if they are missing or have another type. Borrowed. */
-const char *document_string(json_object *object, const char *key);
-json_object *document_array(json_object *object, const char *key);
 
 #endif

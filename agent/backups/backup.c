@@ -14,8 +14,8 @@
 #include "agent/backups/directory.h"
 #include "agent/backups/slots.h"
 #include "agent/backups/thinning.h"
-#include "agent/base/files.h"
 #include "agent/visit/act.h"
+#include "common/base/fs.h"
 
 /* How long a backup waits for a deployment that is not well: starting and healing go first. */
 #define GRACE_MS (10 * MINUTE_MS)
@@ -146,7 +146,7 @@ static void name_as_empty(const struct visit *visit, struct draft *draft)
         log_line(LOG_WARNING, visit->id, "can't rename %s, which has no data: %s", draft->path, strerror(errno));
         return;
     }
-    file_sync_name(path);
+    fs_sync_name(path);
     free(draft->path);
     draft->path = STEAL(path);
 }

@@ -2,8 +2,11 @@
 #include "agent/backups/command.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdbool.h>
+#include <string.h>
 #include <sys/wait.h>
 
 #include "common/base/cleanup.h"
@@ -48,9 +51,9 @@ static bool read_output(struct run *run, int wait_ms)
 /* Returns whether the program has ended in time. is_cancelled may be NULL. */
 static bool await_end(struct run *run, int64_t limit_ms, const atomic_bool *is_cancelled, int *status)
 {
-    int64_t deadline_ms = monotonic_ms() + limit_ms;
+    int64_t deadline_ms = clock_monotonic_ms() + limit_ms;
     while (waitpid(run->program, status, WNOHANG) != run->program) {
-        if (monotonic_ms() >= deadline_ms || (is_cancelled && *is_cancelled))
+        if (clock_monotonic_ms() >= deadline_ms || (is_cancelled && *is_cancelled))
             return false;
         read_output(run, LOOK_MS);
     }
@@ -84,7 +87,8 @@ static void attend(struct run *run, int64_t limit_ms, const atomic_bool *is_canc
         end_program(run);
     }
     /* Its last words are still in the pipe. The time is for a child of it that never stops writing. */
-    for (int64_t deadline_ms = monotonic_ms() + FAREWELL_MS; monotonic_ms() < deadline_ms && read_output(run, 0);)
+    for (int64_t deadline_ms = clock_monotonic_ms() + FAREWELL_MS;
+         clock_monotonic_ms() < deadline_ms && read_output(run, 0);)
         continue;
 }
 

@@ -51,7 +51,7 @@ static char **expand_all(json_object *command, const char *path)
 {
     AUTO_WORDS char **words = calloc(json_count(command) + 1, sizeof *words);
     for (size_t i = 0; words && i < json_count(command); i++)
-        if (!(words[i] = copy_expand(json_object_get_string(json_object_array_get_idx(command, i)), path)))
+        if (!(words[i] = copy_expand(json_string_at(command, i), path)))
             return NULL;
     return STEAL(words);
 }
@@ -117,11 +117,11 @@ static void copy_missing(struct visit *visit, json_object *done)
         return;
     }
     int64_t limit_ms = json_get_int(backups_wish(visit), "copy_timeout_s", 0) * SECOND_MS;
-    int64_t deadline_ms = monotonic_ms() + limit_ms, last = json_get_int(done, "last_number", 0);
+    int64_t deadline_ms = clock_monotonic_ms() + limit_ms, last = json_get_int(done, "last_number", 0);
     for (size_t i = 0; i < series.count && series.files[i].number <= last; i++) {
         if (series.files[i].number <= json_get_int(done, "copied_number", 0))
             continue;
-        if (!copy_file(visit, &series.files[i], limit_ms) || monotonic_ms() >= deadline_ms)
+        if (!copy_file(visit, &series.files[i], limit_ms) || clock_monotonic_ms() >= deadline_ms)
             return;
     }
     if (json_get_int(done, "copied_number", 0) < last)

@@ -9,9 +9,9 @@
 #include <string.h>
 #include <sys/statvfs.h>
 
-#include "agent/base/files.h"
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
 
 #define MARKER ".memories-backups"
 #define MIB_BYTES (INT64_C(1) << 20)
@@ -23,12 +23,12 @@ static int mark(const char *directory)
     if (!marker)
         return ENOMEM;
     AUTO_FD int fd = open(marker, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    return fd >= 0 ? file_sync_name(marker) : errno == EEXIST ? 0 : errno;
+    return fd >= 0 ? fs_sync_name(marker) : errno == EEXIST ? 0 : errno;
 }
 
 bool directory_claim(const char *directory, char **why)
 {
-    int failed = directory_make(directory);
+    int failed = fs_make_directory(directory, 0700, FS_SYNC_NAME, NULL);
     if (!failed)
         failed = mark(directory);
     if (failed)

@@ -6,8 +6,8 @@
 #include <pthread.h>
 #include <string.h>
 
-#include "agent/base/files.h"
 #include "agent/visit/visit.h"
+#include "common/base/fs.h"
 
 #define INCIDENT "sandbox"
 /* docs/backup.md: "What to keep" */
@@ -74,7 +74,7 @@ static bool clear_directory(const struct settings *settings, const char *directo
         *why = error ? text_of_error(error) : NULL;
         return false;
     }
-    int failed = directory_remove(directory);
+    int failed = fs_remove_tree(directory, NULL);
     if (failed)
         *why = strdup(strerror(failed));
     return !failed;
@@ -144,7 +144,7 @@ static int make_directory(const struct settings *settings, const char *directory
 {
     AUTO_FREE char *key = text_format("%s/" KEY_FILE, settings->state_dir);
     AUTO_FREE char *link = text_format("%s/" KEY_FILE, directory);
-    int failed = key && link ? directory_make(directory) : ENOMEM;
+    int failed = key && link ? fs_make_directory(directory, 0700, FS_SYNC_NAME, NULL) : ENOMEM;
     return !failed && symlink(key, link) != 0 ? errno : failed;
 }
 
@@ -174,7 +174,7 @@ struct sandbox *sandbox_open(const struct settings *settings, const atomic_bool 
         failed = begin(sandbox, directory);
     if (!failed)
         return STEAL(sandbox);
-    directory_remove(directory);
+    fs_remove_tree(directory, NULL);
     *why = text_format("can't set up %s: %s", directory, strerror(failed));
     return NULL;
 }

@@ -27,9 +27,7 @@ bool clock_init(void)
 
 int64_t clock_ms(void)
 {
-    struct timespec now;
-    clock_gettime(CLOCK_REALTIME, &now);
-    return origin_ms + (now.tv_sec * SECOND_MS + now.tv_nsec / 1000000 - origin_ms) * speed;
+    return origin_ms + (clock_now_ms() - origin_ms) * speed;
 }
 
 int64_t clock_real_ms(int64_t ms)
@@ -39,11 +37,8 @@ int64_t clock_real_ms(int64_t ms)
 
 struct clock_text clock_time_text(int64_t ms)
 {
-    struct clock_text result = { "" };
-    time_t seconds = (time_t)(ms / SECOND_MS);
-    struct tm parts;
-    if (gmtime_r(&seconds, &parts))
-        strftime(result.text, sizeof result.text, "%Y-%m-%dT%H:%M:%SZ", &parts);
+    struct clock_text result;
+    clock_format(ms, false, result.text);
     return result;
 }
 

@@ -10,6 +10,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "common/base/clock.h"
+
 #define SECOND_MS INT64_C(1000)
 #define MINUTE_MS (60 * SECOND_MS)
 #define HOUR_MS (60 * MINUTE_MS)
@@ -29,7 +31,7 @@ static inline bool clock_has_passed(int64_t then_ms, int64_t now_ms, int64_t ms)
 }
 
 struct clock_text {
-    char text[32];
+    char text[CLOCK_TEXT_BYTES];
 };
 /* "2026-02-25T12:34:56Z" */
 struct clock_text clock_time_text(int64_t ms);

@@ -7,6 +7,7 @@
 #include <memories/memories.h>
 
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 /* Parses and frees one that a call has returned. New reference; NULL for NULL. */
 static inline json_object *document_take(char *text)
@@ -19,8 +20,7 @@ static inline json_object *document_take(char *text)
 /* Whether a member is this text. Never if `document` or `text` is NULL. */
 static inline bool document_says(json_object *document, const char *key, const char *text)
 {
-    const char *value = json_get_string(document, key);
-    return value && text && strcmp(value, text) == 0;
+    return text_equals(json_get_string(document, key), text);
 }
 
 #endif

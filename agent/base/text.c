@@ -1,24 +1,8 @@
-/* text.c - new strings, see text.h */
+/* text.c - the library's errors as text, and single lines, see text.h */
 #include "agent/base/text.h"
 
 #include <stdbool.h>
-#include <stdio.h>
 #include <string.h>
-
-char *text_vformat(const char *format, va_list arguments)
-{
-    char *text;
-    return vasprintf(&text, format, arguments) < 0 ? NULL : text;
-}
-
-char *text_format(const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    char *text = text_vformat(format, arguments);
-    va_end(arguments);
-    return text;
-}
 
 char *text_of_error(const memories_error *error)
 {

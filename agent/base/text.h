@@ -1,4 +1,4 @@
-/* text.h - new strings: from a format, and from the library's errors. Each function returns NULL without memory. */
+/* text.h - the library's errors as text, and single lines. Each function returns NULL without memory. */
 #ifndef AGENT_BASE_TEXT_H
 #define AGENT_BASE_TEXT_H
 
@@ -6,16 +6,13 @@
 
 #include <memories/memories.h>
 
-#define PRINTF_LIKE(string, first) __attribute__((format(printf, string, first)))
+#include "common/base/text.h"
 
 static inline void cleanup_error(memories_error **error)
 {
     memories_error_free(*error);
 }
 #define AUTO_ERROR __attribute__((cleanup(cleanup_error), unused))
-
-char *text_format(const char *format, ...) PRINTF_LIKE(1, 2);
-char *text_vformat(const char *format, va_list arguments) PRINTF_LIKE(1, 0);
 
 /* "where: message: cause (hint)". It lacks what programs have printed, which may contain secrets. */
 char *text_of_error(const memories_error *error);

@@ -1,12 +1,14 @@
 /* sendmail.c - hands a mail to the system's sendmail, with the options that Exim, Postfix, msmtp and dma all have */
 #include <errno.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/wait.h>
 
 #include "agent/courier/courier.h"
 #include "common/base/cleanup.h"
-#include "common/base/memory_file.h"
+#include "common/base/io.h"
 #include "common/base/spawn.h"
 
 /* Returns 0 or an errno. A user's PATH often lacks the directories in which it lies. */

@@ -41,7 +41,7 @@ static bool is_silent(json_object *status, const char *node)
 {
     json_object *silent = json_get_array(status, "silent_nodes"), *members = json_get_array(status, "members");
     for (size_t i = 0; node && i < json_count(silent); i++)
-        if (strcmp(json_object_get_string(json_object_array_get_idx(silent, i)), node) == 0)
+        if (strcmp(json_string_at(silent, i), node) == 0)
             return true;
     for (size_t i = 0; node && i < json_count(members); i++) {
         json_object *member = json_object_array_get_idx(members, i);

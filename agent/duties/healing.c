@@ -183,8 +183,7 @@ static bool start_others(struct visit *visit, const struct triage *triage, int64
     json_object *keys = triage->count ? NULL : json_get_array(visit->status, "stopped_resources");
     bool is_off = json_count(keys) && !triage->census.is_untried && !document_says(visit->record, "status", "failed");
     if (condition_judge(&off, visit->state, is_off, visit->now_ms) != VERDICT_TROUBLE ||
-        !act_begin(visit, "starting %s, which has been off for %s",
-                   json_object_get_string(json_object_array_get_idx(keys, 0)),
+        !act_begin(visit, "starting %s, which has been off for %s", json_string_at(keys, 0),
                    clock_duration_text(visit->now_ms - condition_since_ms(&off, visit->state)).text))
         return is_off;
     memories_error *error = NULL;

@@ -1,20 +1,22 @@
 /* couriers.c - runs memories-courier, and keeps its receipts, see couriers.h */
 #include "agent/notices/couriers.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/wait.h>
 
-#include "agent/base/files.h"
 #include "agent/base/text.h"
 #include "agent/notices/notice.h"
 #include "agent/notices/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
+#include "common/base/fs.h"
+#include "common/base/io.h"
 #include "common/base/json.h"
-#include "common/base/memory_file.h"
 #include "common/base/spawn.h"
 #include "common/product/installation.h"
 
@@ -43,7 +45,7 @@ int receipts_open(const char *directory)
     int receipts = path ? open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
     if (receipts >= 0) {
         posix_fallocate(receipts, 0, (off_t)COURIERS_MAX * RECEIPT_BYTES); /* for the time when the disk is full */
-        file_sync_name(path);
+        fs_sync_name(path);
     }
     return receipts;
 }

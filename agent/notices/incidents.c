@@ -15,15 +15,16 @@
 #include <sys/random.h>
 
 #include "agent/base/clock.h"
-#include "agent/base/files.h"
 #include "agent/base/log.h"
 #include "agent/notices/ledger.h"
 #include "agent/notices/notice.h"
 #include "agent/notices/outbox.h"
 #include "agent/notices/routes.h"
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 
 /* A notice's line has to fit into a remark. */
 #define TEXT_BYTES_MAX (MEMORIES_REMARK_BYTES_MAX - 200)
@@ -47,7 +48,7 @@ static struct {
 static void write_book(void)
 {
     AUTO_FREE char *text = json_write(book.document, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
-    int failed = !text ? ENOMEM : directory_make(book.routes.settings->directory);
+    int failed = !text ? ENOMEM : fs_make_directory(book.routes.settings->directory, 0700, FS_SYNC_NAME, NULL);
     if (!failed)
         failed = ledger_write(&book.ledger, text);
     if (failed && !book.is_unwritten)
@@ -256,7 +257,7 @@ static json_object *routes_in_use(void)
         (void)name;
         json_object *routes = json_get_array(incident, "routes");
         for (size_t i = 0; i < json_count(routes); i++)
-            if (json_set_bool(used, json_object_get_string(json_object_array_get_idx(routes, i)), true))
+            if (json_set_bool(used, json_string_at(routes, i), true))
                 return NULL;
     }
     return STEAL(used);

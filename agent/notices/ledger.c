@@ -1,17 +1,18 @@
 /* ledger.c - a text that survives kills and power failures, and can be changed on a full disk, see ledger.h */
 #include "agent/notices/ledger.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#include "agent/base/files.h"
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
-#include "common/base/write.h"
+#include "common/base/fs.h"
+#include "common/base/io.h"
 
 #define HEAD_BYTES 51 /* three times 16 digits, each with a space or the end of the line */
 /* What the text can grow by after the disk has become full: a few hundred incidents with their notices. */
@@ -78,7 +79,7 @@ static void reserve(const struct ledger *ledger, uint64_t number, size_t length)
     if (fd < 0 || fstat(fd, &file) != 0 || file.st_size >= (off_t)length + RESERVE_BYTES / 2)
         return;
     posix_fallocate(fd, 0, (off_t)length + RESERVE_BYTES);
-    file_sync_name(path);
+    fs_sync_name(path);
 }
 
 int ledger_write(struct ledger *ledger, const char *text)

@@ -12,7 +12,7 @@ static bool remove_route(json_object *notice, const char *route)
 {
     json_object *routes = json_get_array(notice, "routes");
     for (size_t i = 0; i < json_count(routes); i++)
-        if (strcmp(json_object_get_string(json_object_array_get_idx(routes, i)), route) == 0)
+        if (strcmp(json_string_at(routes, i), route) == 0)
             return json_object_array_del_idx(routes, i, 1) == 0;
     return false;
 }
@@ -32,7 +32,7 @@ static void drop_beginning(json_object *outbox, size_t begun, size_t over)
     json_object *untold = json_get_array(json_object_array_get_idx(outbox, begun), "routes");
     json_object *end = json_object_array_get_idx(outbox, over);
     for (size_t i = 0; i < json_count(untold); i++)
-        remove_route(end, json_object_get_string(json_object_array_get_idx(untold, i)));
+        remove_route(end, json_string_at(untold, i));
     drop(outbox, begun);
     if (!json_count(json_get_array(end, "routes")))
         drop(outbox, over - 1);
@@ -68,7 +68,7 @@ json_object *outbox_heads(json_object *outbox)
     for (size_t i = 0; i < json_count(outbox); i++) {
         json_object *notice = json_object_array_get_idx(outbox, i), *routes = json_get_array(notice, "routes");
         for (size_t k = 0; k < json_count(routes); k++) {
-            const char *route = json_object_get_string(json_object_array_get_idx(routes, k));
+            const char *route = json_string_at(routes, k);
             if (!json_get(heads, route) && json_set(heads, route, json_ref(notice)))
                 return NULL;
         }

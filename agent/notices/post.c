@@ -66,7 +66,7 @@ static void count_failure(const char *route)
     pause_ms = clock_real_ms(pause_ms < LONGEST_PAUSE_MS ? pause_ms : LONGEST_PAUSE_MS);
     json_object *entry = json_ensure_object(post.failing, route);
     json_set_int(entry, "failures", failures);
-    json_set_int(entry, "due_ms", monotonic_ms() + (pause_ms > SHORTEST_PAUSE_MS ? pause_ms : SHORTEST_PAUSE_MS));
+    json_set_int(entry, "due_ms", clock_monotonic_ms() + (pause_ms > SHORTEST_PAUSE_MS ? pause_ms : SHORTEST_PAUSE_MS));
 }
 
 static bool is_too_old(json_object *notice)
@@ -172,7 +172,7 @@ static int64_t earlier(int64_t one_ms, int64_t other_ms)
 static int64_t begin_deliveries(void)
 {
     AUTO_JSON json_object *deliveries = incidents_deliveries();
-    int64_t now_ms = monotonic_ms(), next_ms = incidents_save() ? NEVER : now_ms + SAVE_AGAIN_MS;
+    int64_t now_ms = clock_monotonic_ms(), next_ms = incidents_save() ? NEVER : now_ms + SAVE_AGAIN_MS;
     if (!deliveries)
         return now_ms + SAVE_AGAIN_MS;
     json_object_object_foreach(deliveries, route, delivery) {
@@ -201,7 +201,7 @@ static bool await(int64_t until_ms)
         waits[i] = (struct pollfd){ .fd = courier->pid ? courier->output : -1, .events = POLLIN };
         is_idle = is_idle && !courier->pid;
     }
-    int64_t end_ms = post.end_ms, now_ms = monotonic_ms();
+    int64_t end_ms = post.end_ms, now_ms = clock_monotonic_ms();
     bool is_done = is_idle && end_ms != NEVER; /* unless there is news */
     int64_t wait_ms = is_done ? 0 : earlier(earlier(until_ms, end_ms) - now_ms, INT32_MAX);
     int ready = poll(waits, ARRAY_COUNT(waits), wait_ms > 0 ? (int)wait_ms : 0);
@@ -219,7 +219,7 @@ static bool take_over(void)
     if (!receipts_lock(post.receipts))
         log_line(LOG_INFO, NULL, "waiting for notifications that the former agent has sent off");
     while (!receipts_lock(post.receipts))
-        if (!await(monotonic_ms() + SHORTEST_PAUSE_MS))
+        if (!await(clock_monotonic_ms() + SHORTEST_PAUSE_MS))
             return false;
     AUTO_JSON json_object *deliveries = incidents_deliveries();
     if (!deliveries)
@@ -270,7 +270,7 @@ bool post_start(const struct settings *settings)
 
 void post_stop(void)
 {
-    post.end_ms = monotonic_ms() + ENDING_MS;
+    post.end_ms = clock_monotonic_ms() + ENDING_MS;
     eventfd_write(incidents_news_fd(), 1);
     pthread_join(post.thread, NULL);
     post_clear();

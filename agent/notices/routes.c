@@ -94,7 +94,7 @@ static bool reaches(const struct routes *routes, json_object *array, const char 
     const char *url, *other_url;
     routes_find_url(routes, route, &url);
     for (size_t i = 0; i < json_count(array); i++) {
-        const char *other = json_object_get_string(json_object_array_get_idx(array, i));
+        const char *other = json_string_at(array, i);
         if (strcmp(other, route) == 0 ||
             (url && (!routes_find_url(routes, other, &other_url) || (other_url && strcmp(url, other_url) == 0))))
             return true;
@@ -112,7 +112,7 @@ static void add(const struct routes *routes, json_object *array, const char *pre
 static void add_addresses(const struct routes *routes, json_object *array, json_object *addresses)
 {
     for (size_t i = 0; i < json_count(addresses); i++)
-        add(routes, array, MAIL_PREFIX, json_object_get_string(json_object_array_get_idx(addresses, i)));
+        add(routes, array, MAIL_PREFIX, json_string_at(addresses, i));
 }
 
 static void add_deployment(const struct routes *routes, json_object *array, const char *id)

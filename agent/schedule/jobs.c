@@ -45,7 +45,7 @@ int64_t jobs_busy_ms(const struct jobs *jobs)
 {
     if (jobs->running_count == RUNNING_MAX)
         return SLOW_MS;
-    int64_t left_ms = jobs->running ? jobs->running->began_ms + SLOW_MS - monotonic_ms() : 0;
+    int64_t left_ms = jobs->running ? jobs->running->began_ms + SLOW_MS - clock_monotonic_ms() : 0;
     return left_ms > 0 ? left_ms : 0;
 }
 
@@ -80,14 +80,14 @@ static memories_context *take_context(struct jobs *jobs, const char *id)
 static void take_back(struct jobs *jobs, struct job *job)
 {
     jobs->idle[jobs->idle_count].context = STEAL(job->context);
-    jobs->idle[jobs->idle_count++].since_ms = monotonic_ms();
+    jobs->idle[jobs->idle_count++].since_ms = clock_monotonic_ms();
     json_object_put(STEAL(job->record));
     job->is_running = false;
 }
 
 bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record)
 {
-    job->began_ms = monotonic_ms();
+    job->began_ms = clock_monotonic_ms();
     job->context = take_context(jobs, job->id);
     if (!job->context)
         return false;
@@ -142,7 +142,7 @@ void jobs_collect(struct jobs *jobs)
         take_back(jobs, job);
         board_put_visit(job->id, job->lane, &job->memory);
     }
-    free_idle_contexts(jobs, monotonic_ms() - CONTEXT_IDLE_MS);
+    free_idle_contexts(jobs, clock_monotonic_ms() - CONTEXT_IDLE_MS);
 }
 
 void jobs_free(struct jobs *jobs)

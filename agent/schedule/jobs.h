@@ -19,7 +19,7 @@ struct job {
     struct lane_memory memory; /* the thread's, while it runs */
     size_t deployment_count;   /* in all, when it began */
     bool is_running;
-    int64_t began_ms; /* monotonic_ms() of the last visit */
+    int64_t began_ms; /* clock_monotonic_ms() of the last visit */
     int64_t pause_ms; /* that the last visit has asked for, by the agent's clock */
 
     struct jobs *jobs;

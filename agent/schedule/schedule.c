@@ -123,7 +123,7 @@ static void remove_orphans(const struct settings *settings, json_object *by_id)
 {
     AUTO_JSON json_object *ids = saved_ids(settings);
     for (size_t i = 0; i < json_count(ids); i++) {
-        const char *id = json_object_get_string(json_object_array_get_idx(ids, i));
+        const char *id = json_string_at(ids, i);
         if (!json_get(by_id, id))
             saved_remove(settings, id);
     }
@@ -193,7 +193,7 @@ static bool is_due(const struct deployment *deployment, size_t lane, int64_t now
 
 static void begin_round(struct schedule *schedule)
 {
-    int64_t now_ms = monotonic_ms(), round_ms = ROUND_MS;
+    int64_t now_ms = clock_monotonic_ms(), round_ms = ROUND_MS;
     bool knows_records = read_records(schedule);
     schedule->due_count = 0;
     for (struct deployment *deployment = schedule->deployments; deployment; deployment = deployment->next) {
@@ -235,11 +235,11 @@ static void begin_next_visit(struct schedule *schedule)
 static int64_t advance(struct schedule *schedule)
 {
     jobs_collect(schedule->jobs);
-    if (monotonic_ms() >= schedule->next_round_ms)
+    if (clock_monotonic_ms() >= schedule->next_round_ms)
         begin_round(schedule);
     while (schedule->due_count && !jobs_busy_ms(schedule->jobs))
         begin_next_visit(schedule);
-    int64_t ms = schedule->due_count ? jobs_busy_ms(schedule->jobs) : schedule->next_round_ms - monotonic_ms();
+    int64_t ms = schedule->due_count ? jobs_busy_ms(schedule->jobs) : schedule->next_round_ms - clock_monotonic_ms();
     return ms > 0 ? ms : 0;
 }
 

@@ -3,12 +3,13 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <time.h>
 
 #include "agent/systemd/complain.h"
 #include "common/base/cleanup.h"
-#include "common/base/memory_file.h"
+#include "common/base/io.h"
 #include "common/base/spawn.h"
 
 #define OUTPUT_BYTES_MAX 600

@@ -102,11 +102,6 @@ static void add(struct writer *writer, const char *before, const char *value, co
     buffer_add(&writer->text, syntax->quote);
 }
 
-static const char *string_at(json_object *array, size_t index)
-{
-    return json_object_get_string(json_object_array_get_idx(array, index));
-}
-
 static void add_unit_section(struct writer *writer, const struct unit *unit)
 {
     buffer_add(&writer->text, "[Unit]");
@@ -122,11 +117,11 @@ static void add_service_section(struct writer *writer, const struct unit *unit, 
                                 json_object *variables)
 {
     buffer_add(&writer->text, "\n\n[Service]\nType=notify");
-    add(writer, "\nExecStart=", string_at(command, 0), &as_word);
+    add(writer, "\nExecStart=", json_string_at(command, 0), &as_word);
     for (size_t i = 1; i < json_count(command); i++)
-        add(writer, " ", string_at(command, i), &as_argument);
+        add(writer, " ", json_string_at(command, i), &as_argument);
     for (size_t i = 0; i < json_count(variables); i++)
-        add(writer, "\nEnvironment=", string_at(variables, i), &as_word);
+        add(writer, "\nEnvironment=", json_string_at(variables, i), &as_word);
     add(writer, "\nEnvironmentFile=-", unit->environment_path, &as_pattern);
     buffer_add(&writer->text, "\nRestart=always\n"
                               "RestartSec=5\n"
@@ -148,10 +143,10 @@ static void refuse(const char *value)
 
 char *unit_text(const struct unit *unit, json_object *command, json_object *variables)
 {
-    if (strpbrk(string_at(command, 0), "\"'\\")) {
+    if (strpbrk(json_string_at(command, 0), "\"'\\")) {
         complain("systemd runs no program with quotes or backslashes in its path, such as %s; install memories "
                  "somewhere else",
-                 string_at(command, 0));
+                 json_string_at(command, 0));
         return NULL;
     }
     struct writer writer = { 0 };

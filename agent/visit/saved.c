@@ -7,6 +7,7 @@
 #include "agent/base/files.h"
 #include "agent/base/log.h"
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
 #include "common/base/json.h"
 
 static json_object *read_document(const struct saved *saved, const char *id)
@@ -88,7 +89,7 @@ json_object *saved_ids(const struct settings *settings)
 void saved_remove(const struct settings *settings, const char *id)
 {
     AUTO_FREE char *path = text_format("%s/deployments/%s", settings->directory, id);
-    int failed = path ? directory_remove(path) : 0;
+    int failed = path ? fs_remove_tree(path, NULL) : 0;
     if (failed)
         log_line(LOG_WARNING, id, "can't remove %s: %s", path, strerror(failed));
 }

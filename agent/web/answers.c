@@ -46,7 +46,7 @@ static struct kept *take_or_reserve(const char *key, struct buffer *answer)
     pthread_mutex_lock(&lock);
     while ((kept = find(key))->until_ms == PENDING)
         pthread_cond_wait(&answered, &lock);
-    bool is_known = kept->key && !strcmp(kept->key, key) && monotonic_ms() < kept->until_ms;
+    bool is_known = kept->key && !strcmp(kept->key, key) && clock_monotonic_ms() < kept->until_ms;
     if (is_known) {
         buffer_add(answer, kept->text);
     } else {
@@ -62,7 +62,7 @@ static void settle(struct kept *kept, const char *text, int64_t keep_ms)
 {
     pthread_mutex_lock(&lock);
     kept->text = text ? strdup(text) : NULL;
-    kept->until_ms = monotonic_ms() + keep_ms;
+    kept->until_ms = clock_monotonic_ms() + keep_ms;
     if (!kept->text)
         forget(kept);
     pthread_cond_broadcast(&answered);
@@ -91,7 +91,7 @@ static void forget_before(int64_t ms)
 
 void answers_expire(void)
 {
-    forget_before(monotonic_ms());
+    forget_before(clock_monotonic_ms());
 }
 
 void answers_clear(void)

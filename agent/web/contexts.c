@@ -73,7 +73,7 @@ void contexts_give_back(memories_context *context)
     pthread_mutex_lock(&lock);
     for (size_t i = 0; i < ARRAY_COUNT(slots); i++)
         if (slots[i].context == context)
-            slots[i] = (struct slot){ .context = context, .returned_ms = monotonic_ms() };
+            slots[i] = (struct slot){ .context = context, .returned_ms = clock_monotonic_ms() };
     pthread_mutex_unlock(&lock);
 }
 
@@ -116,7 +116,7 @@ static void free_idle(int64_t before_ms)
 
 void contexts_expire(void)
 {
-    free_idle(monotonic_ms() - IDLE_MS);
+    free_idle(clock_monotonic_ms() - IDLE_MS);
 }
 
 void contexts_close(void)

@@ -15,6 +15,7 @@
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 
 #define EVENTS_SHOWN 200
 

@@ -7,8 +7,9 @@
 
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"
+#include "common/base/io.h"
 #include "common/base/json.h"
-#include "common/base/write.h"
+#include "common/base/utf8.h"
 
 #define HEADER_BEGIN "==> "
 #define HEADER_END " <=="

@@ -12,6 +12,7 @@
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 
 /* A gauge for all deployments. */
 struct family {

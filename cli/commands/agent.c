@@ -16,15 +16,7 @@
 /* NULL: no memory. */
 static char *agent_path(void)
 {
-    char *path;
-    return asprintf(&path, "%s/memories-agent", installed_helpers().path) < 0 ? NULL : path;
-}
-
-static void arguments_free(char **arguments)
-{
-    for (char **argument = arguments; argument && *argument; argument++)
-        free(*argument);
-    free(arguments);
+    return text_format("%s/memories-agent", installed_helpers().path);
 }
 
 /* The agent's argv, with each option written in full. NULL: no memory. */
@@ -34,13 +26,12 @@ static char **arguments_new(const struct settings *settings)
     bool is_whole = arguments && (arguments[0] = strdup(AGENT_NAME));
     for (size_t i = 0; is_whole && i < settings->sequence_count; i++) {
         const char *name = option_descriptions[settings->sequence[i].id].name, *value = settings->sequence[i].value;
-        char *argument;
-        is_whole = asprintf(&argument, "--%s%s%s", name, value ? "=" : "", value ? value : "") >= 0;
-        arguments[i + 1] = is_whole ? argument : NULL;
+        arguments[i + 1] = text_format("--%s%s%s", name, value ? "=" : "", value ? value : "");
+        is_whole = arguments[i + 1];
     }
     if (is_whole)
         return arguments;
-    arguments_free(arguments);
+    text_free_list(arguments);
     return NULL;
 }
 
@@ -52,7 +43,7 @@ int run_agent(struct program *program)
         return report_no_memory(program);
     execv(path, arguments);
     int reason = errno;
-    arguments_free(arguments);
+    text_free_list(arguments);
     return report_problem(program, EXIT_FAILED, MISSING_HELPER_HINT("memories"), "%s: can't run the agent: %s", path,
                           strerror(reason));
 }

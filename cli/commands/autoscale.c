@@ -8,6 +8,7 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/work.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 struct listener {
@@ -34,8 +35,8 @@ static void print_percent(FILE *out, json_object *decision, const char *key)
 /* "2026-02-25T12:34:56Z  cpu 91.3 % (target 70 %)  worker 5 -> 7  up: the load is above the target" */
 static void print_decision(json_object *decision, const char *action)
 {
-    const char *at = document_string(decision, "at"), *group = document_string(decision, "group");
-    const char *reason = document_string(decision, "reason");
+    const char *at = json_get_string(decision, "at"), *group = json_get_string(decision, "group");
+    const char *reason = json_get_string(decision, "reason");
     int64_t count = member_int(decision, "count"), wanted = member_int(decision, "wanted");
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
@@ -57,11 +58,9 @@ static void print_decision(json_object *decision, const char *action)
 /* Whether the decision differs from the last one: other numbers of nodes, or another reason. */
 static bool is_new(struct listener *listener, json_object *decision, const char *action)
 {
-    const char *reason = document_string(decision, "reason");
-    char *now = NULL;
-    if (asprintf(&now, "%s %lld %lld %s", action, (long long)member_int(decision, "count"),
-                 (long long)member_int(decision, "wanted"), reason ? reason : "") < 0)
-        now = NULL;
+    const char *reason = json_get_string(decision, "reason");
+    char *now = text_format("%s %lld %lld %s", action, (long long)member_int(decision, "count"),
+                            (long long)member_int(decision, "wanted"), reason ? reason : "");
     bool is_same = now && listener->last && strcmp(now, listener->last) == 0;
     free(listener->last);
     listener->last = now;
@@ -84,7 +83,7 @@ static int on_decision(const char *text, void *user_data)
     const struct program *program = listener->program;
     interrupt_repeat(); /* a Ctrl-C that came before this call of the library would be lost */
     json_object *decision = document_read(program, text);
-    const char *action = decision ? document_string(decision, "action") : NULL;
+    const char *action = decision ? json_get_string(decision, "action") : NULL;
     if (!action) {
         json_object_put(decision);
         return -1;

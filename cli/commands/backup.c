@@ -11,6 +11,7 @@
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
 #include "cli/work.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 static void print_kept(json_object *kept)
@@ -20,9 +21,9 @@ static void print_kept(json_object *kept)
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
         fputs("Keep Too: ", out);
-        text_put(out, document_string(file, "path"));
+        text_put(out, json_get_string(file, "path"));
         fputs(" (", out);
-        text_put(out, document_string(file, "why"));
+        text_put(out, json_get_string(file, "why"));
         fputs(")\n", out);
         wrap_end(&wrap);
     }
@@ -36,14 +37,14 @@ static int print_backup(struct program *program, const char *text)
     json_object *backup = document_read(program, text), *bytes;
     if (!backup)
         return EXIT_FAILED;
-    print_field("Deployment ID", document_string(backup, "deployment_id"));
-    print_field("Backup", document_string(backup, "file"));
+    print_field("Deployment ID", json_get_string(backup, "deployment_id"));
+    print_field("Backup", json_get_string(backup, "file"));
     if (json_object_object_get_ex(backup, "bytes", &bytes))
         print_field("Bytes", json_object_get_string(bytes));
     if (json_object_get_boolean(json_object_object_get(backup, "sealed")))
         print_field("Encrypted", "yes; it can't be restored without its passphrase");
     print_other_fields(backup, known);
-    print_kept(document_array(backup, "keep"));
+    print_kept(json_get_array(backup, "keep"));
     json_object_put(backup);
     return EXIT_OK;
 }

@@ -5,6 +5,7 @@
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "cli/work.h"
+#include "common/base/json.h"
 
 static void add_size(struct table *table, json_object *member, const char *key)
 {
@@ -18,7 +19,7 @@ static int print_members(struct program *program, json_object *members)
     struct table *table = table_new((const char *const[]){ "NODE", "BEFORE", "AFTER", NULL });
     for (size_t i = 0; table && members && i < json_object_array_length(members); i++) {
         json_object *member = json_object_array_get_idx(members, i);
-        table_add(table, document_string(member, "name"));
+        table_add(table, json_get_string(member, "name"));
         add_size(table, member, "before_bytes");
         add_size(table, member, "after_bytes");
     }
@@ -33,9 +34,9 @@ static int print_result(struct program *program, const char *text)
     json_object *result = document_read(program, text);
     if (!result)
         return EXIT_FAILED;
-    print_field("Deployment ID", document_string(result, "deployment_id"));
+    print_field("Deployment ID", json_get_string(result, "deployment_id"));
     print_other_fields(result, known);
-    int code = print_members(program, document_array(result, "members"));
+    int code = print_members(program, json_get_array(result, "members"));
     json_object_put(result);
     return code;
 }

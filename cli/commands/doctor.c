@@ -6,6 +6,7 @@
 #include "cli/configuration.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 static bool is_well(json_object *report)
@@ -17,8 +18,8 @@ static bool is_well(json_object *report)
 /* "Name: text", and the hint on the next line. */
 static void print_check(json_object *check)
 {
-    const char *status = document_string(check, "status"), *hint = document_string(check, "hint");
-    const char *name = document_string(check, "name"), *text = document_string(check, "text");
+    const char *status = json_get_string(check, "status"), *hint = json_get_string(check, "hint");
+    const char *name = json_get_string(check, "name"), *text = json_get_string(check, "text");
     bool is_bad = !status || strcmp(status, "ok") != 0;
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
@@ -36,7 +37,7 @@ static void print_check(json_object *check)
 
 static void print_report(json_object *report)
 {
-    json_object *checks = document_array(report, "checks");
+    json_object *checks = json_get_array(report, "checks");
     for (size_t i = 0; checks && i < json_object_array_length(checks); i++)
         print_check(json_object_array_get_idx(checks, i));
 }

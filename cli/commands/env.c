@@ -7,6 +7,7 @@
 #include "cli/command.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 
 static void put(const char *text)
 {
@@ -38,7 +39,7 @@ static void print_variable(const char *name, const char *value)
 static void advise(const struct program *program, json_object *document)
 {
     json_object *hosts = NULL;
-    const char *status = document_string(document, "status"), *id = document_string(document, "deployment_id");
+    const char *status = json_get_string(document, "status"), *id = json_get_string(document, "deployment_id");
     if (status && (!strcmp(status, "stopped") || !strcmp(status, "unavailable")))
         report_advice(program, "%s is %s: \"memories status %s\" says more.", id, status, id);
     if (!json_object_object_get_ex(document, "hosts", &hosts))

@@ -6,21 +6,15 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
-
-static json_object *member(json_object *object, const char *key)
-{
-    json_object *value = NULL;
-    json_object_object_get_ex(object, key, &value);
-    return value;
-}
 
 /* "agent: replacing node2, which has been lost for 2m" */
 static void print_remark(FILE *out, json_object *detail)
 {
-    text_put(out, document_string(detail, "program"));
+    text_put(out, json_get_string(detail, "program"));
     fputs(": ", out);
-    text_put(out, document_string(detail, "text"));
+    text_put(out, json_get_string(detail, "text"));
     fputc('\n', out);
 }
 
@@ -28,12 +22,12 @@ static void print_remark(FILE *out, json_object *detail)
  * has done it, and to which keys. */
 static void print_entry(FILE *out, json_object *entry)
 {
-    json_object *detail = member(entry, "detail"), *error = member(detail, "error");
-    const char *at = document_string(entry, "at"), *event = document_string(entry, "event");
-    const char *key = document_string(detail, "key"), *state = document_string(detail, "state");
-    const char *actor = document_string(entry, "actor"), *message = document_string(error ? error : detail, "message");
+    json_object *detail = json_get(entry, "detail"), *error = json_get(detail, "error");
+    const char *at = json_get_string(entry, "at"), *event = json_get_string(entry, "event");
+    const char *key = json_get_string(detail, "key"), *state = json_get_string(detail, "state");
+    const char *actor = json_get_string(entry, "actor"), *message = json_get_string(error ? error : detail, "message");
     fprintf(out, "%s  ", at ? at : "-");
-    if (event && !strcmp(event, "remark") && document_string(detail, "program") && document_string(detail, "text")) {
+    if (event && !strcmp(event, "remark") && json_get_string(detail, "program") && json_get_string(detail, "text")) {
         print_remark(out, detail);
         return;
     }
@@ -46,9 +40,9 @@ static void print_entry(FILE *out, json_object *entry)
         fputs(" by ", out);
         text_put(out, actor);
     }
-    if (member(detail, "release"))
-        fprintf(out, ": to release %lld", (long long)json_object_get_int64(member(detail, "release")));
-    json_object *keys = document_array(detail, "changed_keys");
+    if (json_get(detail, "release"))
+        fprintf(out, ": to release %lld", (long long)json_object_get_int64(json_get(detail, "release")));
+    json_object *keys = json_get_array(detail, "changed_keys");
     for (size_t i = 0; keys && i < json_object_array_length(keys); i++) {
         fputs(i ? ", " : ": ", out);
         text_put(out, json_object_get_string(json_object_array_get_idx(keys, i)));

@@ -8,6 +8,7 @@
 
 #include "cli/command.h"
 #include "cli/report.h"
+#include "common/base/json.h"
 
 /* The exit codes that shells use for programs that can't be run. */
 #define EXIT_NOT_EXECUTABLE 126
@@ -70,7 +71,7 @@ int run_exec(struct program *program)
     } else {
         memories_context_free(program->context);
         program->context = NULL;
-        code = run_words(program, document_array(document, "command"), options.flags & MEMORIES_EXEC_INPUT);
+        code = run_words(program, json_get_array(document, "command"), options.flags & MEMORIES_EXEC_INPUT);
     }
     json_object_put(document);
     return code;

@@ -4,12 +4,13 @@
 
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 static bool says_the_same(json_object *one, json_object *other)
 {
-    return !strcmp(document_string(one, "text"), document_string(other, "text")) &&
-           !strcmp(document_string(one, "hint"), document_string(other, "hint"));
+    return !strcmp(json_get_string(one, "text"), json_get_string(other, "text")) &&
+           !strcmp(json_get_string(one, "hint"), json_get_string(other, "hint"));
 }
 
 /* Prints the note at `first` once, below the keys of all that say the same. These are marked as printed. */
@@ -21,29 +22,29 @@ static void print_alike(json_object *notes, size_t first)
     fprintf(out, "memories: %snote:%s ", screen_colour(stderr, COLOUR_YELLOW), screen_colour(stderr, COLOUR_NONE));
     for (size_t i = first; i < json_object_array_length(notes); i++) {
         json_object *other = json_object_array_get_idx(notes, i);
-        if (!document_string(other, "key") || !says_the_same(note, other))
+        if (!json_get_string(other, "key") || !says_the_same(note, other))
             continue;
         fputs(i > first ? ", " : "", out);
-        text_put(out, document_string(other, "key"));
+        text_put(out, json_get_string(other, "key"));
         json_object_object_del(other, "key");
     }
     fputs(": ", out);
-    text_put(out, document_string(note, "text"));
+    text_put(out, json_get_string(note, "text"));
     fputs("\n  hint: ", out);
-    text_put(out, document_string(note, "hint"));
+    text_put(out, json_get_string(note, "hint"));
     fputc('\n', out);
     wrap_end(&wrap);
 }
 
 static int print_import(struct program *program, const char *text)
 {
-    json_object *answer = document_read(program, text), *notes = document_array(answer, "notes");
+    json_object *answer = document_read(program, text), *notes = json_get_array(answer, "notes");
     if (!answer)
         return EXIT_FAILED;
-    fputs(document_string(answer, "yaml"), stdout);
+    fputs(json_get_string(answer, "yaml"), stdout);
     fflush(stdout);
     for (size_t i = 0; i < json_object_array_length(notes); i++)
-        if (document_string(json_object_array_get_idx(notes, i), "key"))
+        if (json_get_string(json_object_array_get_idx(notes, i), "key"))
             print_alike(notes, i);
     json_object_put(answer);
     return EXIT_OK;

@@ -9,7 +9,9 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/base/utf8.h"
+#include "common/product/log_header.h"
 
 /* The last line of a node, which is not finished: the text comes in pieces that may end anywhere. */
 struct source {
@@ -113,24 +115,12 @@ static void release(struct printer *printer, struct source *source, size_t count
         memmove(source->bytes, source->bytes + count, source->count);
 }
 
-/* The name in a header such as "==> redis <==", which comes as a separate piece; to be freed. NULL for any other piece.
- */
-static char *header_in(const char *bytes, size_t count)
-{
-    static const char before[] = "==> ", after[] = " <==\n";
-    size_t around = strlen(before) + strlen(after);
-    if (count <= around || memcmp(bytes, before, strlen(before)) != 0 ||
-        memcmp(bytes + count - strlen(after), after, strlen(after)) != 0 || memchr(bytes, '\n', count - 1))
-        return NULL;
-    return strndup(bytes + strlen(before), count - around);
-}
-
 static int on_log(const char *node, const char *bytes, size_t count, void *user_data)
 {
     struct printer *printer = user_data;
     interrupt_repeat();
     struct source *source = source_of(printer, node ? node : "");
-    char *header = source && printer->json ? header_in(bytes, count) : NULL;
+    char *header = source && printer->json ? log_header_name(bytes, count) : NULL;
     if (header) {
         free(source->log);
         source->log = header;
@@ -180,9 +170,9 @@ static void learn_nodes(struct printer *printer, memories_context *context, cons
 {
     memories_deployment *deployment = memories_show(context, id, NULL);
     json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
-    json_object *resources = document_array(json, "resources");
+    json_object *resources = json_get_array(json, "resources");
     for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
-        const char *node = document_string(json_object_array_get_idx(resources, i), "node");
+        const char *node = json_get_string(json_object_array_get_idx(resources, i), "node");
         if (node)
             source_of(printer, node);
     }

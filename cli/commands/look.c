@@ -11,6 +11,7 @@
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/when.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 static int print_table(const struct program *program, struct table *table, int status)
@@ -52,10 +53,8 @@ static void add_activity(struct table *table, const memories_deployment *deploym
 {
     json_object *json = json_tokener_parse(memories_deployment_json(deployment));
     json_object *holder = json_object_object_get(json, "holder");
-    const char *name = document_string(holder, "program"), *reason = document_string(holder, "reason");
-    char *text = NULL;
-    if (name && reason && asprintf(&text, "%s: %s", name, reason) < 0)
-        text = NULL;
+    const char *name = json_get_string(holder, "program"), *reason = json_get_string(holder, "reason");
+    char *text = name && reason ? text_format("%s: %s", name, reason) : NULL;
     table_add(table, text);
     free(text);
     json_object_put(json);
@@ -120,9 +119,9 @@ static int print_audit(const struct program *program, json_object *audit)
     for (size_t i = 0; i < json_object_array_length(audit); i++) {
         json_object *entry = json_object_array_get_idx(audit, i), *detail = NULL;
         json_object_object_get_ex(entry, "detail", &detail);
-        table_add(table, document_string(entry, "at"));
-        table_add(table, document_string(entry, "event"));
-        table_add(table, document_string(entry, "actor"));
+        table_add(table, json_get_string(entry, "at"));
+        table_add(table, json_get_string(entry, "event"));
+        table_add(table, json_get_string(entry, "actor"));
         table_add(table, detail ? json_object_to_json_string_ext(detail, JSON_C_TO_STRING_NOSLASHESCAPE) : NULL);
     }
     printf("\nAudit trail:\n");
@@ -147,19 +146,19 @@ static void print_holder(json_object *json)
         return;
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    if (document_string(holder, "reason")) {
+    if (json_get_string(holder, "reason")) {
         fputs("In progress: the ", out);
-        text_put(out, document_string(holder, "program"));
+        text_put(out, json_get_string(holder, "program"));
         fputs(" is ", out);
-        text_put(out, document_string(holder, "reason"));
+        text_put(out, json_get_string(holder, "reason"));
         fprintf(out, " (process %lld, since %s)\n", (long long)json_object_get_int64(pid),
-                document_string(holder, "since"));
+                json_get_string(holder, "since"));
     } else {
         fprintf(out, "In progress: process %lld of ", (long long)json_object_get_int64(pid));
-        text_put(out, document_string(holder, "user"));
+        text_put(out, json_get_string(holder, "user"));
         fputc('@', out);
-        text_put(out, document_string(holder, "host"));
-        fprintf(out, " changes it since %s\n", document_string(holder, "since"));
+        text_put(out, json_get_string(holder, "host"));
+        fprintf(out, " changes it since %s\n", json_get_string(holder, "since"));
     }
     wrap_end(&wrap);
 }
@@ -178,15 +177,15 @@ static int print_details(const struct program *program, const memories_deploymen
     if (!strcmp(memories_deployment_status(deployment), "interrupted"))
         print_interrupted(memories_deployment_id(deployment));
     json_object *json = document_read(program, memories_deployment_json(deployment));
-    if (document_string(json_object_object_get(json, "holder"), "reason"))
+    if (json_get_string(json_object_object_get(json, "holder"), "reason"))
         print_holder(json);
-    print_field("Rolled Back", document_string(json, "rolled_back"));
+    print_field("Rolled Back", json_get_string(json, "rolled_back"));
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
     if (!count) {
         json_object_put(json);
         return EXIT_OK;
     }
-    json_object *resources = document_array(json, "resources");
+    json_object *resources = json_get_array(json, "resources");
     struct table *table = table_new(headings);
     for (size_t i = 0; i < count; i++) {
         json_object *outputs = NULL;
@@ -194,7 +193,7 @@ static int print_details(const struct program *program, const memories_deploymen
         table_add(table, memories_deployment_resource_key(deployment, i));
         table_add(table, memories_deployment_resource_type(deployment, i));
         table_add(table, memories_deployment_resource_state(deployment, i));
-        table_add(table, document_string(outputs, "address"));
+        table_add(table, json_get_string(outputs, "address"));
     }
     json_object_put(json);
     table_may_drop(table, droppable);
@@ -296,11 +295,11 @@ static int print_members(const struct program *program, json_object *members)
     for (size_t i = 0; i < json_object_array_length(members); i++) {
         json_object *member = json_object_array_get_idx(members, i), *healthy;
         bool known = json_object_object_get_ex(member, "healthy", &healthy) && healthy;
-        table_add(table, document_string(member, "name"));
-        table_add(table, document_string(member, "role"));
+        table_add(table, json_get_string(member, "name"));
+        table_add(table, json_get_string(member, "role"));
         table_add(table, !known ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
-        table_add(table, document_string(member, "address"));
-        table_add(table, document_string(member, "message"));
+        table_add(table, json_get_string(member, "address"));
+        table_add(table, json_get_string(member, "message"));
     }
     table_may_fold(table);
     table_may_drop(table, droppable);
@@ -310,10 +309,10 @@ static int print_members(const struct program *program, json_object *members)
 
 static void print_balancer(json_object *balancer)
 {
-    json_object *ports = document_array(balancer, "ports");
-    print_field("Load Balancer", document_string(balancer, "address"));
+    json_object *ports = json_get_array(balancer, "ports");
+    print_field("Load Balancer", json_get_string(balancer, "address"));
     for (size_t i = 0; ports && i < json_object_array_length(ports); i++)
-        print_field("Endpoint", document_string(json_object_array_get_idx(ports, i), "endpoint"));
+        print_field("Endpoint", json_get_string(json_object_array_get_idx(ports, i), "endpoint"));
 }
 
 static int print_gateways(const struct program *program, json_object *members)
@@ -322,11 +321,11 @@ static int print_gateways(const struct program *program, json_object *members)
     struct table *table = table_new(headings);
     for (size_t i = 0; i < json_object_array_length(members); i++) {
         json_object *member = json_object_array_get_idx(members, i);
-        const char *message = document_string(member, "message");
-        table_add(table, document_string(member, "node"));
-        table_add(table, document_string(member, "health"));
-        table_add(table, document_string(member, "gateway"));
-        table_add(table, message ? message : document_string(member, "reason"));
+        const char *message = json_get_string(member, "message");
+        table_add(table, json_get_string(member, "node"));
+        table_add(table, json_get_string(member, "health"));
+        table_add(table, json_get_string(member, "gateway"));
+        table_add(table, message ? message : json_get_string(member, "reason"));
     }
     table_may_fold(table);
     putchar('\n');
@@ -344,11 +343,11 @@ static void print_known(json_object *json, const char *label, const char *key, u
 /* Prints the warnings, and that the certificates end soon. If they have ended, the status message says so. */
 static void print_warnings(json_object *status)
 {
-    json_object *certificates = NULL, *warnings = document_array(status, "warnings");
+    json_object *certificates = NULL, *warnings = json_get_array(status, "warnings");
     for (size_t i = 0; warnings && i < json_object_array_length(warnings); i++)
         print_field("Warning", json_object_get_string(json_object_array_get_idx(warnings, i)));
     json_object_object_get_ex(status, "certificates", &certificates);
-    const char *warning = document_string(certificates, "warning"), *message = document_string(status, "message");
+    const char *warning = json_get_string(certificates, "warning"), *message = json_get_string(status, "message");
     if (warning && (!message || strcmp(message, warning)))
         print_field("Warning", warning);
 }
@@ -356,9 +355,9 @@ static void print_warnings(json_object *status)
 /* "Last lines of web on node1:", or without the node for a service of a swarm. */
 static void print_title(FILE *out, const char *what, json_object *entry)
 {
-    const char *node = document_string(entry, "node");
+    const char *node = json_get_string(entry, "node");
     fprintf(out, "\nLast %s of ", what);
-    text_put(out, document_string(entry, "name"));
+    text_put(out, json_get_string(entry, "name"));
     if (node) {
         fputs(" on ", out);
         text_put(out, node);
@@ -389,7 +388,7 @@ static void print_troubles(json_object *entries)
 {
     for (size_t i = 0; entries && i < json_object_array_length(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
-        const char *lines = document_string(entry, "last_lines");
+        const char *lines = json_get_string(entry, "last_lines");
         print_last_time("start", entry, "started_ms");
         print_last_time("failure", entry, "failed_ms");
         if (!lines)
@@ -406,7 +405,7 @@ static void print_alerts(json_object *alerts)
     static const size_t shown_max = 10;
     size_t count = alerts ? json_object_array_length(alerts) : 0;
     for (size_t i = 0; i < count && i < shown_max; i++)
-        print_field("Alert", document_string(json_object_array_get_idx(alerts, i), "message"));
+        print_field("Alert", json_get_string(json_object_array_get_idx(alerts, i), "message"));
     if (count > shown_max)
         printf("Alert: and %zu more\n", count - shown_max);
 }
@@ -446,33 +445,33 @@ static int print_status(const struct program *program, const memories_cluster_st
     if (is_cluster || !print_is_for_person())
         puts("Cluster Status:");
     else
-        print_field("Deployment ID", document_string(json, "deployment_id"));
+        print_field("Deployment ID", json_get_string(json, "deployment_id"));
     if (is_cluster)
         print_field("Leader", leader ? leader : "none");
     print_known(json, "Term", "term", memories_cluster_status_term(status));
     print_known(json, "Committed Index", "committed_index", memories_cluster_status_committed_index(status));
     print_known(json, "Applied Index", "applied_index", memories_cluster_status_applied_index(status));
     print_field("Status", memories_cluster_status_status(status));
-    print_field("Message", document_string(json, "message"));
+    print_field("Message", json_get_string(json, "message"));
     if (json_object_object_get_ex(json, "interrupted", NULL))
-        print_interrupted(document_string(json, "deployment_id"));
+        print_interrupted(json_get_string(json, "deployment_id"));
     print_holder(json);
     print_warnings(json);
-    print_alerts(document_array(json, "alerts"));
-    print_field("Address", document_string(json, "address"));
+    print_alerts(json_get_array(json, "alerts"));
+    print_field("Address", json_get_string(json, "address"));
     json_object *balancer = json_object_object_get(json, "load_balancer");
     print_balancer(balancer);
     print_other_fields(json, known);
-    json_object *members = document_array(json, "members"), *services = document_array(json, "services");
+    json_object *members = json_get_array(json, "members"), *services = json_get_array(json, "services");
     int code = members && json_object_array_length(members) ? print_members(program, members) : EXIT_OK;
-    if (code == EXIT_OK && document_array(balancer, "members"))
-        code = print_gateways(program, document_array(balancer, "members"));
+    if (code == EXIT_OK && json_get_array(balancer, "members"))
+        code = print_gateways(program, json_get_array(balancer, "members"));
     if (code == EXIT_OK && services && json_object_array_length(services)) {
         putchar('\n');
         code = services_print(program, services);
     }
     print_troubles(services);
-    print_troubles(document_array(json, "programs"));
+    print_troubles(json_get_array(json, "programs"));
     json_object_put(json);
     return code;
 }

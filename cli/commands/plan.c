@@ -10,15 +10,16 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 /* Prints the notes of a document to standard error. */
 static void print_notes(json_object *document)
 {
-    json_object *notes = document_array(document, "notes");
+    json_object *notes = json_get_array(document, "notes");
     for (size_t i = 0; notes && i < json_object_array_length(notes); i++) {
         json_object *note = json_object_array_get_idx(notes, i);
-        const char *where = document_string(note, "where"), *text = document_string(note, "text");
+        const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
@@ -65,7 +66,7 @@ static void append_child(struct tree *tree, size_t parent, size_t child)
 /* The last one of the operations that this one waits for. places: {key: index}. */
 static size_t parent_of(json_object *operation, json_object *places)
 {
-    json_object *depends = document_array(operation, "depends_on"), *place;
+    json_object *depends = json_get_array(operation, "depends_on"), *place;
     size_t parent = NONE;
     for (size_t i = 0; depends && i < json_object_array_length(depends); i++) {
         const char *key = json_object_get_string(json_object_array_get_idx(depends, i));
@@ -87,11 +88,11 @@ static bool tree_build(struct tree *tree, json_object *operations)
     for (size_t i = 0; tree->nodes && places && i < tree->count; i++) {
         json_object *operation = json_object_array_get_idx(operations, i);
         struct node *node = &tree->nodes[i];
-        *node = (struct node){ .key = document_string(operation, "key"),
-                               .type = document_string(operation, "type"),
-                               .operation = document_string(operation, "operation"),
-                               .reason = document_string(operation, "reason"),
-                               .changes = document_array(operation, "changes"),
+        *node = (struct node){ .key = json_get_string(operation, "key"),
+                               .type = json_get_string(operation, "type"),
+                               .operation = json_get_string(operation, "operation"),
+                               .reason = json_get_string(operation, "reason"),
+                               .changes = json_get_array(operation, "changes"),
                                .first_child = NONE,
                                .last_child = NONE,
                                .next = NONE };
@@ -118,7 +119,7 @@ static bool is_true(json_object *json, const char *key)
 static void print_files(json_object *change)
 {
     static const char *const kinds[] = { "added", "changed", "removed" };
-    json_object *files = json_object_object_get(change, "files"), *first = document_array(files, "first");
+    json_object *files = json_object_object_get(change, "files"), *first = json_get_array(files, "first");
     if (!first)
         return;
     int64_t more = -(int64_t)json_object_array_length(first);
@@ -126,8 +127,8 @@ static void print_files(json_object *change)
         more += json_object_get_int64(json_object_object_get(files, kinds[i]));
     for (size_t i = 0; i < json_object_array_length(first); i++) {
         json_object *file = json_object_array_get_idx(first, i);
-        printf("   %-7s ", document_string(file, "change"));
-        text_put(stdout, document_string(file, "path"));
+        printf("   %-7s ", json_get_string(file, "change"));
+        text_put(stdout, json_get_string(file, "path"));
         putchar('\n');
     }
     if (more > 0)
@@ -143,7 +144,7 @@ static void print_changes(json_object *changes, const char *indent, const char *
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, text_columns(indent) + text_columns(more) + 2);
         fprintf(out, "%s%s", indent, more);
-        text_put(out, document_string(json_object_array_get_idx(changes, i), "text"));
+        text_put(out, json_get_string(json_object_array_get_idx(changes, i), "text"));
         fputc('\n', out);
         wrap_end(&wrap);
         print_files(json_object_array_get_idx(changes, i));
@@ -181,29 +182,29 @@ static void print_names(FILE *out, json_object *names, const char *before, const
 /* "change service web: image, env.LEVEL; its tasks are replaced" */
 static void print_services(json_object *plan)
 {
-    json_object *services = document_array(plan, "services");
+    json_object *services = json_get_array(plan, "services");
     for (size_t i = 0; services && i < json_object_array_length(services); i++) {
         json_object *service = json_object_array_get_idx(services, i);
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-        fprintf(out, "%s service ", document_string(service, "change"));
-        text_put(out, document_string(service, "service"));
-        print_names(out, document_array(service, "inputs"), ": ", "");
+        fprintf(out, "%s service ", json_get_string(service, "change"));
+        text_put(out, json_get_string(service, "service"));
+        print_names(out, json_get_array(service, "inputs"), ": ", "");
         fputs(is_true(service, "restarts") ? "; its tasks are replaced\n" : "\n", out);
         wrap_end(&wrap);
-        print_changes(document_array(service, "changes"), "", "   ");
+        print_changes(json_get_array(service, "changes"), "", "   ");
     }
 }
 
 /* "restart node1, then node2, then node3". Nodes that restart in the same turn are separated by commas. */
 static void print_restarts(FILE *out, json_object *plan)
 {
-    json_object *restarts = document_array(plan, "restarts"), *turn = NULL;
+    json_object *restarts = json_get_array(plan, "restarts"), *turn = NULL;
     for (size_t i = 0; restarts && i < json_object_array_length(restarts); i++) {
         json_object *restart = json_object_array_get_idx(restarts, i), *before = turn;
         json_object_object_get_ex(restart, "turn", &turn);
         fputs(!i ? "restart " : json_object_equal(turn, before) ? ", " : ", then ", out);
-        text_put(out, document_string(restart, "node"));
+        text_put(out, json_get_string(restart, "node"));
     }
     if (turn)
         fputc('\n', out);
@@ -215,9 +216,9 @@ static void print_losses(FILE *out, json_object *losses, const char *what)
     for (size_t i = 0; losses && i < json_object_array_length(losses); i++) {
         json_object *loss = json_object_array_get_idx(losses, i);
         fprintf(out, "%s%s%s: ", screen_colour(stdout, COLOUR_RED), what, screen_colour(stdout, COLOUR_NONE));
-        text_put(out, document_string(loss, "node"));
-        print_names(out, document_array(loss, "paths"), " (", ")");
-        fprintf(out, ": %s; ", document_string(loss, "reason"));
+        text_put(out, json_get_string(loss, "node"));
+        print_names(out, json_get_array(loss, "paths"), " (", ")");
+        fprintf(out, ": %s; ", json_get_string(loss, "reason"));
         if (is_true(loss, "left_behind"))
             fputs("the data stay there, unused and in no backup\n", out);
         else
@@ -228,7 +229,7 @@ static void print_losses(FILE *out, json_object *losses, const char *what)
 
 static void print_keys(json_object *plan)
 {
-    json_object *keys = document_array(plan, "config_changes");
+    json_object *keys = json_get_array(plan, "config_changes");
     size_t count = keys ? json_object_array_length(keys) : 0;
     print_changes(keys, "change ", "");
     if (count && !is_true(plan, "has_effect"))
@@ -241,14 +242,14 @@ static void print_keys(json_object *plan)
 
 static bool has_items(json_object *plan, const char *member)
 {
-    json_object *items = document_array(plan, member);
+    json_object *items = json_get_array(plan, member);
     return items && json_object_array_length(items);
 }
 
 /* Operations are those on resources. A change of services or keys needs none, and "0 operations" would deny it. */
 static void print_heading(json_object *plan, size_t operations)
 {
-    const char *id = document_string(plan, "deployment_id");
+    const char *id = json_get_string(plan, "deployment_id");
     bool changes = is_true(plan, "has_effect") || has_items(plan, "config_changes") || has_items(plan, "services");
     if (operations || !print_is_for_person())
         printf("Plan for %s: %zu operation%s\n", id ? id : "-", operations, operations == 1 ? "" : "s");
@@ -259,7 +260,7 @@ static void print_heading(json_object *plan, size_t operations)
 int print_plan(struct program *program, json_object *plan)
 {
     static const struct branches unicode = { "├─ ", "└─ ", "│  ", "   " }, ascii = { "|- ", "`- ", "|  ", "   " };
-    json_object *operations = document_array(plan, "operations");
+    json_object *operations = json_get_array(plan, "operations");
     size_t count = operations ? json_object_array_length(operations) : 0;
     print_heading(plan, count);
     struct tree tree = { 0 };
@@ -270,13 +271,13 @@ int print_plan(struct program *program, json_object *plan)
         code = report_no_memory(program);
     free(tree.nodes);
     print_keys(plan);
-    print_changes(document_array(plan, "settings"), "change ", "");
+    print_changes(json_get_array(plan, "settings"), "change ", "");
     print_services(plan);
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
     print_restarts(out, plan);
-    print_losses(out, document_array(plan, "data_loss"), "data will be lost");
-    print_losses(out, document_array(plan, "deleted_data"), "data will be deleted");
+    print_losses(out, json_get_array(plan, "data_loss"), "data will be lost");
+    print_losses(out, json_get_array(plan, "deleted_data"), "data will be deleted");
     wrap_end(&wrap);
     print_notes(plan);
     return code;
@@ -296,8 +297,8 @@ static void add_call(struct table *table, json_object *line)
     char number[32] = "-";
     if (json_object_object_get_ex(line, "count", &count))
         snprintf(number, sizeof number, "%lld", (long long)json_object_get_int64(count));
-    table_add(table, document_string(line, "step"));
-    table_add(table, document_string(line, "action"));
+    table_add(table, json_get_string(line, "step"));
+    table_add(table, json_get_string(line, "action"));
     table_add(table, number);
 }
 
@@ -306,10 +307,10 @@ static int print_calls(struct program *program, json_object *plan)
     static const char *const headings[] = { "STEP", "ACTION", "CALLS", NULL };
     json_object *estimate = NULL, *total = NULL;
     json_object_object_get_ex(plan, "calls", &estimate);
-    json_object *calls = document_array(estimate, "calls");
+    json_object *calls = json_get_array(estimate, "calls");
     if (!calls || !json_object_object_get_ex(estimate, "total", &total))
         return report_problem(program, EXIT_FAILED, NULL, "the provider %s can't tell how many calls a plan takes",
-                              document_string(plan, "provider"));
+                              json_get_string(plan, "provider"));
     if (program_has(program, OPTION_JSON))
         return print_json_object(program, estimate);
     struct table *table = table_new(headings);
@@ -319,7 +320,7 @@ static int print_calls(struct program *program, json_object *plan)
         add_call(table, json_object_array_get_idx(calls, i));
     if (table_print(table, -1))
         return report_no_memory(program);
-    const char *more = document_string(estimate, "more");
+    const char *more = json_get_string(estimate, "more");
     wrap_printf(stdout, "\nCalls: %lld%s%s\n", (long long)json_object_get_int64(total), more ? ", and " : "",
                 more ? more : "");
     return EXIT_OK;
@@ -410,8 +411,8 @@ int run_validate(struct program *program)
     } else {
         json_object *answer = document_read(program, text);
         print_notes(answer);
-        printf("%s: valid (%s on %s)\n", program->settings.arguments[0], document_string(answer, "topology"),
-               document_string(answer, "provider"));
+        printf("%s: valid (%s on %s)\n", program->settings.arguments[0], json_get_string(answer, "topology"),
+               json_get_string(answer, "provider"));
         json_object_put(answer);
     }
     memories_free(text);

@@ -6,6 +6,7 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 static int print_plugins(const struct program *program, json_object *plugins)
@@ -14,12 +15,12 @@ static int print_plugins(const struct program *program, json_object *plugins)
     struct table *table = table_new(headings);
     for (size_t i = 0; i < json_object_array_length(plugins); i++) {
         json_object *plugin = json_object_array_get_idx(plugins, i);
-        table_add(table, document_string(plugin, "kind"));
-        table_add(table, document_string(plugin, "name"));
-        table_add(table, document_string(plugin, "version"));
-        table_add(table, document_string(plugin, "abi"));
-        table_add(table, document_string(plugin, "status"));
-        table_add(table, document_string(plugin, "path"));
+        table_add(table, json_get_string(plugin, "kind"));
+        table_add(table, json_get_string(plugin, "name"));
+        table_add(table, json_get_string(plugin, "version"));
+        table_add(table, json_get_string(plugin, "abi"));
+        table_add(table, json_get_string(plugin, "status"));
+        table_add(table, json_get_string(plugin, "path"));
     }
     table_may_fold(table);
     return table_print(table, 4) == 0 ? EXIT_OK : report_no_memory(program);
@@ -30,11 +31,11 @@ static void print_refusals(json_object *plugins)
 {
     for (size_t i = 0; i < json_object_array_length(plugins); i++) {
         json_object *plugin = json_object_array_get_idx(plugins, i), *error = NULL;
-        const char *path = document_string(plugin, "path");
+        const char *path = json_get_string(plugin, "path");
         if (!json_object_object_get_ex(plugin, "error", &error) || !error)
             continue;
-        const char *message = document_string(error, "message"), *cause = document_string(error, "cause");
-        const char *hint = document_string(error, "hint");
+        const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
+        const char *hint = json_get_string(error, "hint");
         if (!message)
             message = json_object_get_string(error);
         putchar('\n');

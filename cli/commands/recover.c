@@ -8,6 +8,7 @@
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "cli/work.h"
+#include "common/base/json.h"
 
 /* ---- What is there ---- */
 
@@ -17,8 +18,8 @@ static char *nodes_text(json_object *resources)
     char *text = NULL;
     for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
         json_object *resource = json_object_array_get_idx(resources, i);
-        const char *node = document_string(resource, "node"), *state = document_string(resource, "state");
-        const char *key = document_string(resource, "key");
+        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+        const char *key = json_get_string(resource, "key");
         if (!node && key && strncmp(key, "node/", strlen("node/")) == 0)
             node = key + strlen("node/");
         char *longer = NULL;
@@ -49,12 +50,12 @@ static int print_found(struct program *program, json_object *list)
     if (!table)
         return report_no_memory(program);
     for (size_t i = 0; i < count; i++) {
-        json_object *entry = json_object_array_get_idx(list, i), *resources = document_array(entry, "resources");
+        json_object *entry = json_object_array_get_idx(list, i), *resources = json_get_array(entry, "resources");
         char number[32], *nodes = nodes_text(resources);
         snprintf(number, sizeof number, "%zu", resources ? json_object_array_length(resources) : 0);
         unknown += !is_recorded(entry);
-        table_add(table, document_string(entry, "deployment_id"));
-        table_add(table, document_string(entry, "type"));
+        table_add(table, json_get_string(entry, "deployment_id"));
+        table_add(table, json_get_string(entry, "type"));
         table_add(table, number);
         table_add(table, is_recorded(entry) ? "yes" : "no");
         table_add(table, nodes);

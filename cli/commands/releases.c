@@ -9,6 +9,7 @@
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "cli/work.h"
+#include "common/base/json.h"
 
 /* A row names so many keys; a single change has its values too, if it is this short. */
 #define KEYS_MAX 3
@@ -21,13 +22,13 @@ static int64_t number_of(json_object *release, const char *member)
 
 static void put_changes(FILE *stream, json_object *release)
 {
-    json_object *changes = document_array(release, "changes");
+    json_object *changes = json_get_array(release, "changes");
     size_t count = changes ? json_object_array_length(changes) : 0;
     for (size_t i = 0; i < count && i < KEYS_MAX; i++) {
         json_object *change = json_object_array_get_idx(changes, i);
-        const char *text = document_string(change, "text");
+        const char *text = json_get_string(change, "text");
         bool fits = count == 1 && strlen(text) <= CHANGE_BYTES_MAX;
-        fprintf(stream, "%s%s", i ? ", " : ": ", fits ? text : document_string(change, "input"));
+        fprintf(stream, "%s%s", i ? ", " : ": ", fits ? text : json_get_string(change, "input"));
     }
     if (count > KEYS_MAX)
         fprintf(stream, " and %lld more", (long long)(count - KEYS_MAX) + number_of(release, "more_changes"));
@@ -36,7 +37,7 @@ static void put_changes(FILE *stream, json_object *release)
 /* "rollback to 2: workload.command[1]". A new string; NULL without memory. */
 static char *describe(json_object *release)
 {
-    const char *reason = document_string(release, "reason");
+    const char *reason = json_get_string(release, "reason");
     char *text = NULL;
     size_t length;
     FILE *stream = open_memstream(&text, &length);
@@ -56,8 +57,8 @@ static void add_row(struct table *table, json_object *release, const char *label
 {
     char *what = describe(release);
     table_add(table, label);
-    table_add(table, document_string(release, "at"));
-    table_add(table, document_string(release, "actor"));
+    table_add(table, json_get_string(release, "at"));
+    table_add(table, json_get_string(release, "actor"));
     table_add(table, what);
     free(what);
 }
@@ -65,7 +66,7 @@ static void add_row(struct table *table, json_object *release, const char *label
 static int print_releases(struct program *program, json_object *answer)
 {
     static const char *const headings[] = { "RELEASE", "AT", "ACTOR", "WHAT", NULL };
-    json_object *releases = document_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
+    json_object *releases = json_get_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
     struct table *table = table_new(headings);
     for (size_t i = 0; releases && i < json_object_array_length(releases); i++) {
         json_object *release = json_object_array_get_idx(releases, i);

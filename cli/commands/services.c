@@ -26,7 +26,7 @@ static void add_some(struct table *table, json_object *strings, size_t shown)
     FILE *stream = count && shown ? open_memstream(&text, &length) : NULL;
     if (stream) {
         for (size_t i = 0; i < count && i < shown; i++)
-            fprintf(stream, "%s%s", i ? " " : "", json_object_get_string(json_object_array_get_idx(strings, i)));
+            fprintf(stream, "%s%s", i ? " " : "", json_string_at(strings, i));
         if (count > shown)
             fprintf(stream, " +%zu", count - shown);
         fclose(stream);
@@ -37,10 +37,10 @@ static void add_some(struct table *table, json_object *strings, size_t shown)
 /* The names of the nodes that have tasks of a service, each once. A new array. */
 static json_object *nodes_of(json_object *service)
 {
-    json_object *tasks = document_array(service, "tasks"), *nodes = json_object_new_array();
+    json_object *tasks = json_get_array(service, "tasks"), *nodes = json_object_new_array();
     AUTO_JSON json_object *seen = json_object_new_object();
     for (size_t i = 0; i < json_count(tasks); i++) {
-        const char *node = document_string(json_object_array_get_idx(tasks, i), "node");
+        const char *node = json_get_string(json_object_array_get_idx(tasks, i), "node");
         if (node && !json_get(seen, node) && !json_set_bool(seen, node, true))
             json_add_string(nodes, node);
     }
@@ -55,13 +55,13 @@ static struct table *tabulate(json_object *services, size_t addresses_shown, siz
     for (size_t i = 0; i < json_count(services); i++) {
         json_object *service = json_object_array_get_idx(services, i);
         AUTO_JSON json_object *nodes = nodes_of(service);
-        table_add(table, document_string(service, "name"));
+        table_add(table, json_get_string(service, "name"));
         add_number(table, service, "replicas");
         add_number(table, service, "running");
-        table_add(table, document_string(service, "status"));
-        add_some(table, document_array(service, "addresses"), addresses_shown);
+        table_add(table, json_get_string(service, "status"));
+        add_some(table, json_get_array(service, "addresses"), addresses_shown);
         add_some(table, nodes, nodes_shown);
-        table_add(table, document_string(service, "message"));
+        table_add(table, json_get_string(service, "message"));
     }
     return table;
 }

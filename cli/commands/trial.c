@@ -11,26 +11,20 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
-
-static json_object *member(json_object *object, const char *key)
-{
-    json_object *value = NULL;
-    json_object_object_get_ex(object, key, &value);
-    return value;
-}
 
 /* ---- What it is about to do ---- */
 
 static void print_cost(FILE *stream, json_object *offer)
 {
-    json_object *cost = member(offer, "cost");
-    double per_hour = json_object_get_double(member(cost, "per_hour"));
-    long minutes = (long)(json_object_get_int64(member(offer, "limit_s")) + 59) / 60;
+    json_object *cost = json_get(offer, "cost");
+    double per_hour = json_object_get_double(json_get(cost, "per_hour"));
+    long minutes = (long)(json_object_get_int64(json_get(offer, "limit_s")) + 59) / 60;
     if (!cost)
         fputs("What that costs is not known here: look at the provider's prices first.\n", stream);
     else if (per_hour > 0)
-        fprintf(stream, "It costs %.2f %s an hour at most.\n", per_hour, document_string(cost, "currency"));
+        fprintf(stream, "It costs %.2f %s an hour at most.\n", per_hour, json_get_string(cost, "currency"));
     else
         fputs("It costs nothing.\n", stream);
     fprintf(stream, "After %ld minute%s at the latest it is removed.\n", minutes, minutes == 1 ? "" : "s");
@@ -40,14 +34,14 @@ static void print_offer(json_object *offer)
 {
     struct wrap wrap;
     FILE *stream = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-    json_object *resources = document_array(offer, "resources");
+    json_object *resources = json_get_array(offer, "resources");
     fputs("A trial makes the deployment ", stream);
-    text_put(stream, document_string(offer, "name"));
+    text_put(stream, json_get_string(offer, "name"));
     fputs(", one node with ", stream);
     for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
         json_object *resource = json_object_array_get_idx(resources, i);
-        fprintf(stream, "%s%lld ", i ? ", " : "", (long long)json_object_get_int64(member(resource, "count")));
-        text_put(stream, document_string(resource, "title"));
+        fprintf(stream, "%s%lld ", i ? ", " : "", (long long)json_object_get_int64(json_get(resource, "count")));
+        text_put(stream, json_get_string(resource, "title"));
     }
     fputs(".\nIt stops, starts and changes it, and removes all of it again.\n", stream);
     print_cost(stream, offer);
@@ -73,9 +67,9 @@ static int confirm(struct program *program, json_object *offer)
 
 static void print_step(json_object *step)
 {
-    const char *status = document_string(step, "status"), *text = document_string(step, "text");
-    const char *name = document_string(step, "name");
-    json_object *error = member(step, "error");
+    const char *status = json_get_string(step, "status"), *text = json_get_string(step, "text");
+    const char *name = json_get_string(step, "name");
+    json_object *error = json_get(step, "error");
     bool is_ok = status && !strcmp(status, "ok");
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
@@ -85,9 +79,9 @@ static void print_step(json_object *step)
     text_put(out, name ? name : "-");
     fputs(": ", out);
     text_put(out, text ? text : "-");
-    fprintf(out, " (%.1f s)\n", (double)json_object_get_int64(member(step, "ms")) / 1000);
+    fprintf(out, " (%.1f s)\n", (double)json_object_get_int64(json_get(step, "ms")) / 1000);
     wrap_end(&wrap);
-    const char *const parts[] = { document_string(error, "cause"), document_string(error, "hint") };
+    const char *const parts[] = { json_get_string(error, "cause"), json_get_string(error, "hint") };
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         if (parts[i])
             text_put_line(stdout, "  ", parts[i]);
@@ -95,8 +89,8 @@ static void print_step(json_object *step)
 
 static void print_found(json_object *found)
 {
-    json_object *steps = document_array(found, "steps");
-    const char *removes = document_string(found, "remove_with");
+    json_object *steps = json_get_array(found, "steps");
+    const char *removes = json_get_string(found, "remove_with");
     for (size_t i = 0; steps && i < json_object_array_length(steps); i++)
         print_step(json_object_array_get_idx(steps, i));
     if (removes)
@@ -107,8 +101,8 @@ static void print_found(json_object *found)
 static int open_report(const struct program *program, const char *provider, char **path)
 {
     const char *asked = program->settings.report;
-    if ((asked ? asprintf(path, "%s", asked) : asprintf(path, "memories-trial-%s.json", provider)) < 0) {
-        *path = NULL;
+    *path = asked ? strdup(asked) : text_format("memories-trial-%s.json", provider);
+    if (!*path) {
         report_no_memory(program);
         return -1;
     }
@@ -173,7 +167,7 @@ static int try_provider(struct program *program, const memories_config *config, 
         print_found(found);
     if (fd >= 0 && write_report(program, fd, path, found) != EXIT_OK)
         code = EXIT_FAILED;
-    if (code == EXIT_OK && !json_object_get_boolean(member(found, "well")))
+    if (code == EXIT_OK && !json_object_get_boolean(json_get(found, "well")))
         code = interrupt_signal() ? 128 + interrupt_signal() : EXIT_FAILED;
     json_object_put(found);
     return code;
@@ -189,7 +183,7 @@ int run_trial(struct program *program, const memories_config *config)
     code = confirm(program, offer);
     bool wants_file = !program_has(program, OPTION_JSON) || program->settings.report;
     if (code == EXIT_OK && wants_file) {
-        fd = open_report(program, document_string(offer, "provider"), &path);
+        fd = open_report(program, json_get_string(offer, "provider"), &path);
         code = fd < 0 ? EXIT_FAILED : EXIT_OK;
     }
     if (code == EXIT_OK)

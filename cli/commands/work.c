@@ -12,6 +12,7 @@
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "cli/work.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 typedef const char *node_fn(const memories_deployment *deployment, size_t index);
@@ -182,13 +183,13 @@ static bool confirms_heal(struct program *program, const struct memories_heal_op
         return true;
     memories_error *error = NULL;
     char *text = memories_plan_heal(program->context, program->settings.arguments[0], options, &error);
-    json_object *plan = text ? json_tokener_parse(text) : NULL, *losses = document_array(plan, "data_loss");
+    json_object *plan = text ? json_tokener_parse(text) : NULL, *losses = json_get_array(plan, "data_loss");
     json_object *first = losses ? json_object_array_get_idx(losses, 0) : NULL;
     bool confirmed = true;
     if (first)
         confirmed =
-            confirm_ask("what %s stores%s will be deleted: %s; go on?", document_string(first, "node"),
-                        json_object_array_length(losses) > 1 ? ", and more," : "", document_string(first, "reason"));
+            confirm_ask("what %s stores%s will be deleted: %s; go on?", json_get_string(first, "node"),
+                        json_object_array_length(losses) > 1 ? ", and more," : "", json_get_string(first, "reason"));
     else if (error && memories_error_code(error) != MEMORIES_NOT_FOUND)
         confirmed = confirm_ask("what would be lost is not known (%s); go on?", memories_error_message(error));
     if (first && confirmed)
@@ -231,8 +232,8 @@ static int confirm_restore(struct program *program, const memories_backup_file *
         return report_error(program, error);
     json_object *backup = json_tokener_parse(memories_backup_file_json(file));
     const char *id = memories_deployment_id(deployment), *name = memories_deployment_name(deployment);
-    const char *saved_id = document_string(backup, "deployment_id"), *saved_name = document_string(backup, "name");
-    const char *date = document_string(backup, "created_at");
+    const char *saved_id = json_get_string(backup, "deployment_id"), *saved_name = json_get_string(backup, "name");
+    const char *date = json_get_string(backup, "created_at");
     const char *whose = saved_id && !strcmp(saved_id, id) ? "its own backup" : "the backup of another deployment";
     bool confirmed =
         confirm_ask("replace all data of %s by %s (%s%s%s, made at %s)?", name ? name : id, whose,

@@ -6,6 +6,7 @@
 
 #include "cli/completion/complete_set.h"
 #include "cli/report.h"
+#include "common/base/json.h"
 
 /* The statuses that memories_wait takes, and those that `memories list` shows. */
 static const char *const awaited_statuses[] = { "running", "stopped",     "degraded", "starting",
@@ -83,8 +84,8 @@ static void offer_plugins(memories_context *context, const char *prefix, const c
     json_object *list = text ? json_tokener_parse(text) : NULL;
     for (size_t i = 0; list && i < json_object_array_length(list); i++) {
         json_object *plugin = json_object_array_get_idx(list, i);
-        const char *its_kind = document_string(plugin, "kind"), *status = document_string(plugin, "status");
-        const char *name = document_string(plugin, "name");
+        const char *its_kind = json_get_string(plugin, "kind"), *status = json_get_string(plugin, "status");
+        const char *name = json_get_string(plugin, "name");
         if (its_kind && status && name && strcmp(its_kind, kind) == 0 && strcmp(status, "ok") == 0)
             offer(prefix, typed, name, kind);
     }
@@ -94,18 +95,18 @@ static void offer_plugins(memories_context *context, const char *prefix, const c
 
 static void offer_nodes(json_object *deployment, const char *prefix, const char *typed)
 {
-    json_object *resources = document_array(deployment, "resources");
+    json_object *resources = json_get_array(deployment, "resources");
     for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
         json_object *resource = json_object_array_get_idx(resources, i);
-        const char *node = document_string(resource, "node");
+        const char *node = json_get_string(resource, "node");
         if (node)
-            offer(prefix, typed, node, document_string(resource, "state"));
+            offer(prefix, typed, node, json_get_string(resource, "state"));
     }
 }
 
 static void offer_services(json_object *deployment, const char *prefix, const char *typed)
 {
-    json_object *names = document_array(deployment, "service_names");
+    json_object *names = json_get_array(deployment, "service_names");
     for (size_t i = 0; names && i < json_object_array_length(names); i++)
         offer(prefix, typed, json_object_get_string(json_object_array_get_idx(names, i)), NULL);
 }
@@ -127,11 +128,11 @@ static void offer_parts(memories_context *context, const char *id, enum words ki
 static void offer_releases(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
     char *text = memories_releases(context, id, NULL);
-    json_object *answer = text ? json_tokener_parse(text) : NULL, *releases = document_array(answer, "releases");
+    json_object *answer = text ? json_tokener_parse(text) : NULL, *releases = json_get_array(answer, "releases");
     for (size_t i = 0; releases && i < json_object_array_length(releases); i++) {
         json_object *release = json_object_array_get_idx(releases, i);
         offer(prefix, typed, json_object_get_string(json_object_object_get(release, "number")),
-              document_string(release, "at"));
+              json_get_string(release, "at"));
     }
     json_object_put(answer);
     memories_free(text);

@@ -54,7 +54,7 @@ static bool allows_type(json_object *schema, const char *name)
     const char *type = json_get_string(schema, "type");
     json_object *types = json_get_array(schema, "type");
     for (size_t i = 0; i < json_count(types); i++)
-        if (!strcmp(json_object_get_string(json_object_array_get_idx(types, i)), name))
+        if (!strcmp(json_string_at(types, i), name))
             return true;
     return type && !strcmp(type, name);
 }
@@ -86,7 +86,7 @@ static void add_values(struct search *search, json_object *schema)
 {
     json_object *choices = json_get_array(schema, "enum");
     for (size_t i = 0; i < json_count(choices); i++)
-        add_word(search, json_object_get_string(json_object_array_get_idx(choices, i)), "", NULL);
+        add_word(search, json_string_at(choices, i), "", NULL);
     if (!allows_type(schema, "boolean"))
         return;
     add_word(search, "true", "", NULL);

@@ -1,8 +1,4 @@
-/*
- * cleanup.h - variables that release what they hold at the end of their scope (gcc and clang)
- *
- * Static inline, for the reasons in json.h.
- */
+/* cleanup.h - variables that release what they hold at the end of their scope (gcc and clang) */
 #ifndef COMMON_BASE_CLEANUP_H
 #define COMMON_BASE_CLEANUP_H
 

@@ -1,20 +1,26 @@
-/* clock.h - the time for durations and deadlines */
+/* clock.h - this machine's clocks, and times as text (RFC 3339) */
 #ifndef COMMON_BASE_CLOCK_H
 #define COMMON_BASE_CLOCK_H
 
+#include <stdatomic.h>
+#include <stdbool.h>
 #include <stdint.h>
-#include <time.h>
 
-static inline int64_t monotonic_us(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
-}
+/* Since 1970. It may jump. */
+int64_t clock_now_ms(void);
+/* For durations and deadlines: they never jump. */
+int64_t clock_monotonic_ms(void);
+int64_t clock_monotonic_us(void);
 
-static inline int64_t monotonic_ms(void)
-{
-    return monotonic_us() / 1000;
-}
+/* Waits until the time has passed or *cancel (may be NULL) is not zero. This is checked every 50 ms, because a signal
+ * handler sets it, which can't wake a thread. */
+void clock_wait(int64_t ms, const atomic_int *cancel);
+
+#define CLOCK_TEXT_BYTES 32
+
+/* "2026-02-25T12:34:56Z"; with_ms: "2026-02-25T12:34:56.789Z" */
+void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES]);
+/* 0, or -1 if the text is not an RFC 3339 time. A time needs "Z" or an offset. A date alone means midnight UTC. */
+int clock_parse(const char *text, int64_t *ms);
 
 #endif

@@ -1,9 +1,7 @@
 /*
- * json.h - reads and sets members of json-c's objects
+ * json.h - reads, builds, compares and writes json-c's documents
  *
- * The functions are static inline. So a plugin has them without a library that it would share with the core, and there
- * are no two functions of one name in a program that contains both core and plugins (--enable-static-plugins, unit
- * tests).
+ * NULL is taken for any container: reading finds nothing in it, and building fails, as after a failed allocation.
  */
 #ifndef COMMON_BASE_JSON_H
 #define COMMON_BASE_JSON_H
@@ -14,144 +12,89 @@
 
 #include <memories/plugin.h>
 
-#include "common/base/utf8.h"
+/* ---- Reading. Results are borrowed. ---- */
 
-/* Return a member of an object, or NULL (or `otherwise`) if the object is NULL, has no such member, or it has another
- * type. Borrowed. */
-static inline json_object *json_get(json_object *object, const char *key)
-{
-    json_object *value = NULL;
-    if (!object || !json_object_is_type(object, json_type_object) || !json_object_object_get_ex(object, key, &value))
-        return NULL;
-    return value;
-}
+/* A member of an object; NULL (or `otherwise`) if there is no such member, or it has another type. */
+json_object *json_get(json_object *object, const char *key);
+json_object *json_get_of_type(json_object *object, const char *key, enum json_type type);
+json_object *json_get_object(json_object *object, const char *key);
+json_object *json_get_array(json_object *object, const char *key);
+const char *json_get_string(json_object *object, const char *key);
+int64_t json_get_int(json_object *object, const char *key, int64_t otherwise);
+bool json_get_bool(json_object *object, const char *key, bool otherwise);
 
-static inline json_object *json_get_of_type(json_object *object, const char *key, enum json_type type)
-{
-    json_object *value = json_get(object, key);
-    return value && json_object_is_type(value, type) ? value : NULL;
-}
+/* 0 for anything that is not an array. */
+size_t json_count(json_object *array);
+/* NULL behind the end. */
+json_object *json_at(json_object *array, size_t index);
+/* The element as text, whatever its type; NULL for null too. */
+const char *json_string_at(json_object *array, size_t index);
+/* Whether an element equals the value, as by json_equal. */
+bool json_has(json_object *array, json_object *value);
+/* Whether an array of strings has this one, or all of another array. */
+bool json_has_string(json_object *array, const char *string);
+bool json_has_strings(json_object *array, json_object *strings);
 
-static inline json_object *json_get_object(json_object *object, const char *key)
-{
-    return json_get_of_type(object, key, json_type_object);
-}
+/* Like json_object_object_foreach, but `object` may be NULL, and neither variable has to be used. */
+#define json_each_member(object, key, value)                   \
+    __attribute__((unused)) const char *key = NULL;            \
+    __attribute__((unused)) json_object *value = NULL;         \
+    for (struct lh_entry *at_##key = json_first_entry(object); \
+         at_##key &&                                           \
+         (key = lh_entry_k(at_##key), value = lh_entry_v(at_##key), at_##key = lh_entry_next(at_##key), true);)
+struct lh_entry *json_first_entry(json_object *object);
 
-static inline json_object *json_get_array(json_object *object, const char *key)
-{
-    return json_get_of_type(object, key, json_type_array);
-}
-
-/* Not inline: otherwise gcc sees that the result can be NULL, and warns at each %s that prints it. */
-static __attribute__((noinline, unused)) const char *json_get_string(json_object *object, const char *key)
-{
-    json_object *value = json_get_of_type(object, key, json_type_string);
-    return value ? json_object_get_string(value) : NULL;
-}
-
-static inline int64_t json_get_int(json_object *object, const char *key, int64_t otherwise)
-{
-    json_object *value = json_get(object, key);
-    if (!value || !(json_object_is_type(value, json_type_int) || json_object_is_type(value, json_type_double)))
-        return otherwise;
-    return json_object_get_int64(value);
-}
-
-static inline bool json_get_bool(json_object *object, const char *key, bool otherwise)
-{
-    json_object *value = json_get_of_type(object, key, json_type_boolean);
-    return value ? json_object_get_boolean(value) : otherwise;
-}
-
-/* 0 for NULL and for anything that is not an array. */
-static inline size_t json_count(json_object *array)
-{
-    return array && json_object_is_type(array, json_type_array) ? json_object_array_length(array) : 0;
-}
-
-/* A new reference; NULL for NULL. */
-static inline json_object *json_ref(json_object *json)
-{
-    return json ? json_object_get(json) : NULL;
-}
-
-/* Set a member, or add an element. The value is taken over, also after a failure. They return 0 or MEMORIES_NO_MEMORY,
- * so that a document can be built with `failed |= json_set(…)` for each member, and `failed` is checked once. If the
- * container is NULL, they fail: it comes from an allocation that has failed. */
-static inline int json_set(json_object *object, const char *key, json_object *value)
-{
-    if (object && json_object_object_add(object, key, value) == 0)
-        return 0;
-    json_object_put(value);
-    return MEMORIES_NO_MEMORY;
-}
-
-static inline int json_set_new(json_object *object, const char *key, json_object *value)
-{
-    return value ? json_set(object, key, value) : MEMORIES_NO_MEMORY;
-}
-
-/* A new empty object or array as a member, borrowed; NULL on failure, which the setters then report. */
-static inline json_object *json_set_new_object(json_object *object, const char *key)
-{
-    json_object *value = json_object_new_object();
-    return json_set_new(object, key, value) ? NULL : value;
-}
-
-static inline json_object *json_set_new_array(json_object *object, const char *key)
-{
-    json_object *value = json_object_new_array();
-    return json_set_new(object, key, value) ? NULL : value;
-}
-
-/* As json_set_new_object, unless the member is an object already. */
-static inline json_object *json_ensure_object(json_object *object, const char *key)
-{
-    json_object *value = json_get_object(object, key);
-    return value ? value : json_set_new_object(object, key);
-}
-
-static inline json_object *json_ensure_array(json_object *object, const char *key)
-{
-    json_object *value = json_get_array(object, key);
-    return value ? value : json_set_new_array(object, key);
-}
+/* ---- Building. A value is taken over, also after a failure. The result is 0 or MEMORIES_NO_MEMORY, so that a document
+ * can be built with `failed |= json_set(…)` for each member, and `failed` is checked once. ---- */
 
 /* value: NULL for JSON's null. */
-static inline int json_set_string(json_object *object, const char *key, const char *value)
-{
-    return value ? json_set_new(object, key, json_object_new_string(value)) : json_set(object, key, NULL);
-}
+int json_set(json_object *object, const char *key, json_object *value);
+int json_set_string(json_object *object, const char *key, const char *value);
+/* value: NULL if its allocation has failed. */
+int json_set_new(json_object *object, const char *key, json_object *value);
+int json_set_int(json_object *object, const char *key, int64_t value);
+int json_set_bool(json_object *object, const char *key, bool value);
+/* Gives `target` references to those of these members that `source` has. names: the last one is NULL. */
+int json_take_members(json_object *target, json_object *source, const char *const *names);
 
-static inline int json_set_int(json_object *object, const char *key, int64_t value)
-{
-    return json_set_new(object, key, json_object_new_int64(value));
-}
+int json_add(json_object *array, json_object *value);
+int json_add_string(json_object *array, const char *value);
+/* Adds a reference to each element of another array. */
+int json_add_all(json_object *array, json_object *elements);
 
-static inline int json_set_bool(json_object *object, const char *key, bool value)
-{
-    return json_set_new(object, key, json_object_new_boolean(value));
-}
+/* A new empty container as a member or last element, borrowed; NULL on failure, which the next call then reports. */
+json_object *json_set_new_object(json_object *object, const char *key);
+json_object *json_set_new_array(json_object *object, const char *key);
+json_object *json_add_new_object(json_object *array);
+/* The same, unless the member is such a container already. */
+json_object *json_ensure_object(json_object *object, const char *key);
+json_object *json_ensure_array(json_object *object, const char *key);
 
-static inline int json_add(json_object *array, json_object *value)
-{
-    if (array && json_object_array_add(array, value) == 0)
-        return 0;
-    json_object_put(value);
-    return MEMORIES_NO_MEMORY;
-}
+/* ---- New references. NULL without memory. ---- */
 
-static inline int json_add_string(json_object *array, const char *value)
-{
-    json_object *string = value ? json_object_new_string(value) : NULL;
-    return string ? json_add(array, string) : MEMORIES_NO_MEMORY;
-}
+/* Another reference, and a deep copy. NULL for NULL. */
+json_object *json_ref(json_object *json);
+json_object *json_copy(json_object *json);
+/* A number with as few digits as needed to read the same value again: 0.1, not 0.10000000000000001. */
+json_object *json_new_double(double number);
+/* An array of the keys of an object. */
+json_object *json_keys(json_object *object);
+/* {value: element} of an array of objects, by the text that each has as `member`; without those that have none. */
+json_object *json_index(json_object *array, const char *member);
 
-/* The document as text, which is UTF-8 whatever its strings hold. flags: json-c's. The caller frees it; NULL without
- * memory. */
-static inline char *json_write(json_object *json, int flags)
-{
-    return utf8_repair(json_object_to_json_string_ext(json, flags | JSON_C_TO_STRING_NOSLASHESCAPE));
-}
+/* ---- Comparing ---- */
+
+/* Whether both mean the same: the order of keys does not matter, and 1 equals 1.0. */
+bool json_equal(json_object *a, json_object *b);
+/* The same for two objects, where NULL counts as an empty one. */
+bool json_same_members(json_object *a, json_object *b);
+
+/* ---- Writing. The text is UTF-8 whatever the strings hold. The caller frees it; NULL without memory. ---- */
+
+/* flags: json-c's. */
+char *json_write(json_object *json, int flags);
+/* Without spaces, and with spaces and indentation. */
+char *json_text(json_object *json);
+char *json_pretty(json_object *json);
 
 #endif

@@ -8,8 +8,6 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define UTF8_REPLACEMENT "\xEF\xBF\xBD" /* U+FFFD */
 
@@ -36,49 +34,14 @@ static inline size_t utf8_present_bytes(const char *at, size_t count)
 }
 
 /* The length of the beginning that is valid. */
-static inline size_t utf8_valid_bytes(const char *bytes, size_t count)
-{
-    size_t at = 0;
-    while (at < count) {
-        size_t present = utf8_present_bytes(bytes + at, count - at);
-        if (present != utf8_announced_bytes(bytes[at]))
-            break;
-        at += present;
-    }
-    return at;
-}
-
-static inline bool utf8_is_valid(const char *bytes, size_t count)
-{
-    return utf8_valid_bytes(bytes, count) == count;
-}
+size_t utf8_valid_bytes(const char *bytes, size_t count);
+bool utf8_is_valid(const char *bytes, size_t count);
 
 /* The length without a last character whose end is yet to come: where a stream can be cut. */
-static inline size_t utf8_uncut_bytes(const char *bytes, size_t count)
-{
-    for (size_t back = 1; back < 4 && back <= count; back++)
-        if (utf8_announced_bytes(bytes[count - back]) > back && utf8_present_bytes(bytes + count - back, back) == back)
-            return count - back;
-    return count;
-}
+size_t utf8_uncut_bytes(const char *bytes, size_t count);
 
 /* A copy with U+FFFD in place of what is not valid, one for each "maximal subpart" (Unicode, section 3.9). The caller
  * frees it. NULL without memory, and for NULL. */
-static inline char *utf8_repair(const char *text)
-{
-    size_t left = text ? strlen(text) : 0, valid = utf8_valid_bytes(text, left);
-    char *copy = text ? malloc(valid + (left - valid) * strlen(UTF8_REPLACEMENT) + 1) : NULL, *end = copy;
-    if (!copy)
-        return NULL;
-    while (valid < left) {
-        size_t taken = valid + utf8_present_bytes(text + valid, left - valid);
-        end = mempcpy(mempcpy(end, text, valid), UTF8_REPLACEMENT, strlen(UTF8_REPLACEMENT));
-        text += taken;
-        left -= taken;
-        valid = utf8_valid_bytes(text, left);
-    }
-    memcpy(end, text, left + 1);
-    return copy;
-}
+char *utf8_repair(const char *text);
 
 #endif

@@ -1,9 +1,9 @@
 /* alerts.c - judges `monitoring.alerts` by the metrics of a provider that has no alerts of its own */
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/api/metrics.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/context/context.h"

@@ -2,10 +2,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/base/argument.h"
-#include "core/base/backoff.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/context/context.h"
@@ -15,7 +14,7 @@
 static int put_time(json_object *entry, const char *name, int64_t at_ms)
 {
     char text[CLOCK_TEXT_BYTES];
-    clock_format(at_ms, 1, text);
+    clock_format(at_ms, true, text);
     return json_set_string(entry, name, text);
 }
 
@@ -234,7 +233,7 @@ int memories_events(memories_context *context, const char *id, uint32_t last, in
         failed = error_move(error, STEAL(problem));
     int64_t pause_ms = LOOK_MS; /* with a long trail one look takes longer, and so does the pause */
     while (!failed && follow && record && !listening.is_over && !atomic_load(&context->cancel)) {
-        backoff_wait(pause_ms, &context->cancel);
+        clock_wait(pause_ms, &context->cancel);
         int64_t began_ms = clock_monotonic_ms();
         failed = look(&listening, error);
         pause_ms = LOOK_MS + 10 * (clock_monotonic_ms() - began_ms);

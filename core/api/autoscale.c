@@ -10,14 +10,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/api/metrics.h"
 #include "core/api/scale.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define INTERVAL_S 15
 #define PERIOD_S 60
@@ -182,7 +182,7 @@ static json_object *percent(double value)
 static json_object *decision_json(const struct decision *decision, bool dry_run)
 {
     char at[CLOCK_TEXT_BYTES];
-    clock_format(decision->now_ms, 0, at);
+    clock_format(decision->now_ms, false, at);
     AUTO_JSON json_object *json = json_object_new_object();
     int failed = json_set_string(json, "at", at) || json_set_string(json, "action", decision->action) ||
                  json_set_string(json, "reason", decision->reason) || json_set_string(json, "group", decision->group) ||

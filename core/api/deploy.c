@@ -3,16 +3,16 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/api/export.h"
 #include "core/api/outcome.h"
 #include "core/backup/backup_secrets.h"
 #include "core/backup/restoration.h"
 #include "core/backup/restore_record.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/architecture.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/config/config.h"

@@ -1,10 +1,10 @@
 /* doctor.c - whether a provider can work from this machine, as the provider says */
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/context/context.h"
 #include "core/loader/call.h"

@@ -2,10 +2,10 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/pki/client_links.h"
 #include "core/pki/tokens.h"
 #include "core/session/static_ips.h"
@@ -92,10 +92,10 @@ static char *path_of(struct environment *environment, const char *reference, mem
 /* Replaces %{NODE} by the node's host. NULL: the text has another specifier, or names a node without an address. */
 static char *resolve(struct environment *environment, const char *value)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (const char *at = value; *at;) {
         size_t plain = strcspn(at, "%");
-        text_append_bytes(&text, at, plain);
+        buffer_add_bytes(&text, at, plain);
         at += plain;
         if (!*at)
             break;
@@ -103,13 +103,13 @@ static char *resolve(struct environment *environment, const char *value)
         AUTO_FREE char *node = end ? strndup(at + 2, (size_t)(end - at - 2)) : NULL;
         const char *host = node ? host_of(environment, node) : at[1] == '%' ? "%" : NULL;
         if (!host) {
-            text_clear(&text);
+            buffer_clear(&text);
             return NULL;
         }
-        text_append(&text, host);
+        buffer_add(&text, host);
         at = end ? end + 1 : at + 2;
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 /* A variable that is null must not be set. */
@@ -154,8 +154,7 @@ static int add_service(struct environment *environment, json_object *list, json_
     AUTO_FREE char *variable = text_format("MEMORIES_SERVICE_%s", name);
     for (char *at = variable; at && *at; at++)
         *at = isalnum((unsigned char)*at) ? (char)toupper((unsigned char)*at) : '_';
-    return variable ? json_set_string(environment->variables, variable,
-                                      json_object_get_string(json_object_array_get_idx(addresses, 0)))
+    return variable ? json_set_string(environment->variables, variable, json_string_at(addresses, 0))
                     : MEMORIES_NO_MEMORY;
 }
 
@@ -172,8 +171,7 @@ static int add_common(struct environment *environment, json_object *answer)
         json_set(environment->document, "services", list) ||
         json_set_string(environment->variables, "MEMORIES_DEPLOYMENT", environment->session->id);
     if (!failed && json_count(endpoints))
-        failed = json_set_string(environment->variables, "MEMORIES_ENDPOINT",
-                                 json_object_get_string(json_object_array_get_idx(endpoints, 0)));
+        failed = json_set_string(environment->variables, "MEMORIES_ENDPOINT", json_string_at(endpoints, 0));
     for (size_t i = 0; !failed && i < json_count(services); i++)
         failed = add_service(environment, list, json_object_array_get_idx(services, i));
     if (!failed && environment->files)

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 #include "core/blueprint/blueprint.h"
 #include "core/config/schema_node.h"
 #include "core/context/packing.h"
@@ -76,7 +76,7 @@ struct filling {
     memories_context *context;
     json_object *known; /* {id: {fingerprint: value}} of the deployments that references name; {}: the deployment is not
                            on record */
-    struct text path;   /* the path of the present value */
+    struct buffer path; /* the path of the present value */
     memories_error *wrong;
     memories_error **error;
 };
@@ -146,7 +146,7 @@ static void refuse(struct filling *filling, const char *id, bool is_gone)
               is_gone ? "this stands for a value of %s, which is not on record here"
                       : "this stands for a value that %s no longer has",
               id);
-    error_where(&one, "%s", filling->path.bytes ? filling->path.bytes : "config");
+    error_where(&one, "%s", filling->path.data ? filling->path.data : "config");
     error_hint(&one, "write the value in its place, or secret:NAME, and give that with --secret NAME=FILE");
     error_chain(&filling->wrong, one);
 }
@@ -174,15 +174,15 @@ static int fill(struct filling *filling, json_object *value)
         failed = fill_text(filling, value);
     } else if (json_object_is_type(value, json_type_array)) {
         for (size_t i = 0; !failed && i < json_count(value); i++) {
-            text_printf(&filling->path, "[%zu]", i);
+            buffer_printf(&filling->path, "[%zu]", i);
             failed = fill(filling, json_object_array_get_idx(value, i));
-            text_truncate(&filling->path, length);
+            buffer_truncate(&filling->path, length);
         }
     } else if (json_object_is_type(value, json_type_object)) {
         json_each_member(value, name, member) {
-            text_printf(&filling->path, ".%s", name);
+            buffer_printf(&filling->path, ".%s", name);
             failed = failed ? failed : fill(filling, member);
-            text_truncate(&filling->path, length);
+            buffer_truncate(&filling->path, length);
         }
     }
     return failed;
@@ -191,12 +191,12 @@ static int fill(struct filling *filling, json_object *value)
 int export_fill(memories_context *context, memories_config *config, memories_error **error)
 {
     AUTO_JSON json_object *known = json_object_new_object();
-    struct filling filling = { .context = context, .known = known, .path = TEXT_INIT, .error = error };
+    struct filling filling = { .context = context, .known = known, .error = error };
     if (!known)
         return error_no_memory(error);
-    text_append(&filling.path, "config");
+    buffer_add(&filling.path, "config");
     int failed = fill(&filling, config->config);
-    text_clear(&filling.path);
+    buffer_clear(&filling.path);
     if (failed || !filling.wrong) {
         memories_error_free(filling.wrong);
         return failed;

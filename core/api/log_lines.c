@@ -10,13 +10,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "common/base/utf8.h"
+#include "common/product/log_header.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/logs/log_merge.h"
 #include "core/logs/log_names.h"
 #include "core/logs/provider_logs.h"
@@ -33,7 +34,7 @@ struct reader;
 struct sender {
     struct reader *reader;
     char *node, *log;
-    struct text line;
+    struct buffer line;
     int64_t time_ms; /* the time of the last line */
     bool is_within;  /* a part of this line was sent, so the text that follows does not begin with a time */
     bool is_new;     /* everything that existed at the beginning has come */
@@ -78,20 +79,20 @@ static size_t read_time(const char *bytes, size_t count, int64_t *time_ms)
 
 static void end_line(struct reader *reader, struct sender *sender, bool is_whole)
 {
-    size_t skipped = sender->is_within ? 0 : read_time(sender->line.bytes, sender->line.length, &sender->time_ms);
+    size_t skipped = sender->is_within ? 0 : read_time(sender->line.data, sender->line.length, &sender->time_ms);
     if (sender->time_ms > reader->latest_ms)
         reader->latest_ms = sender->time_ms;
-    struct text *line = &sender->line;
-    size_t length = is_whole ? line->length : utf8_uncut_bytes(line->bytes, line->length);
+    struct buffer *line = &sender->line;
+    size_t length = is_whole ? line->length : utf8_uncut_bytes(line->data, line->length);
     bool wanted = !reader->stopped && is_wanted(reader, sender);
     reader->has_lines |= wanted;
     if (wanted &&
         log_merge_add(reader->merge, sender->time_ms, sender->node ? sender->node : "", sender->log ? sender->log : "",
-                      length ? line->bytes + skipped : "", length - skipped, &reader->problem))
+                      length ? line->data + skipped : "", length - skipped, &reader->problem))
         reader->stopped = true;
     if (length < line->length)
-        memmove(line->bytes, line->bytes + length, line->length - length);
-    text_truncate(line, line->length - length);
+        memmove(line->data, line->data + length, line->length - length);
+    buffer_truncate(line, line->length - length);
     sender->is_within = !is_whole;
 }
 
@@ -116,7 +117,7 @@ static void take_text(struct reader *reader, struct sender *sender, const char *
     while (count && !reader->stopped) {
         const char *end = memchr(bytes, '\n', count);
         size_t part = end ? (size_t)(end - bytes) : count;
-        text_append_bytes(&sender->line, bytes, part);
+        buffer_add_bytes(&sender->line, bytes, part);
         if (sender->line.failed) {
             error_no_memory(&reader->problem);
             reader->stopped = true;
@@ -150,7 +151,7 @@ static bool has_only_time(const struct sender *sender)
 {
     int64_t ignored;
     return !sender->is_within && sender->line.length &&
-           read_time(sender->line.bytes, sender->line.length, &ignored) == sender->line.length;
+           read_time(sender->line.data, sender->line.length, &ignored) == sender->line.length;
 }
 
 static int take(struct sender *sender, const char *node, const char *bytes, size_t count)
@@ -337,7 +338,7 @@ static void sender_clear(struct sender *sender)
 {
     free(sender->node);
     free(sender->log);
-    text_clear(&sender->line);
+    buffer_clear(&sender->line);
 }
 
 int memories_log_lines(memories_context *context, const char *id, const struct memories_log_options *options,

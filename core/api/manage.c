@@ -1,11 +1,11 @@
 /* manage.c - stop, start, delete, resume */
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/api/outcome.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/change/rollback.h"
 #include "core/converge/replacement.h"
 #include "core/realize/deletion.h"

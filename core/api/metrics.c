@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/api/result.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 
@@ -75,8 +75,8 @@ static int parse_range(const char *start, const char *end, uint32_t period_s, st
         return error_set(error, MEMORIES_INVALID, "the start \"%s\" is not a time like 2026-02-24T00:00:00Z", start);
     if (range->start_ms >= range->end_ms) {
         char first[CLOCK_TEXT_BYTES], last[CLOCK_TEXT_BYTES];
-        clock_format(range->start_ms, 0, first);
-        clock_format(range->end_ms, 0, last);
+        clock_format(range->start_ms, false, first);
+        clock_format(range->end_ms, false, last);
         error_set(error, MEMORIES_INVALID, "the start, %s, is not before the end, %s", first, last);
         error_hint(error, "without an end it is now, and without a start an hour before the end");
         return MEMORIES_INVALID;
@@ -186,7 +186,7 @@ static int merger_begin(struct merger *merger, json_object *names, const struct 
     merger->length = (size_t)((range->end_ms - range->start_ms) / 1000 / range->period_s + 1);
     for (size_t i = 0; i < json_count(names); i++) {
         struct series *series = &merger->series[i];
-        series->metric = find_metric(json_object_get_string(json_object_array_get_idx(names, i)));
+        series->metric = find_metric(json_string_at(names, i));
         series->sums = calloc(merger->length, sizeof *series->sums);
         series->counts = calloc(merger->length, sizeof *series->counts);
         if (!series->sums || !series->counts)
@@ -254,7 +254,7 @@ static int add_all(struct merger *merger, struct session *session, memories_erro
 static json_object *make_point(int64_t at_ms, double value, const char *unit)
 {
     char timestamp[CLOCK_TEXT_BYTES];
-    clock_format(at_ms, 0, timestamp);
+    clock_format(at_ms, false, timestamp);
     /* four decimals are enough for every unit here */
     AUTO_JSON json_object *point = json_object_new_object();
     if (json_set_string(point, "timestamp", timestamp) ||

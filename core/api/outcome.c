@@ -1,12 +1,12 @@
 /* outcome.c - what callers see of a deployment's record, see outcome.h */
 #include "core/api/outcome.h"
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/api/result.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/record/names.h"
 #include "core/record/pending.h"
 #include "core/record/record.h"
@@ -17,7 +17,7 @@ static int put_summary(json_object *target, const char *id_name, const char *oth
                        const char *status)
 {
     char created_at[CLOCK_TEXT_BYTES];
-    clock_format(record_created_at_ms(record), 0, created_at);
+    clock_format(record_created_at_ms(record), false, created_at);
     const char *name = record_name(record);
     if (json_set_string(target, id_name, record_id(record)) || json_set_string(target, other_name, record_id(record)) ||
         (name && json_set_string(target, "name", name)) || json_set_string(target, "type", record_topology(record)) ||

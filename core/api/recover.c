@@ -11,15 +11,15 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/api/export.h"
 #include "core/api/outcome.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 #include "core/blueprint/certificates.h"
 #include "core/bootstrap/notes.h"
 #include "core/config/config.h"

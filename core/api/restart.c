@@ -39,7 +39,7 @@ static int add_pending(const struct session *session, json_object *names)
     json_object *pending = pending_get(session->record, PENDING_RESTART);
     json_object *nodes = json_get(pending, "service") ? NULL : json_get_array(pending, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(nodes, i));
+        const char *name = json_string_at(nodes, i);
         if (!json_has_string(names, name) && json_add_string(names, name))
             return MEMORIES_NO_MEMORY;
     }

@@ -1,12 +1,12 @@
 /* scale.c - changes the numbers of nodes, see scale.h */
 #include "core/api/scale.h"
 
+#include "common/base/buffer.h"
 #include "core/api/outcome.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/change/change.h"
 #include "core/change/update.h"
 #include "core/config/config.h"
@@ -26,11 +26,11 @@ static bool can_update_nodes(memories_context *context, json_object *record)
 static int no_such_group(memories_context *context, json_object *record, const char *group, memories_error **error)
 {
     json_object *groups = groups_of(record);
-    struct text names = TEXT_INIT;
+    struct buffer names = { 0 };
     json_each_member(groups, name, unused) {
-        text_printf(&names, "%s%s", names.length ? ", " : "", name);
+        buffer_printf(&names, "%s%s", names.length ? ", " : "", name);
     }
-    AUTO_FREE char *listed = text_take(&names);
+    AUTO_FREE char *listed = buffer_take(&names);
     const char *id = record_id(record), *topology = record_topology(record);
     error_set(error, MEMORIES_INVALID, "%s has no group of nodes \"%s\" that can be scaled", id, group);
     if (groups)

@@ -1,11 +1,11 @@
 /* services.c - memories_services_get: the services that the topology runs, or else the programs of the nodes */
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/node/units.h"
 #include "core/session/topology_request.h"
 #include "core/status/programs.h"

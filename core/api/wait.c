@@ -2,12 +2,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/api/result.h"
 #include "core/api/show.h"
 #include "core/base/argument.h"
-#include "core/base/backoff.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 
@@ -127,7 +126,7 @@ memories_deployment *memories_wait(memories_context *context, const char *id, co
             failed = error_set(error, MEMORIES_TIMEOUT, "%s is not %s after %lld s", found, status,
                                (long long)(limit_ms / 1000));
         else
-            backoff_wait(pause_ms < left_ms ? pause_ms : left_ms, &context->cancel);
+            clock_wait(pause_ms < left_ms ? pause_ms : left_ms, &context->cancel);
     }
     return deployment;
 }

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "core/base/child.h"
+#include "common/base/child.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -36,9 +36,9 @@ static int note_changes(char *words, json_object *changes)
 static int run(const struct child *tar, int lost_code, json_object *changes, const char *what, memories_error **error)
 {
     struct child_result result;
-    int failed = child_run(tar, &result, error);
+    int failed = child_run(tar, &result);
     if (failed || result.end == CHILD_WELL)
-        return failed;
+        return failed ? error_set_errno(error, failed, "can't run %s", tar->arguments[0]) : 0;
     if (result.end == CHILD_STOPPED)
         return error_set(error, MEMORIES_CANCELLED, "stopped on request");
     if (changes && result.code == SOME_DIFFER)

@@ -11,7 +11,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "core/base/child.h"
+#include <memories/memories.h>
+
+#include "common/base/child.h"
 
 /* The words of a tar command that writes a directory to a file; "-" is its standard output. Left out are other file
  * systems that are mounted there, lost+found, and what an interrupted restoration has left (node_data.sh).

@@ -9,11 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/base/write.h"
+#include "common/base/buffer.h"
+#include "common/base/io.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define CHUNK_BYTES (1u << 18)
 
@@ -67,7 +67,7 @@ static int read_first_line(struct backup_file *file, memories_error **error)
 
 static int read_header(struct backup_file *file, memories_error **error)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     char chunk[4096];
     const char *end = NULL;
     while (!end && text.length <= BACKUP_HEADER_BYTES_MAX) {
@@ -75,10 +75,10 @@ static int read_header(struct backup_file *file, memories_error **error)
         if (got <= 0)
             break;
         end = memchr(chunk, '\n', (size_t)got);
-        text_append_bytes(&text, chunk, end ? (size_t)(end - chunk) : (size_t)got);
+        buffer_add_bytes(&text, chunk, end ? (size_t)(end - chunk) : (size_t)got);
     }
     file->data_at = BACKUP_PLAIN_LINE_BYTES + text.length + 1;
-    AUTO_FREE char *line = text_take(&text);
+    AUTO_FREE char *line = buffer_take(&text);
     if (!line)
         return error_no_memory(error);
     file->header = end ? json_parse(line, "its header", NULL) : NULL;

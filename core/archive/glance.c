@@ -4,10 +4,10 @@
 #include <openssl/sha.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "common/base/hex.h"
 #include "core/archive/archive.h"
 #include "core/archive/stream.h"
-#include "core/base/text.h"
 
 void glance_at_data(struct glance *glance, const char *bytes, size_t count, json_object *ignored)
 {
@@ -20,17 +20,17 @@ void glance_at_data(struct glance *glance, const char *bytes, size_t count, json
 
 static void judge_data(struct glance *glance, struct backup_stream *stream, json_object *ignored)
 {
-    struct text data = TEXT_INIT;
+    struct buffer data = { 0 };
     const char *bytes;
     size_t count = 1;
     int failed = 0;
     while (!failed && count && data.length <= GLANCE_BYTES) {
         failed = backup_stream_next(stream, &bytes, &count, NULL) || data.failed;
-        text_append_bytes(&data, bytes, count);
+        buffer_add_bytes(&data, bytes, count);
     }
     if (!failed && !count)
-        glance_at_data(glance, data.bytes, data.length, ignored);
-    text_clear(&data);
+        glance_at_data(glance, data.data, data.length, ignored);
+    buffer_clear(&data);
 }
 
 void glance_take(struct glance *glance, int fd, const char *passphrase, json_object *ignored)

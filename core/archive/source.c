@@ -11,13 +11,13 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "common/base/write.h"
+#include "common/base/io.h"
+#include "common/base/text.h"
 #include "core/archive/format.h"
 #include "core/archive/writer.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define COPY_PREFIX "copy."
 /* A directory that is younger may be about to be locked. */

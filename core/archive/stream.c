@@ -7,11 +7,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/archive/format.h"
 #include "core/archive/sealing.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 struct backup_stream {
     int fd;
@@ -106,16 +106,16 @@ static int refill(struct backup_stream *stream, memories_error **error)
 
 json_object *backup_stream_header(struct backup_stream *stream, memories_error **error)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     const char *end = NULL;
     while (!end && text.length <= BACKUP_HEADER_BYTES_MAX && !refill(stream, error) && stream->at < stream->end) {
         const char *bytes = (const char *)stream->chunk + stream->at;
         end = memchr(bytes, '\n', stream->end - stream->at);
         size_t count = end ? (size_t)(end - bytes) + 1 : stream->end - stream->at;
-        text_append_bytes(&text, bytes, count);
+        buffer_add_bytes(&text, bytes, count);
         stream->at += count;
     }
-    AUTO_FREE char *line = text_take(&text);
+    AUTO_FREE char *line = buffer_take(&text);
     AUTO_JSON json_object *header = line && end ? json_parse(line, "its header", NULL) : NULL;
     if (json_object_is_type(header, json_type_object))
         return STEAL(header);

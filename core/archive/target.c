@@ -11,10 +11,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/archive/format.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 
 #define LINKS_MAX 40
 #define CHUNK_BYTES (1u << 16)

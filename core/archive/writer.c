@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/base/write.h"
+#include "common/base/io.h"
 #include "core/archive/format.h"
 #include "core/archive/glance.h"
 #include "core/archive/sealing.h"
@@ -19,10 +19,10 @@ struct backup_writer {
     int number; /* errno of the write that failed */
     char format;
     uint64_t added_bytes, bundle_bytes;
-    struct text short_data;  /* as long as there are no more than GLANCE_BYTES */
-    EVP_MD_CTX *digest;      /* of a plain file */
-    struct sealing *sealing; /* of a sealed one */
-    size_t filled;           /* how much of its next chunk is there */
+    struct buffer short_data; /* as long as there are no more than GLANCE_BYTES */
+    EVP_MD_CTX *digest;       /* of a plain file */
+    struct sealing *sealing;  /* of a sealed one */
+    size_t filled;            /* how much of its next chunk is there */
     unsigned char chunk[SEALING_CHUNK_BYTES + SEALING_TAG_BYTES];
 };
 
@@ -118,7 +118,7 @@ int backup_writer_add(struct backup_writer *writer, const char *bytes, size_t co
     writer->added_bytes += count;
     if (!writer->number && writer->added_bytes > writer->bundle_bytes && has_short_data(writer)) {
         size_t fresh = (size_t)(writer->added_bytes - writer->bundle_bytes) - writer->short_data.length;
-        text_append_bytes(&writer->short_data, bytes + count - fresh, fresh);
+        buffer_add_bytes(&writer->short_data, bytes + count - fresh, fresh);
         if (writer->short_data.failed)
             writer->number = ENOMEM;
     }
@@ -151,7 +151,7 @@ int backup_writer_finish(struct backup_writer *writer, uint64_t *data_bytes, mem
     return backup_writer_check(writer, error);
 }
 
-const struct text *backup_writer_short_data(const struct backup_writer *writer)
+const struct buffer *backup_writer_short_data(const struct backup_writer *writer)
 {
     return has_short_data(writer) ? &writer->short_data : NULL;
 }
@@ -160,7 +160,7 @@ void backup_writer_free(struct backup_writer *writer)
 {
     if (!writer)
         return;
-    text_clear(&writer->short_data);
+    buffer_clear(&writer->short_data);
     EVP_MD_CTX_free(writer->digest);
     sealing_free(writer->sealing);
     free(writer);

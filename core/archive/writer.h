@@ -8,7 +8,7 @@
 
 #include <memories/memories.h>
 
-#include "core/base/text.h"
+#include "common/base/buffer.h"
 
 struct backup_writer;
 
@@ -24,7 +24,7 @@ int backup_writer_check(struct backup_writer *writer, memories_error **error);
 /* Completes the file. *data_bytes: how many were added after the bundles. */
 int backup_writer_finish(struct backup_writer *writer, uint64_t *data_bytes, memories_error **error);
 /* Those data, so that nobody has to read and decrypt the file for a glance; NULL if they are too long for one. */
-const struct text *backup_writer_short_data(const struct backup_writer *writer);
+const struct buffer *backup_writer_short_data(const struct backup_writer *writer);
 void backup_writer_free(struct backup_writer *writer);
 
 #endif

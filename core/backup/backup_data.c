@@ -3,16 +3,16 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/child.h"
 #include "core/archive/archive.h"
 #include "core/backup/hooks.h"
 #include "core/backup/restoration.h"
 #include "core/backup/restore_local.h"
 #include "core/backup/restore_record.h"
-#include "core/base/child.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/node/enter.h"
 #include "core/node/node_command.h"
 #include "core/session/topology_request.h"
@@ -80,7 +80,7 @@ static int write_data(struct session *session, struct backup_output *output, mem
         failed = read_from_node(session, output, &problem);
     json_object *warnings = json_get_array(output->told, "warnings");
     for (size_t i = 0; i < json_count(warnings); i++)
-        backup_output_warn(output, "%s", json_object_get_string(json_object_array_get_idx(warnings, i)));
+        backup_output_warn(output, "%s", json_string_at(warnings, i));
     return failed ? explain(session, writer, problem, error) : backup_writer_check(writer, error);
 }
 
@@ -117,10 +117,10 @@ static int archive_here(struct session *session, const char *exclusion, json_obj
 
 static void warn_of_changes(struct backup_output *output, json_object *changes)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < json_count(changes) && i < CHANGES_TOLD; i++)
-        text_printf(&text, "%s%s", i ? "; " : "", json_object_get_string(json_object_array_get_idx(changes, i)));
-    AUTO_FREE char *files = text_take(&text);
+        buffer_printf(&text, "%s%s", i ? "; " : "", json_string_at(changes, i));
+    AUTO_FREE char *files = buffer_take(&text);
     if (json_count(changes))
         backup_output_warn(output,
                            "workload.backup.before did not hold all files still, so their copies may be useless: %s%s",

@@ -5,21 +5,21 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/archive/bundles.h"
 #include "core/archive/glance.h"
 #include "core/backup/backup_secrets.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/shipment.h"
 
 static json_object *make_header(struct session *session, bool is_sealed, memories_error **error)
 {
     AUTO_JSON json_object *header = json_object_new_object();
     char now[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), 0, now);
+    clock_format(clock_now_ms(), false, now);
     if (json_set_string(header, "memories", PACKAGE_VERSION) || json_set_string(header, "created_at", now) ||
         json_set_string(header, "deployment_id", session->id) ||
         json_set_string(header, "name", record_name(session->record)) ||
@@ -168,9 +168,9 @@ static int judge(struct backup_output *output, memories_error **error)
     if (!configured)
         return error_no_memory(error);
     AUTO_GLANCE struct glance own = { 0 };
-    const struct text *data = backup_writer_short_data(output->writer);
+    const struct buffer *data = backup_writer_short_data(output->writer);
     if (data)
-        glance_at_data(&own, data->bytes, data->length, configured);
+        glance_at_data(&own, data->data, data->length, configured);
     output->is_empty = own.has_no_files || json_get_bool(output->told, "empty", false);
     return output->target.former < 0 ? 0 : judge_former(output, &own, configured, error);
 }

@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/archive/source.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 
 /* ---- Writing ---- */
@@ -76,7 +76,7 @@ static bool may_have(const struct backup_file *file, const char *name)
 {
     json_object *names = json_get_array(file->header, "secret_names");
     for (size_t i = 0; i < json_count(names); i++) {
-        const char *listed = json_object_get_string(json_object_array_get_idx(names, i));
+        const char *listed = json_string_at(names, i);
         if (listed && !strcmp(listed, name))
             return true;
     }
@@ -86,12 +86,12 @@ static bool may_have(const struct backup_file *file, const char *name)
 /* "a, b, c". New string. */
 static char *join(json_object *names)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
-        text_printf(&text, "%s%s", i ? ", " : "", name ? name : "?");
+        const char *name = json_string_at(names, i);
+        buffer_printf(&text, "%s%s", i ? ", " : "", name ? name : "?");
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 #define WITH_THE_KEY "copy that memories.key into an empty directory, and add --state-dir DIRECTORY"
@@ -174,7 +174,7 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
     json_object *secrets = json_get_object(whole, "secrets");
     failed = !names;
     for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+        const char *name = json_string_at(names, i);
         json_object *value = json_get(values, name), *saved = json_get(secrets, name);
         bool is_given = config->secrets && json_object_object_get_ex(config->secrets, name, NULL);
         if (is_given && saved && !json_equal(saved, value))

@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 
 struct names {
     char *prepared;

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
-#include "core/base/child.h"
+#include "common/base/child.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/node/enter.h"
 
 #define TIMEOUT_S 300
@@ -119,9 +119,9 @@ static int run(struct session *session, const char *which, bool *has_ended, memo
     struct child_result result;
     session_say(session, MEMORIES_EVENT_PHASE, "backup",
                 is_before ? "the workload prepares its data for the backup" : "the workload goes on");
-    int failed = child_run(&child, &result, error);
+    int failed = child_run(&child, &result);
     if (failed)
-        return failed;
+        return error_set_errno(error, failed, "can't run %s", child.arguments[0]);
     if (result.end != CHILD_STOPPED && login_has_failed(&login, &result))
         return explain_connection(session, which, &result, error);
     *has_ended = result.end == CHILD_WELL || result.end == CHILD_FAILED;

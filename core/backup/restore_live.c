@@ -16,7 +16,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "common/base/write.h"
+#include "common/base/io.h"
 #include "core/archive/backup_file.h"
 #include "core/archive/source.h"
 #include "core/backup/restore_local.h"

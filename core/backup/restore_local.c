@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/archive/archive.h"
 #include "core/archive/backup_file.h"
 #include "core/backup/exchange.h"
@@ -15,7 +16,6 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/converge/run.h"
 
 bool restore_is_here(const struct plugin *provider)
@@ -43,7 +43,7 @@ json_object *restore_places(struct session *session, memories_error **error)
         json_object *node = json_object_array_get_idx(nodes, i), *data = json_get_array(node, "data");
         const char *name = json_get_string(node, "name"), *directory = json_get_string(directories, name);
         for (size_t k = 0; !failed && k < json_count(data); k++) {
-            const char *place = json_object_get_string(json_object_array_get_idx(data, k));
+            const char *place = json_string_at(data, k);
             json_object *entry = json_object_new_object();
             AUTO_FREE char *path =
                 directory && !strncmp(place, "%d", 2) ? text_format("%s%s", directory, place + 2) : NULL;

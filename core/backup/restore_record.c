@@ -6,12 +6,12 @@
 #include <openssl/rand.h>
 
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "core/archive/source.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/session/topology_request.h"
 
 int restore_refuse_pending(const struct session *session, memories_error **error)

@@ -16,6 +16,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/archive/archive.h"
 #include "core/archive/backup_file.h"
 #include "core/backup/restore_method.h"
@@ -24,7 +25,6 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/node/enter.h"
 #include "core/node/node_data.h"
 
@@ -45,7 +45,7 @@ static json_object *make_targets(struct session *session, const char *directory,
         if (!failed && directory_make(own, 0700, error))
             return NULL;
         for (size_t k = 0; !failed && k < json_count(data); k++) {
-            const char *place = json_object_get_string(json_object_array_get_idx(data, k));
+            const char *place = json_string_at(data, k);
             AUTO_FREE char *path = text_format("%s%s", own, place + 2);
             failed = !path || json_set_string(places, place, path);
         }

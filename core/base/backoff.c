@@ -1,12 +1,7 @@
 /* backoff.c - the pauses between tries, see backoff.h */
 #include "core/base/backoff.h"
 
-#include <stddef.h>
-#include <time.h>
-
 #include <memories/plugin.h>
-
-#include "core/base/clock.h"
 
 #define TRIES 6
 #define BASE_MS 200
@@ -14,7 +9,6 @@
 #define THROTTLED_TRIES 20
 #define THROTTLED_BASE_MS 1000
 #define CAP_MS 20000
-#define CANCEL_LOOK_MS 50
 
 uint32_t backoff_tries(int32_t code)
 {
@@ -28,13 +22,4 @@ uint32_t backoff_ms(uint32_t attempt, int32_t code, uint32_t told_ms, uint32_t c
         most *= 2;
     most = most < CAP_MS ? most : CAP_MS;
     return told_ms ? told_ms : (uint32_t)((most + 1) * chance >> 32);
-}
-
-void backoff_wait(int64_t ms, const atomic_int *cancel)
-{
-    int64_t until = clock_monotonic_ms() + ms;
-    for (int64_t left = ms; left > 0 && !(cancel && atomic_load(cancel)); left = until - clock_monotonic_ms()) {
-        int64_t step = left < CANCEL_LOOK_MS ? left : CANCEL_LOOK_MS;
-        nanosleep(&(struct timespec){ .tv_sec = step / 1000, .tv_nsec = step % 1000 * 1000000 }, NULL);
-    }
 }

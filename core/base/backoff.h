@@ -2,7 +2,6 @@
 #ifndef CORE_BASE_BACKOFF_H
 #define CORE_BASE_BACKOFF_H
 
-#include <stdatomic.h>
 #include <stdint.h>
 
 /* How often to try in all, if the last try ended with `code` (MEMORIES_…). After MEMORIES_THROTTLED the tries go on for
@@ -13,9 +12,5 @@ uint32_t backoff_tries(int32_t code);
  * min(cap, base * 2^(n-1)), with a longer base for MEMORIES_THROTTLED. chance: a random number from the caller; tasks
  * with the same number wait together. */
 uint32_t backoff_ms(uint32_t attempt, int32_t code, uint32_t told_ms, uint32_t chance);
-
-/* Waits until the time has passed or *cancel (may be NULL) is not zero. This is checked every 50 ms, because a signal
- * handler sets it, which can't wake a thread. */
-void backoff_wait(int64_t ms, const atomic_int *cancel);
 
 #endif

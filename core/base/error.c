@@ -7,11 +7,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/holder.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 /* Used when there is no memory for an error object; never freed. */
 static memories_error out_of_memory = { .code = MEMORIES_NO_MEMORY };
@@ -357,25 +357,25 @@ const char *memories_code_name(int code)
 
 char *memories_error_text(const memories_error *error)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (const memories_error *one = error; one; one = one->next) {
         if (one != error)
-            text_append(&text, "\n");
+            buffer_add(&text, "\n");
         if (one->where)
-            text_printf(&text, "%s: ", one->where);
-        text_append(&text, memories_error_message(one));
+            buffer_printf(&text, "%s: ", one->where);
+        buffer_add(&text, memories_error_message(one));
         if (one->cause)
-            text_printf(&text, ": %s", one->cause);
+            buffer_printf(&text, ": %s", one->cause);
         if (one->http_status)
-            text_printf(&text, " (HTTP %d)", one->http_status);
+            buffer_printf(&text, " (HTTP %d)", one->http_status);
         if (one->request_id)
-            text_printf(&text, " (request id %s)", one->request_id);
+            buffer_printf(&text, " (request id %s)", one->request_id);
         if (one->output)
-            text_printf(&text, "\n%s", one->output);
+            buffer_printf(&text, "\n%s", one->output);
         if (one->hint)
-            text_printf(&text, "\n  %s", one->hint);
+            buffer_printf(&text, "\n  %s", one->hint);
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 json_object *error_to_json(const memories_error *error)

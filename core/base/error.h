@@ -13,7 +13,7 @@
 
 #include <memories/memories.h>
 
-#define PRINTF_LIKE(text, first) __attribute__((format(printf, text, first)))
+#include "common/base/text.h"
 
 struct memories_error {
     int code;

@@ -1,50 +1,27 @@
-/* file.c - reads and writes files and directories safely, see file.h */
+/* file.c - files and directories, with errors of the core, see file.h */
 #include "core/base/file.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/fs.h"
+#include "common/base/io.h"
 #include "common/base/path.h"
-#include "common/base/write.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/base/user.h"
 
 static char *read_all(int fd, const char *path, size_t max_bytes, size_t *bytes, memories_error **error)
 {
-    struct text text = TEXT_INIT;
-    char chunk[16384];
-    for (;;) {
-        ssize_t got = read(fd, chunk, sizeof chunk);
-        if (got == 0)
-            break;
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0) {
-            error_set_errno(error, errno, "can't read %s", path);
-            text_clear(&text);
-            return NULL;
-        }
-        text_append_bytes(&text, chunk, (size_t)got);
-        if (text.length > max_bytes) {
-            error_set(error, MEMORIES_INVALID, "%s is larger than %zu bytes", path, max_bytes);
-            text_clear(&text);
-            return NULL;
-        }
-    }
-    size_t length = text.length;
-    char *content = text_take(&text);
-    if (!content)
+    char *content = read_to_end(fd, max_bytes, bytes);
+    if (!content && errno == ENOMEM)
         error_no_memory(error);
-    if (bytes)
-        *bytes = length;
+    else if (!content && errno == EFBIG)
+        error_set(error, MEMORIES_INVALID, "%s is larger than %zu bytes", path, max_bytes);
+    else if (!content)
+        error_set_errno(error, errno, "can't read %s", path);
     return content;
 }
 
@@ -66,9 +43,8 @@ char *file_read(const char *path, size_t max_bytes, size_t *bytes, memories_erro
 
 int file_sync_name(const char *path, memories_error **error)
 {
-    AUTO_FREE char *copy = strdup(path);
-    AUTO_FD int fd = copy ? open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
-    return fd < 0 || fsync(fd) ? error_set_errno(error, errno, "can't sync the directory of %s", path) : 0;
+    int number = fs_sync_name(path);
+    return number ? error_set_errno(error, number, "can't sync the directory of %s", path) : 0;
 }
 
 int file_sync_disk(const char *path, memories_error **error)
@@ -79,18 +55,14 @@ int file_sync_disk(const char *path, memories_error **error)
 
 int file_write(const char *path, const void *content, size_t bytes, mode_t mode, bool sync, memories_error **error)
 {
-    AUTO_FREE char *temporary = text_format("%s.XXXXXX", path);
-    if (!temporary)
-        return error_no_memory(error);
-    AUTO_FD int fd = mkostemp(temporary, O_CLOEXEC);
-    if (fd < 0)
-        return error_set_errno(error, errno, "can't make a file beside %s", path);
-    if (fchmod(fd, mode) || write_all(fd, content, bytes) || (sync && fsync(fd)) || rename(temporary, path)) {
-        int number = errno;
-        unlink(temporary);
-        return error_set_errno(error, number, "can't write %s", path);
-    }
-    return sync ? file_sync_name(path, error) : 0;
+    struct fs_fault fault;
+    int number = fs_replace(path, content, bytes, mode, sync ? FS_DURABLE : 0, &fault);
+    if (!number || number == ENOMEM)
+        return number ? error_no_memory(error) : 0;
+    const char *what = fault.step == FS_CREATING  ? "make a file beside"
+                       : fault.step == FS_WRITING ? "write"
+                                                  : "sync the directory of";
+    return error_set_errno(error, number, "can't %s %s", what, path);
 }
 
 static int check_directory(const char *path, memories_error **error)
@@ -115,85 +87,27 @@ static int check_directory(const char *path, memories_error **error)
     return 0;
 }
 
-/* Gives a new directory to the user in whose home it is. Otherwise ~/.local would belong to root after `sudo -E`. */
-static void hand_over(char *path)
-{
-    struct stat info, parent;
-    char *slash = strrchr(path, '/');
-    if (geteuid() || !slash || slash == path)
-        return;
-    AUTO_FD int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    *slash = '\0';
-    if (fd >= 0 && !fstat(fd, &info) && !info.st_uid && !stat(path, &parent) && parent.st_uid)
-        (void)!fchown(fd, parent.st_uid, parent.st_gid);
-    *slash = '/';
-}
-
 int directory_make(const char *path, mode_t mode, memories_error **error)
 {
-    AUTO_FREE char *partial = strdup(path);
-    if (!partial)
+    struct fs_fault fault;
+    /* Without the flag ~/.local would belong to root after `sudo -E`. */
+    int number = fs_make_directory(path, mode, FS_INHERIT_OWNER, &fault);
+    if (number == ENOMEM)
         return error_no_memory(error);
-    for (char *slash = partial + 1;; slash++) {
-        char ended_by = *slash;
-        if (ended_by != '/' && ended_by != '\0')
-            continue;
-        *slash = '\0';
-        bool made = mkdir(partial, mode) == 0;
-        if (!made && errno != EEXIST)
-            return error_set_errno(error, errno, "can't make the directory %s", partial);
-        if (made && ended_by && path[slash - partial + 1])
-            hand_over(partial);
-        *slash = ended_by;
-        if (!ended_by)
-            break;
-    }
-    return check_directory(path, error);
-}
-
-static int remove_at(int parent, const char *name, dev_t device, const char *path, memories_error **error);
-
-static int empty_directory(int fd, dev_t device, const char *path, memories_error **error)
-{
-    DIR *entries = fdopendir(fd);
-    if (!entries) {
-        close(fd);
-        return error_set_errno(error, errno, "can't list %s", path);
-    }
-    int failed = 0;
-    for (struct dirent *entry; !failed && (entry = readdir(entries));)
-        if (strcmp(entry->d_name, ".") && strcmp(entry->d_name, ".."))
-            failed = remove_at(dirfd(entries), entry->d_name, device, path, error);
-    closedir(entries);
-    return failed;
-}
-
-static int remove_at(int parent, const char *name, dev_t device, const char *path, memories_error **error)
-{
-    struct stat info;
-    if (fstatat(parent, name, &info, AT_SYMLINK_NOFOLLOW))
-        return errno == ENOENT ? 0 : error_set_errno(error, errno, "can't remove %s in %s", name, path);
-    if (!S_ISDIR(info.st_mode))
-        return unlinkat(parent, name, 0) && errno != ENOENT
-                   ? error_set_errno(error, errno, "can't remove %s in %s", name, path)
-                   : 0;
-    if (device && info.st_dev != device) {
-        error_set(error, MEMORIES_CONFLICT, "%s in %s is a mount point", name, path);
-        error_hint(error, "unmount it and try again");
-        return MEMORIES_CONFLICT;
-    }
-    int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    if (fd < 0)
-        return error_set_errno(error, errno, "can't open %s in %s", name, path);
-    int failed = empty_directory(fd, info.st_dev, path, error);
-    if (failed)
-        return failed;
-    return unlinkat(parent, name, AT_REMOVEDIR) && errno != ENOENT
-               ? error_set_errno(error, errno, "can't remove %s in %s", name, path)
-               : 0;
+    return number ? error_set_errno(error, number, "can't make the directory %s", fault.name)
+                  : check_directory(path, error);
 }
 
 int directory_remove(const char *path, memories_error **error)
 {
-    return remove_at(AT_FDCWD, path, 0, path, error);
+    struct fs_fault fault;
+    int number = fs_remove_tree(path, &fault);
+    if (!number)
+        return 0;
+    if (fault.step != FS_CROSSING_MOUNT)
+        return error_set_errno(error, number, "can't %s %s in %s", fault.step == FS_OPENING ? "open" : "remove",
+                               fault.name, path);
+    error_set(error, MEMORIES_CONFLICT, "%s in %s is a mount point", fault.name, path);
+    error_hint(error, "unmount it and try again");
+    return MEMORIES_CONFLICT;
 }

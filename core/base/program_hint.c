@@ -1,11 +1,11 @@
 /* program_hint.c - gives the commands and options in a hint the names that they have in memories.h */
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/hint_parts.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 /* The function of any other command is memories_VERB. The first row that fits counts. */
 static const struct function {
@@ -88,7 +88,7 @@ static struct option option_of(const char *name)
 }
 
 /* implied: an option that needs no words unless it has a value, or NULL. */
-static void append_options(struct text *text, json_object *given, const char *implied, const char *separator)
+static void append_options(struct buffer *text, json_object *given, const char *implied, const char *separator)
 {
     for (size_t i = 0; i < json_count(given); i++) {
         json_object *one = json_object_array_get_idx(given, i);
@@ -96,27 +96,27 @@ static void append_options(struct text *text, json_object *given, const char *im
         const char *value = json_get_string(one, "value");
         if (!option.words || (implied && !value && !strcmp(option.name, implied)))
             continue;
-        text_printf(text, "%s%s%s%s", separator, option.words, value ? " " : "", value ? value : "");
+        buffer_printf(text, "%s%s%s%s", separator, option.words, value ? " " : "", value ? value : "");
         if (option.function)
-            text_printf(text, " (%s)", option.function);
+            buffer_printf(text, " (%s)", option.function);
         separator = " and ";
     }
 }
 
-static void append_call(struct text *text, json_object *part, const char *verb)
+static void append_call(struct buffer *text, json_object *part, const char *verb)
 {
     const struct function function = function_of(part, verb);
     json_object *arguments = json_get(part, "arguments");
     if (function.name)
-        text_append(text, function.name);
+        buffer_add(text, function.name);
     else
-        text_printf(text, "memories_%s", verb);
+        buffer_printf(text, "memories_%s", verb);
     for (size_t i = 0; i < json_count(arguments); i++)
-        text_printf(text, " %s", json_object_get_string(json_object_array_get_idx(arguments, i)));
+        buffer_printf(text, " %s", json_string_at(arguments, i));
     append_options(text, json_get(part, "options"), function.option, " with ");
 }
 
-static void append_part(struct text *text, json_object *part)
+static void append_part(struct buffer *text, json_object *part)
 {
     const char *verb = json_get_string(part, "command");
     size_t length = text->length;
@@ -125,15 +125,15 @@ static void append_part(struct text *text, json_object *part)
     else
         append_options(text, json_get(part, "options"), NULL, "");
     if (text->length == length)
-        text_append(text, json_get_string(part, "text"));
+        buffer_add(text, json_get_string(part, "text"));
 }
 
 char *memories_error_program_hint(const memories_error *error)
 {
     const char *hint = memories_error_hint(error);
     AUTO_JSON json_object *parts = hint ? hint_parts(hint) : NULL;
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < json_count(parts); i++)
         append_part(&text, json_object_array_get_idx(parts, i));
-    return parts ? text_take(&text) : NULL;
+    return parts ? buffer_take(&text) : NULL;
 }

@@ -3,13 +3,13 @@
 
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 #include "core/blueprint/care_check.h"
 #include "core/blueprint/certificates.h"
 #include "core/blueprint/given_secrets.h"

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 #include "core/bootstrap/notes.h"
 #include "core/config/care_keys.h"
 
@@ -143,7 +143,7 @@ static int note_copy_without_file(json_object *copy, struct blueprint *blueprint
     if (!json_count(copy))
         return 0;
     for (size_t i = 1; i < json_count(copy); i++)
-        if (names_file(json_object_get_string(json_object_array_get_idx(copy, i))))
+        if (names_file(json_string_at(copy, i)))
             return 0;
     int failed = notes_add(blueprint->notes, "config.backup.copy",
                            "no argument has %f, so the command is not told which file to copy; a backup counts "

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
+#include "core/base/true_clock.h"
 
 #define DAY_MS INT64_C(86400000)
 #define WARNING_DAYS 30
@@ -82,7 +82,7 @@ static int date_file(json_object *file, const char *reference, void *user_data)
         char date[CLOCK_TEXT_BYTES];
         bool renewed = secrets_dates(dating->secrets, reference, &dates) && dates.first_until_ms;
         if (renewed)
-            clock_format(dates.until_ms, 0, date);
+            clock_format(dates.until_ms, false, date);
         if (json_set_string(dating->known, reference, renewed ? date : NULL))
             return MEMORIES_NO_MEMORY;
     }
@@ -151,7 +151,7 @@ int certificates_tell_authority(const struct secrets *secrets, json_object *requ
     if ((step != ROTATION_LEAVE && step != ROTATION_AT_ONCE) || !secrets_dates(secrets, AUTHORITY, &dates))
         return 0;
     char date[CLOCK_TEXT_BYTES];
-    clock_format(dates.until_ms, 0, date);
+    clock_format(dates.until_ms, false, date);
     return json_set_string(request, "new_authority", date);
 }
 
@@ -171,8 +171,7 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
         json_object *type = json_get_object(types, json_get_string(resource, "type"));
         json_object *fixed = json_get_array(type, "replace_on");
         for (size_t k = 0; k < json_count(fixed); k++)
-            if (each_certificate(json_get(inputs, json_object_get_string(json_object_array_get_idx(fixed, k))),
-                                 refuse_any, NULL))
+            if (each_certificate(json_get(inputs, json_string_at(fixed, k)), refuse_any, NULL))
                 return false;
     }
     return true;
@@ -271,8 +270,8 @@ static bool judge_clock(const struct secrets *secrets, char **warning)
     if (!secrets_dates(secrets, "secret:client/certificate", &client) || client.from_ms <= earlier_ms)
         return false;
     char now[CLOCK_TEXT_BYTES], from[CLOCK_TEXT_BYTES];
-    clock_format(earlier_ms, 0, now);
-    clock_format(client.from_ms, 0, from);
+    clock_format(earlier_ms, false, now);
+    clock_format(client.from_ms, false, from);
     *warning = text_format("this machine's clock says %s, but the certificates are valid from %s on: correct the clock",
                            now, from);
     return true;
@@ -285,7 +284,7 @@ int certificates_report(const struct secrets *secrets, const char *deployment, j
     if (end_ms == INT64_MAX)
         return 0;
     char date[CLOCK_TEXT_BYTES];
-    clock_format(end_ms, 0, date);
+    clock_format(end_ms, false, date);
     json_object *report = json_object_new_object();
     if (json_set(status, "certificates", report) || json_set_string(report, DATE, date) ||
         json_set_int(report, "days_left", left_ms > 0 ? left_ms / DAY_MS : left_ms / DAY_MS - 1))

@@ -3,12 +3,12 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
+#include "core/base/true_clock.h"
 #include "core/blueprint/secret_values.h"
 #include "core/bootstrap/notes.h"
 #include "core/pki/gateway.h"
@@ -31,14 +31,14 @@ static int add_found(json_object *found, const struct place *place, json_object 
 {
     if (!json_get_string(holder, place->key))
         return 0;
-    struct text path = TEXT_INIT;
-    text_printf(&path, "config.%s.", place->outer);
+    struct buffer path = { 0 };
+    buffer_printf(&path, "config.%s.", place->outer);
     if (place->inner)
-        text_printf(&path, "%s.", place->inner);
+        buffer_printf(&path, "%s.", place->inner);
     if (place->list)
-        text_printf(&path, "%s[%zu].", place->list, index);
-    text_append(&path, place->key);
-    AUTO_FREE char *where = text_take(&path);
+        buffer_printf(&path, "%s[%zu].", place->list, index);
+    buffer_add(&path, place->key);
+    AUTO_FREE char *where = buffer_take(&path);
     json_object *entry = json_object_new_object();
     return json_add(found, entry) || !where || json_set_string(entry, "where", where) ||
            json_set(entry, "text", json_ref(json_get(holder, place->key))) ||
@@ -117,7 +117,7 @@ int given_secrets_report(json_object *record, json_object *status, memories_erro
         if (!until_ms || until_ms - clock_true_ms() > WARNING_MS)
             continue;
         char date[CLOCK_TEXT_BYTES];
-        clock_format(until_ms, 0, date);
+        clock_format(until_ms, false, date);
         AUTO_FREE char *warning = text_format(
             "%s %s %s; give a new one with: memories update %s --secret %s=FILE", json_get_string(entry, "where"),
             until_ms > clock_true_ms() ? "ends at" : "has ended at", date, record_id(record), name ? name : "NAME");

@@ -40,7 +40,7 @@ int joins_add(json_object *request, struct store *store, json_object *config, me
         return error_no_memory(error);
     for (size_t i = 0; i < json_count(wanted); i++) {
         AUTO_ERROR memories_error *problem = NULL;
-        const char *name = json_object_get_string(json_object_array_get_idx(wanted, i));
+        const char *name = json_string_at(wanted, i);
         AUTO_JSON json_object *record = name ? store_deployment_find(store, name, &problem) : NULL;
         int code = memories_error_code(problem);
         if (problem && code != MEMORIES_NOT_FOUND && code != MEMORIES_INVALID)

@@ -11,7 +11,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 
 /* 32 characters out of 62 are 190 bits. */
 #define RANDOM_CHARACTERS 32
@@ -75,7 +74,7 @@ json_object *secret_values_settle(json_object *texts, json_object *given, json_o
     AUTO_JSON json_object *used = json_object_new_object();
     int failed = values && used ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(texts); i++) {
-        const char *name = secret_name(json_object_get_string(json_object_array_get_idx(texts, i)));
+        const char *name = secret_name(json_string_at(texts, i));
         if (!name || json_get(used, name))
             continue;
         failed = json_set_bool(used, name, true) ? error_no_memory(error) : settle_one(values, name, given, error);

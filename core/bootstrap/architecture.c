@@ -5,12 +5,12 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "common/base/text.h"
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/gateway.h"
 #include "core/bootstrap/notes.h"
 #include "core/bootstrap/server.h"
@@ -35,7 +35,7 @@ static const char *by_machine_type(json_object *rules, const char *type)
 {
     json_object *patterns = json_get_array(rules, "arm64_types");
     for (size_t i = 0; i < json_count(patterns); i++)
-        if (!fnmatch(json_object_get_string(json_object_array_get_idx(patterns, i)), type, FNM_CASEFOLD))
+        if (!fnmatch(json_string_at(patterns, i), type, FNM_CASEFOLD))
             return "arm64";
     return NULL;
 }

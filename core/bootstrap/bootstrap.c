@@ -3,18 +3,18 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/shipment.h"
 
 struct resolver {
     json_object *choices; /* choices.nodes */
     const char *node;
-    bool has_directory; /* its shipment has one */
-    struct text *path;  /* the path from the bootstrap to the present value. Errors name it, because the text itself may
-                           be a secret */
+    bool has_directory;  /* its shipment has one */
+    struct buffer *path; /* the path from the bootstrap to the present value. Errors name it, because the text itself
+                          may be a secret */
     memories_error **error;
 };
 
@@ -33,7 +33,7 @@ static const char *access_address_of(const struct resolver *resolver, const char
 static void locate(const struct resolver *resolver)
 {
     error_where(resolver->error, "bootstrap of node %s%s%s", resolver->node, resolver->path->length ? ", " : "",
-                resolver->path->length ? resolver->path->bytes : "");
+                resolver->path->length ? resolver->path->data : "");
 }
 
 static int unknown(const struct resolver *resolver, const char *specifier)
@@ -44,10 +44,10 @@ static int unknown(const struct resolver *resolver, const char *specifier)
     return MEMORIES_INVALID;
 }
 
-static int append_address(const struct resolver *resolver, struct text *text, const char *node, const char *address)
+static int append_address(const struct resolver *resolver, struct buffer *text, const char *node, const char *address)
 {
     if (address) {
-        text_append(text, address);
+        buffer_add(text, address);
         return 0;
     }
     error_set(resolver->error, MEMORIES_INVALID, "there is no address for node %s", node);
@@ -56,7 +56,7 @@ static int append_address(const struct resolver *resolver, struct text *text, co
 }
 
 /* Handles "%{node2}…". at: at the brace. Returns the rest of the text, or NULL. */
-static const char *append_named(const struct resolver *resolver, struct text *text, const char *at)
+static const char *append_named(const struct resolver *resolver, struct buffer *text, const char *at)
 {
     const char *end = strchr(at, '}');
     if (!end) {
@@ -70,7 +70,7 @@ static const char *append_named(const struct resolver *resolver, struct text *te
 }
 
 /* Handles a specifier. at: after the per cent sign. Returns the rest of the text, or NULL with an error. */
-static const char *append_specifier(const struct resolver *resolver, struct text *text, const char *at)
+static const char *append_specifier(const struct resolver *resolver, struct buffer *text, const char *at)
 {
     const char kept[] = { '%', *at, '\0' };
     switch (*at) {
@@ -78,11 +78,11 @@ static const char *append_specifier(const struct resolver *resolver, struct text
     case 'd':
     case 'l':
     case '%': /* these are left to the provider */
-        text_append(text, kept);
+        buffer_add(text, kept);
         return at + 1;
     case 'p': /* this one to the receiver */
         if (resolver->has_directory) {
-            text_append(text, kept);
+            buffer_add(text, kept);
             return at + 1;
         }
         error_set(resolver->error, MEMORIES_INVALID,
@@ -91,14 +91,14 @@ static const char *append_specifier(const struct resolver *resolver, struct text
         error_hint(resolver->error, "name one with workload.directory, or write %%%% for a per cent sign");
         return NULL;
     case 'n':
-        text_append(text, resolver->node);
+        buffer_add(text, resolver->node);
         return at + 1;
     case 'a':
         return append_address(resolver, text, resolver->node, address_of(resolver, resolver->node)) ? NULL : at + 1;
     case 'r':
         /* Only the provider will know an address that is yet to be reserved. */
         if (json_get(json_get_object(resolver->choices, resolver->node), "access_resource")) {
-            text_append(text, kept);
+            buffer_add(text, kept);
             return at + 1;
         }
         return append_address(resolver, text, resolver->node, access_address_of(resolver, resolver->node)) ? NULL
@@ -113,19 +113,19 @@ static const char *append_specifier(const struct resolver *resolver, struct text
 
 static char *resolve_string(const struct resolver *resolver, const char *string)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (const char *at = string; *at;) {
         size_t plain = strcspn(at, "%");
-        text_append_bytes(&text, at, plain);
+        buffer_add_bytes(&text, at, plain);
         at += plain;
         if (*at)
             at = append_specifier(resolver, &text, at + 1);
         if (!at) {
-            text_clear(&text);
+            buffer_clear(&text);
             return NULL;
         }
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 static json_object *resolve(const struct resolver *resolver, json_object *value);
@@ -135,11 +135,11 @@ static json_object *resolve_object(const struct resolver *resolver, json_object 
     AUTO_JSON json_object *copy = json_object_new_object();
     json_each_member(object, name, inner) {
         size_t length = resolver->path->length;
-        text_printf(resolver->path, "%s%s", length ? "." : "", name);
+        buffer_printf(resolver->path, "%s%s", length ? "." : "", name);
         json_object *resolved = inner ? resolve(resolver, inner) : NULL;
         if ((inner && !resolved) || json_set(copy, name, resolved))
             return NULL;
-        text_truncate(resolver->path, length);
+        buffer_truncate(resolver->path, length);
     }
     return STEAL(copy);
 }
@@ -150,11 +150,11 @@ static json_object *resolve_array(const struct resolver *resolver, json_object *
     for (size_t i = 0; i < json_object_array_length(array); i++) {
         json_object *inner = json_object_array_get_idx(array, i);
         size_t length = resolver->path->length;
-        text_printf(resolver->path, "[%zu]", i);
+        buffer_printf(resolver->path, "[%zu]", i);
         json_object *resolved = inner ? resolve(resolver, inner) : NULL;
         if ((inner && !resolved) || json_add(copy, resolved))
             return NULL;
-        text_truncate(resolver->path, length);
+        buffer_truncate(resolver->path, length);
     }
     return STEAL(copy);
 }
@@ -207,9 +207,9 @@ static json_object *resolve_spec(struct resolver *resolver, json_object *spec)
 
 json_object *bootstrap_resolve(json_object *spec, json_object *choices, memories_error **error)
 {
-    struct text path = TEXT_INIT;
+    struct buffer path = { 0 };
     struct resolver resolver = { .choices = json_get_object(choices, "nodes"), .path = &path, .error = error };
     json_object *resolved = resolve_spec(&resolver, spec);
-    text_clear(&path);
+    buffer_clear(&path);
     return resolved;
 }

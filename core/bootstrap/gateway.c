@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/server.h"
 #include "core/bootstrap/shipment.h"
 
@@ -84,11 +84,11 @@ static int lead_to_loopback(json_object *settings)
 {
     static const char own[] = "\"%a:";
     const char *at = json_get_string(settings, "content"), *found;
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (; at && (found = strstr(at, own)); at = found + strlen(own))
-        text_printf(&text, "%.*s\"127.0.0.1:", (int)(found - at), at);
-    text_append(&text, at ? at : "");
-    AUTO_FREE char *content = text_take(&text);
+        buffer_printf(&text, "%.*s\"127.0.0.1:", (int)(found - at), at);
+    buffer_add(&text, at ? at : "");
+    AUTO_FREE char *content = buffer_take(&text);
     return content ? json_set_string(settings, "content", content) : MEMORIES_NO_MEMORY;
 }
 

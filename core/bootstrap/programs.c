@@ -20,7 +20,7 @@ static bool is_brought(json_object *description)
 {
     json_object *own = json_get_array(description, "own_packages");
     for (size_t i = 0; i < json_count(own); i++)
-        if (!strcmp(json_object_get_string(json_object_array_get_idx(own, i)), SERVER_NAME))
+        if (!strcmp(json_string_at(own, i), SERVER_NAME))
             return true;
     return false;
 }

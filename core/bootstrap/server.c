@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/gateway.h"
 #include "core/bootstrap/shipment.h"
 

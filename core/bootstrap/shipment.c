@@ -4,11 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define PLACE "%c/shipping/"
 #define SCRIPT "python3", "-I", "-S", PLACE "receiver.py"

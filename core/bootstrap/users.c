@@ -7,9 +7,9 @@
  */
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/bootstrap/notes.h"
 
@@ -87,7 +87,7 @@ static int add_notes(json_object *notes, json_object *told, const char *before, 
         AUTO_FREE char *more =
             count > 1 ? text_format(" and %zu more node%s", count - 1, count > 2 ? "s" : "") : strdup("");
         AUTO_FREE char *where = text_format("service %s", service);
-        const char *first = json_object_get_string(json_object_array_get_idx(names, 0));
+        const char *first = json_string_at(names, 0);
         AUTO_FREE char *text = more ? text_format("%s on %s%s%s", before, first, more, after) : NULL;
         if (!where || notes_add(notes, where, text))
             return MEMORIES_NO_MEMORY;

@@ -6,8 +6,8 @@
 #include <memories/memories.h>
 
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 bool bundle_is_digest(const char *text)
 {

@@ -1,11 +1,13 @@
 /* ignore.c - which files of a directory are left out of its bundle, see ignore.h */
 #include "core/bundle/ignore.h"
 
+#include <string.h>
+
 #include "common/base/encoding.h"
+#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 
 #define DEFAULT_RULES ".git\n/" IGNORE_FILE "\n"
 

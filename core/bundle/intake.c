@@ -8,11 +8,11 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "common/base/write.h"
+#include "common/base/io.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 
 /* An object up to this length is in memory as a whole before anything is written. */
 #define CHUNK_BYTES (1u << 20)

@@ -5,10 +5,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define FIRST_LINE "{\"bundle\":1}\n"
 /* A path and a link's target in which each byte is written as \u00XX, and the rest of the line. */
@@ -20,35 +21,35 @@ static const char *const kind_names[] = {
 
 /* ---- Text ---- */
 
-static void append_string(struct text *line, const char *string)
+static void append_string(struct buffer *line, const char *string)
 {
-    text_append(line, ",\"");
+    buffer_add(line, ",\"");
     while (*string) {
         size_t plain = 0;
         while ((unsigned char)string[plain] >= ' ' && string[plain] != '"' && string[plain] != '\\')
             plain++;
-        text_append_bytes(line, string, plain);
+        buffer_add_bytes(line, string, plain);
         string += plain;
         if (*string == '"' || *string == '\\')
-            text_printf(line, "\\%c", *string++);
+            buffer_printf(line, "\\%c", *string++);
         else if (*string)
-            text_printf(line, "\\u%04x", (unsigned)*string++);
+            buffer_printf(line, "\\u%04x", (unsigned)*string++);
     }
-    text_append(line, "\"");
+    buffer_add(line, "\"");
 }
 
 /* New string; NULL without memory. It has its final length even if the file's digest is not known yet. */
 static char *line_of(const struct entry *entry)
 {
-    struct text line = TEXT_INIT;
-    text_printf(&line, "[\"%s\"", kind_names[entry->kind]);
+    struct buffer line = { 0 };
+    buffer_printf(&line, "[\"%s\"", kind_names[entry->kind]);
     append_string(&line, entry->path);
     if (entry->kind == ENTRY_LINK)
         append_string(&line, entry->target);
     if (entry_has_object(entry))
-        text_printf(&line, ",%" PRIu64 ",\"%64s\"", entry->bytes, entry->sha256);
-    text_append(&line, "]\n");
-    return text_take(&line);
+        buffer_printf(&line, ",%" PRIu64 ",\"%64s\"", entry->bytes, entry->sha256);
+    buffer_add(&line, "]\n");
+    return buffer_take(&line);
 }
 
 size_t manifest_text_bytes(const struct manifest *manifest)

@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "common/base/path.h"
+#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 #include "core/bundle/ignore.h"
 
 struct scan {

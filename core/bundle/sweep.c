@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sys/file.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bundle/manifest.h"
 
 static int note_object(const char *sha256, void *objects)

@@ -40,7 +40,7 @@ static bool can_be_made(json_object *resource, json_object *there)
 {
     json_object *needed = json_get_array(resource, "depends_on");
     for (size_t i = 0; i < json_count(needed); i++)
-        if (!json_get(there, json_object_get_string(json_object_array_get_idx(needed, i))))
+        if (!json_get(there, json_string_at(needed, i)))
             return false;
     return true;
 }

@@ -28,7 +28,7 @@ static bool adds_nodes(const struct session *session, json_object *spec)
 static int refuse_unfinished(const struct session *session, json_object *replacing, memories_error **error)
 {
     error_set(error, MEMORIES_CONFLICT, "no node can join %s before the replacement of %s is finished", session->id,
-              json_object_get_string(json_object_array_get_idx(replacing, 0)));
+              json_string_at(replacing, 0));
     error_hint(error, "finish it with: memories resume %s", session->id);
     return MEMORIES_CONFLICT;
 }

@@ -23,7 +23,7 @@ static json_object *joined_after(struct session *session, json_object *wanted, j
     AUTO_JSON json_object *again = json_object_new_object();
     int failed = joined && present && again ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; !failed && i < json_count(replaced); i++)
-        failed = json_set_bool(again, json_object_get_string(json_object_array_get_idx(replaced, i)), true);
+        failed = json_set_bool(again, json_string_at(replaced, i), true);
     if (failed || !wanted)
         return failed ? NULL : STEAL(joined);
     json_each_member(wanted, name, unused) {

@@ -1,9 +1,9 @@
 /* redesign.c - another configuration designed for a deployment that exists, see redesign.h */
 #include "core/change/redesign.h"
 
+#include "common/base/clock.h"
 #include "core/backup/restore_record.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/blueprint/certificates.h"

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
@@ -49,7 +49,7 @@ static json_object *new_origin(int64_t number, int64_t at_ms, const char *actor,
 {
     AUTO_JSON json_object *origin = json_object_new_object();
     char at[CLOCK_TEXT_BYTES];
-    clock_format(at_ms, 0, at);
+    clock_format(at_ms, false, at);
     if (json_set_int(origin, "number", number) || json_set_string(origin, "at", at) ||
         json_set_string(origin, "actor", actor) || json_set_string(origin, "reason", reason))
         return NULL;

@@ -1,8 +1,8 @@
 /* service_restart.c - one service is restarted, see service_restart.h */
 #include "core/change/service_restart.h"
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/node/enter.h"
@@ -39,7 +39,7 @@ static int require_entry(struct session *session, json_object *nodes, memories_e
         return refuse(session, "provider", provider, error);
     int failed = exec_check(session, error);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const struct node_command command = { .node = json_object_get_string(json_object_array_get_idx(nodes, i)),
+        const struct node_command command = { .node = json_string_at(nodes, i),
                                               .words = (const char *const[]){ "true", NULL },
                                               .doing = "run a program" };
         failed = node_command_run(session, &command, error);
@@ -71,7 +71,7 @@ int service_restart_record(struct session *session, const char *service, memorie
     if (failed)
         return failed;
     char now[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), 1, now);
+    clock_format(clock_now_ms(), true, now);
     AUTO_JSON json_object *restart = json_object_new_object();
     if (json_set_string(restart, "service", service) || json_set_string(restart, "at", now) ||
         (nodes && json_set(restart, "nodes", json_ref(nodes))))

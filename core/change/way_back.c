@@ -3,11 +3,11 @@
 
 #include <inttypes.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 #include "core/blueprint/secret_values.h"
 #include "core/change/releases.h"
 #include "core/config/config.h"

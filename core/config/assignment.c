@@ -206,7 +206,7 @@ memories_config *config_on_top(const memories_config *config, json_object *recor
     copy->config = recorded ? json_copy(recorded) : json_object_new_object();
     int failed = copy->config ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(assignments); i++)
-        failed = memories_config_set(copy, json_object_get_string(json_object_array_get_idx(assignments, i)), error);
+        failed = memories_config_set(copy, json_string_at(assignments, i), error);
     return failed ? NULL : STEAL(copy);
 }
 

@@ -1,10 +1,10 @@
 /* combine.c - combines three JSON Schemas: the core's keys, the topology's and the provider's */
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/care_keys.h"
 #include "core/config/config.h"
 #include "core/config/schema.h"
@@ -36,12 +36,6 @@ static int check_description(const struct contributor *from, memories_error **er
     return MEMORIES_INTERNAL;
 }
 
-/* Like json_set, but NULL means that memory ran out, and not JSON's null. */
-static int set_made(json_object *object, const char *key, json_object *value)
-{
-    return value ? json_set(object, key, value) : MEMORIES_NO_MEMORY;
-}
-
 /* Combines two schemas for one key. A value has to satisfy both, so a plugin can allow less for a key of the core, but
  * not more. */
 static json_object *both(json_object *first, json_object *second)
@@ -58,7 +52,7 @@ static int add_properties(json_object *into, json_object *from)
 {
     json_each_member(from, key, schema) {
         json_object *known = json_get(into, key);
-        if (known ? set_made(into, key, both(known, schema)) : json_set(into, key, json_ref(schema)))
+        if (known ? json_set_new(into, key, both(known, schema)) : json_set(into, key, json_ref(schema)))
             return MEMORIES_NO_MEMORY;
     }
     return 0;
@@ -120,7 +114,7 @@ static int add_schema(const struct contributor *contributor, json_object *combin
         return error_no_memory(error);
     if (json_object_object_length(rest) == 0)
         return 0;
-    if (!json_get(combined, "allOf") && set_made(combined, "allOf", json_object_new_array()))
+    if (!json_get(combined, "allOf") && json_set_new(combined, "allOf", json_object_new_array()))
         return error_no_memory(error);
     return json_add(json_get(combined, "allOf"), STEAL(rest)) ? error_no_memory(error) : 0;
 }
@@ -135,7 +129,7 @@ json_object *config_schema_combine(json_object *topology_description, json_objec
     AUTO_JSON json_object *combined = json_parse(schema_config, "the schema of configurations", error);
     if (!combined)
         return NULL;
-    if (set_made(combined, "required", json_object_new_array()))
+    if (json_set_new(combined, "required", json_object_new_array()))
         return error_null(error);
     care_keys_give_way(json_get(combined, "properties"), topology_description, provider_description);
     for (size_t i = 0; i < ARRAY_COUNT(contributors); i++) {
@@ -168,9 +162,9 @@ static json_object *name_schema(void)
 static json_object *file_properties(const char *topology, const char *provider, json_object *config)
 {
     AUTO_JSON json_object *properties = json_object_new_object();
-    if (set_made(properties, "topology", fixed("How the nodes form a whole", topology)) ||
-        set_made(properties, "provider", fixed("Where the nodes run", provider)) ||
-        set_made(properties, "name", name_schema()) || set_made(properties, "config", json_ref(config)))
+    if (json_set_new(properties, "topology", fixed("How the nodes form a whole", topology)) ||
+        json_set_new(properties, "provider", fixed("Where the nodes run", provider)) ||
+        json_set_new(properties, "name", name_schema()) || json_set_new(properties, "config", json_ref(config)))
         return NULL;
     return STEAL(properties);
 }
@@ -185,7 +179,7 @@ static int fill_file_schema(json_object *file, json_object *config, const char *
     json_object_object_del(config, "$schema");
     if (!title || json_set_string(file, "$schema", "https://json-schema.org/draft/2020-12/schema") ||
         json_set_string(file, "title", title) || json_set_string(file, "type", "object") ||
-        set_made(file, "properties", file_properties(topology, provider, config)) ||
+        json_set_new(file, "properties", file_properties(topology, provider, config)) ||
         json_set_bool(file, "additionalProperties", false) || json_set(file, "$defs", STEAL(definitions)))
         return MEMORIES_NO_MEMORY;
     return 0;

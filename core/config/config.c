@@ -13,13 +13,13 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/buffer.h"
 #include "core/archive/source.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/schema_problem.h"
 #include "core/config/suggest.h"
 
@@ -140,9 +140,9 @@ static int fail_unknown_key(const memories_config *config, const char *key, json
 static int fail_type(const memories_config *config, json_object *value, const char *key, const char *expected,
                      memories_error **error)
 {
-    struct text found = TEXT_INIT;
+    struct buffer found = { 0 };
     describe_value(&found, value);
-    AUTO_FREE char *text = text_take(&found);
+    AUTO_FREE char *text = buffer_take(&found);
     if (!text)
         return error_no_memory(error);
     error_set(error, MEMORIES_INVALID, "expected %s, found %s", expected, text);
@@ -276,12 +276,6 @@ void memories_config_free(memories_config *config)
     free(config);
 }
 
-static int copy_name(char **copy, const char *name)
-{
-    *copy = name ? strdup(name) : NULL;
-    return name && !*copy ? MEMORIES_NO_MEMORY : 0;
-}
-
 memories_config *config_copy(const memories_config *config, memories_error **error)
 {
     if (argument_given(config, "config", error))
@@ -291,9 +285,9 @@ memories_config *config_copy(const memories_config *config, memories_error **err
         copy->backup_file = backup_source_ref(config->backup_file);
         copy->is_bare = config->is_bare;
     }
-    if (copy && !copy_name(&copy->file, config->file) && !copy_name(&copy->topology, config->topology) &&
-        !copy_name(&copy->provider, config->provider) && !copy_name(&copy->name, config->name) &&
-        !copy_name(&copy->backup, config->backup) && !copy_name(&copy->directory, config->directory) &&
+    if (copy && text_keep(&copy->file, config->file) && text_keep(&copy->topology, config->topology) &&
+        text_keep(&copy->provider, config->provider) && text_keep(&copy->name, config->name) &&
+        text_keep(&copy->backup, config->backup) && text_keep(&copy->directory, config->directory) &&
         (!config->config || (copy->config = config_copy_tree(config->config))) &&
         (!config->assignments || (copy->assignments = json_copy(config->assignments))) &&
         (!config->typed || (copy->typed = json_copy(config->typed))) &&

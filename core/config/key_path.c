@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define INDEX_DIGITS_MAX 6
 
@@ -36,13 +36,13 @@ size_t key_path_length(const char *assignment)
 
 static size_t read_key(const char *at, json_object **step)
 {
-    struct text key = TEXT_INIT;
+    struct buffer key = { 0 };
     size_t length = 0;
     for (; !strchr(".[]", at[length]); length++) {
         length += at[length] == '\\' && at[length + 1] == '.';
-        text_append_bytes(&key, at + length, 1);
+        buffer_add_bytes(&key, at + length, 1);
     }
-    AUTO_FREE char *text = text_take(&key);
+    AUTO_FREE char *text = buffer_take(&key);
     *step = text ? json_object_new_string(text) : NULL;
     return length;
 }

@@ -2,10 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 
 /* Follows one step of a path (".key", "[3]", "[\"odd key\"]") and moves *at after it. NULL if there is no such value.

@@ -11,10 +11,10 @@
 #include <yaml.h>
 
 #include "common/base/encoding.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/config/scalar.h"
 #include "core/config/surrogates.h"

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/text.h"
 #include "core/config/suggest.h"
 
 #define PROTOCOL_MAX 255

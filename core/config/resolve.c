@@ -17,16 +17,11 @@ static json_object *resolve_block(json_object *block)
     return json_object_new_string(text);
 }
 
-static int replace(json_object *object, const char *key, json_object *value)
-{
-    return value ? json_set(object, key, value) : MEMORIES_NO_MEMORY;
-}
-
 /* Does this for the member "cidr" of a network or subnet. */
 static int resolve_cidr(json_object *object)
 {
     json_object *cidr = json_get(object, "cidr");
-    return cidr ? replace(object, "cidr", resolve_block(cidr)) : 0;
+    return cidr ? json_set_new(object, "cidr", resolve_block(cidr)) : 0;
 }
 
 /* Removes CIDRs that are repeated in the member `name`. The order stays. */
@@ -43,13 +38,13 @@ static int resolve_sources(json_object *object, const char *name)
         else if (!json_object_object_get_ex(seen, text, NULL))
             failed = json_set(seen, text, NULL) | json_add(sources, json_ref(block));
     }
-    return failed | replace(object, name, sources);
+    return failed | json_set_new(object, name, sources);
 }
 
 static int resolve_rule(json_object *rule)
 {
     const char *protocol = json_object_get_string(json_get(rule, "protocol"));
-    return replace(rule, "protocol", protocol_resolve(protocol)) | resolve_sources(rule, "source_ranges");
+    return json_set_new(rule, "protocol", protocol_resolve(protocol)) | resolve_sources(rule, "source_ranges");
 }
 
 json_object *config_resolve(json_object *config)

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/schema_checker.h"
 
 /* The problems that a value has under one alternative, and how close it is to fitting. */
@@ -49,11 +49,11 @@ static bool is_nearer(const struct attempt *a, const struct attempt *b)
 static void report_kinds(struct checker *checker, struct attempt *attempts, size_t count)
 {
     struct schema_problem *first = &attempts[0].problems.items[0];
-    struct text expected = TEXT_INIT;
+    struct buffer expected = { 0 };
     char *hint = NULL;
     for (size_t i = 0; i < count; i++) {
         struct schema_problem *problem = &attempts[i].problems.items[0];
-        text_printf(&expected, "%s%s", i ? " or " : "", problem->expected);
+        buffer_printf(&expected, "%s%s", i ? " or " : "", problem->expected);
         if (!hint)
             hint = STEAL(problem->hint);
     }
@@ -63,9 +63,9 @@ static void report_kinds(struct checker *checker, struct attempt *attempts, size
 /* If each alternative has one problem at this place: "the key `a` is missing, or: the key `b` is missing". */
 static void report_each(struct checker *checker, json_object *value, struct attempt *attempts, size_t count)
 {
-    struct text message = TEXT_INIT;
+    struct buffer message = { 0 };
     for (size_t i = 0; i < count; i++)
-        text_printf(&message, "%s%s", i ? ", or: " : "", attempts[i].problems.items[0].message);
+        buffer_printf(&message, "%s%s", i ? ", or: " : "", attempts[i].problems.items[0].message);
     checker_add(checker, value, &message, NULL);
 }
 
@@ -144,12 +144,12 @@ void schema_check_any(struct checker *checker, const struct node *node, json_obj
 
 static void report_ambiguous(struct checker *checker, const struct node *node, json_object *value)
 {
-    struct text message = TEXT_INIT;
-    text_append(&message, "fits more than one of the allowed forms");
+    struct buffer message = { 0 };
+    buffer_add(&message, "fits more than one of the allowed forms");
     for (size_t i = 0, shown = 0; i < node->one_of.count; i++) {
         const struct node *form = node->one_of.items[i];
         if (form->title && schema_fits(checker, form, value))
-            text_printf(&message, "%s%s", shown++ ? ", " : ": ", form->title);
+            buffer_printf(&message, "%s%s", shown++ ? ", " : ": ", form->title);
     }
     checker_add(checker, value, &message, strdup("it must fit exactly one"));
 }
@@ -168,20 +168,19 @@ void schema_check_one(struct checker *checker, const struct node *node, json_obj
 static void report_not(struct checker *checker, const struct node *node, json_object *value)
 {
     const struct node *refused = node->not_schema;
-    struct text message = TEXT_INIT;
+    struct buffer message = { 0 };
     if (!checker_wants_message(checker))
         return;
     if (refused->title) {
-        text_printf(&message, "must not be %s", refused->title);
+        buffer_printf(&message, "must not be %s", refused->title);
     } else if (refused->has_constant) {
-        text_append(&message, "must not be ");
+        buffer_add(&message, "must not be ");
         describe_value(&message, refused->constant);
     } else if (json_count(refused->required) == 1) {
-        text_printf(&message, "must not have the key `%s`",
-                    json_object_get_string(json_object_array_get_idx(refused->required, 0)));
+        buffer_printf(&message, "must not have the key `%s`", json_string_at(refused->required, 0));
     } else {
         checker_describe(checker, &message, value);
-        text_append(&message, " is not allowed here");
+        buffer_add(&message, " is not allowed here");
     }
     checker_add(checker, value, &message, schema_hint(refused));
 }

@@ -41,10 +41,10 @@ json_object *schema_bundles(const struct schema *schema, json_object *value, con
     if (!places || !problems)
         return NULL;
     struct checker checker = { .problems = problems, .fits = true, .bundles = places };
-    text_append(&checker.path, root);
+    buffer_add(&checker.path, root);
     schema_apply(&checker, schema->root, value);
     bool is_whole = !checker.no_memory && !checker.path.failed && !problems->failed;
     problem_clear(problems);
-    text_clear(&checker.path);
+    buffer_clear(&checker.path);
     return is_whole ? merge(places) : NULL;
 }

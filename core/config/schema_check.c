@@ -9,10 +9,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/schema.h"
 #include "core/config/schema_checker.h"
 #include "core/config/suggest.h"
@@ -98,7 +98,7 @@ static bool check_type(struct checker *checker, const struct node *node, json_ob
     if (!node->types || (node->types & type_of(value)))
         return true;
     if (checker_wants_message(checker)) {
-        struct text expected = TEXT_INIT;
+        struct buffer expected = { 0 };
         describe_types(&expected, node->types);
         bool is_secret = checker->is_secret;
         checker->is_secret |= may_hide(node);
@@ -130,7 +130,7 @@ static bool check_choices(struct checker *checker, const struct node *node, json
         if (json_equal(value, json_object_array_get_idx(node->choices, i)))
             return true;
     if (checker_wants_message(checker)) {
-        struct text expected = TEXT_INIT;
+        struct buffer expected = { 0 };
         describe_choices(&expected, node->choices);
         checker_report_expected(checker, value, &expected, true, advise_choice(node, value));
     }
@@ -142,7 +142,7 @@ static bool check_constant(struct checker *checker, const struct node *node, jso
     if (json_equal(value, node->constant))
         return true;
     if (checker_wants_message(checker)) {
-        struct text expected = TEXT_INIT;
+        struct buffer expected = { 0 };
         describe_value(&expected, node->constant);
         checker_report_expected(checker, value, &expected, true, NULL);
     }
@@ -172,12 +172,12 @@ static bool is_multiple(json_object *value, json_object *of)
 
 static void report_bound(struct checker *checker, json_object *value, const char *relation, json_object *bound)
 {
-    struct text message = TEXT_INIT;
+    struct buffer message = { 0 };
     if (!checker_wants_message(checker))
         return;
-    text_printf(&message, "must be %s ", relation);
+    buffer_printf(&message, "must be %s ", relation);
     describe_value(&message, bound);
-    text_append(&message, ", found ");
+    buffer_add(&message, ", found ");
     checker_describe(checker, &message, value);
     checker_add(checker, value, &message, words_hint(&checker->words));
 }
@@ -340,9 +340,9 @@ unsigned schema_check(const struct schema *schema, json_object *value, const cha
 {
     struct problem_list *problems = calloc(1, sizeof *problems);
     struct checker checker = { .problems = problems, .fits = true };
-    text_append(&checker.path, root);
+    buffer_add(&checker.path, root);
     if (!problems || checker.path.failed) {
-        text_clear(&checker.path);
+        buffer_clear(&checker.path);
         free(problems);
         return SCHEMA_UNCHECKED;
     }
@@ -353,13 +353,13 @@ unsigned schema_check(const struct schema *schema, json_object *value, const cha
         on_problem(&problems->items[count], user_data);
     if (!unchecked && checker.steps >= SCHEMA_STEPS_MAX) {
         char message[] = "is too complex to be checked";
-        on_problem(&(struct schema_problem){ .path = checker.path.bytes, .value = value, .message = message },
+        on_problem(&(struct schema_problem){ .path = checker.path.data, .value = value, .message = message },
                    user_data);
         count++;
     }
     problem_clear(problems);
     free(problems);
-    text_clear(&checker.path);
+    buffer_clear(&checker.path);
     return unchecked ? SCHEMA_UNCHECKED : count;
 }
 

@@ -6,8 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "common/base/buffer.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/config/schema_node.h"
 #include "core/config/schema_problem.h"
 
@@ -22,7 +22,7 @@ struct words {
 };
 
 struct checker {
-    struct text path;
+    struct buffer path;
     struct words words;            /* of the present schema, and of those that refer to it */
     bool is_secret;                /* the present value is a secret, which no message may contain */
     json_object *secrets;          /* an array that gets all secrets, or NULL */
@@ -71,16 +71,16 @@ char *checker_path(const struct checker *checker);
 /* Report a problem at the present path. Except for checker_report, call checker_wants_message first. message, expected
  * and hint (may be NULL) are taken over. */
 void checker_report(struct checker *checker, json_object *value, const char *format, ...) PRINTF_LIKE(3, 4);
-void checker_add(struct checker *checker, json_object *value, struct text *message, char *hint);
+void checker_add(struct checker *checker, json_object *value, struct buffer *message, char *hint);
 /* Like describe_value, but of a secret only the type is named. */
-void checker_describe(const struct checker *checker, struct text *out, json_object *value);
+void checker_describe(const struct checker *checker, struct buffer *out, json_object *value);
 /* Reports `"x" WHAT`. what: NULL if there was no memory for it. */
 void checker_report_value(struct checker *checker, json_object *value, const char *what, char *hint);
 /* Reports "expected a string, found 5". of_choice: whether enum or const says what is expected. */
-void checker_report_expected(struct checker *checker, json_object *value, struct text *expected, bool of_choice,
+void checker_report_expected(struct checker *checker, json_object *value, struct buffer *expected, bool of_choice,
                              char *hint);
 /* The same at another path, which is taken over. */
-void checker_report_expected_at(struct checker *checker, char *path, json_object *value, struct text *expected,
+void checker_report_expected_at(struct checker *checker, char *path, json_object *value, struct buffer *expected,
                                 bool of_choice, char *hint);
 
 /* Add a step to the path. They return the length before, for checker_leave. */

@@ -9,10 +9,10 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/schema.h"
 #include "core/config/schema_compiler.h"
 
@@ -25,7 +25,7 @@ int compiler_fail(struct compiler *compiler, const char *format, ...)
     if (!said)
         return error_no_memory(compiler->error);
     error_set(compiler->error, MEMORIES_INTERNAL, "%s is wrong: %s", compiler->name, said);
-    error_where(compiler->error, "#%s", compiler->path.bytes ? compiler->path.bytes : "");
+    error_where(compiler->error, "#%s", compiler->path.data ? compiler->path.data : "");
     return MEMORIES_INTERNAL;
 }
 
@@ -45,9 +45,9 @@ int compiler_grow(struct compiler *compiler, struct node ***items, size_t count,
 int compiler_compile_at(struct compiler *compiler, const char *key, json_object *document, struct node **node)
 {
     size_t length = compiler->path.length;
-    text_printf(&compiler->path, "/%s", key);
+    buffer_printf(&compiler->path, "/%s", key);
     int failed = compiler_compile(compiler, document, node);
-    text_truncate(&compiler->path, length);
+    buffer_truncate(&compiler->path, length);
     return failed;
 }
 
@@ -104,12 +104,12 @@ static int resolve(struct compiler *compiler, struct node *node)
 {
     const char *reference = json_get_string(node->source, "$ref");
     json_object *target = NULL;
-    text_truncate(&compiler->path, 0);
+    buffer_truncate(&compiler->path, 0);
     errno = 0;
     if (json_pointer_get(compiler->schema->document, reference + 1, &target) || !target)
         return errno == ENOMEM ? error_no_memory(compiler->error)
                                : compiler_fail(compiler, "\"%s\" refers to nothing", reference);
-    text_append(&compiler->path, reference + 1);
+    buffer_add(&compiler->path, reference + 1);
     return compiler_compile(compiler, target, &node->reference);
 }
 
@@ -152,7 +152,7 @@ static int measure(struct node *node, void *user_data)
 
 static int check_chains(struct compiler *compiler)
 {
-    text_truncate(&compiler->path, 0);
+    buffer_truncate(&compiler->path, 0);
     for (size_t i = 0; i < compiler->schema->nodes.count; i++) {
         struct climb climb = { compiler, 0, 0 };
         int failed = measure(compiler->schema->nodes.items[i], &climb);
@@ -184,7 +184,7 @@ struct schema *schema_compile(json_object *document, const char *name, memories_
         failed = check_chains(&compiler);
     lh_table_free(compiler.by_text);
     free(compiler.waiting);
-    text_clear(&compiler.path);
+    buffer_clear(&compiler.path);
     if (!failed)
         return schema;
     schema_free(schema);

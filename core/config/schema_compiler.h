@@ -6,14 +6,14 @@
 #include <json-c/linkhash.h>
 #include <stddef.h>
 
+#include "common/base/buffer.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/config/schema_node.h"
 
 struct compiler {
     struct schema *schema;
     const char *name;         /* whose schema it is, for errors */
-    struct text path;         /* the present place in the document, as a JSON pointer */
+    struct buffer path;       /* the present place in the document, as a JSON pointer */
     struct lh_table *by_text; /* {json_object of a schema: its node} */
     size_t capacity;          /* of schema->nodes */
     struct node **waiting;    /* nodes whose $ref is not resolved yet */

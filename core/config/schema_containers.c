@@ -2,10 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/base/fnv.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/schema_checker.h"
 #include "core/config/suggest.h"
 
@@ -40,27 +40,27 @@ static int add_known_names(struct node *node, void *user_data)
 static void report_unknown_key(struct checker *checker, const struct node *node, const char *key, json_object *value)
 {
     struct name_set known = { 0 };
-    struct text message = TEXT_INIT, hint = TEXT_INIT;
+    struct buffer message = { 0 }, hint = { 0 };
     if (!checker_wants_message(checker))
         return;
-    text_printf(&message, "`%s` is not a known key", key);
+    buffer_printf(&message, "`%s` is not a known key", key);
     add_known_names((struct node *)node, &known);
     const char *meant = suggest_name(key, known.names, known.count);
     if (meant) {
-        text_printf(&hint, "did you mean `%s`?", meant);
+        buffer_printf(&hint, "did you mean `%s`?", meant);
     } else if (known.count) {
-        text_append(&hint, "known keys: ");
+        buffer_add(&hint, "known keys: ");
         describe_names(&hint, known.names, known.count);
     } else if (node->patterns.count) {
-        text_printf(&hint, "keys match %s", node->patterns.items[0].name);
+        buffer_printf(&hint, "keys match %s", node->patterns.items[0].name);
     } else {
-        text_append(&hint, "there can be no keys here");
+        buffer_add(&hint, "there can be no keys here");
     }
     free(known.names);
     struct schema_problem problem = { .path = checker_path(checker),
                                       .value = json_ref(value),
-                                      .message = text_take(&message),
-                                      .hint = text_take(&hint),
+                                      .message = buffer_take(&message),
+                                      .hint = buffer_take(&hint),
                                       .is_unknown_key = true };
     problem_add(checker->problems, &problem);
 }
@@ -168,12 +168,12 @@ static void check_member(struct checker *checker, const struct node *node, json_
 static void check_required(struct checker *checker, const struct node *node, json_object *object)
 {
     for (size_t i = 0; i < json_count(node->required); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(node->required, i));
+        const char *name = json_string_at(node->required, i);
         if (json_object_object_get_ex(object, name, NULL) || !checker_wants_message(checker))
             continue;
-        struct text message = TEXT_INIT;
+        struct buffer message = { 0 };
         const struct node *property = node_property(node, name);
-        text_printf(&message, "the key `%s` is missing", name);
+        buffer_printf(&message, "the key `%s` is missing", name);
         checker_add(checker, object, &message, property ? schema_hint(property) : NULL);
     }
 }
@@ -182,7 +182,7 @@ static void check_dependent(struct checker *checker, const struct node *node, js
 {
     json_each_member(node->dependent_required, key, needed) {
         for (size_t i = 0; json_object_object_get_ex(object, key, NULL) && i < json_count(needed); i++) {
-            const char *name = json_object_get_string(json_object_array_get_idx(needed, i));
+            const char *name = json_string_at(needed, i);
             if (!json_object_object_get_ex(object, name, NULL))
                 checker_report(checker, object, "the key `%s` is missing, which `%s` needs", name, key);
         }

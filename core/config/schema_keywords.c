@@ -371,9 +371,9 @@ int compiler_add_keyword(struct compiler *compiler, struct node *node, const cha
         if (strcmp(keywords[i].name, name))
             continue;
         size_t length = compiler->path.length;
-        text_printf(&compiler->path, "/%s", name);
+        buffer_printf(&compiler->path, "/%s", name);
         int failed = keywords[i].compile(compiler, node, value, (char *)node + keywords[i].place);
-        text_truncate(&compiler->path, length);
+        buffer_truncate(&compiler->path, length);
         return failed;
     }
     return fail_keyword(compiler, name);

@@ -68,7 +68,7 @@ static size_t cut(const char *text, size_t max)
 }
 
 /* Writes the value as JSON, cut if it is long. */
-static void describe_scalar(struct text *out, json_object *value)
+static void describe_scalar(struct buffer *out, json_object *value)
 {
     const char *text = json_object_to_json_string_ext(value, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
     if (!text) {
@@ -76,22 +76,22 @@ static void describe_scalar(struct text *out, json_object *value)
         return;
     }
     size_t shown = cut(text, SHOWN_BYTES_MAX);
-    text_append_bytes(out, text, shown);
+    buffer_add_bytes(out, text, shown);
     if (text[shown])
-        text_append(out, "…\"");
+        buffer_add(out, "…\"");
 }
 
-void describe_value(struct text *out, json_object *value)
+void describe_value(struct buffer *out, json_object *value)
 {
     switch (json_object_get_type(value)) {
     case json_type_object:
-        text_append(out, json_object_object_length(value) ? "a mapping" : "an empty mapping");
+        buffer_add(out, json_object_object_length(value) ? "a mapping" : "an empty mapping");
         break;
     case json_type_array:
-        text_append(out, json_count(value) ? "a list" : "an empty list");
+        buffer_add(out, json_count(value) ? "a list" : "an empty list");
         break;
     case json_type_null:
-        text_append(out, "nothing (null)");
+        buffer_add(out, "nothing (null)");
         break;
     default:
         describe_scalar(out, value);
@@ -104,20 +104,20 @@ static const char *separator(size_t i, size_t count)
     return i == 0 ? "" : i + 1 == count ? " or " : ", ";
 }
 
-void describe_choices(struct text *out, json_object *choices)
+void describe_choices(struct buffer *out, json_object *choices)
 {
     size_t count = json_count(choices);
     for (size_t i = 0; i < count; i++) {
         json_object *choice = json_object_array_get_idx(choices, i);
-        text_append(out, separator(i, count));
+        buffer_add(out, separator(i, count));
         if (choice)
             describe_value(out, choice);
         else
-            text_append(out, "null");
+            buffer_add(out, "null");
     }
 }
 
-void describe_types(struct text *out, unsigned types)
+void describe_types(struct buffer *out, unsigned types)
 {
     static const struct {
         unsigned bits;
@@ -140,13 +140,13 @@ void describe_types(struct text *out, unsigned types)
         types &= ~nouns[i].bits;
     }
     for (size_t i = 0; i < count; i++)
-        text_printf(out, "%s%s", separator(i, count), found[i]);
+        buffer_printf(out, "%s%s", separator(i, count), found[i]);
 }
 
-void describe_names(struct text *out, const char *const *names, size_t count)
+void describe_names(struct buffer *out, const char *const *names, size_t count)
 {
     for (size_t i = 0; i < count && i < SHOWN_NAMES_MAX; i++)
-        text_printf(out, "%s`%s`", i ? ", " : "", names[i]);
+        buffer_printf(out, "%s`%s`", i ? ", " : "", names[i]);
     if (count > SHOWN_NAMES_MAX)
-        text_append(out, ", …");
+        buffer_add(out, ", …");
 }

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "core/base/text.h"
+#include "common/base/buffer.h"
 #include "core/config/schema.h"
 
 /* More problems are not reported. */
@@ -25,12 +25,12 @@ void problem_move_all(struct problem_list *list, struct problem_list *from);
 void problem_clear(struct problem_list *list);
 
 /* Writes a value for a message: text in quotes, cut if it is long; `a mapping`; `a list`. */
-void describe_value(struct text *out, json_object *value);
+void describe_value(struct buffer *out, json_object *value);
 /* `"a", "b" or 5` */
-void describe_choices(struct text *out, json_object *choices);
+void describe_choices(struct buffer *out, json_object *choices);
 /* Writes the types for TYPE_… bits: `a string or a list`. */
-void describe_types(struct text *out, unsigned types);
+void describe_types(struct buffer *out, unsigned types);
 /* Writes a list of names, cut if it is long: "`a`, `b`". */
-void describe_names(struct text *out, const char *const *names, size_t count);
+void describe_names(struct buffer *out, const char *const *names, size_t count);
 
 #endif

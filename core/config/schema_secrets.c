@@ -18,7 +18,7 @@ static json_object *find(const struct schema *schema, json_object *value)
     if (problems)
         problem_clear(problems);
     free(problems);
-    text_clear(&checker.path);
+    buffer_clear(&checker.path);
     return is_whole ? STEAL(secrets) : NULL;
 }
 

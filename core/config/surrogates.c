@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/base/encoding.h"
-#include "core/base/text.h"
 
 /* The number in "\uXXXX", or -1. */
 static long escaped_unit(const char *at, const char *end)
@@ -18,7 +18,7 @@ static long escaped_unit(const char *at, const char *end)
 
 char *surrogates_join(const char *text, size_t *bytes)
 {
-    struct text out = TEXT_INIT;
+    struct buffer out = { 0 };
     const char *end = text + *bytes, *copied = text;
     for (const char *at = text; at < end; at++) {
         if (*at != '\\')
@@ -26,17 +26,17 @@ char *surrogates_join(const char *text, size_t *bytes)
         long high = escaped_unit(at, end);
         long low = high >= 0xD800 && high <= 0xDBFF ? escaped_unit(at + 6, end) : -1;
         if (low >= 0xDC00 && low <= 0xDFFF) {
-            text_append_bytes(&out, copied, (size_t)(at - copied));
+            buffer_add_bytes(&out, copied, (size_t)(at - copied));
             char joined[4];
             uint32_t character = 0x10000 + ((uint32_t)(high - 0xD800) << 10) + (uint32_t)(low - 0xDC00);
-            text_append_bytes(&out, joined, encoding_put(joined, character));
+            buffer_add_bytes(&out, joined, encoding_put(joined, character));
             at += 11;
             copied = at + 1;
         } else {
             at++; /* skips the escaped character, which may be a backslash */
         }
     }
-    text_append_bytes(&out, copied, copied < end ? (size_t)(end - copied) : 0);
+    buffer_add_bytes(&out, copied, copied < end ? (size_t)(end - copied) : 0);
     *bytes = out.length;
-    return text_take(&out);
+    return buffer_take(&out);
 }

@@ -8,15 +8,15 @@
 #include <strings.h>
 #include <yaml.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 
 static int append(void *user_data, unsigned char *bytes, size_t count)
 {
-    struct text *text = user_data;
-    text_append_bytes(text, (const char *)bytes, count);
+    struct buffer *text = user_data;
+    buffer_add_bytes(text, (const char *)bytes, count);
     return !text->failed;
 }
 
@@ -78,13 +78,13 @@ static int write_text(yaml_emitter_t *yaml, const char *text, bool is_key)
 static int write_plain(yaml_emitter_t *yaml, json_object *value)
 {
     const char *text = value ? json_object_to_json_string(value) : "null";
-    struct text number = TEXT_INIT;
+    struct buffer number = { 0 };
     size_t digits = strspn(text, "-0123456789");
     bool needs_point = text[digits] == 'e' && json_object_is_type(value, json_type_double);
-    text_append_bytes(&number, text, digits);
-    text_append(&number, needs_point ? ".0" : "");
-    text_append(&number, text + digits);
-    AUTO_FREE char *whole = text_take(&number);
+    buffer_add_bytes(&number, text, digits);
+    buffer_add(&number, needs_point ? ".0" : "");
+    buffer_add(&number, text + digits);
+    AUTO_FREE char *whole = buffer_take(&number);
     yaml_event_t event;
     int made = whole && yaml_scalar_event_initialize(&event, NULL, NULL, (const yaml_char_t *)whole, (int)strlen(whole),
                                                      1, 1, YAML_PLAIN_SCALAR_STYLE);
@@ -144,7 +144,7 @@ char *config_write_text(json_object *tree)
 {
     yaml_emitter_t yaml;
     yaml_event_t event;
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     if (!yaml_emitter_initialize(&yaml))
         return NULL;
     yaml_emitter_set_output(&yaml, append, &text);
@@ -156,7 +156,7 @@ char *config_write_text(json_object *tree)
                  emit(&yaml, yaml_stream_end_event_initialize(&event), &event);
     yaml_emitter_delete(&yaml);
     if (!failed)
-        return text_take(&text);
-    text_clear(&text);
+        return buffer_take(&text);
+    buffer_clear(&text);
     return NULL;
 }

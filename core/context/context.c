@@ -6,13 +6,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/base/user.h"
 #include "core/config/config.h"
 #include "core/context/keeper.h"
@@ -27,18 +27,10 @@ uint32_t memories_version_number(void)
     return MEMORIES_VERSION_NUMBER;
 }
 
-/* The value of an environment variable, or NULL if it is empty. A set-id program gets NULL, because its caller controls
- * the variables. */
-static const char *environment(const char *name)
-{
-    const char *value = secure_getenv(name);
-    return value && *value ? value : NULL;
-}
-
 static char *default_state_dir(memories_error **error)
 {
-    const char *own = environment("MEMORIES_STATE_DIR"), *state = environment("XDG_STATE_HOME");
-    const char *home = environment("HOME");
+    const char *own = text_of_variable("MEMORIES_STATE_DIR"), *state = text_of_variable("XDG_STATE_HOME");
+    const char *home = text_of_variable("HOME");
     if (own)
         return strdup(own);
     if (state && *state == '/') /* the XDG base directory specification says that relative paths are ignored */
@@ -74,7 +66,7 @@ static char *absolute_path(const char *path)
 /* Reads a number of seconds from an environment variable that replaces the provider's value; 0: it is not set. */
 static int read_seconds(const char *name, int64_t *ms, memories_error **error)
 {
-    const char *text = environment(name);
+    const char *text = text_of_variable(name);
     char *end;
     long seconds = text ? strtol(text, &end, 10) : 0;
     *ms = (int64_t)seconds * 1000;

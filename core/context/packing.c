@@ -6,13 +6,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/archive/backup_file.h"
 #include "core/archive/bundles.h"
 #include "core/archive/source.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bundle/intake.h"
 #include "core/bundle/pack.h"
 #include "core/bundle/scan.h"

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 /* ---- What is lost ---- */
 
@@ -42,7 +42,7 @@ static json_object *loss_of(struct session *session, const struct plan_operation
                  json_set_string(loss, "key", operation->key) || json_set_string(loss, "reason", operation->reason) ||
                  json_set_bool(loss, "gone", operation->why == REASON_LOST || operation->why == REASON_BROKEN);
     for (size_t i = 0; !failed && i < json_count(data); i++) {
-        AUTO_FREE char *path = path_of(session, operation, json_object_get_string(json_object_array_get_idx(data, i)));
+        AUTO_FREE char *path = path_of(session, operation, json_string_at(data, i));
         failed = path && json_add_string(paths, path);
     }
     return failed ? NULL : STEAL(loss);
@@ -132,7 +132,7 @@ json_object *replacement_holders(struct session *session, json_object *names)
     if (!by_node || add_data(by_node, record_spec(session->record)))
         return NULL;
     for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+        const char *name = json_string_at(names, i);
         if (json_get(by_node, name) && json_add_string(holders, name))
             return NULL;
     }
@@ -146,23 +146,23 @@ static char *list_nodes(struct session *session, json_object *losses)
 {
     enum { shown = 2 };
     size_t count = json_count(losses);
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < count && i < shown; i++)
-        text_printf(&text, "%s%s",
-                    !i               ? ""
-                    : count == shown ? " and "
-                                     : ", ",
-                    json_get_string(json_object_array_get_idx(losses, i), "node"));
+        buffer_printf(&text, "%s%s",
+                      !i               ? ""
+                      : count == shown ? " and "
+                                       : ", ",
+                      json_get_string(json_object_array_get_idx(losses, i), "node"));
     if (count > shown)
-        text_printf(&text, " and %zu more nodes", count - shown);
-    text_printf(&text, " of %s", session->id);
-    return text_take(&text);
+        buffer_printf(&text, " and %zu more nodes", count - shown);
+    buffer_printf(&text, " of %s", session->id);
+    return buffer_take(&text);
 }
 
 static int refuse_gone(struct session *session, json_object *loss, memories_error **error)
 {
     const char *node = json_get_string(loss, "node");
-    const char *path = json_object_get_string(json_object_array_get_idx(json_get_array(loss, "paths"), 0));
+    const char *path = json_string_at(json_get_array(loss, "paths"), 0);
     error_set(error, MEMORIES_CONFLICT, "%s of %s %s", node, session->id, json_get_string(loss, "reason"));
     error_needs_heal(error);
     if (session->topology->ops.topology.release) {
@@ -182,7 +182,7 @@ int replacement_refuse(struct session *session, json_object *losses, memories_er
     if (!json_count(losses))
         return 0;
     json_object *first = json_object_array_get_idx(losses, 0);
-    const char *path = json_object_get_string(json_object_array_get_idx(json_get_array(first, "paths"), 0));
+    const char *path = json_string_at(json_get_array(first, "paths"), 0);
     if (json_get_bool(first, "gone", false))
         return refuse_gone(session, first, error);
     AUTO_FREE char *nodes = list_nodes(session, losses);

@@ -1,8 +1,8 @@
 /* run.c - runs the engine for a session, and waits until the topology works as a whole */
 #include "core/converge/run.h"
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/blueprint/certificates.h"

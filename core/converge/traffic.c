@@ -3,12 +3,12 @@
 
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/shipment.h"
 #include "core/converge/repeat.h"
 #include "core/node/receiver.h"
@@ -203,7 +203,7 @@ static json_object *other_members(const struct session *session, json_object *no
     json_object *members = json_get_array(balancer_of(session->record), "nodes");
     AUTO_JSON json_object *others = json_object_new_array();
     for (size_t i = 0; others && i < json_count(members); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(members, i));
+        const char *name = json_string_at(members, i);
         if (!json_get(nodes, name) && json_add_string(others, name))
             return NULL;
     }

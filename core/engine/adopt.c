@@ -1,5 +1,6 @@
 /* adopt.c - finds resources that exist without a record, see adopt.h */
 #include "core/engine/adopt.h"
+#include "common/base/clock.h"
 #include "common/product/state.h"
 
 #include <stdlib.h>
@@ -128,7 +129,7 @@ static int ask(struct adoption *adoption, struct look *look)
         int code = memories_error_code(problem);
         if (!may_pass(problem) || attempt >= backoff_tries(code) || atomic_load(engine->environment->cancel))
             return error_move(adoption->error, error_copy(problem));
-        backoff_wait(backoff_ms(attempt, code, problem->retry_after_ms, arc4random()), engine->environment->cancel);
+        clock_wait(backoff_ms(attempt, code, problem->retry_after_ms, arc4random()), engine->environment->cancel);
         clear_answers(look);
     }
 }

@@ -6,12 +6,12 @@
 
 #include <openssl/evp.h>
 
+#include "common/base/clock.h"
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/engine/executor.h"
 #include "core/engine/plan.h"
 
@@ -255,7 +255,7 @@ static bool is_excepted(const struct engine *engine, json_object *resource, json
     json_object *needed = json_get_array(resource, "depends_on");
     bool is = node && json_get(engine->except.nodes, node);
     for (size_t i = 0; !is && i < json_count(needed); i++)
-        is = json_get(keys, json_object_get_string(json_object_array_get_idx(needed, i)));
+        is = json_get(keys, json_string_at(needed, i));
     return is;
 }
 
@@ -302,7 +302,7 @@ static json_object *needed_by(json_object *recorded, json_object *keys)
         json_object *resource = json_object_array_get_idx(recorded, i);
         json_object *depends_on = json_get_array(resource, "depends_on");
         for (size_t k = 0; json_get(keys, json_get_string(resource, "key")) && k < json_count(depends_on); k++)
-            if (json_set_bool(needed, json_object_get_string(json_object_array_get_idx(depends_on, k)), true))
+            if (json_set_bool(needed, json_string_at(depends_on, k), true))
                 return NULL;
     }
     return STEAL(needed);

@@ -12,13 +12,13 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/clock.h"
 #include "common/base/condition.h"
+#include "common/base/text.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/engine/reference.h"
 
 #define JOBS_MAX 8

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 /* {key: position} of an array of resources. New reference; NULL with an error for a key that is there twice. */
 static json_object *graph_index(json_object *resources, memories_error **error)
@@ -29,7 +29,7 @@ int graph_each_key(json_object *array, reference_fn *found, void *user_data)
 {
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(array); i++)
-        failed = found(json_object_get_string(json_object_array_get_idx(array, i)), user_data);
+        failed = found(json_string_at(array, i), user_data);
     return failed;
 }
 
@@ -43,7 +43,7 @@ struct graph_walk {
     json_object *resources;
     json_object *index;
     unsigned char *state; /* 0: not visited, 1: being visited, 2: done */
-    struct text path;     /* "a -> b -> c", for the error message */
+    struct buffer path;   /* "a -> b -> c", for the error message */
     memories_error **error;
 };
 
@@ -54,15 +54,15 @@ static int visit_resource(struct graph_walk *walk, size_t at, const char *key)
     if (walk->state[at] == 2)
         return 0;
     size_t length = walk->path.length;
-    text_printf(&walk->path, "%s%s", length ? " -> " : "", key);
+    buffer_printf(&walk->path, "%s%s", length ? " -> " : "", key);
     if (walk->state[at] == 1)
         return error_set(walk->error, MEMORIES_INVALID, "resources depend on each other in a circle: %s",
-                         walk->path.failed ? key : walk->path.bytes);
+                         walk->path.failed ? key : walk->path.data);
     walk->state[at] = 1;
     int failed = graph_each_dependency(json_object_array_get_idx(walk->resources, at), visit, walk);
     walk->state[at] = 2;
     if (!failed)
-        text_truncate(&walk->path, length);
+        buffer_truncate(&walk->path, length);
     return failed;
 }
 
@@ -73,7 +73,7 @@ static int visit(const char *key, void *user_data)
     if (position)
         return visit_resource(walk, (size_t)json_object_get_int64(position), key);
     error_set(walk->error, MEMORIES_INVALID, "a resource depends on %s, which is not there", key);
-    error_where(walk->error, "%s", walk->path.bytes ? walk->path.bytes : key);
+    error_where(walk->error, "%s", walk->path.data ? walk->path.data : key);
     return MEMORIES_INVALID;
 }
 
@@ -85,7 +85,7 @@ int graph_check(json_object *resources, json_object *resource_types, memories_er
     AUTO_FREE unsigned char *state = calloc(json_count(resources) + 1, 1);
     if (!state)
         return error_no_memory(error);
-    struct graph_walk walk = { resources, index, state, TEXT_INIT, error };
+    struct graph_walk walk = { resources, index, state, { 0 }, error };
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(resources); i++) {
         json_object *resource = json_object_array_get_idx(resources, i);
@@ -96,6 +96,6 @@ int graph_check(json_object *resources, json_object *resource_types, memories_er
             failed = error_set(error, MEMORIES_INVALID, "resource %s has the type %s, which its provider does not have",
                                key, type);
     }
-    text_clear(&walk.path);
+    buffer_clear(&walk.path);
     return failed;
 }

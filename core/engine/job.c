@@ -3,12 +3,11 @@
  */
 #include <stdlib.h>
 
+#include "common/base/clock.h"
 #include "common/product/state.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/engine/executor.h"
 
 bool task_may_repeat(const struct task *task, const memories_error *error)

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/engine/graph.h"
 #include "core/engine/reference.h"
 
@@ -467,12 +467,12 @@ static int check_order(const struct plan *plan, memories_error **error)
         return error_no_memory(error);
     for (size_t i = 0; i < ordered; i++)
         can_run[order_of[i]] = true;
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < plan->count; i++)
         if (!can_run[i])
-            text_printf(&text, "%s%s %s", text.length ? ", " : "", operation_name(plan->operations[i].kind),
-                        plan->operations[i].key);
-    AUTO_FREE char *listed = text_take(&text);
+            buffer_printf(&text, "%s%s %s", text.length ? ", " : "", operation_name(plan->operations[i].kind),
+                          plan->operations[i].key);
+    AUTO_FREE char *listed = buffer_take(&text);
     error_set(error, MEMORIES_UNSUPPORTED, "these changes wait for each other: %s", listed ? listed : "");
     error_hint(error, "make them in two steps: first without the new dependency, then with it");
     return MEMORIES_UNSUPPORTED;

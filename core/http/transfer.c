@@ -63,7 +63,7 @@ static size_t on_body(char *bytes, size_t size, size_t count, void *user_data)
         transfer->too_large = true;
         return 0;
     }
-    text_append_bytes(&transfer->body, bytes, length);
+    buffer_add_bytes(&transfer->body, bytes, length);
     return transfer->body.failed ? 0 : length;
 }
 
@@ -74,7 +74,7 @@ static size_t on_header(char *bytes, size_t size, size_t count, void *user_data)
     struct transfer *transfer = user_data;
     size_t length = size * count, kept = length;
     if (length > 5 && !strncmp(bytes, "HTTP/", 5)) {
-        text_clear(&transfer->header_lines);
+        buffer_clear(&transfer->header_lines);
         transfer->header_count = 0;
         return length;
     }
@@ -88,12 +88,12 @@ static size_t on_header(char *bytes, size_t size, size_t count, void *user_data)
         return 0;
     }
     size_t at = transfer->header_lines.length;
-    text_append_bytes(&transfer->header_lines, bytes, kept);
-    text_append_bytes(&transfer->header_lines, "", 1);
+    buffer_add_bytes(&transfer->header_lines, bytes, kept);
+    buffer_add_bytes(&transfer->header_lines, "", 1);
     if (transfer->header_lines.failed)
         return 0;
     for (size_t i = 0; i < (size_t)(colon - bytes); i++)
-        transfer->header_lines.bytes[at + i] = (char)tolower((unsigned char)bytes[i]);
+        transfer->header_lines.data[at + i] = (char)tolower((unsigned char)bytes[i]);
     transfer->header_count++;
     return length;
 }
@@ -250,8 +250,8 @@ void transfer_clear(struct transfer *transfer)
     curl.easy_cleanup(transfer->easy);
     curl.slist_free_all(transfer->headers);
     curl.slist_free_all(transfer->connect_to);
-    text_clear(&transfer->body);
-    text_clear(&transfer->header_lines);
+    buffer_clear(&transfer->body);
+    buffer_clear(&transfer->header_lines);
 }
 
 /* ---- Answering ---- */
@@ -288,7 +288,7 @@ static int32_t code_of(const struct transfer *transfer, CURLcode result)
 static const char *const *header_array(struct transfer *transfer)
 {
     char **headers = calloc(transfer->header_count + 1, sizeof *headers);
-    const char *at = transfer->header_lines.bytes;
+    const char *at = transfer->header_lines.data;
     for (size_t i = 0; headers && i < transfer->header_count; i++) {
         headers[i] = strdup(at);
         at += strlen(at) + 1;
@@ -352,7 +352,7 @@ static void fill_answer(struct transfer *transfer)
     curl.easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
     response->status = (int32_t)status;
     response->body_bytes = (uint32_t)transfer->body.length;
-    response->body = text_take(&transfer->body);
+    response->body = buffer_take(&transfer->body);
     response->headers = header_array(transfer);
     response->request_id = find_request_id(response->headers);
 }

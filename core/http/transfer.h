@@ -2,7 +2,7 @@
 #ifndef CORE_HTTP_TRANSFER_H
 #define CORE_HTTP_TRANSFER_H
 
-#include "core/base/text.h"
+#include "common/base/buffer.h"
 #include "core/http/curl.h"
 #include "core/http/http.h"
 
@@ -13,8 +13,8 @@ struct transfer {
     struct curl_slist *connect_to;
     const struct memories_http_request *request; /* borrowed: the caller waits until the transfer is finished */
     size_t sent_bytes;                           /* how much of the request's body was sent */
-    struct text body;
-    struct text header_lines; /* the lines, each with a NUL */
+    struct buffer body;
+    struct buffer header_lines; /* the lines, each with a NUL */
     size_t header_count;
     size_t max_bytes;
     bool too_large;

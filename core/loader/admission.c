@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/members.h"
 
 #define EVERYBODY "0.0.0.0/0"
@@ -16,14 +16,14 @@
 static char *blocks_of(json_object *record)
 {
     json_object *blocks = json_get_array(record_choices(record), "operators");
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     if (!json_count(blocks) || json_has_string(blocks, EVERYBODY))
         return NULL;
     if (record_recovered(record) && record_generation(record) == 1)
         return strdup("its former operators");
     for (size_t i = 0; i < json_count(blocks); i++)
-        text_printf(&text, "%s%s", i ? ", " : "", json_object_get_string(json_object_array_get_idx(blocks, i)));
-    return text_take(&text);
+        buffer_printf(&text, "%s%s", i ? ", " : "", json_string_at(blocks, i));
+    return buffer_take(&text);
 }
 
 static bool has_public_nodes(json_object *spec)

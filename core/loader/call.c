@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/name.h"
@@ -248,7 +248,7 @@ int call_instance_question(const struct plugin *plugin, const struct call_enviro
         if (environment->deadline_ms && clock_monotonic_ms() + pause_ms > environment->deadline_ms)
             return error_move(error, STEAL(problem));
         tell_slowed(plugin, environment, problem);
-        backoff_wait(pause_ms, environment->cancel);
+        clock_wait(pause_ms, environment->cancel);
     }
 }
 

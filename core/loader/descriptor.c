@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/refuse.h"
 #include "core/loader/slot.h"
 
@@ -112,23 +112,17 @@ static enum load_failure copy_ops(const char *path, const struct memories_plugin
 
 static enum load_failure check_slots(const char *path, const struct plugin *plugin, memories_error **error)
 {
-    struct text missing = TEXT_INIT;
+    struct buffer missing = { 0 };
     for (size_t i = 0; i < loader_slot_count; i++) {
         const struct slot *slot = &loader_slots[i];
         if (slot->kind == plugin->kind && slot->required && !slot_is_filled(plugin, slot))
-            text_printf(&missing, "%s%s", missing.length ? ", " : "", slot->name);
+            buffer_printf(&missing, "%s%s", missing.length ? ", " : "", slot->name);
     }
-    AUTO_FREE char *names = text_take(&missing);
+    AUTO_FREE char *names = buffer_take(&missing);
     if (names && !*names)
         return LOAD_OK;
     return refuse(LOAD_MISSING_SLOT, path, "the plugin's author must add what plugin.h marks as required (R)", error,
                   "it lacks operations that every %s has: %s", plugin_kind_name(plugin->kind), names ? names : "");
-}
-
-static int copy_text(char **copy, const char *text)
-{
-    *copy = text ? strdup(text) : NULL;
-    return text && !*copy ? MEMORIES_NO_MEMORY : 0;
 }
 
 enum load_failure descriptor_take(const struct memories_plugin_descriptor *descriptor,
@@ -152,8 +146,8 @@ enum load_failure descriptor_take(const struct memories_plugin_descriptor *descr
         failure = descriptor_check_name(path, descriptor->kind, descriptor->name, file, error);
     if (failure)
         return failure;
-    if (copy_text(&plugin->name, descriptor->name) || copy_text(&plugin->version, descriptor->version) ||
-        copy_text(&plugin->licence, descriptor->licence) || copy_text(&plugin->homepage, descriptor->homepage)) {
+    if (!text_keep(&plugin->name, descriptor->name) || !text_keep(&plugin->version, descriptor->version) ||
+        !text_keep(&plugin->licence, descriptor->licence) || !text_keep(&plugin->homepage, descriptor->homepage)) {
         error_no_memory(error);
         return LOAD_LINK;
     }

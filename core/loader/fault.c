@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/name.h"

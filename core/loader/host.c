@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
+#include "core/base/true_clock.h"
 #include "core/http/date.h"
 #include "core/http/http.h"
 #include "core/loader/admission.h"
@@ -255,8 +255,8 @@ static void learn_time(struct memories_call *call, const struct memories_http_re
     char told[CLOCK_TEXT_BYTES], own[CLOCK_TEXT_BYTES];
     if (lesson == CLOCK_AGREES)
         return;
-    clock_format(date_ms, 0, told);
-    clock_format(clock_now_ms(), 0, own);
+    clock_format(date_ms, false, told);
+    clock_format(clock_now_ms(), false, own);
     AUTO_FREE char *text =
         text_format("the clocks differ: it is %s for this machine and %s for provider %s%s", own, told,
                     call->plugin->name,

@@ -7,9 +7,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/loader/call_object.h"
 #include "core/loader/channel.h"
 #include "core/loader/decorator.h"
@@ -283,12 +283,6 @@ static void in_another_process(void)
     abort();
 }
 
-static int copy_text(char **copy, const char *text)
-{
-    *copy = text ? strdup(text) : NULL;
-    return text && !*copy ? MEMORIES_NO_MEMORY : 0;
-}
-
 static int take_slots(struct plugin *plugin, struct message *hello)
 {
     void (*filled)(void) = in_another_process;
@@ -309,8 +303,8 @@ static int take_plugin(struct plugin *plugin, struct message *hello, memories_er
     plugin->abi_minor = (uint32_t)message_number(hello);
     plugin->abi_minor_needed = (uint32_t)message_number(hello);
     plugin->thread_model = (uint32_t)message_number(hello);
-    if (copy_text(&plugin->name, message_text(hello)) || copy_text(&plugin->version, message_text(hello)) ||
-        copy_text(&plugin->licence, message_text(hello)) || copy_text(&plugin->homepage, message_text(hello)))
+    if (!text_keep(&plugin->name, message_text(hello)) || !text_keep(&plugin->version, message_text(hello)) ||
+        !text_keep(&plugin->licence, message_text(hello)) || !text_keep(&plugin->homepage, message_text(hello)))
         return error_no_memory(error);
     if (take_slots(plugin, hello) || !plugin->name || !plugin->version || !plugin->licence)
         return error_set(error, MEMORIES_INTERNAL, "the process of the isolated plugin does not say what it is");

@@ -11,10 +11,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/loader/isolate.h"
 
 /* How long a process may take to end when it is not needed any more. */

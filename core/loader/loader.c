@@ -17,9 +17,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/schema.h"
 #include "core/loader/decorator.h"
 #include "core/loader/descriptor.h"

@@ -14,7 +14,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/loader/call_object.h"
 #include "core/loader/channel.h"
 #include "core/loader/decorator.h"

@@ -3,8 +3,8 @@
 
 #include <stdarg.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/text.h"
 
 static const struct {
     const char *name;

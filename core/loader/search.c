@@ -11,10 +11,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/buffer.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/name.h"
 #include "core/loader/open.h"
 #include "core/loader/refuse.h"
@@ -96,12 +96,12 @@ static const struct builtin_plugin *find_builtin(uint32_t kind, const char *name
     return NULL;
 }
 
-static void append_name(struct text *names, const char *name)
+static void append_name(struct buffer *names, const char *name)
 {
-    text_printf(names, "%s%s", names->length ? ", " : "", name);
+    buffer_printf(names, "%s%s", names->length ? ", " : "", name);
 }
 
-static void append_directory(struct text *names, const char *directory, uint32_t kind)
+static void append_directory(struct buffer *names, const char *directory, uint32_t kind)
 {
     struct dirent **entries = NULL;
     int count = scandir(directory, &entries, NULL, alphasort);
@@ -138,13 +138,13 @@ static char *what_is_left_out(uint32_t kind, const char *name, const char *searc
 /* The names of the plugins that were found: "found there: fake, local". */
 static char *what_there_is(uint32_t kind, const char *search_path)
 {
-    struct text names = TEXT_INIT;
+    struct buffer names = { 0 };
     for (const struct builtin_plugin *builtin = loader_builtins(); builtin->name; builtin++)
         if (builtin->kind == kind)
             append_name(&names, builtin->name);
     for (char *directory; (directory = search_path_next(&search_path)); free(directory))
         append_directory(&names, directory, kind);
-    AUTO_FREE char *list = text_take(&names);
+    AUTO_FREE char *list = buffer_take(&names);
     if (list && *list)
         return text_format("there are: %s", list);
     return text_format("there is none at all; set MEMORIES_PLUGIN_PATH to the directory of the plugins");

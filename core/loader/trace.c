@@ -1,5 +1,8 @@
 /* trace.c - writes each call between the core and a plugin as lines of JSON, see trace.h */
 #include "core/loader/trace.h"
+#include "common/base/clock.h"
+#include "common/base/io.h"
+#include "common/base/text.h"
 #include "common/product/state.h"
 
 #include <errno.h>
@@ -9,10 +12,8 @@
 #include <unistd.h>
 
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/name.h"
@@ -207,17 +208,9 @@ static void write_line(const struct trace *trace, json_object *line)
 {
     AUTO_FREE char *text = json_text(line);
     AUTO_FREE char *whole = text ? text_format("%s\n", text) : NULL;
-    size_t left = whole ? strlen(whole) : 0;
     pthread_mutex_lock(&lock);
-    for (const char *at = whole; left;) {
-        ssize_t written = write(trace->fd, at, left);
-        if (written < 0 && errno == EINTR)
-            continue;
-        if (written < 0)
-            break; /* if the trace can't be written, the work goes on without it */
-        at += written;
-        left -= (size_t)written;
-    }
+    if (whole)
+        write_all(trace->fd, whole, strlen(whole)); /* if the trace can't be written, the work goes on without it */
     pthread_mutex_unlock(&lock);
 }
 
@@ -226,7 +219,7 @@ static json_object *line_new(const struct trace *trace, const struct memories_ca
 {
     AUTO_JSON json_object *line = json_object_new_object();
     char at[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), 1, at);
+    clock_format(clock_now_ms(), true, at);
     if (json_set_string(line, "at", at) || json_set_string(line, "plugin", trace->plugin) ||
         json_set_int(line, "call", (int64_t)call->number) || json_set_string(line, "slot", call->slot) ||
         json_set_string(line, "event", event))
@@ -248,13 +241,6 @@ static int set_text(json_object *line, const char *name, const char *text)
     AUTO_JSON json_object *document = json_parse(text, name, NULL);
     AUTO_JSON json_object *string = document ? NULL : json_object_new_string(text);
     return set_redacted(line, name, document ? document : string);
-}
-
-static int64_t now_us(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
 /* ---- Services of the host ---------------------------------------------------------------------------------------- */
@@ -320,10 +306,10 @@ static int32_t trace_http(struct memories_call *call, const struct memories_http
                           const struct memories_http_response **responses)
 {
     const struct trace *trace = trace_of(call->plugin);
-    int64_t began_us = now_us();
+    int64_t began_us = clock_monotonic_us();
     int32_t code = trace->host->http(call, requests, count, responses);
     AUTO_JSON json_object *line = service_line(trace, call, "http");
-    if (line && !json_set_int(line, "duration_us", now_us() - began_us) &&
+    if (line && !json_set_int(line, "duration_us", clock_monotonic_us() - began_us) &&
         !json_set_string(line, "code", memories_code_name(code)) &&
         (code == MEMORIES_INTERNAL || !fill_http(line, requests, count, code ? NULL : responses)))
         write_line(trace, line);
@@ -445,9 +431,9 @@ static int32_t trace_call(struct decorator *decorator, const struct invocation *
     if (invocation->shape == INVOCATION_INIT)
         inner.host = traced_host(trace, invocation->host);
     write_enter(trace, invocation, call);
-    int64_t began_us = now_us();
+    int64_t began_us = clock_monotonic_us();
     int32_t code = decorator_pass(decorator, &inner, call);
-    write_leave(trace, invocation, call, code, now_us() - began_us);
+    write_leave(trace, invocation, call, code, clock_monotonic_us() - began_us);
     return code;
 }
 

@@ -17,9 +17,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "core/loader/loader.h"
 
 #define LINKS_MAX 40

@@ -8,11 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/logs/provider_logs.h"
 #include "core/logs/service_logs.h"
 #include "core/session/log_request.h"
@@ -24,7 +24,7 @@
 #define FILES_KEPT 10
 
 struct keeper {
-    struct text text;
+    struct buffer text;
     char *node; /* the node whose text came last */
     atomic_bool is_full;
 };
@@ -35,10 +35,10 @@ static int keep(const char *node, const char *bytes, size_t count, void *user_da
     if (!keeper->node || strcmp(keeper->node, node) != 0) {
         free(keeper->node);
         keeper->node = strdup(node);
-        text_printf(&keeper->text, "%s=== %s ===\n", keeper->text.length ? "\n" : "", node);
+        buffer_printf(&keeper->text, "%s=== %s ===\n", keeper->text.length ? "\n" : "", node);
     }
     size_t left = keeper->text.length < BYTES_KEPT ? BYTES_KEPT - keeper->text.length : 0;
-    text_append_bytes(&keeper->text, bytes, count < left ? count : left);
+    buffer_add_bytes(&keeper->text, bytes, count < left ? count : left);
     atomic_store(&keeper->is_full, count >= left || keeper->text.failed);
     return atomic_load(&keeper->is_full);
 }
@@ -113,7 +113,7 @@ char *kept_logs_save(struct session *session, const memories_error *problem)
     bool is_cheap = json_get_bool(session->provider->description, "cheap_read", false);
     if (!is_cheap && !(problem && problem->is_from_converge))
         return NULL;
-    struct keeper keeper = { .text = TEXT_INIT };
+    struct keeper keeper = { 0 };
     struct call_environment environment = session->environment;
     environment.on_log = NULL;
     environment.on_stream = keep;
@@ -126,7 +126,7 @@ char *kept_logs_save(struct session *session, const memories_error *problem)
     else
         keep_units(session, &keeper, problem);
     size_t bytes = keeper.text.length;
-    AUTO_FREE char *text = text_take(&keeper.text);
+    AUTO_FREE char *text = buffer_take(&keeper.text);
     free(keeper.node);
     return text && bytes ? write_kept(session, text, bytes) : NULL;
 }

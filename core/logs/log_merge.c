@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 
 #define MEMORY_BYTES (32u << 20)
 /* How many bytes of each piece are read at once; more for a longer line. */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/product/log_header.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -24,16 +25,6 @@ bool log_is_of_service(const char *log, const char *service)
 {
     size_t length = strlen(service);
     return !strncmp(log, service, length) && (!log[length] || (log[length] == '.' && is_task(log + length + 1)));
-}
-
-char *log_header_name(const char *bytes, size_t count)
-{
-    static const char before[] = "==> ", after[] = " <==\n";
-    size_t around = strlen(before) + strlen(after);
-    if (count <= around || memcmp(bytes, before, strlen(before)) != 0 ||
-        memcmp(bytes + count - strlen(after), after, strlen(after)) != 0 || memchr(bytes, '\n', count - 1))
-        return NULL;
-    return strndup(bytes + strlen(before), count - around);
 }
 
 /* ---- What there is: the names are the keys of an object ---- */

@@ -8,9 +8,6 @@
  * "web.ID" with the id of its node if the service is global. */
 bool log_is_of_service(const char *log, const char *service);
 
-/* The name in a header such as "==> web.1 <==\n", a new string. NULL if the text is not a header. */
-char *log_header_name(const char *bytes, size_t count);
-
 /* To be called when a service had no lines: 0 if the service exists, or else an error with the names of those that
  * exist. */
 int log_names_require(struct session *session, const struct log_request *wanted, memories_error **error);

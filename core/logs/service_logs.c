@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/session/topology_request.h"

@@ -3,10 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/product/log_header.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/logs/log_names.h"
 #include "core/logs/service_logs.h"
 #include "core/session/log_request.h"
@@ -17,7 +18,7 @@
 #define SERVICES_ASKED_MAX 5
 
 struct words {
-    struct text text;
+    struct buffer text;
     atomic_bool is_full;
 };
 
@@ -25,12 +26,12 @@ static int take(const char *node, const char *bytes, size_t count, void *user_da
 {
     (void)node;
     struct words *words = user_data;
-    struct text *text = &words->text;
+    struct buffer *text = &words->text;
     AUTO_FREE char *header = log_header_name(bytes, count);
     if (!header)
-        text_append_bytes(text, bytes, count);
-    else if (text->length && text->bytes[text->length - 1] != '\n')
-        text_append(text, "\n");
+        buffer_add_bytes(text, bytes, count);
+    else if (text->length && text->data[text->length - 1] != '\n')
+        buffer_add(text, "\n");
     atomic_store(&words->is_full, text->failed || text->length > BYTES_MAX);
     return atomic_load(&words->is_full);
 }
@@ -50,15 +51,15 @@ static const char *find_last_lines(const char *text)
 /* The same lines without the time before each, and without a newline at the end. New string. */
 static char *strip_times(const char *lines)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     while (*lines) {
         size_t length = strcspn(lines, "\n");
         size_t time = strspn(lines, "0123456789"); /* the length of the time before each line */
         size_t skipped = time && lines[time] == ' ' ? time + 1 : 0;
-        text_printf(&text, "%s%.*s", text.length ? "\n" : "", (int)(length - skipped), lines + skipped);
+        buffer_printf(&text, "%s%.*s", text.length ? "\n" : "", (int)(length - skipped), lines + skipped);
         lines += length + (lines[length] == '\n');
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 /* New string; NULL if the service has written nothing, or nobody can tell. */
@@ -70,12 +71,12 @@ static char *read_last_lines(struct session *session, const char *service)
     const struct log_request wanted = {
         .lines = LINES_SHOWN, .timestamps = true, .service = service, .one_task = true
     };
-    struct words taken = { .text = TEXT_INIT };
+    struct words taken = { 0 };
     AUTO_SERVICE_LOGS struct service_logs services = { 0 };
     AUTO_ERROR memories_error *ignored = NULL; /* an error or a status is still useful without the lines */
     if (!service_logs_open(&services, session, &wanted, take, &taken, &ignored))
         service_logs_ask(&services, &taken.is_full, &ignored);
-    AUTO_FREE char *words = text_take(&taken.text);
+    AUTO_FREE char *words = buffer_take(&taken.text);
     return words && *words ? strip_times(find_last_lines(words)) : NULL;
 }
 
@@ -83,14 +84,14 @@ static char *read_last_lines(struct session *session, const char *service)
 
 static char *print_lines(const char *lines)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "its last lines:");
+    struct buffer text = { 0 };
+    buffer_add(&text, "its last lines:");
     while (*lines) {
         size_t length = strcspn(lines, "\n");
-        text_printf(&text, "\n  %.*s", (int)length, lines);
+        buffer_printf(&text, "\n  %.*s", (int)length, lines);
         lines += length + (lines[length] == '\n');
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 void service_tail_explain(struct session *session, memories_error **error)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/child.h"
+#include "common/base/child.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -129,7 +129,7 @@ static int choose_host(struct execution *execution, memories_error **error)
     AUTO_JSON json_object *hosts = names_of_hosts(session->record, service);
     const char *chosen = NULL;
     for (size_t i = json_count(hosts); i-- > 0;) {
-        const char *name = json_object_get_string(json_object_array_get_idx(hosts, i));
+        const char *name = json_string_at(hosts, i);
         if (named ? !strcmp(name, named) : !chosen || is_ready(names_find(execution->nodes, name)))
             chosen = name;
     }
@@ -301,7 +301,7 @@ int exec_check(struct session *session, memories_error **error)
     int failed = ask_provider(&execution, node, &problem);
     if (failed)
         return failed == MEMORIES_UNSUPPORTED ? error_move(error, STEAL(problem)) : 0;
-    const char *program = json_object_get_string(json_object_array_get_idx(json_get_array(result, "command"), 0));
+    const char *program = json_string_at(json_get_array(result, "command"), 0);
     return program && !child_is_found(program) ? refuse_without(program, error) : 0;
 }
 
@@ -309,7 +309,7 @@ const char **exec_argv(json_object *command)
 {
     const char **words = calloc(json_count(command) + 1, sizeof *words);
     for (size_t i = 0; words && i < json_count(command); i++)
-        words[i] = json_object_get_string(json_object_array_get_idx(command, i));
+        words[i] = json_string_at(command, i);
     return words;
 }
 

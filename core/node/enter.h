@@ -2,8 +2,8 @@
 #ifndef CORE_NODE_ENTER_H
 #define CORE_NODE_ENTER_H
 
-#include "core/base/child.h"
-#include "core/base/text.h"
+#include "common/base/buffer.h"
+#include "common/base/child.h"
 #include "core/session/session.h"
 
 /* Whether a login has to know the node's host key already. */
@@ -20,9 +20,9 @@ struct node_command {
     const char *restart;      /* the service that is to be restarted there: the provider knows the command */
     enum exec_trust trust;
     /* For node_command_run: */
-    const char *doing;   /* what the node can't do when the command fails */
-    int file;            /* what the command reads, or 0 */
-    struct text *output; /* gets the first MiB of its standard output, without NULs; NULL: that is for errors only */
+    const char *doing;     /* what the node can't do when the command fails */
+    int file;              /* what the command reads, or 0 */
+    struct buffer *output; /* gets the first MiB of its standard output, without NULs; NULL: that is for errors only */
     int (*on_output)(const char *bytes, size_t count, void *user_data); /* instead of `output`, see child.h */
     void *user_data;
     int64_t timeout_ms; /* 0: none */

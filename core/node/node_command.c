@@ -3,18 +3,18 @@
 
 #include <string.h>
 
-#include "core/base/child.h"
+#include "common/base/buffer.h"
+#include "common/base/child.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 
 #define OUTPUT_BYTES_MAX (1u << 20)
 
 static int keep_output(const char *bytes, size_t count, void *user_data)
 {
-    struct text *output = user_data;
+    struct buffer *output = user_data;
     for (size_t i = 0; i < count && output->length < OUTPUT_BYTES_MAX; i++)
         if (bytes[i])
-            text_append_bytes(output, bytes + i, 1);
+            buffer_add_bytes(output, bytes + i, 1);
     return 0;
 }
 
@@ -57,6 +57,7 @@ int node_command_run(struct session *session, const struct node_command *command
                                  .cancel = &session->context->cancel,
                                  .timeout_ms = command->timeout_ms };
     struct child_result result;
-    failed = child_run(&child, &result, error);
-    return failed ? failed : explain(session, command, &login, &result, error);
+    failed = child_run(&child, &result);
+    return failed ? error_set_errno(error, failed, "can't run %s", child.arguments[0])
+                  : explain(session, command, &login, &result, error);
 }

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/node/enter.h"
 #include "core/node/node_command.h"
 
@@ -59,7 +59,7 @@ static int add_places(json_object *words, json_object *node)
     json_object *data = json_get_array(node, "data");
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(data); i++) {
-        const char *place = json_object_get_string(json_object_array_get_idx(data, i));
+        const char *place = json_string_at(data, i);
         failed = json_add_string(words, !strncmp(place, "%d/", 3) && place[3] ? place + 3 : ".");
     }
     return failed;

@@ -8,11 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bundle/bundle.h"
 
 /* A receiver answers within seconds, also while it works; but it may have to sync a large bundle first. */
@@ -119,7 +119,7 @@ static int upload_open(struct upload *upload, char *path)
 /* Opens the next object and writes its heading. Returns the length of that, or -1. */
 static int64_t begin_object(struct upload *upload, char *bytes, size_t room)
 {
-    const char *digest = json_object_get_string(json_object_array_get_idx(upload->objects, upload->next++));
+    const char *digest = json_string_at(upload->objects, upload->next++);
     /* It comes from the node, and becomes a path here. */
     if (!digest || strlen(digest) != 64 || digest[strspn(digest, "0123456789abcdef")]) {
         error_set(&upload->problem, MEMORIES_FAILED, "the receiver of %s asks for something that is not an object",
@@ -226,8 +226,7 @@ int receiver_offer(const struct receiver *receiver, json_object *settings, json_
             send_if_asked(receiver, asked, json_get_string(json_object_array_get_idx(files, i), "source"), sent, error);
     json_object *trees = json_get_array(settings, "trees");
     for (size_t i = 0; !failed && i < json_count(trees); i++)
-        failed =
-            send_if_asked(receiver, asked, json_object_get_string(json_object_array_get_idx(trees, i)), sent, error);
+        failed = send_if_asked(receiver, asked, json_string_at(trees, i), sent, error);
     return failed;
 }
 

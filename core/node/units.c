@@ -4,11 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/context/keeper.h"
 #include "core/node/node_command.h"
 
@@ -57,10 +57,10 @@ static int add_program(json_object *programs, const char *node, const char *line
 /* Takes the lines of a log from the beginning of *rest. */
 static int add_lines(json_object *program, char **rest)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     while (*rest && **rest == '|')
-        text_printf(&text, "%s\n", strsep(rest, "\n") + 1);
-    AUTO_FREE char *lines = text_take(&text);
+        buffer_printf(&text, "%s\n", strsep(rest, "\n") + 1);
+    AUTO_FREE char *lines = buffer_take(&text);
     return lines ? json_set_string(program, "last_lines", *lines ? lines : NULL) : MEMORIES_NO_MEMORY;
 }
 
@@ -108,7 +108,7 @@ int units_ask_node(struct session *session, json_object *resources, const char *
     snprintf(count, sizeof count, "%u", lines);
     const char *const words[] = { "sh", "-c", script_units, "sh", unit_prefix(session), count, NULL };
     bool is_new = is_new_machine(session, resources, node);
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     const struct node_command command = { .node = node,
                                           .resources = resources,
                                           .words = words,
@@ -117,7 +117,7 @@ int units_ask_node(struct session *session, json_object *resources, const char *
                                           .output = &text,
                                           .timeout_ms = TIMEOUT_MS };
     int failed = node_command_run(session, &command, error);
-    AUTO_FREE char *output = text_take(&text);
+    AUTO_FREE char *output = buffer_take(&text);
     if (failed)
         return failed;
     return !output || units_parse(output, node, programs) ? error_no_memory(error) : 0;

@@ -1,7 +1,7 @@
 /*
  * certificate.c - makes X.509 certificates, and judges whether an existing one can stay
  *
- * Their dates follow the time that services on the network tell, once one has told it (core/base/clock.h): nodes have
+ * Their dates follow the time that services on the network tell, once one has told it (true_clock.h): nodes have
  * that time, and this machine's own clock may be wrong.
  */
 #include "core/pki/certificate.h"
@@ -11,7 +11,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "core/base/clock.h"
+#include "core/base/true_clock.h"
 #include "core/pki/dates.h"
 
 /* A certificate is valid from this long before its making on, since the clocks of nodes and of this machine may be

@@ -7,11 +7,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 /* Makes the link under another name and renames it, so that other processes and threads never miss it. */
 static int link_make(const char *path, const char *target, memories_error **error)

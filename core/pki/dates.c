@@ -7,7 +7,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "core/base/clock.h"
+#include "common/base/clock.h"
 
 static int64_t time_ms(const ASN1_TIME *time)
 {

@@ -8,10 +8,10 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/pki/certificate.h"
 
 #define REFERENCE "secret:" GATEWAY_HOLDER "/certificate"
@@ -29,14 +29,14 @@ static X509 *read_first(const char *text)
 static bool has_all(X509 *certificate, json_object *addresses)
 {
     for (size_t i = 0; i < json_count(addresses); i++) {
-        const char *address = json_object_get_string(json_object_array_get_idx(addresses, i));
+        const char *address = json_string_at(addresses, i);
         if (X509_check_ip_asc(certificate, address, 0) != 1 && X509_check_host(certificate, address, 0, 0, NULL) != 1)
             return false;
     }
     return true;
 }
 
-static void append_own(struct text *list, X509 *certificate)
+static void append_own(struct buffer *list, X509 *certificate)
 {
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
     for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
@@ -45,9 +45,9 @@ static void append_own(struct text *list, X509 *certificate)
         char address[INET6_ADDRSTRLEN];
         if ((bytes == 4 || bytes == 16) && inet_ntop(bytes == 4 ? AF_INET : AF_INET6,
                                                      ASN1_STRING_get0_data(name->d.iPAddress), address, sizeof address))
-            text_printf(list, "%s,", address);
+            buffer_printf(list, "%s,", address);
         if (name->type == GEN_DNS)
-            text_printf(list, "%.*s,", ASN1_STRING_length(name->d.dNSName), ASN1_STRING_get0_data(name->d.dNSName));
+            buffer_printf(list, "%.*s,", ASN1_STRING_length(name->d.dNSName), ASN1_STRING_get0_data(name->d.dNSName));
     }
     GENERAL_NAMES_free(names);
 }
@@ -64,17 +64,17 @@ static bool ends_first(const struct secrets *secrets)
 int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
                     memories_error **error)
 {
-    struct text list = TEXT_INIT;
+    struct buffer list = { 0 };
     ERR_set_mark(); /* the queue of errors belongs to the program that uses the library */
     X509 *present = read_first(secrets_get(secrets, REFERENCE, NULL, NULL));
     if (present && has_all(present, addresses))
         append_own(&list, present);
     else
         for (size_t i = 0; i < json_count(addresses); i++)
-            text_printf(&list, "%s,", json_object_get_string(json_object_array_get_idx(addresses, i)));
+            buffer_printf(&list, "%s,", json_string_at(addresses, i));
     X509_free(present);
     ERR_pop_to_mark();
-    AUTO_FREE char *text = text_take(&list);
+    AUTO_FREE char *text = buffer_take(&list);
     if (!text)
         return error_no_memory(error);
     return secrets_renew_holder(secrets, GATEWAY_HOLDER, text, ends_first(secrets) ? RENEW_ALL : renewal, error);

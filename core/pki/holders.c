@@ -2,22 +2,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/pki/pki.h"
 #include "core/pki/tokens.h"
 
 static char *join_addresses(json_object *choice)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     json_object *addresses = json_get_array(choice, "addresses");
     for (size_t i = 0; i < json_count(addresses); i++)
-        text_printf(&text, "%s%s", i ? "," : "", json_object_get_string(json_object_array_get_idx(addresses, i)));
+        buffer_printf(&text, "%s%s", i ? "," : "", json_string_at(addresses, i));
     if (!json_count(addresses) && json_get_string(choice, "address"))
-        text_append(&text, json_get_string(choice, "address"));
-    return text_take(&text);
+        buffer_add(&text, json_get_string(choice, "address"));
+    return buffer_take(&text);
 }
 
 static int add_holder(json_object *holders, const char *kind, const char *name, const char *addresses)

@@ -19,12 +19,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
+#include "core/base/true_clock.h"
 #include "core/pki/certificate.h"
 #include "core/pki/revocation.h"
 #include "core/pki/secrets.h"
@@ -234,16 +234,16 @@ static bool is_word(const char *text, size_t length, const char *word)
 /* "DNS:node1,DNS:localhost,IP:127.0.0.1,IP:10.0.0.1". addresses: of IP or DNS, with commas between them. */
 static char *alternative_names(const char *name, const char *addresses)
 {
-    struct text text = TEXT_INIT;
-    text_printf(&text, "DNS:%s,DNS:localhost,IP:127.0.0.1", name);
+    struct buffer text = { 0 };
+    buffer_printf(&text, "DNS:%s,DNS:localhost,IP:127.0.0.1", name);
     for (const char *at = addresses; *at;) {
         size_t length = strcspn(at, ",");
         bool is_ip = memchr(at, ':', length) || strspn(at, "0123456789.") == length;
         if (length && !is_word(at, length, "127.0.0.1") && !is_word(at, length, "localhost") && !is_word(at, length, name))
-            text_printf(&text, ",%s:%.*s", is_ip ? "IP" : "DNS", (int)length, at);
+            buffer_printf(&text, ",%s:%.*s", is_ip ? "IP" : "DNS", (int)length, at);
         at += length + (at[length] == ',');
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 static int obtain_holder(const struct secrets *secrets, const char *holder, const char *addresses,

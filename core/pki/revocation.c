@@ -11,11 +11,11 @@
 #include <openssl/x509v3.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
+#include "core/base/true_clock.h"
 #include "core/pki/dates.h"
 
 static void free_list(X509_CRL **list)

@@ -17,10 +17,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 
 #define STEP_FILE "rotation"
 #define FILE_MAX_BYTES 65536

@@ -13,11 +13,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/pki/revocation.h"
 #include "core/pki/tokens.h"
 

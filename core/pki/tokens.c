@@ -9,13 +9,13 @@
 #include <openssl/rand.h>
 #include <openssl/sha.h>
 
+#include "common/base/buffer.h"
 #include "common/base/hex.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 
 #define RANDOM_BYTES 24
 /* By this beginning people and secret scanners know what a token is for. */
@@ -54,11 +54,11 @@ static json_object *read_digests(const char *path, memories_error **error)
 
 static int write_digests(const char *path, json_object *digests, memories_error **error)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     json_each_member(digests, name, digest) {
-        text_printf(&text, "%s  %s\n", json_object_get_string(digest), name);
+        buffer_printf(&text, "%s  %s\n", json_object_get_string(digest), name);
     }
-    AUTO_FREE char *content = text_take(&text);
+    AUTO_FREE char *content = buffer_take(&text);
     return content ? file_write(path, content, strlen(content), 0600, true, error) : error_no_memory(error);
 }
 
@@ -91,7 +91,7 @@ int tokens_make(const char *directory, json_object *names, memories_error **erro
     int failed = digests ? directory_make(directory, 0700, error) : MEMORIES_FAILED;
     bool is_changed = !failed && access(path, F_OK);
     for (size_t i = 0; !failed && i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+        const char *name = json_string_at(names, i);
         if (json_get(digests, name))
             continue;
         failed = make_token(directory, name, digests, error);

@@ -3,9 +3,9 @@
 
 #include <memories/plugin.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 static int add_line(json_object *lines, const char *input, const char *effect)
 {

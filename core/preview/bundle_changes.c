@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/context/packing.h"
 
 enum change { ADDED, CHANGED, REMOVED, CHANGE_COUNT };
@@ -71,13 +71,13 @@ static int describe(json_object *line, const struct manifest *before, const stru
     AUTO_JSON json_object *first = json_object_new_array();
     struct changes changes = { .first = first };
     int failed = !first || compare(before, after, &changes);
-    struct text text = TEXT_INIT;
-    text_printf(&text, "%s; files:", json_get_string(line, "text"));
+    struct buffer text = { 0 };
+    buffer_printf(&text, "%s; files:", json_get_string(line, "text"));
     for (size_t i = 0; i < CHANGE_COUNT; i++) {
         failed |= json_set_int(files, change_names[i], (int64_t)changes.counts[i]);
-        text_printf(&text, "%s %zu %s", i ? "," : "", changes.counts[i], change_names[i]);
+        buffer_printf(&text, "%s %zu %s", i ? "," : "", changes.counts[i], change_names[i]);
     }
-    AUTO_FREE char *whole = text_take(&text);
+    AUTO_FREE char *whole = buffer_take(&text);
     return failed || !whole || json_set(files, "first", STEAL(first)) || json_set_string(line, "text", whole);
 }
 

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/base/text.h"
 #include "core/blueprint/secret_values.h"
 #include "core/config/care_keys.h"
 #include "core/preview/differences.h"

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/blueprint/secret_values.h"
 #include "core/bootstrap/shipment.h"
 #include "core/converge/replacement.h"
@@ -241,15 +241,15 @@ static void say_changes(struct saying *saying, const char *about, const char *na
 
 static void say_restarts(struct saying *saying, json_object *restarts)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     int64_t turn = 1;
     for (size_t i = 0; i < json_count(restarts); i++) {
         json_object *restart = json_object_array_get_idx(restarts, i);
         bool is_next = json_get_int(restart, "turn", 1) != turn;
         turn = json_get_int(restart, "turn", 1);
-        text_printf(&text, "%s%s", !i ? "" : is_next ? ", then " : ", ", json_get_string(restart, "node"));
+        buffer_printf(&text, "%s%s", !i ? "" : is_next ? ", then " : ", ", json_get_string(restart, "node"));
     }
-    AUTO_FREE char *order = text_take(&text);
+    AUTO_FREE char *order = buffer_take(&text);
     if (order && *order)
         say(saying, "restart", order, "");
 }

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 typedef int name_fn(const char *name, json_object *before, json_object *after, void *user_data);
 
@@ -53,7 +53,7 @@ static int add_name(const char *name, json_object *before, json_object *after, v
 static bool restarts(json_object *names)
 {
     for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+        const char *name = json_string_at(names, i);
         if (strcmp(name, "replicas") != 0 && strncmp(name, "registry.", strlen("registry.")) != 0)
             return true;
     }
@@ -123,16 +123,16 @@ json_object *service_changes(struct version before, struct version after, memori
 
 /* ---- Addresses ---- */
 
-static void print_addresses(struct text *text, json_object *addresses)
+static void print_addresses(struct buffer *text, json_object *addresses)
 {
     enum { shown = 8 };
     size_t count = json_count(addresses);
     for (size_t i = 0; i < count && i < shown; i++)
-        text_printf(text, "%s%s", i ? ", " : "", json_object_get_string(json_object_array_get_idx(addresses, i)));
+        buffer_printf(text, "%s%s", i ? ", " : "", json_string_at(addresses, i));
     if (count > shown)
-        text_printf(text, " and %zu more", count - shown);
+        buffer_printf(text, " and %zu more", count - shown);
     if (!count)
-        text_append(text, "none");
+        buffer_add(text, "none");
 }
 
 void service_changes_say_addresses(struct session *session, json_object *former_result)
@@ -147,12 +147,12 @@ void service_changes_say_addresses(struct session *session, json_object *former_
         bool keeps_all = json_has_strings(after, before);
         if (!before || (keeps_all && json_has_strings(before, after)))
             continue;
-        struct text text = TEXT_INIT;
-        text_printf(&text, "the addresses of service %s have changed from ", name);
+        struct buffer text = { 0 };
+        buffer_printf(&text, "the addresses of service %s have changed from ", name);
         print_addresses(&text, before);
-        text_append(&text, " to ");
+        buffer_add(&text, " to ");
         print_addresses(&text, after);
-        AUTO_FREE char *line = text_take(&text);
+        AUTO_FREE char *line = buffer_take(&text);
         if (line)
             session_say(session, keeps_all ? MEMORIES_EVENT_PHASE : MEMORIES_EVENT_WARNING, "addresses", line);
     }

@@ -1,11 +1,11 @@
 /* deletion.c - deletes a deployment as far as that is possible, see deletion.h */
 #include "core/realize/deletion.h"
 
+#include "common/base/buffer.h"
 #include "core/backup/restore_record.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/context/packing.h"
 #include "core/converge/run.h"
 #include "core/realize/orphans.h"
@@ -85,14 +85,14 @@ char *deletion_list_left(struct session *session)
 {
     AUTO_JSON json_object *left = session_recorded(session, NULL);
     size_t count = json_count(left);
-    struct text keys = TEXT_INIT;
+    struct buffer keys = { 0 };
     for (size_t i = 0; i < count && i < KEYS_NAMED_MAX; i++)
-        text_printf(&keys, "%s%s", i ? ", " : "", json_get_string(json_object_array_get_idx(left, i), "key"));
+        buffer_printf(&keys, "%s%s", i ? ", " : "", json_get_string(json_object_array_get_idx(left, i), "key"));
     if (count > KEYS_NAMED_MAX)
-        text_printf(&keys, " and %zu more", count - KEYS_NAMED_MAX);
+        buffer_printf(&keys, " and %zu more", count - KEYS_NAMED_MAX);
     if (!count)
-        text_append(&keys, "the record only");
-    return text_take(&keys);
+        buffer_add(&keys, "the record only");
+    return buffer_take(&keys);
 }
 
 void deletion_name_left(struct session *session, memories_error **error)

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/session/topology_request.h"
 
 /* Whether the service shows a node's secrets, and the provider can end that while the nodes run, or are off. */

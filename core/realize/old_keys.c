@@ -3,11 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
+#include "core/base/true_clock.h"
 #include "core/blueprint/certificates.h"
 #include "core/session/secrets.h"
 

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/converge/run.h"
 #include "core/session/discover.h"
 
@@ -200,7 +200,7 @@ static int end_old_doubts(struct session *session, int64_t looked_at_ms, int64_t
 {
     AUTO_JSON json_object *doubts = store_doubt_list(session->store, session->id, error);
     AUTO_JSON json_object *old = json_object_new_array();
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     *left_ms = 0;
     for (size_t i = 0; old && i < json_count(doubts); i++) {
         json_object *doubt = json_object_array_get_idx(doubts, i);
@@ -209,10 +209,10 @@ static int end_old_doubts(struct session *session, int64_t looked_at_ms, int64_t
             return error_no_memory(error);
         if (until_ms <= looked_at_ms)
             continue;
-        text_printf(&text, "%s%s", *left_ms ? ", " : "", json_get_string(doubt, "key"));
+        buffer_printf(&text, "%s%s", *left_ms ? ", " : "", json_get_string(doubt, "key"));
         *left_ms = until_ms - looked_at_ms > *left_ms ? until_ms - looked_at_ms : *left_ms;
     }
-    *keys = text_take(&text);
+    *keys = buffer_take(&text);
     if (!doubts)
         return MEMORIES_FAILED;
     return old ? store_doubt_end(session->store, session->id, session->lease->fence, old, error)
@@ -234,7 +234,7 @@ static int hold_below(json_object *held, json_object *recorded, json_object *wan
     json_object *keys = json_get_array(resource, "depends_on");
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(keys); i++) {
-        const char *key = json_object_get_string(json_object_array_get_idx(keys, i));
+        const char *key = json_string_at(keys, i);
         json_object *below = json_get(held, key) ? NULL : resource_called(recorded, wanted, key);
         if (below)
             failed = json_set_bool(held, key, true) || hold_below(held, recorded, wanted, below);

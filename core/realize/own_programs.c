@@ -4,12 +4,12 @@
 #include <errno.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/server.h"
 #include "core/bootstrap/shipment.h"
 #include "core/bundle/pack.h"

@@ -1,10 +1,10 @@
 /* restarts.c - the restart that is on record, and the turns that the nodes take for it, see restarts.h */
 #include "core/realize/restarts.h"
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/converge/traffic.h"
 #include "core/node/enter.h"
 #include "core/node/node_command.h"
@@ -20,7 +20,7 @@ static int note_done(struct session *session, json_object *done, memories_error 
                 *nodes = json_get_array(pending_get(session->record, PENDING_RESTART), "nodes");
     int failed = json_set(restart, "nodes", left) || json_set_bool(restart, "begun", true);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(nodes, i));
+        const char *name = json_string_at(nodes, i);
         failed = !json_get(done, name) && json_add_string(left, name);
     }
     return failed ? error_no_memory(error) : session_set_pending(session, PENDING_RESTART, json_ref(restart), error);
@@ -44,7 +44,7 @@ static json_object *find_left(const struct session *session, json_object *restar
     AUTO_JSON json_object *all = names_of_hosts(session->record, json_get_string(restart, "service"));
     AUTO_JSON json_object *left = all ? json_object_new_array() : NULL;
     for (size_t i = 0; left && i < json_count(nodes); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(nodes, i));
+        const char *name = json_string_at(nodes, i);
         if (json_has_string(all, name) && json_add_string(left, name))
             return NULL;
     }

@@ -3,11 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/converge/run.h"
 #include "core/realize/power.h"
 #include "core/status/inspect.h"
@@ -83,11 +83,11 @@ static json_object *others_than(struct session *session, json_object *chosen)
 
 static void tell(struct session *session, json_object *chosen, const char *doing)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     json_each_member(chosen, name, unused) {
-        text_printf(&text, "%s%s%s", text.length ? "" : doing, text.length ? ", " : ": ", name);
+        buffer_printf(&text, "%s%s%s", text.length ? "" : doing, text.length ? ", " : ": ", name);
     }
-    AUTO_FREE char *line = text_take(&text);
+    AUTO_FREE char *line = buffer_take(&text);
     if (line)
         session_say(session, MEMORIES_EVENT_PHASE, "restart", line);
     session_audit(session, "restart", json_ref(chosen));
@@ -110,7 +110,7 @@ int session_restart_at_once(struct session *session, json_object *names, memorie
     AUTO_JSON json_object *chosen = json_object_new_object();
     int failed = !chosen;
     for (size_t i = 0; i < json_count(names); i++)
-        failed |= json_set_bool(chosen, json_object_get_string(json_object_array_get_idx(names, i)), true);
+        failed |= json_set_bool(chosen, json_string_at(names, i), true);
     if (failed)
         return error_no_memory(error);
     failed = power_require_switchable(session, chosen, error);

@@ -1,11 +1,11 @@
 /* ship.c - brings the nodes their shipments, see ship.h */
 #include "core/realize/ship.h"
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/shipment.h"
 #include "core/converge/repeat.h"
 #include "core/converge/run.h"
@@ -116,7 +116,7 @@ static int restart(struct session *session, const char *node, json_object *servi
     }
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(services); i++) {
-        const char *service = json_object_get_string(json_object_array_get_idx(services, i));
+        const char *service = json_string_at(services, i);
         failed = node_command_run(
             session, &(struct node_command){ .node = node, .restart = service, .doing = "restart a service" }, error);
     }
@@ -127,7 +127,7 @@ static void say_restarted(struct session *session, const char *node, json_object
 {
     for (size_t i = 0; i < json_count(services); i++)
         session_printf(session, MEMORIES_EVENT_PHASE, "change", "start %s on %s with the new version",
-                       json_object_get_string(json_object_array_get_idx(services, i)), node);
+                       json_string_at(services, i), node);
 }
 
 /* node: as topologies get it. */

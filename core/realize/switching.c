@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/realize/power.h"
 #include "core/realize/release.h"
 #include "core/realize/reservation.h"
@@ -31,7 +31,7 @@ static json_object *find_replaced(const struct session *session)
     AUTO_JSON json_object *names = json_object_new_object();
     int failed = !names;
     for (size_t i = 0; !failed && i < json_count(replacing); i++)
-        failed = json_set_bool(names, json_object_get_string(json_object_array_get_idx(replacing, i)), true);
+        failed = json_set_bool(names, json_string_at(replacing, i), true);
     return failed ? NULL : STEAL(names);
 }
 

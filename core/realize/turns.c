@@ -29,7 +29,7 @@ static int add_names(json_object *ordered, json_object *names, json_object *sick
 {
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+        const char *name = json_string_at(names, i);
         if ((json_get(sick, name) != NULL) == are_sick)
             failed = json_add_string(ordered, name);
     }
@@ -50,7 +50,7 @@ int turns_take(struct session *session, json_object *names, bool is_first, turn_
     for (size_t first = 0; !failed && first < count; first += at_once) {
         AUTO_JSON json_object *chosen = json_object_new_object();
         for (size_t i = first; i < count && i < first + at_once; i++)
-            if (json_set_bool(chosen, json_object_get_string(json_object_array_get_idx(ordered, i)), true))
+            if (json_set_bool(chosen, json_string_at(ordered, i), true))
                 return error_no_memory(error);
         failed = first || !is_first ? session_converge(session, error) : 0;
         if (!failed)

@@ -65,7 +65,7 @@ static int put_copy(json_object *backup, json_object *wish, json_object *secrets
     json_object *copy = json_set_new_array(backup, "copy");
     int failed = json_set_int(backup, "copy_timeout_s", seconds_of(wish, "copy_timeout", COPY_TIMEOUT_S));
     for (size_t i = 0; !failed && i < json_count(words); i++) {
-        const char *word = json_object_get_string(json_object_array_get_idx(words, i));
+        const char *word = json_string_at(words, i);
         const char *literal = i ? secret_behind(word, secrets) : word;
         AUTO_FREE char *escaped = literal ? specifiers_escape(literal) : NULL;
         failed = json_add_string(copy, literal ? escaped : word);

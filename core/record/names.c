@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/record/record.h"
 
 /* So many are listed. */
@@ -66,14 +66,14 @@ json_object *names_of_hosts(json_object *record, const char *service)
 
 char *names_list(json_object *names)
 {
-    struct text list = TEXT_INIT;
+    struct buffer list = { 0 };
     int shown = 0;
     json_each_member(names, name, value) {
         if (shown < SHOWN_MAX)
-            text_printf(&list, "%s%s", shown ? ", " : "", name);
+            buffer_printf(&list, "%s%s", shown ? ", " : "", name);
         shown++;
     }
     if (shown > SHOWN_MAX)
-        text_printf(&list, " and %d more", shown - SHOWN_MAX);
-    return text_take(&list);
+        buffer_printf(&list, " and %d more", shown - SHOWN_MAX);
+    return buffer_take(&list);
 }

@@ -4,9 +4,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 
 #define DIRECTORY "%s/unwell"
 

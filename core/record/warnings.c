@@ -4,11 +4,11 @@
 #include <errno.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define DIRECTORY "%s/warnings"
 /* JSON takes up to six bytes for one. */

@@ -5,8 +5,8 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "common/base/clock.h"
 #include "common/base/condition.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 
 /* The pause between two looks for a request to stop (memories_interrupt). */

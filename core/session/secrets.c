@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/base/true_clock.h"
 #include "core/blueprint/certificates.h"
 #include "core/session/server_secrets.h"
 #include "core/session/static_ips.h"

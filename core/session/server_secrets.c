@@ -4,10 +4,10 @@
 #include <arpa/inet.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/pki/gateway.h"
 #include "core/pki/tokens.h"
 #include "core/session/balancer.h"
@@ -109,8 +109,7 @@ json_object *server_secrets_values(struct session *session, json_object *record)
                  add_value(values, secrets, "secret:gateway/certificate", "secret:" GATEWAY_HOLDER "/certificate") ||
                  add_value(values, secrets, "secret:gateway/key", "secret:" GATEWAY_HOLDER "/key") || add_pem(values);
     for (size_t i = 0; !failed && i < json_count(tokens); i++) {
-        AUTO_FREE char *reference =
-            text_format(SECRET_TOKEN "%s", json_object_get_string(json_object_array_get_idx(tokens, i)));
+        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(tokens, i));
         failed = !reference || add_value(values, secrets, reference, reference);
     }
     return failed ? NULL : STEAL(values);

@@ -5,12 +5,11 @@
 #include <string.h>
 #include <time.h>
 
-#include "core/base/backoff.h"
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/blueprint/joins.h"
 #include "core/context/keeper.h"
 #include "core/context/packing.h"
@@ -536,7 +535,7 @@ json_object *session_adopt(struct session *session, json_object *desired, json_o
 
 void session_wait(struct session *session, int64_t ms)
 {
-    backoff_wait(ms, &session->context->cancel);
+    clock_wait(ms, &session->context->cancel);
 }
 
 bool session_is_out_of_time(const struct session *session)

@@ -1,8 +1,8 @@
 /* topology_request.c - what a topology is told about a deployment's nodes */
 #include "core/session/topology_request.h"
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/blueprint/secret_values.h"

@@ -4,10 +4,10 @@
 #include <math.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 static char *describe(json_object *raised)
 {
@@ -26,7 +26,7 @@ static int add_alert(json_object *alerts, json_object *raised)
     AUTO_JSON json_object *alert = json_object_new_object();
     AUTO_FREE char *message = describe(raised);
     char since[CLOCK_TEXT_BYTES];
-    clock_format(json_get_int(raised, "since_ms", 0), 0, since);
+    clock_format(json_get_int(raised, "since_ms", 0), false, since);
     int failed = !alert || !message;
     for (size_t i = 0; !failed && i < ARRAY_COUNT(copied); i++)
         failed = json_set(alert, copied[i], json_ref(json_get(raised, copied[i])));

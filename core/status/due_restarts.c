@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 /* {node: the first of its programs for which a restart is due, or null}. New reference. */
 static json_object *find_due(json_object *programs)
@@ -22,26 +22,26 @@ static json_object *find_due(json_object *programs)
 }
 
 /* Returns for how many nodes a restart is due. */
-static size_t append_reasons(struct text *text, json_object *nodes)
+static size_t append_reasons(struct buffer *text, json_object *nodes)
 {
     size_t count = 0;
     json_each_member(nodes, node, program) {
         if (!program)
             continue;
-        text_printf(text, "%s%s ", count++ ? ", " : "", node);
+        buffer_printf(text, "%s%s ", count++ ? ", " : "", node);
         if (!strcmp(json_get_string(program, "restart_due"), "node"))
-            text_append(text, "(an update needs a reboot)");
+            buffer_add(text, "(an update needs a reboot)");
         else
-            text_printf(text, "(%s runs files that were replaced)", json_get_string(program, "name"));
+            buffer_printf(text, "(%s runs files that were replaced)", json_get_string(program, "name"));
     }
     return count;
 }
 
-static void append_node_options(struct text *text, json_object *nodes)
+static void append_node_options(struct buffer *text, json_object *nodes)
 {
     json_each_member(nodes, node, program) {
         if (program)
-            text_printf(text, " --node %s", node);
+            buffer_printf(text, " --node %s", node);
     }
 }
 
@@ -51,15 +51,15 @@ int due_restarts_warn(json_object *status, const char *id, json_object *programs
     if (!nodes)
         return MEMORIES_NO_MEMORY;
     size_t asked = (size_t)json_object_object_length(nodes), total = json_count(json_get_array(status, "members"));
-    struct text text = TEXT_INIT;
-    text_append(&text, "a restart is due on ");
+    struct buffer text = { 0 };
+    buffer_add(&text, "a restart is due on ");
     size_t due = append_reasons(&text, nodes);
     if (asked < total)
-        text_printf(&text, ", and probably on others: %zu of %zu nodes were asked", asked, total);
-    text_printf(&text, "; run: memories restart %s", id);
+        buffer_printf(&text, ", and probably on others: %zu of %zu nodes were asked", asked, total);
+    buffer_printf(&text, "; run: memories restart %s", id);
     if (asked == total && due < total)
         append_node_options(&text, nodes);
-    AUTO_FREE char *warning = text_take(&text);
+    AUTO_FREE char *warning = buffer_take(&text);
     if (!warning)
         return MEMORIES_NO_MEMORY;
     if (due && !json_get_array(status, "warnings") && json_set(status, "warnings", json_object_new_array()))

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/status/programs.h"
 
 /* A program that does not answer so soon after its start may yet do so. */

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/context/keeper.h"
 #include "core/node/units.h"
 #include "core/session/topology_request.h"
@@ -81,24 +81,24 @@ char *program_describe(json_object *program, bool with_count)
 {
     const char *name = json_get_string(program, "name"), *node = json_get_string(program, "node");
     const char *exit = json_get_string(program, "exit");
-    struct text text = TEXT_INIT;
-    text_printf(&text, "%s on %s ", name ? name : "a program", node ? node : "a node");
+    struct buffer text = { 0 };
+    buffer_printf(&text, "%s on %s ", name ? name : "a program", node ? node : "a node");
     if (is_in_state(program, "halted")) {
-        text_append(&text, "does nothing: a signal has halted it");
-        return text_take(&text);
+        buffer_add(&text, "does nothing: a signal has halted it");
+        return buffer_take(&text);
     }
-    text_append(&text, is_in_state(program, "failed")               ? "has ended for good"
-                       : json_get_int(program, "short_runs", 0) > 1 ? "keeps ending"
-                       : program_is_in_trouble(program)             ? "has ended"
-                                                                    : "runs");
+    buffer_add(&text, is_in_state(program, "failed")               ? "has ended for good"
+                      : json_get_int(program, "short_runs", 0) > 1 ? "keeps ending"
+                      : program_is_in_trouble(program)             ? "has ended"
+                                                                   : "runs");
     int64_t starts = json_get_int(program, "restarts", 0) + 1;
     bool counts = with_count && starts > 1;
     if (exit || counts)
-        text_printf(&text, " (%s%s", exit ? exit : "", exit && counts ? ", " : "");
+        buffer_printf(&text, " (%s%s", exit ? exit : "", exit && counts ? ", " : "");
     if (counts)
-        text_printf(&text, "started %lld times", (long long)starts);
-    text_append(&text, exit || counts ? ")" : "");
-    return text_take(&text);
+        buffer_printf(&text, "started %lld times", (long long)starts);
+    buffer_add(&text, exit || counts ? ")" : "");
+    return buffer_take(&text);
 }
 
 static json_object *find_troubled(json_object *programs)
@@ -218,28 +218,28 @@ json_object *programs_of_failed_units(struct session *session, const memories_er
 }
 
 /* message: the error's message, which may have said the same already. */
-static void print_program(struct text *text, json_object *program, const char *message)
+static void print_program(struct buffer *text, json_object *program, const char *message)
 {
     AUTO_FREE char *title = program_describe(program, true);
     const char *lines = json_get_string(program, "last_lines");
     bool is_said = title && !strcmp(title, message);
-    text_printf(text, "%s%s%s\n", is_said || !title ? "" : title, is_said || !title ? "" : "; ",
-                lines ? "its last lines:" : "it has written nothing");
+    buffer_printf(text, "%s%s%s\n", is_said || !title ? "" : title, is_said || !title ? "" : "; ",
+                  lines ? "its last lines:" : "it has written nothing");
     while (lines && *lines) {
         size_t length = strcspn(lines, "\n");
-        text_printf(text, "  %.*s\n", (int)length, lines);
+        buffer_printf(text, "  %.*s\n", (int)length, lines);
         lines += length + (lines[length] == '\n');
     }
 }
 
 static char *print_programs(json_object *programs, const char *message)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++)
         print_program(&text, json_object_array_get_idx(programs, i), message);
     if (text.length)
-        text_truncate(&text, text.length - 1);
-    return text_take(&text);
+        buffer_truncate(&text, text.length - 1);
+    return buffer_take(&text);
 }
 
 /* Whether a program may be the reason for this error. Others have other reasons, such as a wrong configuration. */

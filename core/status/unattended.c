@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/care_keys.h"
 #include "core/context/keeper.h"
 #include "core/record/care.h"
@@ -31,11 +31,11 @@ static char *keys_in_need(const struct session *session, json_object *record)
         return NULL;
     if (!json_get(written, "healing")) /* nobody has asked for the default */
         json_object_object_del(care, "healing");
-    struct text keys = TEXT_INIT;
+    struct buffer keys = { 0 };
     for (size_t i = 0; i < ARRAY_COUNT(needs); i++)
         if (json_get(care, needs[i].member))
-            text_printf(&keys, "%s`%s`", keys.length ? ", " : "", needs[i].key);
-    return text_take(&keys);
+            buffer_printf(&keys, "%s`%s`", keys.length ? ", " : "", needs[i].key);
+    return buffer_take(&keys);
 }
 
 static int report_absence(const struct session *session, json_object *status)

@@ -1,8 +1,8 @@
 /* configs.c - all configurations that a deployment has or can go back to */
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/database.h"
 
 /* These tables are created when they are first needed. Each row has a document with the member "config". */

@@ -1,12 +1,12 @@
 /* deployments.c - the records of deployments */
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/database.h"
 #include "core/store/history.h"
 
@@ -51,13 +51,13 @@ static int bind_member(sqlite3_stmt *statement, int number, const struct column 
 
 static char *insert_sql(void)
 {
-    struct text names = TEXT_INIT, values = TEXT_INIT;
+    struct buffer names = { 0 }, values = { 0 };
     for (size_t i = 0; i < ARRAY_COUNT(columns); i++) {
-        text_printf(&names, "%s%s%s", i ? ", " : "", columns[i].content == SEALED ? "sealed_" : "", columns[i].name);
-        text_printf(&values, columns[i].content == SEALED ? "%sseal(?%zu)" : "%s?%zu", i ? ", " : "", i + 1);
+        buffer_printf(&names, "%s%s%s", i ? ", " : "", columns[i].content == SEALED ? "sealed_" : "", columns[i].name);
+        buffer_printf(&values, columns[i].content == SEALED ? "%sseal(?%zu)" : "%s?%zu", i ? ", " : "", i + 1);
     }
-    AUTO_FREE char *name_list = text_take(&names);
-    AUTO_FREE char *value_list = text_take(&values);
+    AUTO_FREE char *name_list = buffer_take(&names);
+    AUTO_FREE char *value_list = buffer_take(&values);
     return name_list && value_list ? text_format("INSERT INTO deployments (%s) VALUES (%s)", name_list, value_list)
                                    : NULL;
 }
@@ -134,13 +134,13 @@ int store_deployment_adopt(struct store *store, json_object *record, json_object
 /* "SELECT id, name, …" with the wanted columns and the lease. */
 static char *select_sql(bool brief, const char *rest)
 {
-    struct text sql = TEXT_INIT;
-    text_append(&sql, "SELECT lease_owner, lease_expires_ms, lease_since_ms, lease_fence");
+    struct buffer sql = { 0 };
+    buffer_add(&sql, "SELECT lease_owner, lease_expires_ms, lease_since_ms, lease_fence");
     for (size_t i = 0; i < ARRAY_COUNT(columns); i++)
         if (columns[i].brief || !brief)
-            text_printf(&sql, columns[i].content == SEALED ? ", unseal(sealed_%s)" : ", %s", columns[i].name);
-    text_printf(&sql, " FROM deployments %s", rest);
-    return text_take(&sql);
+            buffer_printf(&sql, columns[i].content == SEALED ? ", unseal(sealed_%s)" : ", %s", columns[i].name);
+    buffer_printf(&sql, " FROM deployments %s", rest);
+    return buffer_take(&sql);
 }
 
 static json_object *row(sqlite3_stmt *statement, bool brief)
@@ -186,11 +186,10 @@ static json_object *rows(struct store *store, sqlite3_stmt *statement, bool brie
 
 static void ambiguous(const char *id, json_object *candidates, memories_error **error)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < json_count(candidates); i++)
-        text_printf(&text, "%s%s", i ? ", " : "",
-                    json_get_string(json_object_array_get_idx(candidates, i), "id"));
-    AUTO_FREE char *listed = text_take(&text);
+        buffer_printf(&text, "%s%s", i ? ", " : "", json_get_string(json_object_array_get_idx(candidates, i), "id"));
+    AUTO_FREE char *listed = buffer_take(&text);
     error_set(error, MEMORIES_INVALID, "\"%s\" is the beginning of several deployments", id);
     error_hint(error, "say more of it: %s", listed ? listed : "");
 }

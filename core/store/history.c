@@ -1,8 +1,8 @@
 /* history.c - keeps the audit trail and the journal within their bounds, see history.h */
 #include "core/store/history.h"
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 
 /* An audit trail is trimmed when it has this many entries too many, so that most entries cost one transaction. */
 #define AUDIT_SLACK 50

@@ -1,8 +1,8 @@
 /* journal.c - resources, and the journal of operations: intents before the call, outcomes after it */
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
@@ -47,7 +47,7 @@ static json_object *journal_row(sqlite3_stmt *statement)
 static json_object *audit_row(sqlite3_stmt *statement)
 {
     char at[CLOCK_TEXT_BYTES];
-    clock_format(sqlite3_column_int64(statement, 0), 1, at);
+    clock_format(sqlite3_column_int64(statement, 0), true, at);
     AUTO_JSON json_object *entry = json_object_new_object();
     if (json_set_string(entry, "at", at) || put_column(entry, "event", statement, 1) ||
         put_column(entry, "actor", statement, 2) || put_column_json(entry, "detail", statement, 3))

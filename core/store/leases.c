@@ -9,12 +9,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/database.h"
 #include "core/store/history.h"
 
@@ -109,7 +108,7 @@ json_object *lease_holder(const char *owner, int64_t since_ms)
     AUTO_JSON json_object *holder = json_object_new_object();
     const char *user = json_get_string(parsed, "user"), *host = json_get_string(parsed, "host");
     char since[CLOCK_TEXT_BYTES];
-    clock_format(since_ms, 0, since);
+    clock_format(since_ms, false, since);
     if (json_set_int(holder, "pid", json_get_int(parsed, "pid", 0)) ||
         json_set_string(holder, "user", user ? user : "?") || json_set_string(holder, "host", host ? host : "?") ||
         json_set_string(holder, "since", since))

@@ -5,10 +5,10 @@
  * of the store's format stays the same. They keep one such configuration in the table "working": it counts as the
  * latest release, and is moved here when the next one is kept. The rows are deleted together with the deployment.
  */
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/database.h"
 
 #define OWN_ROWS "SELECT deployment, number, origin, sealed_content FROM releases"

@@ -8,8 +8,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/text.h"
 
 /* If less than this is free, the disk counts as full. The value is larger than the kept files, so that creating them
  * does not fill the disk. */

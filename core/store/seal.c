@@ -11,10 +11,10 @@
 #include <unistd.h>
 
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 
 /* An encrypted text is the version of this layout, the nonce, the text and the tag. */
 #define LAYOUT 1

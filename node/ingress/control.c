@@ -97,7 +97,8 @@ static void obey(struct control_client *client, const char *command, struct phas
         phase_serve(phase);
     } else if (!strcmp(command, "hold")) {
         ingress_log("holds the requests to its targets");
-        *client = (struct control_client){ client->fd, .holds = true, .owes = OWES_HELD, .asked_ms = monotonic_ms() };
+        *client =
+            (struct control_client){ client->fd, .holds = true, .owes = OWES_HELD, .asked_ms = clock_monotonic_ms() };
     } else {
         reply(client, "error: expected hold, drain or serve");
     }
@@ -154,7 +155,7 @@ bool control_holds(const struct control *control)
 
 static bool has_waited_enough(struct control_client *client, const struct traffic *traffic, unsigned hold_s)
 {
-    int64_t now_ms = monotonic_ms();
+    int64_t now_ms = clock_monotonic_ms();
     bool has_requests = !traffic->is_known || traffic->open_at[MODE_HTTP];
     if (has_requests || traffic->open_at[MODE_TCP]) {
         client->quiet_since_ms = 0;

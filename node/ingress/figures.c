@@ -26,11 +26,6 @@ static bool split_cells(char *line, char *cells[COLUMN_COUNT])
     return true;
 }
 
-static bool begins_with(const char *text, const char *prefix)
-{
-    return !strncmp(text, prefix, strlen(prefix));
-}
-
 static unsigned number_in(const char *cell)
 {
     return (unsigned)strtoul(cell, NULL, 10);
@@ -39,7 +34,7 @@ static unsigned number_in(const char *cell)
 /* Whether the name is this word, a hyphen and a number. */
 static bool read_name(const char *name, const char *word, unsigned *number)
 {
-    if (!begins_with(name, word) || name[strlen(word)] != '-')
+    if (!text_begins_with(name, word) || name[strlen(word)] != '-')
         return false;
     *number = number_in(name + strlen(word) + 1);
     return true;
@@ -53,9 +48,9 @@ static bool read_slot(char *const *cells, struct slot *slot)
             continue;
         *slot = (struct slot){ .server.role = role, .number = number, .open = number_in(cells[SESSIONS]) };
         snprintf(slot->server.address, ADDRESS_BYTES, "%s", cells[ADDRESS]);
-        if (begins_with(cells[STATUS], "UP") || !strcmp(cells[STATUS], "no check"))
+        if (text_begins_with(cells[STATUS], "UP") || !strcmp(cells[STATUS], "no check"))
             slot->state = SLOT_WORKING;
-        else if (begins_with(cells[STATUS], "DOWN"))
+        else if (text_begins_with(cells[STATUS], "DOWN"))
             slot->state = SLOT_FAILING;
         return true;
     }
@@ -65,7 +60,7 @@ static bool read_slot(char *const *cells, struct slot *slot)
 /* The line of a backend follows those of its servers. `next` is where the next slot goes. */
 static void read_line(char *const *cells, struct figures *figures, struct slot **next)
 {
-    if (begins_with(cells[PROXY], FRONTEND_PREFIX) && !strcmp(cells[SERVER], "FRONTEND"))
+    if (text_begins_with(cells[PROXY], FRONTEND_PREFIX) && !strcmp(cells[SERVER], "FRONTEND"))
         figures->clients += number_in(cells[SESSIONS]);
     if (figures->backend_count == ARRAY_COUNT(figures->backends))
         return;

@@ -75,7 +75,7 @@ static int run_round(struct ingress *ingress, struct problem *problem)
     memcpy(report->message, ingress->watch.refusal.message, sizeof report->message);
     status_publish(&ingress->status, report);
     bool is_asked = control_answer(&ingress->control, phase, &report->traffic, ingress->proxy.settings.hold_s);
-    ingress->next_round_ms = monotonic_ms() + (is_asked ? ROUND_WHILE_ASKED_MS : ROUND_EVERY_MS);
+    ingress->next_round_ms = clock_monotonic_ms() + (is_asked ? ROUND_WHILE_ASKED_MS : ROUND_EVERY_MS);
     service_enforce_deadlines(ingress->daemon.service);
     return 0;
 }
@@ -103,12 +103,12 @@ static bool await_events(struct ingress *ingress)
         { .fd = ingress->proxy.names.fd, .events = POLLIN },
     };
     size_t count = 2 + control_list_polled(&ingress->control, polled + 2);
-    int64_t left_ms = ingress->next_round_ms - monotonic_ms();
+    int64_t left_ms = ingress->next_round_ms - clock_monotonic_ms();
     poll(polled, count, left_ms > 0 ? (int)left_ms : 0);
     bool is_due = read_signals(ingress);
     is_due |= control_read(&ingress->control, &ingress->report.phase);
     is_due |= names_attend(&ingress->proxy.names);
-    return is_due || monotonic_ms() >= ingress->next_round_ms;
+    return is_due || clock_monotonic_ms() >= ingress->next_round_ms;
 }
 
 static int run(struct ingress *ingress, struct problem *problem)

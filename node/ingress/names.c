@@ -188,7 +188,7 @@ static void ask(struct names *names, struct name *name, int64_t now_ms)
 
 bool names_attend(struct names *names)
 {
-    int64_t now_ms = monotonic_ms();
+    int64_t now_ms = clock_monotonic_ms();
     bool has_changed = take_answers(names);
     for (size_t i = 0; i < names->count; i++) {
         struct name *name = &names->items[i];
@@ -197,7 +197,7 @@ bool names_attend(struct names *names)
             has_changed = true;
         }
         if (now_ms - name->asked_ms >= (name->count ? ASK_EVERY_MS : ASK_UNKNOWN_EVERY_MS))
-            ask(names, name, monotonic_ms());
+            ask(names, name, clock_monotonic_ms());
     }
     return has_changed;
 }

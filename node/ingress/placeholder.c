@@ -72,7 +72,7 @@ int placeholders_occupy(struct placeholders *placeholders, const char *directory
     AUTO_FD int listener = -1;
     if (local_socket_listen(directory, SERVER_SOCKET, &listener, problem))
         return problem->status;
-    placeholders->fed_ms = monotonic_ms();
+    placeholders->fed_ms = clock_monotonic_ms();
     for (const struct port_route *route = settings->routes; route < settings->routes + settings->route_count; route++)
         for (enum mode mode = 0; mode < MODE_COUNT; mode++)
             if (route_has_mode(route, mode) &&
@@ -84,9 +84,9 @@ int placeholders_occupy(struct placeholders *placeholders, const char *directory
 int placeholders_feed(struct placeholders *placeholders, struct problem *problem)
 {
     char dropped[1024];
-    if (monotonic_ms() - placeholders->fed_ms < FEED_EVERY_MS)
+    if (clock_monotonic_ms() - placeholders->fed_ms < FEED_EVERY_MS)
         return 0;
-    placeholders->fed_ms = monotonic_ms();
+    placeholders->fed_ms = clock_monotonic_ms();
     for (size_t i = 0; i < placeholders->count; i++) {
         const struct placeholder *placeholder = &placeholders->items[i];
         if (!recv(placeholder->server, dropped, sizeof dropped, 0) ||

@@ -35,7 +35,7 @@ static int answer_status(struct request *request)
     struct report report = read_report(request->context);
     struct buffer *text = &request->answer;
     buffer_printf(text, "{\"state\":\"%s\",\"since_ms\":%" PRId64 ",\"message\":", state_name(report.phase.state),
-                  monotonic_ms() - report.phase.since_ms);
+                  clock_monotonic_ms() - report.phase.since_ms);
     buffer_add_string(text, *report.message ? report.message : NULL);
     buffer_add(text, ",\"routes\":[");
     for (size_t i = 0; i < report.traffic.route_count; i++) {

@@ -20,7 +20,7 @@ static void apply(struct watch *watch, struct proxy *proxy, struct settings *set
 {
     struct problem problem;
     bool is_retry = settings->digest == watch->refused_digest;
-    if (is_retry && monotonic_ms() < watch->retry_ms)
+    if (is_retry && clock_monotonic_ms() < watch->retry_ms)
         return;
     if (!proxy_apply(proxy, settings, &problem)) {
         ingress_log("%s: in force, with %zu routes", watch->path, proxy->settings.route_count);
@@ -32,7 +32,7 @@ static void apply(struct watch *watch, struct proxy *proxy, struct settings *set
     watch->retry_pause_ms = is_retry ? 2 * watch->retry_pause_ms : RETRY_FIRST_MS;
     if (watch->retry_pause_ms > RETRY_MAX_MS)
         watch->retry_pause_ms = RETRY_MAX_MS;
-    watch->retry_ms = monotonic_ms() + watch->retry_pause_ms;
+    watch->retry_ms = clock_monotonic_ms() + watch->retry_pause_ms;
 }
 
 /* The files are small, so they are simply read. That works however they are replaced, and on any file system. */

@@ -1,8 +1,8 @@
 /* balancer_node.c - the gateway as a service of a node, see balancer.h */
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/balancer.h"
-#include "plugins/common/json.h"
 #include "plugins/common/server.h"
-#include "plugins/common/text.h"
 
 #define PROXY "haproxy"
 
@@ -11,7 +11,7 @@ static void require_proxy(struct spec *spec, json_object *bootstrap)
 {
     json_object *packages = json_ensure_array(bootstrap, "packages");
     for (size_t i = 0; i < json_count(packages); i++)
-        if (plugin_text_equals(json_get_string(json_at(packages, i), "name"), PROXY))
+        if (text_equals(json_get_string(json_at(packages, i), "name"), PROXY))
             return;
     json_object *package = json_add_new_object(packages);
     spec->failed |= json_set_string(package, "name", PROXY);

@@ -1,7 +1,7 @@
 /* balancer_plan.c - turns config.network.load_balancer into ports, rules and the gateways' files, see balancer.h */
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/balancer.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 
 #define WHERE "config.network.load_balancer"
@@ -75,11 +75,11 @@ static bool has_port(json_object *ports, const char *key, int port)
 static int32_t refuse_unknown_port(const struct planner *planner, const char *where, int port)
 {
     struct memories_call *call = planner->spec->call;
-    struct plugin_text hint = PLUGIN_TEXT(call);
-    plugin_text_append(&hint, "let `to` name one of the deployment's TCP ports:");
+    struct buffer hint = plugin_buffer(call);
+    buffer_add(&hint, "let `to` name one of the deployment's TCP ports:");
     for (size_t i = 0; i < planner->wish->offer_count; i++)
-        plugin_text_printf(&hint, "%s %d", i ? "," : "", planner->wish->offers[i].port);
-    return plugin_fail(call, MEMORIES_INVALID, where, plugin_text_take(&hint), "nothing serves port %d", port);
+        buffer_printf(&hint, "%s %d", i ? "," : "", planner->wish->offers[i].port);
+    return plugin_fail(call, MEMORIES_INVALID, where, buffer_text(&hint), "nothing serves port %d", port);
 }
 
 static int32_t check_for_server(struct memories_call *call, json_object *asked, const char *where)

@@ -1,7 +1,7 @@
 /* balancer_status.c - where clients reach a balanced port, see balancer.h */
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/balancer.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 
 json_object *balancer_port_to(json_object *spec, int port)
 {
@@ -10,7 +10,7 @@ json_object *balancer_port_to(json_object *spec, int port)
         json_object *entry = json_at(ports, i);
         if (json_get_int(entry, "to", 0) != port)
             continue;
-        if (plugin_text_equals(json_get_string(entry, "scheme"), "https"))
+        if (text_equals(json_get_string(entry, "scheme"), "https"))
             return entry;
         found = found ? found : entry;
     }
@@ -23,7 +23,7 @@ static const char *first_gateway(json_object *request)
     json_object *nodes = json_get_array(request, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++) {
         json_object *node = json_at(nodes, i);
-        if (plugin_text_equals(json_get_string(node, "state"), "ready") &&
+        if (text_equals(json_get_string(node, "state"), "ready") &&
             json_has_string(members, json_get_string(node, "name")))
             return json_get_string(json_get(node, "outputs"), "address");
     }

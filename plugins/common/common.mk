@@ -7,7 +7,6 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/balancer_status.c \
 	plugins/common/block.c \
 	plugins/common/block.h \
-	plugins/common/cleanup.h \
 	plugins/common/cloud_init/accounts.c \
 	plugins/common/cloud_init/accounts.h \
 	plugins/common/cloud_init/changes.c \
@@ -24,7 +23,6 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/header.h \
 	plugins/common/http.c \
 	plugins/common/http.h \
-	plugins/common/json.h \
 	plugins/common/openings.c \
 	plugins/common/openings.h \
 	plugins/common/plugin.c \

@@ -1,8 +1,8 @@
 /* doctor.c - the result of a provider's `doctor`, see doctor.h */
 #include "plugins/common/doctor.h"
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 int32_t doctor_begin(struct doctor *doctor, struct memories_call *call)
 {
@@ -51,13 +51,13 @@ void doctor_note_right(struct doctor_rights *rights, const char *name, bool is_t
 {
     rights->count++;
     if (!is_there)
-        plugin_text_printf(&rights->missing, "%s%s", rights->missing_count++ ? ", " : "", name);
+        buffer_printf(&rights->missing, "%s%s", rights->missing_count++ ? ", " : "", name);
 }
 
 void doctor_add_rights(struct doctor *doctor, struct doctor_rights *rights, const char *name, const char *status,
                        const char *use, const char *hint)
 {
-    const char *list = plugin_text_take(&rights->missing), *text = NULL;
+    const char *list = buffer_text(&rights->missing), *text = NULL;
     size_t count = rights->count, missing_count = rights->missing_count;
     if (!missing_count)
         text = plugin_format(doctor->call, "all %zu are there", count);

@@ -31,9 +31,9 @@ void doctor_add(struct doctor *doctor, const char *name, const char *status, con
 void doctor_add_error(struct doctor *doctor, const char *name, const char *status,
                       const struct memories_error_detail *error, const char *hint);
 
-/* What an account may do of what is needed for something. Begins as { .missing = PLUGIN_TEXT(call) }. */
+/* What an account may do of what is needed for something. Begins as { .missing = plugin_buffer(call) }. */
 struct doctor_rights {
-    struct plugin_text missing; /* "a, b" */
+    struct buffer missing; /* "a, b" */
     size_t count, missing_count;
 };
 void doctor_note_right(struct doctor_rights *rights, const char *name, bool is_there);

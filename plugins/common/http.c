@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 const char *http_authority(struct memories_call *call, const char *address, int port)
 {

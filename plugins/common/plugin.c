@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 const struct memories_host *plugin_host;
 

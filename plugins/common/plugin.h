@@ -13,7 +13,7 @@
 
 #include <memories/plugin.h>
 
-#define PRINTF_LIKE(text, first) __attribute__((format(printf, text, first)))
+#include "common/base/text.h"
 
 /* The newest `version` of documents that the in-tree plugins understand. */
 #define DOCUMENT_VERSION 1

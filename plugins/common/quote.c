@@ -4,7 +4,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 
 /* ---- Characters ---- */
 
@@ -49,34 +49,34 @@ static bool yaml_needs_escape(uint32_t character)
            character == 0x2029 || character == 0xFEFF || character == 0xFFFE || character == 0xFFFF;
 }
 
-void quote_json(struct plugin_text *text, const char *string)
+void quote_json(struct buffer *text, const char *string)
 {
-    plugin_text_append(text, "\"");
+    buffer_add(text, "\"");
     for (size_t bytes; *string; string += bytes) {
         uint32_t character = character_at(string, &bytes);
         if (character == '"' || character == '\\')
-            plugin_text_printf(text, "\\%c", (char)character);
+            buffer_printf(text, "\\%c", (char)character);
         else if (yaml_needs_escape(character))
-            plugin_text_printf(text, "\\u%04x", (unsigned)character);
+            buffer_printf(text, "\\u%04x", (unsigned)character);
         else
-            plugin_text_append_bytes(text, string, bytes);
+            buffer_add_bytes(text, string, bytes);
     }
-    plugin_text_append(text, "\"");
+    buffer_add(text, "\"");
 }
 
 /* ---- Shell ---- */
 
 /* 'it'\''s' */
-void quote_shell(struct plugin_text *text, const char *string)
+void quote_shell(struct buffer *text, const char *string)
 {
-    plugin_text_append(text, "'");
+    buffer_add(text, "'");
     for (const char *at = string; *at; at++) {
         if (*at == '\'')
-            plugin_text_append(text, "'\\''");
+            buffer_add(text, "'\\''");
         else
-            plugin_text_append_bytes(text, at, 1);
+            buffer_add_bytes(text, at, 1);
     }
-    plugin_text_append(text, "'");
+    buffer_add(text, "'");
 }
 
 /* ---- nftables ---- */
@@ -104,37 +104,37 @@ void quote_nft(FILE *script, const char *string)
 
 /* ---- Templates of Go ---- */
 
-void quote_go_template(struct plugin_text *text, const char *string)
+void quote_go_template(struct buffer *text, const char *string)
 {
     for (const char *opening; (opening = strstr(string, "{{")); string = opening + 2) {
-        plugin_text_append_bytes(text, string, (size_t)(opening - string));
-        plugin_text_append(text, "{{\"{{\"}}");
+        buffer_add_bytes(text, string, (size_t)(opening - string));
+        buffer_add(text, "{{\"{{\"}}");
     }
-    plugin_text_append(text, string);
+    buffer_add(text, string);
 }
 
 /* ---- Units of systemd ---- */
 
 /* One word: % begins a specifier in every setting (systemd.unit(5)), $ a variable in ExecStart= alone
  * (systemd.service(5)), and what could end the line or make it invalid is written in hexadecimal. */
-static void append_unit_word(struct plugin_text *text, const char *string, bool of_command)
+static void append_unit_word(struct buffer *text, const char *string, bool of_command)
 {
-    plugin_text_append(text, "\"");
+    buffer_add(text, "\"");
     for (size_t bytes; *string; string += bytes) {
         uint32_t character = character_at(string, &bytes);
         if (character == '%' || (character == '$' && of_command))
-            plugin_text_printf(text, "%c%c", (char)character, (char)character);
+            buffer_printf(text, "%c%c", (char)character, (char)character);
         else if (character == '"' || character == '\\')
-            plugin_text_printf(text, "\\%c", (char)character);
+            buffer_printf(text, "\\%c", (char)character);
         else if (character == '\n')
-            plugin_text_append(text, "\\n");
+            buffer_add(text, "\\n");
         else if (is_control(character) || is_noncharacter(character))
             for (size_t i = 0; i < bytes; i++)
-                plugin_text_printf(text, "\\x%02x", (unsigned)(unsigned char)string[i]);
+                buffer_printf(text, "\\x%02x", (unsigned)(unsigned char)string[i]);
         else
-            plugin_text_append_bytes(text, string, bytes);
+            buffer_add_bytes(text, string, bytes);
     }
-    plugin_text_append(text, "\"");
+    buffer_add(text, "\"");
 }
 
 /* Whether Environment= takes it: systemd leaves every other variable out, with a line in its log at most. */
@@ -151,9 +151,9 @@ static bool environment_takes(const char *name, const char *value)
     return true;
 }
 
-static void append_variable(struct plugin_text *text, const char *name, const char *value, bool of_command)
+static void append_variable(struct buffer *text, const char *name, const char *value, bool of_command)
 {
-    const char *pair = plugin_format(text->call, "%s=%s", name, value);
+    const char *pair = plugin_format(text->pool, "%s=%s", name, value);
     text->failed |= !pair;
     if (pair)
         append_unit_word(text, pair, of_command);
@@ -166,31 +166,31 @@ static bool is_misread(const char *program)
 }
 
 /* env(1) gives the program the variables that systemd does not, and becomes it. */
-void quote_unit_service(struct plugin_text *text, json_object *environment, json_object *command)
+void quote_unit_service(struct buffer *text, json_object *environment, json_object *command)
 {
-    struct plugin_text others = PLUGIN_TEXT(text->call);
-    const char *program = json_object_get_string(json_at(command, 0));
+    struct buffer others = plugin_buffer(text->pool);
+    const char *program = json_string_at(command, 0);
     if (environment) {
         json_object_object_foreach(environment, name, value) {
             const char *string = json_object_get_string(value);
             bool taken = environment_takes(name, string);
-            struct plugin_text *to = taken ? text : &others;
-            plugin_text_append(to, taken ? "Environment=" : " ");
+            struct buffer *to = taken ? text : &others;
+            buffer_add(to, taken ? "Environment=" : " ");
             append_variable(to, name, string, !taken);
-            plugin_text_append(to, taken ? "\n" : "");
+            buffer_add(to, taken ? "\n" : "");
         }
     }
-    const char *variables = plugin_text_take(&others);
+    const char *variables = buffer_text(&others);
     text->failed |= !variables;
-    plugin_text_append(text, "ExecStart=");
+    buffer_add(text, "ExecStart=");
     /* For env, a program with = in its name would be one more variable; nice runs it as it is. */
     if (variables && (*variables || is_misread(program)))
-        plugin_text_printf(text, "/usr/bin/env --%s%s ", variables, strchr(program, '=') ? " nice -n 0 --" : "");
+        buffer_printf(text, "/usr/bin/env --%s%s ", variables, strchr(program, '=') ? " nice -n 0 --" : "");
     for (size_t i = 0; i < json_count(command); i++) {
-        plugin_text_append(text, i ? " " : "");
-        append_unit_word(text, json_object_get_string(json_at(command, i)), true);
+        buffer_add(text, i ? " " : "");
+        append_unit_word(text, json_string_at(command, i), true);
     }
-    plugin_text_append(text, "\n");
+    buffer_add(text, "\n");
 }
 
 /* The escapes of append_unit_word are those of a format for bash's printf. */

@@ -13,14 +13,14 @@
 #include "plugins/common/text.h"
 
 /* A string of JSON that YAML 1.1, too, reads as this text: cloud-init takes a #cloud-config for that. */
-void quote_json(struct plugin_text *text, const char *string);
+void quote_json(struct buffer *text, const char *string);
 
 /* One word of a POSIX shell's command. */
-void quote_shell(struct plugin_text *text, const char *string);
+void quote_shell(struct buffer *text, const char *string);
 
 /* A template of Go that gives this text: Docker expands the variables and the mounts of its services (SwarmKit's
  * template package). */
-void quote_go_template(struct plugin_text *text, const char *string);
+void quote_go_template(struct buffer *text, const char *string);
 
 /* A string of nft(8), for a comment. That language has no escapes and few bytes for one: quotation marks become
  * apostrophes, what is no text a space, and the end of a long one is left out. */
@@ -28,7 +28,7 @@ void quote_nft(FILE *script, const char *string);
 
 /* The lines Environment= and ExecStart= of a systemd unit's [Service]. `environment`: {name: text}, or NULL; `command`:
  * the program and its arguments, at least one. */
-void quote_unit_service(struct plugin_text *text, json_object *environment, json_object *command);
+void quote_unit_service(struct buffer *text, json_object *environment, json_object *command);
 /* `bash -c quote_unit_variables UNIT COMMAND…` runs the command with the variables of those lines Environment= in the
  * file UNIT. Their values, which may be secrets, stand in no command line. */
 extern const char quote_unit_variables[];

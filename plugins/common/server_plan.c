@@ -2,10 +2,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/server.h"
-#include "plugins/common/text.h"
 #include "plugins/common/worker.h"
 
 #define SERVICE "memories-server"
@@ -139,7 +139,7 @@ void server_stop_before(struct spec *spec, json_object *bootstrap, const char *s
 {
     json_object *services = json_get_array(bootstrap, "services");
     for (size_t i = 0; i < json_count(services); i++)
-        if (plugin_text_equals(json_get_string(json_at(services, i), "name"), SERVICE))
+        if (text_equals(json_get_string(json_at(services, i), "name"), SERVICE))
             spec->failed |= json_set_string(json_at(services, i), "stops_before", service);
 }
 

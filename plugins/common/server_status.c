@@ -2,9 +2,9 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/header.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/server.h"
 
 bool server_is_planned(json_object *spec)
@@ -95,7 +95,7 @@ int server_add_environment(struct memories_call *call, json_object *spec, const 
     const char *url = authority ? plugin_format(call, "https://%s", authority) : NULL;
     int failed = (authority && !url) || json_set_string(environment, "MEMORIES_SERVER_URL", url);
     for (size_t i = 0; !failed && i < json_count(tokens); i++) {
-        const char *name = json_object_get_string(json_at(tokens, i));
+        const char *name = json_string_at(tokens, i);
         const char *variable = variable_of(call, name), *reference = plugin_format(call, "secret:token/%s", name);
         if (!server_token_is_internal(name))
             failed = !variable || !reference || json_set_string(environment, variable, reference);

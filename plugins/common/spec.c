@@ -4,8 +4,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* The keys that describe a machine, in the words of all clouds. Each provider reads those that it knows. */
 static const char *const machine_keys[] = {

@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/block.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/common/spec.h"
 
 static const char *const placement_keys[] = { "project_id", "region", "resource_group", "location" };
@@ -91,7 +91,7 @@ static bool admits_from_outside(json_object *rule, const char *cidr)
 {
     json_object *sources = json_get_array(rule, "source_ranges");
     for (size_t i = 0; i < json_count(sources); i++)
-        if (!is_inside(cidr, json_object_get_string(json_at(sources, i))))
+        if (!is_inside(cidr, json_string_at(sources, i)))
             return true;
     return false;
 }
@@ -107,7 +107,7 @@ static bool rule_decides(json_object *rule, const char *cidr, const char *wanted
     if (!json_count(ports))
         return admits_from_outside(rule, cidr);
     for (size_t i = 0; i < json_count(ports); i++)
-        if (range_has(json_object_get_string(json_at(ports, i)), port))
+        if (range_has(json_string_at(ports, i), port))
             return true;
     return false;
 }
@@ -233,7 +233,7 @@ bool spec_add_sources(struct spec *spec, json_object *sources, int port)
         if (!rule_decides(rule, json_get_string(network, "cidr"), "tcp", port))
             continue;
         for (size_t k = 0; k < json_count(named); k++)
-            if (!json_has_string(sources, json_object_get_string(json_at(named, k))))
+            if (!json_has_string(sources, json_string_at(named, k)))
                 spec->failed |= json_add(sources, json_ref(json_at(named, k)));
     }
     return rules_decide(network, "tcp", port);

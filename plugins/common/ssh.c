@@ -1,8 +1,8 @@
 /* ssh.c - the answer of the slot `enter` for nodes that the system's ssh reaches, see ssh.h */
 #include "plugins/common/ssh.h"
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 /* ssh would ask for a password or for a machine's key, or wait for ever when the machine is gone. */
 static int add_answers(json_object *words, json_object *request)

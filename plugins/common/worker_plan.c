@@ -1,9 +1,9 @@
 /* worker_plan.c - checks server.sources and server.models, and turns them into the worker's settings; see worker.h */
 #include <string.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/specifiers.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/common/worker.h"
 
 #define MEMORY_MIB 1024
@@ -202,8 +202,8 @@ static const char *digest_of(struct spec *spec, json_object *model)
     json_object *arguments = json_get_array(model, "arguments");
     const char *digest = json_get_string(model, "file") + strlen(BUNDLE_PREFIX), *pooling = NULL;
     for (size_t i = 1; i < json_count(arguments); i++)
-        if (!strcmp(json_object_get_string(json_at(arguments, i - 1)), "--pooling"))
-            pooling = json_object_get_string(json_at(arguments, i));
+        if (!strcmp(json_string_at(arguments, i - 1), "--pooling"))
+            pooling = json_string_at(arguments, i);
     return pooling ? kept(spec, plugin_format(spec->call, "%s-%s", digest, pooling)) : digest;
 }
 
@@ -270,5 +270,5 @@ void worker_add_model_arguments(struct spec *spec, const struct worker_places *p
     if (json_get(json_get_object(spec->request, "without_pooling"), json_get_string(model, "file")))
         SPEC_ADD_WORDS(spec, command, "--pooling", "mean");
     for (size_t i = 0; i < json_count(arguments); i++)
-        SPEC_ADD_WORDS(spec, command, literal(spec, places, json_object_get_string(json_at(arguments, i))));
+        SPEC_ADD_WORDS(spec, command, literal(spec, places, json_string_at(arguments, i)));
 }

@@ -4,10 +4,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
+#include "common/base/io.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/schema.h"
 #include "core/pki/pki.h"
 #include "sdk/check/check.h"
@@ -16,21 +17,16 @@
 
 void check_report(int report, const char *format, ...)
 {
-    struct text line = TEXT_INIT;
+    struct buffer line = { 0 };
     va_list arguments;
     va_start(arguments, format);
-    text_vprintf(&line, format, arguments);
+    buffer_vprintf(&line, format, arguments);
     va_end(arguments);
-    text_append(&line, "\n");
+    buffer_add(&line, "\n");
     size_t length = line.length;
-    AUTO_FREE char *text = text_take(&line);
-    for (const char *at = text; text && length;) {
-        ssize_t written = write(report, at, length);
-        if (written < 0)
-            break; /* the parent process has ended */
-        at += written;
-        length -= (size_t)written;
-    }
+    AUTO_FREE char *text = buffer_take(&line);
+    if (text)
+        write_all(report, text, length); /* it fails if the parent process has ended */
 }
 
 static void say(struct check *check, json_object *line)
@@ -43,9 +39,9 @@ PRINTF_LIKE(5, 0)
 static void say_finding(struct check *check, const char *severity, const char *slot, const char *hint,
                         const char *format, va_list arguments)
 {
-    struct text message = TEXT_INIT;
-    text_vprintf(&message, format, arguments);
-    AUTO_FREE char *text = text_take(&message);
+    struct buffer message = { 0 };
+    buffer_vprintf(&message, format, arguments);
+    AUTO_FREE char *text = buffer_take(&message);
     AUTO_JSON json_object *line = json_object_new_object();
     json_object *finding = json_object_new_object();
     int failed = json_set_string(finding, "severity", severity) || json_set_string(finding, "slot", slot) ||
@@ -73,12 +69,12 @@ void check_advise(struct check *check, const char *slot, const char *hint, const
 
 void check_skip(struct check *check, const char *format, ...)
 {
-    struct text reason = TEXT_INIT;
+    struct buffer reason = { 0 };
     va_list arguments;
     va_start(arguments, format);
-    text_vprintf(&reason, format, arguments);
+    buffer_vprintf(&reason, format, arguments);
     va_end(arguments);
-    AUTO_FREE char *text = text_take(&reason);
+    AUTO_FREE char *text = buffer_take(&reason);
     AUTO_JSON json_object *line = json_object_new_object();
     say(check, json_set_string(line, "skip", text) ? NULL : line);
 }

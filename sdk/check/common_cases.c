@@ -8,7 +8,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/config/schema.h"
 #include "core/loader/slot.h"

@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/name.h"
 #include "sdk/check/check.h"
 #include "sdk/tool/elf.h"
@@ -66,12 +66,12 @@ static bool is_of_the_core(const char *library)
 
 static void check_exports(struct check *check, const struct elf *elf)
 {
-    struct text others = TEXT_INIT;
+    struct buffer others = { 0 };
     size_t count = 0;
     for (size_t i = 0; i < elf->exported_count; i++)
         if (!strstr(elf->exported[i], "memories_plugin_query") && count++ < 5)
-            text_printf(&others, "%s%s", count > 1 ? ", " : "", elf->exported[i]);
-    AUTO_FREE char *names = text_take(&others);
+            buffer_printf(&others, "%s%s", count > 1 ? ", " : "", elf->exported[i]);
+    AUTO_FREE char *names = buffer_take(&others);
     if (count)
         check_advise(check, NULL, "compile with -fvisibility=hidden: two plugins may use one name for different things",
                      "it exports %zu symbols besides its entry point: %s%s", count, names ? names : "",

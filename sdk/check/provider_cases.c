@@ -5,10 +5,8 @@
 #include <string.h>
 
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "sdk/check/probe.h"
 #include "sdk/check/scene.h"
 
@@ -575,7 +573,7 @@ void case_metrics(struct check *check)
         AUTO_JSON json_object *answer = request ? check_ask(check, "metrics", scene.rehearsal.instance, request) : NULL;
         json_object *names = json_get_array(request, "metrics"), *metrics = json_get_object(answer, "metrics");
         for (size_t i = 0; answer && i < json_count(names); i++) {
-            const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+            const char *name = json_string_at(names, i);
             json_object *list = json_get_array(metrics, name);
             if (!list)
                 check_fail(check, "metrics", "give an empty list for a metric that you don't have",

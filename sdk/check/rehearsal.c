@@ -7,12 +7,12 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/engine/engine.h"
 #include "core/engine/graph.h"
@@ -80,14 +80,14 @@ json_object *rehearsal_resources(struct rehearsal *rehearsal)
 static json_object *spec_for(const char *deployment, json_object *planned)
 {
     AUTO_FREE char *text = json_text(planned);
-    struct text own = TEXT_INIT;
+    struct buffer own = { 0 };
     const char *from = text ? text : "";
     for (const char *at; (at = strstr(from, CHECK_PLANNED_DEPLOYMENT)); from = at + strlen(CHECK_PLANNED_DEPLOYMENT)) {
-        text_append_bytes(&own, from, (size_t)(at - from));
-        text_append(&own, deployment);
+        buffer_add_bytes(&own, from, (size_t)(at - from));
+        buffer_add(&own, deployment);
     }
-    text_append(&own, from);
-    AUTO_FREE char *whole = text_take(&own);
+    buffer_add(&own, from);
+    AUTO_FREE char *whole = buffer_take(&own);
     return text && whole ? json_parse(whole, "the spec", NULL) : NULL;
 }
 

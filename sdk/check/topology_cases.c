@@ -177,14 +177,6 @@ void case_status(struct check *check)
 
 /* ---- release ----------------------------------------------------------------------------------------------------- */
 
-static bool is_in(json_object *names, json_object *name)
-{
-    for (size_t i = 0; i < json_count(names); i++)
-        if (json_equal(json_object_array_get_idx(names, i), name))
-            return true;
-    return false;
-}
-
 static void judge_release(struct check *check, json_object *request, json_object *answer, const char *state)
 {
     json_object *done = json_get(answer, "done"), *released = json_get(answer, "released");
@@ -195,10 +187,10 @@ static void judge_release(struct check *check, json_object *request, json_object
         check_fail(check, "release", "say what it waits for: the operator sees it",
                    "with nodes that are %s, it is not done and has no message", state);
     for (size_t i = 0; i < json_count(released); i++)
-        if (!is_in(json_get_array(request, "leaving"), json_object_array_get_idx(released, i)))
+        if (!json_has(json_get_array(request, "leaving"), json_object_array_get_idx(released, i)))
             check_fail(check, "release", "name nodes of `leaving` only: what is released is destroyed",
                        "with nodes that are %s, it released %s, which was not to go", state,
-                       json_object_get_string(json_object_array_get_idx(released, i)));
+                       json_string_at(released, i));
 }
 
 void case_release(struct check *check)

@@ -12,10 +12,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 /* One import. After the first error its functions do no harm and set no other, so that it is looked at once. */
 struct import {
@@ -58,7 +58,7 @@ bool import_spend(struct import *import, const char *key, size_t bytes);
 json_object *import_keep(struct import *import, json_object *value);
 const char *import_format(struct import *import, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Empties `text`. */
-const char *import_finish(struct import *import, struct text *text);
+const char *import_finish(struct import *import, struct buffer *text);
 /* Removes a member from a mapping, which may be NULL, and returns it. */
 json_object *import_take(struct import *import, json_object *mapping, const char *key);
 /* The same for a scalar; anything else stays. */

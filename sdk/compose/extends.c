@@ -5,14 +5,6 @@
 
 #define CHAIN_MAX 32
 
-static bool has_item(json_object *list, json_object *item)
-{
-    for (size_t i = 0; i < json_count(list); i++)
-        if (json_equal(json_object_array_get_idx(list, i), item))
-            return true;
-    return false;
-}
-
 /* The service's own items come first and so win, but of files of variables the last one does. */
 static int merge_lists(json_object *into, const char *key, json_object *own, json_object *inherited)
 {
@@ -23,7 +15,7 @@ static int merge_lists(json_object *into, const char *key, json_object *own, jso
     int failed = 0;
     for (size_t i = 0; i < json_count(inherited); i++) {
         json_object *item = json_object_array_get_idx(inherited, i);
-        if (!has_item(own, item))
+        if (!json_has(own, item))
             failed |= json_add(own, json_ref(item));
     }
     return failed;

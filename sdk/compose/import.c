@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/utf8.h"
 #include "core/base/argument.h"
 #include "core/base/file.h"
 #include "core/config/config.h"

@@ -61,19 +61,19 @@ json_object *import_keep(struct import *import, json_object *value)
     return failed ? NULL : value;
 }
 
-const char *import_finish(struct import *import, struct text *text)
+const char *import_finish(struct import *import, struct buffer *text)
 {
-    AUTO_FREE char *whole = text_take(text);
+    AUTO_FREE char *whole = buffer_take(text);
     json_object *kept = import_keep(import, whole ? json_object_new_string(whole) : NULL);
     return kept ? json_object_get_string(kept) : "";
 }
 
 const char *import_format(struct import *import, const char *format, ...)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     va_list arguments;
     va_start(arguments, format);
-    text_vprintf(&text, format, arguments);
+    buffer_vprintf(&text, format, arguments);
     va_end(arguments);
     return import_finish(import, &text);
 }

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "common/base/fnv.h"
+#include "common/base/utf8.h"
 #include "core/base/secret.h"
 #include "sdk/compose/compose.h"
 
@@ -25,14 +26,14 @@ struct mount {
 static const char *claim(const struct mount *mount, const char *path)
 {
     struct import *import = mount->service->import;
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     bool is_good = compose_is_absolute(path);
     for (size_t length; is_good && *path; path += length) {
         path += strspn(path, "/");
         length = strcspn(path, "/");
         is_good = length != 2 || strncmp(path, "..", 2) != 0;
         if (length > (*path == '.'))
-            text_printf(&text, "/%.*s", (int)length, path);
+            buffer_printf(&text, "/%.*s", (int)length, path);
     }
     const char *target = import_finish(import, &text);
     if (!is_good || !*target) {
@@ -172,7 +173,7 @@ static void carry_directory(const struct mount *mount, const char *written, cons
     } else {
         json_object_array_sort(files, by_text);
         for (size_t i = 0; i < json_count(files); i++) {
-            const char *path = json_object_get_string(json_object_array_get_idx(files, i));
+            const char *path = json_string_at(files, i);
             add_source(mount, import_format(import, "%s%s", source, path), import_format(import, "%s%s", target, path));
         }
         import_note(import, mount->key, "if the service keeps data there, write a volume in their place",

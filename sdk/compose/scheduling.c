@@ -55,10 +55,10 @@ static void carry_amount(struct import_service *service, const char *kind, const
 
 static const char *without_spaces(struct import *import, const char *text)
 {
-    struct text result = TEXT_INIT;
+    struct buffer result = { 0 };
     for (; text && *text; text++)
         if (*text != ' ')
-            text_append_bytes(&result, text, 1);
+            buffer_add_bytes(&result, text, 1);
     return import_finish(import, &result);
 }
 

@@ -109,7 +109,7 @@ bool compose_read_bytes(const char *text, double *bytes)
 #define SPACES " \t\r\n"
 
 /* Appends the word at *at without its quotes and backslashes, and goes past it. false: a quote is not closed. */
-static bool scan_word(const char **at, struct text *word)
+static bool scan_word(const char **at, struct buffer *word)
 {
     char quote = 0;
     const char *next = *at;
@@ -120,7 +120,7 @@ static bool scan_word(const char **at, struct text *word)
             quote = *next;
         } else {
             next += *next == '\\' && quote != '\'' && next[1];
-            text_append_bytes(word, next, 1);
+            buffer_add_bytes(word, next, 1);
         }
     }
     *at = next;
@@ -137,9 +137,9 @@ json_object *compose_words(struct import *import, json_object *value)
         return json_object_is_type(value, json_type_array) ? value : NULL;
     json_object *words = import_keep(import, json_object_new_array());
     for (at += strspn(at, SPACES); *at; at += strspn(at, SPACES)) {
-        struct text text = TEXT_INIT;
+        struct buffer text = { 0 };
         bool is_whole = scan_word(&at, &text);
-        AUTO_FREE char *word = text_take(&text);
+        AUTO_FREE char *word = buffer_take(&text);
         if (!is_whole)
             return NULL;
         import_check(import, json_add_string(words, word));

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "common/base/encoding.h"
+#include "common/base/utf8.h"
 #include "core/base/file.h"
 #include "core/config/config.h"
 #include "sdk/compose/compose.h"
@@ -17,7 +18,7 @@ struct expansion {
     struct import *import;
     const char *key;      /* for notes and errors */
     json_object *earlier; /* variables of the lines before, in a file of variables; or NULL */
-    struct text text;
+    struct buffer text;
     unsigned depth;
 };
 
@@ -45,7 +46,7 @@ static void put_missing(struct expansion *expansion, const char *name, bool is_r
 {
     const char *hint = "set it in the environment or in .env, and import again";
     if (passwords_is_name(name))
-        text_printf(&expansion->text, "${%s}", name);
+        buffer_printf(&expansion->text, "${%s}", name);
     else if (is_required)
         import_fail(expansion->import, expansion->key, hint, "the variable %s needs a value", name);
     else
@@ -69,11 +70,11 @@ static void substitute(struct expansion *expansion, const char *name, const char
     else if (sign == '+' ? is_set : sign == '-' && !is_set)
         expand(expansion, at + has_colon + 1, end);
     else if (sign != '+' && is_set)
-        text_append(&expansion->text, value);
+        buffer_add(&expansion->text, value);
     else if (sign != '+')
         put_missing(expansion, name, sign == '?');
     if (sign != '+' && !expansion->text.failed && expansion->text.length > start)
-        passwords_remember(expansion->import, name, expansion->text.bytes + start);
+        passwords_remember(expansion->import, name, expansion->text.data + start);
 }
 
 /* The brace that closes the one before `at`; NULL if there is none. */
@@ -94,7 +95,7 @@ static const char *expand_dollar(struct expansion *expansion, const char *at, co
     const char *name = at + is_braced;
     size_t length = name < end && (*name < '0' || *name > '9') ? strspn(name, NAME_CHARACTERS) : 0;
     if (!is_braced && !length) {
-        text_append(&expansion->text, "$");
+        buffer_add(&expansion->text, "$");
         return at + (at < end && *at == '$');
     }
     const char *last = is_braced ? closing_brace(name, end) : name + length;
@@ -113,7 +114,7 @@ static void expand(struct expansion *expansion, const char *at, const char *end)
                     NESTING_MAX);
     while (at < end && !expansion->import->error) {
         const char *dollar = memchr(at, '$', (size_t)(end - at));
-        text_append_bytes(&expansion->text, at, (size_t)((dollar ? dollar : end) - at));
+        buffer_add_bytes(&expansion->text, at, (size_t)((dollar ? dollar : end) - at));
         at = dollar ? expand_dollar(expansion, dollar + 1, end) : end;
     }
     expansion->depth--;
@@ -121,7 +122,7 @@ static void expand(struct expansion *expansion, const char *at, const char *end)
 
 static const char *expanded(struct import *import, const char *text, const char *key, json_object *earlier)
 {
-    struct expansion expansion = { .import = import, .key = key, .earlier = earlier, .text = TEXT_INIT };
+    struct expansion expansion = { .import = import, .key = key, .earlier = earlier };
     expand(&expansion, text, text + strlen(text));
     return import_finish(import, &expansion.text);
 }
@@ -145,7 +146,7 @@ void variables_interpolate(struct import *import, json_object *value, const char
 /* ---- Files ---- */
 
 /* Appends what stands between the quote at *at and its partner, and goes past that. false: there is none. */
-static bool scan_quoted(const char **at, struct text *value)
+static bool scan_quoted(const char **at, struct buffer *value)
 {
     static const char letters[] = "nrt\\\"", meanings[] = "\n\r\t\\\"";
     const char quote = **at, *next = *at + 1;
@@ -153,13 +154,13 @@ static bool scan_quoted(const char **at, struct text *value)
         char escaped = *next == '\\' ? next[1] : '\0';
         const char *letter = escaped && quote == '"' ? strchr(letters, escaped) : NULL;
         if (letter)
-            text_append_bytes(value, meanings + (letter - letters), 1);
+            buffer_add_bytes(value, meanings + (letter - letters), 1);
         else if (escaped == '$' && quote == '"')
-            text_append(value, "$$");
+            buffer_add(value, "$$");
         else if (escaped == quote)
-            text_append_bytes(value, &quote, 1);
+            buffer_add_bytes(value, &quote, 1);
         else
-            text_append_bytes(value, next, escaped ? 2 : 1);
+            buffer_add_bytes(value, next, escaped ? 2 : 1);
         next += escaped != '\0';
     }
     *at = next + (*next == quote);
@@ -181,11 +182,11 @@ static size_t unquoted_length(const char *at)
 /* *at follows the equals sign, and goes to the value's last line. */
 static const char *scan_value(struct import *import, const char **at, const char *key, json_object *earlier)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     *at += strspn(*at, " \t");
     char first = **at;
     if (first != '"' && first != '\'')
-        text_append_bytes(&text, *at, unquoted_length(*at));
+        buffer_add_bytes(&text, *at, unquoted_length(*at));
     else if (!scan_quoted(at, &text))
         import_fail(import, key, "close it", "a quotation mark is not closed");
     const char *value = import_finish(import, &text);

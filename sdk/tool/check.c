@@ -10,7 +10,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "sdk/check/check.h"
 #include "sdk/tool/child.h"
 #include "sdk/tool/tool.h"

@@ -14,10 +14,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 
 /* A plugin that prints without end must not fill the memory of this process. */
 #define OUTPUT_BYTES_MAX (16u << 10)
@@ -80,20 +80,20 @@ struct child {
     int report; /* -1 when the child has closed it */
     int output;
     int printed;
-    struct text report_text;
-    struct text output_text;
-    struct text printed_text;
+    struct buffer report_text;
+    struct buffer output_text;
+    struct buffer printed_text;
 };
 
 /* Returns false at the end of the pipe. After the limit, everything is read and dropped. */
-static bool read_some(int fd, struct text *text, size_t bytes_max)
+static bool read_some(int fd, struct buffer *text, size_t bytes_max)
 {
     char chunk[4096];
     ssize_t got = read(fd, chunk, sizeof chunk);
     if (got < 0)
         return errno == EINTR;
     size_t wanted = text->length < bytes_max ? bytes_max - text->length : 0;
-    text_append_bytes(text, chunk, (size_t)got < wanted ? (size_t)got : wanted);
+    buffer_add_bytes(text, chunk, (size_t)got < wanted ? (size_t)got : wanted);
     return got > 0;
 }
 
@@ -155,9 +155,9 @@ static int collect(struct child *child, struct child_end *end, memories_error **
     drain(child);
     end->exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     end->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-    end->report = text_take(&child->report_text);
-    end->output = text_take(&child->output_text);
-    end->printed = text_take(&child->printed_text);
+    end->report = buffer_take(&child->report_text);
+    end->output = buffer_take(&child->output_text);
+    end->printed = buffer_take(&child->printed_text);
     return end->report && end->output && end->printed ? 0 : error_no_memory(error);
 }
 
@@ -166,9 +166,7 @@ int child_run(child_work *work, void *data, uint32_t timeout_ms, struct child_en
     *end = (struct child_end){ 0 };
     int report[2] = { -1, -1 }, output[2] = { -1, -1 }, printed[2] = { -1, -1 };
     pid_t parent = getpid();
-    struct child child = {
-        .pid = -1, .report_text = TEXT_INIT, .output_text = TEXT_INIT, .printed_text = TEXT_INIT
-    };
+    struct child child = { .pid = -1 };
     if (!pipe2(report, O_CLOEXEC) && !pipe2(output, O_CLOEXEC) && !pipe2(printed, O_CLOEXEC))
         child.pid = fork();
     if (child.pid == 0)

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/text.h"
 
 /* A package's name has no "_" (Debian Policy, 5.6.1), and apt takes a "-" at its end for the wish to remove it. */
 char *debian_package_name(const char *kind, const char *name)

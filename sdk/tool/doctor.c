@@ -12,11 +12,11 @@
 #include <string.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/text.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "core/loader/loader.h"
 #include "core/loader/open.h"

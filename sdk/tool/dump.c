@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/buffer.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/descriptor.h"
 #include "core/loader/loader.h"
 #include "core/loader/object.h"
@@ -111,34 +111,34 @@ static int print_document(const struct tool_request *request, const struct dump 
 
 static char *join(const char *const *names, size_t count)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < count; i++)
-        text_printf(&text, "%s%s", i ? ", " : "", names[i]);
-    return text_take(&text);
+        buffer_printf(&text, "%s%s", i ? ", " : "", names[i]);
+    return buffer_take(&text);
 }
 
 static char *resource_types(json_object *description)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     json_object *types = json_get_object(description, "resource_types");
     if (types) {
         json_object_object_foreach(types, name, type)
-            text_printf(&text, "%s%s%s", text.length ? ", " : "", name,
-                        json_get_bool(type, "is_node", false) ? " (a node)" : "");
+            buffer_printf(&text, "%s%s%s", text.length ? ", " : "", name,
+                          json_get_bool(type, "is_node", false) ? " (a node)" : "");
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 /* Describes the values of a property: "string: auto, process, namespace". */
 static char *what_it_takes(json_object *property)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     const char *type = json_get_string(property, "type");
     json_object *choices = json_get_array(property, "enum");
-    text_append(&text, type ? type : "see --schema");
+    buffer_add(&text, type ? type : "see --schema");
     for (size_t i = 0; i < json_count(choices); i++)
-        text_printf(&text, "%s%s", i ? ", " : ": ", json_object_get_string(json_object_array_get_idx(choices, i)));
-    return text_take(&text);
+        buffer_printf(&text, "%s%s", i ? ", " : ": ", json_string_at(choices, i));
+    return buffer_take(&text);
 }
 
 static void print_configuration(json_object *description)

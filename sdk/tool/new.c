@@ -12,12 +12,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 #include "core/loader/name.h"
 #include "sdk/tool/debian.h"
 #include "sdk/tool/tool.h"
@@ -47,19 +47,19 @@ static char *fill_in(const struct project *project, const char *text)
         { "@MAINTAINER@", project->maintainer },
         { "@MAIL_DATE@", project->mail_date },
     };
-    struct text filled = TEXT_INIT;
+    struct buffer filled = { 0 };
     while (*text) {
         size_t plain = strcspn(text, "@"), i = 0;
-        text_append_bytes(&filled, text, plain);
+        buffer_add_bytes(&filled, text, plain);
         text += plain;
         while (*text && i < ARRAY_COUNT(words) && strncmp(text, words[i].word, strlen(words[i].word)))
             i++;
         if (!*text)
             break;
-        text_append(&filled, i < ARRAY_COUNT(words) ? words[i].value : "@");
+        buffer_add(&filled, i < ARRAY_COUNT(words) ? words[i].value : "@");
         text += i < ARRAY_COUNT(words) ? strlen(words[i].word) : 1;
     }
-    return text_take(&filled);
+    return buffer_take(&filled);
 }
 
 /* "dot-gitignore" becomes ".gitignore", and "memories-provider-NAME.7" becomes "memories-provider-cloudlet.7". */

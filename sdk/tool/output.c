@@ -4,11 +4,11 @@
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/buffer.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "sdk/tool/tool.h"
 
 static void print_line(const char *text)
@@ -40,12 +40,12 @@ int tool_report_no_memory(const struct tool_request *request)
 
 int tool_report_usage(const struct tool_request *request, const char *format, ...)
 {
-    struct text message = TEXT_INIT;
+    struct buffer message = { 0 };
     va_list arguments;
     va_start(arguments, format);
-    text_vprintf(&message, format, arguments);
+    buffer_vprintf(&message, format, arguments);
     va_end(arguments);
-    AUTO_FREE char *text = text_take(&message);
+    AUTO_FREE char *text = buffer_take(&message);
     memories_error *error = NULL;
     error_set(&error, MEMORIES_INVALID, "%s", text ? text : "wrong command line");
     const char *command = request->command ? request->command->name : "";

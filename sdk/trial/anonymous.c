@@ -4,9 +4,9 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 static bool is_word(char letter)
 {
@@ -147,7 +147,7 @@ static size_t find_identity(const char *text, json_object *words, size_t *kept, 
 
 char *anonymous_text(const char *text, json_object *words)
 {
-    struct text result = TEXT_INIT;
+    struct buffer result = { 0 };
     char before = ' ';
     while (*text) {
         size_t kept, length = 0;
@@ -155,16 +155,16 @@ char *anonymous_text(const char *text, json_object *words)
         if (!is_word(before))
             length = find_identity(text, words, &kept, &instead);
         if (length) {
-            text_append_bytes(&result, text, kept);
-            text_append(&result, instead);
+            buffer_add_bytes(&result, text, kept);
+            buffer_add(&result, instead);
             text += kept + length;
             before = ']';
         } else {
             before = *text;
-            text_append_bytes(&result, text++, 1);
+            buffer_add_bytes(&result, text++, 1);
         }
     }
-    return text_take(&result);
+    return buffer_take(&result);
 }
 
 /* ---- Documents ---- */

@@ -5,12 +5,12 @@
  */
 #include <stdlib.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/context/context.h"
 #include "sdk/trial/anonymous.h"
@@ -107,7 +107,7 @@ static json_object *known_words(const memories_context *context)
 static char *report(struct trial *trial, json_object *offer, int64_t began_ms)
 {
     char began[CLOCK_TEXT_BYTES];
-    clock_format(began_ms, 0, began);
+    clock_format(began_ms, false, began);
     AUTO_FREE char *abi = text_format("%u.%u", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
     AUTO_JSON json_object *document = json_object_new_object();
     if (!abi || json_set_string(document, "memories", memories_version()) || json_set_string(document, "abi", abi) ||

@@ -9,13 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/backoff.h"
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/session/discover.h"
 #include "sdk/trial/trial_offer.h"
@@ -51,18 +50,18 @@ static size_t count_key(json_object *resources, const char *key)
 }
 
 /* Adds the key, and how many objects have it: "KEY (2 of them)". */
-static void tell(struct text *text, const char *key, size_t count)
+static void tell(struct buffer *text, const char *key, size_t count)
 {
-    text_printf(text, "%s%s", text->length ? ", " : "", key);
+    buffer_printf(text, "%s%s", text->length ? ", " : "", key);
     if (count != 1)
-        text_printf(text, " (%zu of them)", count);
+        buffer_printf(text, " (%zu of them)", count);
 }
 
 /* Lists the resources that do not exist exactly once. recorded: those that have to exist; found: those that have the
  * deployment's tags. *marked: how many of the recorded ones have tags. New string, "" if all is right. */
 static char *compare(const struct plugin *provider, json_object *recorded, json_object *found, size_t *marked)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     json_object *types = json_get_object(provider->description, "resource_types");
     *marked = 0;
     for (size_t i = 0; i < json_count(recorded); i++) {
@@ -79,7 +78,7 @@ static char *compare(const struct plugin *provider, json_object *recorded, json_
         if (key && !count_key(recorded, key))
             tell(&text, key, 1);
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 /* Waits until the tagged objects are those on record (none, after a deletion), or until the cloud can't hide the
@@ -107,7 +106,7 @@ static int await_marks(struct trial *trial, size_t *marked, memories_error **err
         if (clock_monotonic_ms() - began_ms >= patience_ms || trial_is_cancelled(trial))
             return error_set(error, MEMORIES_FAILED, "%s: %s",
                              json_count(recorded) ? "not there once each, by its marks" : "still there", differences);
-        backoff_wait(LOOK_MS, &context->cancel);
+        clock_wait(LOOK_MS, &context->cancel);
     }
 }
 

@@ -60,14 +60,14 @@ static int add_change(const struct change *change, void *context, struct problem
  * never reach the revision. */
 static bool await_step(struct store *store, int64_t revision, int64_t deadline_ms)
 {
-    int64_t now_ms = monotonic_ms(),
+    int64_t now_ms = clock_monotonic_ms(),
             step_ms = deadline_ms - now_ms < WAIT_STEP_MS ? deadline_ms - now_ms : WAIT_STEP_MS;
-    return step_ms > 0 && (store_await(store, revision, step_ms) || monotonic_ms() - now_ms >= step_ms);
+    return step_ms > 0 && (store_await(store, revision, step_ms) || clock_monotonic_ms() - now_ms >= step_ms);
 }
 
 static int collect(struct store *store, struct poll *poll, struct problem *problem)
 {
-    int64_t deadline_ms = monotonic_ms() + poll->wait_s * 1000;
+    int64_t deadline_ms = clock_monotonic_ms() + poll->wait_s * 1000;
     do {
         if ((poll->with_embeddings ? store_changes_and_embeddings : store_changes)(
                 store, poll->space, &poll->after, poll->limit, add_change, poll, &poll->reached, problem))

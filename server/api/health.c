@@ -71,7 +71,7 @@ static int answer_info(struct request *request)
         buffer_printf(&request->answer, "%c\"%s\":", i ? ',' : '{', texts[i].name);
         buffer_add_string(&request->answer, texts[i].value);
     }
-    buffer_printf(&request->answer, ",\"uptime_s\":%lld}", (long long)(monotonic_ms() - api->started_ms) / 1000);
+    buffer_printf(&request->answer, ",\"uptime_s\":%lld}", (long long)(clock_monotonic_ms() - api->started_ms) / 1000);
     return 0;
 }
 

@@ -100,7 +100,7 @@ static void gather_all(struct survey *survey)
 int look_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
     __attribute__((cleanup(clear_survey))) struct survey survey = {
-        .look = { .request = request, .deadline_ms = monotonic_ms() + SOURCE_PATIENCE_MS },
+        .look = { .request = request, .deadline_ms = clock_monotonic_ms() + SOURCE_PATIENCE_MS },
     };
     struct look *look = &survey.look;
     if (look_arguments_parse(arguments, &request->arena, &look->arguments, &request->problem) ||

@@ -43,7 +43,7 @@ static int ask(struct finding *finding, const struct look *look, const char *rou
         .route = route,
         .parameters = parameters->items,
         .parameter_count = parameters->count,
-        .timeout_ms = look->deadline_ms - monotonic_ms(),
+        .timeout_ms = look->deadline_ms - clock_monotonic_ms(),
     };
     if (question.timeout_ms <= 0)
         return problem_set(&finding->problem, 504, "timeout", "no time was left for it; ask for this source alone");

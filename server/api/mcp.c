@@ -5,11 +5,11 @@
  * and repeats its method in headers. The specification calls these eras legacy and modern (basic/versioning).
  */
 #include <memories/version.h>
-#include <nettle/base64.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "server/api/tools.h"
 
@@ -71,11 +71,6 @@ static const char *text_of(struct call *call, struct json_span object, const cha
     const char *text = json_span_text(string, &call->request->arena, NULL);
     call->request->answer.failed |= !text;
     return text;
-}
-
-static bool is_same(const char *text, const char *other)
-{
-    return text && other && !strcmp(text, other);
 }
 
 static bool is_id(struct json_span value)
@@ -151,7 +146,7 @@ static void add_introduction(struct buffer *answer)
 
 static void initialize(struct call *call)
 {
-    bool is_oldest = is_same(text_of(call, call->params, "protocolVersion"), OLDEST_REVISION);
+    bool is_oldest = text_equals(text_of(call, call->params, "protocolVersion"), OLDEST_REVISION);
     struct buffer *answer = begin_result(call);
     buffer_printf(answer, "\"protocolVersion\":\"%s\",\"serverInfo\":" SERVER_INFO ",",
                   is_oldest ? OLDEST_REVISION : LEGACY_REVISION);
@@ -210,14 +205,9 @@ static int run_tool(const struct tool *tool, struct request *request, struct jso
 
 static void add_picture(struct buffer *answer, const struct buffer *png)
 {
-    size_t digit_count = BASE64_ENCODE_RAW_LENGTH(png->length);
-    AUTO_FREE char *digits = malloc(digit_count);
-    answer->failed |= !digits || png->failed;
-    if (!digits)
-        return;
-    base64_encode_raw(digits, png->length, (const uint8_t *)png->data);
+    answer->failed |= png->failed;
     buffer_add(answer, ",{\"type\":\"image\",\"mimeType\":\"image/png\",\"data\":\"");
-    buffer_add_bytes(answer, digits, digit_count);
+    base64_encode(answer, png->data, png->length, 0);
     buffer_add(answer, "\"}");
 }
 
@@ -249,7 +239,7 @@ static void call_tool(struct call *call)
 {
     const char *name = text_of(call, call->params, "name");
     const struct tool *tool = tools;
-    while (tool->name && !is_same(tool->name, name))
+    while (tool->name && !text_equals(tool->name, name))
         tool++;
     struct json_span arguments = member_of(call->params, "arguments");
     if (!arguments.length || kind_of(arguments) == JSON_KIND_NULL)
@@ -277,7 +267,7 @@ static const struct method {
 static void dispatch(struct call *call)
 {
     for (size_t i = 0; i < ARRAY_COUNT(methods); i++)
-        if ((methods[i].eras & call->era) && is_same(methods[i].name, call->method)) {
+        if ((methods[i].eras & call->era) && text_equals(methods[i].name, call->method)) {
             methods[i].answer(call);
             return;
         }
@@ -299,7 +289,7 @@ static bool read_message(struct call *call)
     call->id = member_of(message, "id");
     call->params = member_of(message, "params");
     call->method = text_of(call, message, "method");
-    if (!call->method || !is_same(text_of(call, message, "jsonrpc"), "2.0"))
+    if (!call->method || !text_equals(text_of(call, message, "jsonrpc"), "2.0"))
         return refuse(call, 400, INVALID_REQUEST, "send one object with \"jsonrpc\": \"2.0\" and a method");
     if (call->id.length && !is_id(call->id))
         return refuse(call, 400, INVALID_REQUEST, "the id must be a string or an integer");
@@ -311,24 +301,19 @@ static bool read_message(struct call *call)
 /* Whether a header's value is the text in the form "=?base64?…?=". */
 static bool is_encoded(struct call *call, const char *value, const char *text)
 {
-    static const char prefix[] = "=?base64?", suffix[] = "?=";
-    size_t length = strlen(text), digit_count = BASE64_ENCODE_RAW_LENGTH(length);
-    if (strncmp(value, prefix, strlen(prefix)) || strlen(value) != strlen(prefix) + digit_count + strlen(suffix))
-        return false;
-    char *digits = arena_take(&call->request->arena, digit_count + 1, 1);
-    call->request->answer.failed |= !digits;
-    if (!digits)
-        return false;
-    base64_encode_raw(digits, length, (const uint8_t *)text);
-    value += strlen(prefix);
-    return !memcmp(value, digits, digit_count) && !strcmp(value + digit_count, suffix);
+    AUTO_BUFFER struct buffer encoded = { 0 };
+    buffer_add(&encoded, "=?base64?");
+    base64_encode(&encoded, text, strlen(text), 0);
+    buffer_add(&encoded, "?=");
+    call->request->answer.failed |= encoded.failed;
+    return !encoded.failed && !strcmp(value, encoded.data);
 }
 
 /* A proxy may have judged the request by its headers. A body that lacks the value is refused elsewhere. */
 static bool check_header(struct call *call, const char *name, const char *in_body, bool may_be_encoded)
 {
     const char *value = request_header(call->request, name);
-    if (!in_body || is_same(value, in_body) || (value && may_be_encoded && is_encoded(call, value, in_body)))
+    if (!in_body || text_equals(value, in_body) || (value && may_be_encoded && is_encoded(call, value, in_body)))
         return true;
     return refuse(call, 400, HEADER_MISMATCH, "the header %s must be \"%.60s\", as in the body", name, in_body);
 }
@@ -341,16 +326,16 @@ static bool find_era(struct call *call)
     if (!check_header(call, REVISION_HEADER, in_body, false))
         return false;
     call->era = LEGACY;
-    if (!revision || is_same(revision, LEGACY_REVISION) || is_same(revision, OLDEST_REVISION) ||
-        (!in_body && is_same(call->method, "initialize")))
+    if (!revision || text_equals(revision, LEGACY_REVISION) || text_equals(revision, OLDEST_REVISION) ||
+        (!in_body && text_equals(call->method, "initialize")))
         return true;
-    if (!is_same(revision, MODERN_REVISION))
+    if (!text_equals(revision, MODERN_REVISION))
         return refuse(call, 400, UNSUPPORTED_REVISION, "the server speaks the revisions %s", REVISIONS);
     call->era = MODERN;
     if (!in_body || kind_of(member_of(meta, META "clientCapabilities")) != JSON_KIND_OBJECT)
         return refuse(call, 400, INVALID_PARAMS,
                       "params._meta must have " META "protocolVersion and " META "clientCapabilities");
-    const char *tool = is_same(call->method, "tools/call") ? text_of(call, call->params, "name") : NULL;
+    const char *tool = text_equals(call->method, "tools/call") ? text_of(call, call->params, "name") : NULL;
     return check_header(call, "Mcp-Method", call->method, false) && check_header(call, "Mcp-Name", tool, true);
 }
 

@@ -115,7 +115,7 @@ static int answer_metrics(struct request *request)
     add_gauge(text, "memories_lag_revisions", "Revisions that the store is known to be behind its log.", log.lag);
     add_gauge(text, "memories_log_up", "1 if the log of changes has answered lately, else 0.", log.is_in_touch);
     add_gauge(text, "memories_uptime_seconds", "Time since the server began to listen.",
-              (monotonic_ms() - api->started_ms) / 1000);
+              (clock_monotonic_ms() - api->started_ms) / 1000);
     if (api->relay)
         add_worker(text, api->relay);
     add_embeddings(text, api->embedder);

@@ -138,7 +138,7 @@ static int await(struct client *client, struct call *call, short events, int64_t
     };
     int ready;
     do {
-        int64_t left_ms = until_ms - monotonic_ms();
+        int64_t left_ms = until_ms - clock_monotonic_ms();
         ready = left_ms > 0 ? poll(waits, ARRAY_COUNT(waits), (int)left_ms) : 0;
     } while (ready < 0 && errno == EINTR);
     if (ready <= 0)
@@ -162,7 +162,7 @@ static bool take_kept(struct client *client, struct call *call)
         call->fd = client->kept[last].fd;
         call->is_connected = true;
         /* If there is something to read, it is the end, or a reply that nobody has asked for. */
-        if (monotonic_ms() - client->kept[last].since_ms > KEPT_FOR_MS ||
+        if (clock_monotonic_ms() - client->kept[last].since_ms > KEPT_FOR_MS ||
             poll(&(struct pollfd){ .fd = call->fd, .events = POLLIN }, 1, 0))
             disconnect(call);
     }
@@ -175,7 +175,7 @@ static void keep(struct client *client, struct call *call)
     pthread_mutex_lock(&client->mutex);
     if (!call->is_alone && !call->reply.is_last && client->kept_count < KEPT_MAX) {
         client->kept[client->kept_count].fd = call->fd;
-        client->kept[client->kept_count++].since_ms = monotonic_ms();
+        client->kept[client->kept_count++].since_ms = clock_monotonic_ms();
         call->is_connected = false;
     }
     pthread_mutex_unlock(&client->mutex);
@@ -297,7 +297,8 @@ static int begin(struct client *client, struct call *call, bool is_stream, struc
     if (!call->is_alone && take_kept(client, call)) {
         int status = exchange(client, call, is_stream, problem);
         bool may_repeat = call->is_repeatable || status == 503;
-        if (!status || call->reply.status || !may_repeat || call->is_abandoned || monotonic_ms() >= call->deadline_ms)
+        if (!status || call->reply.status || !may_repeat || call->is_abandoned ||
+            clock_monotonic_ms() >= call->deadline_ms)
             return status;
         call_clear(call);
     }

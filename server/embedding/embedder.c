@@ -41,7 +41,7 @@ struct embedder {
 
 static void pause_until(struct embedder *embedder, int64_t until_ms)
 {
-    int64_t left_ms = until_ms - monotonic_ms();
+    int64_t left_ms = until_ms - clock_monotonic_ms();
     if (left_ms <= 0)
         return;
     struct timespec deadline = condition_deadline(left_ms);
@@ -74,7 +74,7 @@ static void look_for_model(struct embedder *embedder)
     struct model model;
     struct problem problem;
     int status = relay_figures(embedder->relay).is_ready ? model_find(embedder->relay, &model, &problem) : 503;
-    embedder->look_ms = monotonic_ms() + (status == 503 ? WORKER_PAUSE_MS : LOOK_INTERVAL_MS);
+    embedder->look_ms = clock_monotonic_ms() + (status == 503 ? WORKER_PAUSE_MS : LOOK_INTERVAL_MS);
     if (status == 503)
         return;
     if (status && !embedder->is_list_failing)
@@ -103,10 +103,10 @@ static void take_step(struct embedder *embedder)
     if (problem.status == 409)
         embedder->look_ms = 0;
     if (pause_ms == FILLER_IS_DONE) {
-        store_await(embedder->store, revision + 1, embedder->look_ms - monotonic_ms());
+        store_await(embedder->store, revision + 1, embedder->look_ms - clock_monotonic_ms());
         pause_ms = GATHER_MS;
     }
-    embedder->step_ms = monotonic_ms() + pause_ms;
+    embedder->step_ms = clock_monotonic_ms() + pause_ms;
 }
 
 static void *run(void *context)
@@ -183,7 +183,7 @@ static struct model present_model(struct embedder *embedder)
 /* After a failure one query in each pause finds out whether it lasts, and the others get that failure. */
 static int admit_query(struct embedder *embedder, struct problem *problem)
 {
-    int64_t now_ms = monotonic_ms();
+    int64_t now_ms = clock_monotonic_ms();
     pthread_mutex_lock(&embedder->mutex);
     int status = now_ms < embedder->query_ms ? embedder->query_failure.status : 0;
     if (status)
@@ -204,7 +204,7 @@ static void record_query(struct embedder *embedder, int status, const struct pro
     if (is_failure) /* the endpoint's own words may quote the query, which is not for other clients */
         problem_set(&embedder->query_failure, status, "model_failing", "it has failed a moment ago (%s)",
                     problem->code);
-    embedder->query_ms = monotonic_ms() + (asked_ms > QUERY_PAUSE_MS ? asked_ms : QUERY_PAUSE_MS);
+    embedder->query_ms = clock_monotonic_ms() + (asked_ms > QUERY_PAUSE_MS ? asked_ms : QUERY_PAUSE_MS);
     pthread_mutex_unlock(&embedder->mutex);
 }
 

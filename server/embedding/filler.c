@@ -124,9 +124,9 @@ static int64_t embed(struct filler *filler, const struct sweep *sweep, struct ar
     struct embedding_call call = { sweep->notes, sweep->count, text_bytes_max[strikes], CALL_TIMEOUT_MS,
                                    .is_background = true };
     struct problem failure;
-    int64_t began_ms = monotonic_ms();
+    int64_t began_ms = clock_monotonic_ms();
     if (!model_embed(filler->relay, &filler->model, &call, arena, &failure)) {
-        adapt_batch(filler, call.count, monotonic_ms() - began_ms);
+        adapt_batch(filler, call.count, clock_monotonic_ms() - began_ms);
         return keep(filler, &call, arena, problem);
     }
     if (call.count > 1)

@@ -12,7 +12,7 @@ static int catch_up(struct log *log, int64_t revision, struct problem *problem)
 {
     struct etcd *etcd = (struct etcd *)log;
     struct follower *follower = &etcd->follower;
-    int64_t deadline_ms = monotonic_ms() + CATCH_UP_TIMEOUT_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS;
     struct etcd_present present;
     struct goal goal;
     int status;

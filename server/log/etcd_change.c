@@ -255,7 +255,7 @@ static int commit(struct etcd *etcd, struct transaction *transaction, struct cha
 
 int etcd_check_quota(struct etcd *etcd, bool for_embeddings, struct problem *problem)
 {
-    int64_t now_ms = monotonic_ms(), measured_ms = etcd->measured_ms;
+    int64_t now_ms = clock_monotonic_ms(), measured_ms = etcd->measured_ms;
     if (now_ms - measured_ms >= MEASURE_INTERVAL_MS &&
         atomic_compare_exchange_strong(&etcd->measured_ms, &measured_ms, now_ms)) {
         AUTO_BUFFER struct buffer body = { 0 };
@@ -326,7 +326,7 @@ void etcd_drop_embedding(struct etcd *etcd, const struct note *embedding)
 static int await_follower(struct etcd *etcd, size_t count, struct problem *problem)
 {
     struct goal goal = { .checkpoint.revision = count > 1 ? etcd->written_revision : 0, .needs_touch = true };
-    return follower_await(&etcd->follower, &goal, monotonic_ms() + ETCD_WRITE_TIMEOUT_MS, problem);
+    return follower_await(&etcd->follower, &goal, clock_monotonic_ms() + ETCD_WRITE_TIMEOUT_MS, problem);
 }
 
 int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem)

@@ -5,6 +5,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 #include "server/log/etcd.h"
 #include "server/log/wire.h"
 
@@ -149,7 +150,7 @@ static int load_page(struct etcd *etcd, struct load *load, struct problem *probl
     buffer_add(&body, ",");
     etcd_add_text(&body, "range_end", ETCD_PREFIX_END);
     buffer_add(&body, "}");
-    AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = monotonic_ms() + PAGE_TIMEOUT_MS,
+    AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = clock_monotonic_ms() + PAGE_TIMEOUT_MS,
                                    .reply_bytes_max = 4 * PAGE_BYTES, .is_repeatable = true };
     AUTO_JSON json_object *reply = NULL;
     int status = etcd_call(etcd, &call, &reply, problem);
@@ -281,7 +282,7 @@ static int check(struct watch *watch, struct problem *problem)
         etcd->watch_revision = watch->present.revision;
     if (is_behind && ++watch->stalled_checks > STALLED_CHECKS_MAX)
         return problem_set(problem, 503, "unavailable", "etcd has changes, but its watch does not send them");
-    int status = etcd_ask_present(etcd, monotonic_ms() + ETCD_TIMEOUT_MS, &watch->present, problem);
+    int status = etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &watch->present, problem);
     if (status)
         return status;
     follower_is_in_touch(&etcd->follower, etcd_needed_revision(&watch->present));
@@ -291,7 +292,7 @@ static int check(struct watch *watch, struct problem *problem)
 
 static int read_messages(struct watch *watch, struct call *call, struct problem *problem)
 {
-    int64_t check_ms = monotonic_ms() + CHECK_INTERVAL_MS;
+    int64_t check_ms = clock_monotonic_ms() + CHECK_INTERVAL_MS;
     int status = 0;
     while (!status && (!watch->is_over || watch->batch_revision != watch->reached.revision)) {
         const char *line;
@@ -301,7 +302,7 @@ static int read_messages(struct watch *watch, struct call *call, struct problem 
             status = take_message(watch, line, length, problem);
         } else if (!status) {
             status = check(watch, problem);
-            check_ms = monotonic_ms() + CHECK_INTERVAL_MS;
+            check_ms = clock_monotonic_ms() + CHECK_INTERVAL_MS;
         }
     }
     return status;
@@ -335,7 +336,7 @@ static int watch_keys(struct etcd *etcd, const struct etcd_present *present, str
         etcd->watch_revision = watch.reached.revision;
     AUTO_BUFFER struct buffer body = { 0 };
     write_watch_request(&watch, &body);
-    AUTO_CALL struct call call = { "/v3/watch", &body, .deadline_ms = monotonic_ms() + ETCD_TIMEOUT_MS,
+    AUTO_CALL struct call call = { "/v3/watch", &body, .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS,
                                    .reply_bytes_max = ETCD_REPLY_BYTES_MAX, .is_repeatable = true };
     int status = client_begin_stream(etcd->follower.client, &call, problem);
     if (!status && call.reply.status != 200)
@@ -350,7 +351,7 @@ int etcd_follow(struct follower *follower, struct problem *problem)
 {
     struct etcd *etcd = (struct etcd *)follower;
     struct etcd_present present;
-    int status = etcd_ask_present(etcd, monotonic_ms() + ETCD_TIMEOUT_MS, &present, problem);
+    int status = etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &present, problem);
     if (status)
         return status;
     if (*follower_reached(follower).history)

@@ -1,23 +1,16 @@
 /* etcd_gateway.c - requests to etcd's JSON gateway, and its errors; see etcd.h */
-#include <nettle/base64.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/base64.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "server/log/etcd.h"
 
-#define PIECE_BYTES 3072 /* a multiple of 3, so that only the last piece is padded */
-
 void etcd_add_bytes(struct buffer *buffer, const char *name, const char *bytes, size_t count)
 {
     buffer_printf(buffer, "\"%s\":\"", name);
-    for (size_t at = 0; at < count; at += PIECE_BYTES) {
-        char encoded[BASE64_ENCODE_RAW_LENGTH(PIECE_BYTES)];
-        size_t piece = count - at < PIECE_BYTES ? count - at : PIECE_BYTES;
-        base64_encode_raw(encoded, piece, (const uint8_t *)bytes + at);
-        buffer_add_bytes(buffer, encoded, BASE64_ENCODE_RAW_LENGTH(piece));
-    }
+    base64_encode(buffer, bytes, count, 0);
     buffer_add(buffer, "\"");
 }
 
@@ -30,12 +23,8 @@ char *etcd_get_bytes(json_object *object, const char *name, struct arena *arena,
 {
     const char *encoded = json_get_string(object, name);
     size_t length = encoded ? strlen(encoded) : 0;
-    *count = BASE64_DECODE_LENGTH(length);
-    char *bytes = arena_take(arena, *count + 1, 1);
-    struct base64_decode_ctx decoder;
-    base64_decode_init(&decoder);
-    if (!bytes || !base64_decode_update(&decoder, count, (uint8_t *)bytes, length, encoded) ||
-        !base64_decode_final(&decoder))
+    char *bytes = arena_take(arena, BASE64_COUNT_MAX(length) + 1, 1);
+    if (!bytes || !base64_decode(bytes, count, encoded, length, BASE64_SPACES))
         return NULL;
     bytes[*count] = '\0';
     return bytes;
@@ -114,6 +103,6 @@ int etcd_call(struct etcd *etcd, struct call *call, json_object **reply, struct 
 int etcd_post(struct etcd *etcd, const char *path, const struct buffer *body, json_object **reply,
               struct problem *problem)
 {
-    AUTO_CALL struct call call = { path, body, .deadline_ms = monotonic_ms() + ETCD_WRITE_TIMEOUT_MS };
+    AUTO_CALL struct call call = { path, body, .deadline_ms = clock_monotonic_ms() + ETCD_WRITE_TIMEOUT_MS };
     return etcd_call(etcd, &call, reply, problem);
 }

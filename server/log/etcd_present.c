@@ -91,7 +91,7 @@ static int share_question(struct etcd *etcd, int64_t deadline_ms, struct etcd_pr
     struct etcd_questions *questions = &etcd->questions;
     pthread_mutex_lock(&questions->mutex);
     uint64_t mine = questions->begun + 1;
-    for (int64_t left_ms; questions->ended < mine && (left_ms = deadline_ms - monotonic_ms()) > 0;) {
+    for (int64_t left_ms; questions->ended < mine && (left_ms = deadline_ms - clock_monotonic_ms()) > 0;) {
         struct timespec deadline = condition_deadline(left_ms);
         if (questions->begun == questions->ended)
             ask_for_all(etcd, deadline_ms);

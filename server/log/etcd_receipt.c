@@ -28,7 +28,7 @@ int etcd_new_receipt(struct etcd *etcd, struct etcd_receipt *receipt, struct pro
     hex_write(bytes, sizeof bytes, receipt->value);
     snprintf(receipt->key, sizeof receipt->key, ETCD_RECEIPTS "%.*s", KEY_DIGITS, receipt->value);
     receipt->after_revision = follower_reached(&etcd->follower).revision;
-    receipt->began_ms = monotonic_ms();
+    receipt->began_ms = clock_monotonic_ms();
     receipt->is_in_doubt = false;
     return 0;
 }

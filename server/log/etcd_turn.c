@@ -17,7 +17,8 @@
 static int ask(struct etcd *etcd, const char *path, const struct buffer *body, json_object **reply,
                struct problem *problem)
 {
-    AUTO_CALL struct call call = { path, body, .deadline_ms = monotonic_ms() + ETCD_TIMEOUT_MS, .is_repeatable = true };
+    AUTO_CALL struct call call = { path, body, .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS,
+                                   .is_repeatable = true };
     return etcd_call(etcd, &call, reply, problem);
 }
 
@@ -91,7 +92,7 @@ void etcd_end_turn(struct log *log)
         return;
     AUTO_BUFFER struct buffer body = { 0 };
     buffer_printf(&body, "{\"ID\":\"%" PRId64 "\"}", lease);
-    AUTO_CALL struct call call = { "/v3/lease/revoke", &body, .deadline_ms = monotonic_ms() + REVOKE_TIMEOUT_MS,
+    AUTO_CALL struct call call = { "/v3/lease/revoke", &body, .deadline_ms = clock_monotonic_ms() + REVOKE_TIMEOUT_MS,
                                    .is_repeatable = true };
     AUTO_JSON json_object *reply = NULL;
     etcd_call(etcd, &call, &reply, &(struct problem){ 0 });

@@ -14,7 +14,7 @@
 /* With the mutex. Returns false if the time is over, or the server stops. */
 static bool wait_for_change(struct follower *follower, int64_t until_ms)
 {
-    int64_t left_ms = until_ms - monotonic_ms();
+    int64_t left_ms = until_ms - clock_monotonic_ms();
     if (left_ms <= 0 || follower->is_stopping)
         return false;
     struct timespec deadline = condition_deadline(left_ms);
@@ -33,7 +33,7 @@ static void take_failure(struct follower *follower, const struct problem *proble
         if (!follower->failing_since_ms || strcmp(problem->message, follower->failure.message))
             fprintf(stderr, "memories-server: can't follow %s: %s\n", follower->name, problem->message);
         if (!follower->failing_since_ms)
-            follower->failing_since_ms = monotonic_ms();
+            follower->failing_since_ms = clock_monotonic_ms();
         follower->failure = *problem;
     }
     follower->is_in_touch = false;
@@ -48,15 +48,15 @@ static void *run(void *argument)
     while (!follower->is_stopping) {
         struct problem problem;
         pthread_mutex_unlock(&follower->mutex);
-        int64_t began_ms = monotonic_ms();
+        int64_t began_ms = clock_monotonic_ms();
         int status = follower->follow(follower, &problem);
         pthread_mutex_lock(&follower->mutex);
-        if (!status || monotonic_ms() - began_ms > PAUSE_MAX_MS)
+        if (!status || clock_monotonic_ms() - began_ms > PAUSE_MAX_MS)
             pause_ms = PAUSE_MIN_MS;
         if (!status || follower->is_stopping)
             continue;
         take_failure(follower, &problem);
-        for (int64_t until_ms = monotonic_ms() + pause_ms; wait_for_change(follower, until_ms);)
+        for (int64_t until_ms = clock_monotonic_ms() + pause_ms; wait_for_change(follower, until_ms);)
             continue;
         pause_ms = pause_ms < PAUSE_MAX_MS / 2 ? 2 * pause_ms : PAUSE_MAX_MS;
     }
@@ -194,7 +194,7 @@ int follower_await(struct follower *follower, const struct goal *goal, int64_t d
 bool follower_pause(struct follower *follower, int64_t deadline_ms)
 {
     pthread_mutex_lock(&follower->mutex);
-    int64_t until_ms = monotonic_ms() + 2 * PAUSE_MIN_MS;
+    int64_t until_ms = clock_monotonic_ms() + 2 * PAUSE_MIN_MS;
     bool goes_on = until_ms < patient_until_ms(follower, deadline_ms) && wait_for_change(follower, until_ms);
     pthread_mutex_unlock(&follower->mutex);
     return goes_on;
@@ -205,7 +205,7 @@ bool follower_hold(struct log *log, int64_t began_ms)
 {
     struct follower *follower = (struct follower *)log;
     pthread_mutex_lock(&follower->mutex);
-    int64_t failing_ms = follower->failing_since_ms, now_ms = monotonic_ms();
+    int64_t failing_ms = follower->failing_since_ms, now_ms = clock_monotonic_ms();
     int64_t since_ms = failing_ms && failing_ms < began_ms ? failing_ms : began_ms;
     bool goes_on = now_ms - since_ms < log->hold_ms && follower->held < HELD_MAX;
     follower->held++;

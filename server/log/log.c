@@ -20,7 +20,7 @@ static bool may_try_again(struct log *log, int status, int64_t began_ms)
 
 int log_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem)
 {
-    int64_t began_ms = monotonic_ms();
+    int64_t began_ms = clock_monotonic_ms();
     int status;
     do
         status = log->kind->change(log, changes, count, revision, problem);
@@ -45,7 +45,7 @@ int log_change_each(struct log *log, const struct change_list *lists, size_t cou
 
 int log_catch_up(struct log *log, int64_t revision, struct problem *problem)
 {
-    int64_t began_ms = monotonic_ms();
+    int64_t began_ms = clock_monotonic_ms();
     int status;
     do {
         status = log->kind->catch_up(log, revision, problem);

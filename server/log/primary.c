@@ -71,7 +71,7 @@ static int fetch_page(struct primary *primary, struct page *page, struct problem
     char path[128 + HISTORY_BYTES];
     snprintf(path, sizeof path, "/v1/changes?after=%" PRId64 "&limit=%d&wait=%d%s%s", primary->cursor.revision,
              LIMIT_MAX, wait_s, *primary->cursor.history ? "&history=" : "", primary->cursor.history);
-    AUTO_CALL struct call call = { path, .deadline_ms = monotonic_ms() + POLL_TIMEOUT_MS,
+    AUTO_CALL struct call call = { path, .deadline_ms = clock_monotonic_ms() + POLL_TIMEOUT_MS,
                                    .reply_bytes_max = WIRE_BYTES_MAX, .is_repeatable = true };
     if (call_primary(&primary->follower, &call, problem))
         return problem->status;
@@ -140,7 +140,7 @@ static int pass_on(struct follower *follower, struct change *changes, size_t cou
     AUTO_BUFFER struct buffer body = { 0 };
     wire_write_transaction(&body, changes, count);
     AUTO_CALL struct call call = { "/v1/changes", &body, "application/x-ndjson",
-                                   .deadline_ms = monotonic_ms() + WRITE_TIMEOUT_MS,
+                                   .deadline_ms = clock_monotonic_ms() + WRITE_TIMEOUT_MS,
                                    .reply_bytes_max = ANSWER_BYTES_MAX };
     int status = call_primary(follower, &call, problem);
     if (!status)
@@ -151,7 +151,7 @@ static int pass_on(struct follower *follower, struct change *changes, size_t cou
 static int catch_up(struct log *log, int64_t revision, struct problem *problem)
 {
     struct goal goal = { .checkpoint.revision = revision };
-    return follower_await((struct follower *)log, &goal, monotonic_ms() + CATCH_UP_TIMEOUT_MS, problem);
+    return follower_await((struct follower *)log, &goal, clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS, problem);
 }
 
 static bool is_in_past(struct follower *follower, const struct checkpoint *checkpoint)
@@ -159,7 +159,7 @@ static bool is_in_past(struct follower *follower, const struct checkpoint *check
     char path[128 + HISTORY_BYTES];
     snprintf(path, sizeof path, "/v1/changes?after=%" PRId64 "&limit=1&wait=0&history=%s", checkpoint->revision,
              checkpoint->history);
-    AUTO_CALL struct call call = { path, .deadline_ms = monotonic_ms() + CATCH_UP_TIMEOUT_MS,
+    AUTO_CALL struct call call = { path, .deadline_ms = clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS,
                                    .reply_bytes_max = WIRE_BYTES_MAX, .is_repeatable = true };
     return !call_primary(follower, &call, &(struct problem){ 0 });
 }
@@ -167,7 +167,7 @@ static bool is_in_past(struct follower *follower, const struct checkpoint *check
 /* A primary that has restarted begins another history, and its last writes before may come back as a part of that. */
 static int await_write(struct follower *follower, const struct goal *written, struct problem *problem)
 {
-    int64_t deadline_ms = monotonic_ms() + READ_BACK_TIMEOUT_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + READ_BACK_TIMEOUT_MS;
     struct goal in_any_history = { .checkpoint.revision = written->checkpoint.revision };
     if (follower_await(follower, &in_any_history, deadline_ms, problem))
         return problem->status;
@@ -180,7 +180,7 @@ static int await_write(struct follower *follower, const struct goal *written, st
 
 static int read_back(struct follower *follower, const struct goal *written, struct problem *problem)
 {
-    int64_t began_ms = monotonic_ms();
+    int64_t began_ms = clock_monotonic_ms();
     int status;
     do
         status = await_write(follower, written, problem);
@@ -193,7 +193,7 @@ static int change(struct log *log, struct change *changes, size_t count, int64_t
 {
     struct follower *follower = (struct follower *)log;
     struct goal written = { 0 };
-    if (follower_await(follower, &(struct goal){ .needs_touch = true }, monotonic_ms() + CATCH_UP_TIMEOUT_MS,
+    if (follower_await(follower, &(struct goal){ .needs_touch = true }, clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS,
                        problem) ||
         pass_on(follower, changes, count, &written.checkpoint, problem))
         return problem->status;

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
-#include "common/service/program/scratch.h"
+#include "common/base/fs.h"
 #include "common/service/support/failure.h"
 #include "server/store/files.h"
 #include "server/store/store.h"
@@ -27,6 +27,12 @@ static void unlock_layout(struct layout *layout)
 
 #define AUTO_LAYOUT __attribute__((cleanup(unlock_layout)))
 
+static int remove_draft(const struct layout *layout, struct problem *problem)
+{
+    int number = fs_remove_tree(layout->draft, NULL);
+    return number ? FAIL(problem, "can't remove %s: %s", layout->draft, strerror(number)) : 0;
+}
+
 static int lock_layout(const char *data, struct layout *layout, struct problem *problem)
 {
     layout->lock = open(data, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -36,7 +42,7 @@ static int lock_layout(const char *data, struct layout *layout, struct problem *
         snprintf(layout->snapshot, PATH_MAX, "%s/notes.snapshot", data) >= PATH_MAX ||
         snprintf(layout->draft, PATH_MAX, "%s/notes.draft", data) >= PATH_MAX)
         return FAIL(problem, "--data: the path is too long");
-    return remove_tree(layout->draft) ? 0 : FAIL(problem, "can't remove %s: %m", layout->draft);
+    return remove_draft(layout, problem);
 }
 
 static bool is_missing(const char *path)
@@ -66,7 +72,7 @@ static int drop_snapshot(const struct layout *layout, struct problem *problem)
         return 0;
     if (move(layout, layout->snapshot, layout->draft, problem))
         return problem->status;
-    return remove_tree(layout->draft) ? 0 : FAIL(problem, "can't remove %s: %m", layout->draft);
+    return remove_draft(layout, problem);
 }
 
 int data_count_notes(const char *data, int64_t *notes, struct problem *problem)
@@ -102,7 +108,7 @@ int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem
     if (drop_snapshot(&layout, problem) || store_snapshot(layout.store, layout.draft, problem) ||
         store_count(layout.draft, notes, problem) || tidy_draft(&layout, problem) ||
         move(&layout, layout.draft, layout.snapshot, problem)) {
-        remove_tree(layout.draft);
+        fs_remove_tree(layout.draft, NULL);
         return problem->status;
     }
     return 0;

@@ -145,7 +145,7 @@ static int start_own_service(struct server *server, struct problem *problem)
     if ((has_notes && open_store(server, problem)) || (has_gateway && start_gateway(server, problem)) ||
         (has_notes && (open_log(server, problem) || open_relay(server, problem))))
         return problem->status;
-    server->api.started_ms = monotonic_ms();
+    server->api.started_ms = clock_monotonic_ms();
     return start_service(server, problem);
 }
 
@@ -163,7 +163,7 @@ static int start(struct server *server, struct problem *problem)
         return start_own_service(server, problem);
     if (!*server->daemon.haproxy)
         return FAIL(problem, "--gateway-for needs HAProxy: apt-get install haproxy");
-    server->api.started_ms = monotonic_ms();
+    server->api.started_ms = clock_monotonic_ms();
     return start_gateway(server, problem);
 }
 
@@ -227,6 +227,6 @@ int serve(const struct options *options, struct problem *problem)
     stop(&server);
     if (!status)
         fprintf(stderr, "memories-server: ended by SIG%s after %lld s\n", sigabbrev_np(received),
-                (long long)(monotonic_ms() - server.api.started_ms) / 1000);
+                (long long)(clock_monotonic_ms() - server.api.started_ms) / 1000);
     return status;
 }

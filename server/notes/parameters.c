@@ -108,24 +108,12 @@ int api_read_filter(struct request *request, const char *const *others, struct f
 
 /* ---- Links ---- */
 
-/* Percent-encodes all but the unreserved characters of RFC 3986 and those in `kept`. */
-static void add_encoded(struct buffer *url, const char *text, size_t length, const char *kept)
-{
-    static const char unreserved[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
-    for (size_t i = 0; i < length; i++) {
-        if (strchr(unreserved, text[i]) || strchr(kept, text[i]))
-            buffer_add_bytes(url, &text[i], 1);
-        else
-            buffer_printf(url, "%%%02X", (unsigned char)text[i]);
-    }
-}
-
 static void add_parameter(struct buffer *url, const char **separator, const char *name, const char *value)
 {
     buffer_add(url, *separator);
-    add_encoded(url, name, strlen(name), "");
+    buffer_add_encoded(url, name, strlen(name), "");
     buffer_add(url, "=");
-    add_encoded(url, value, strlen(value), ",:");
+    buffer_add_encoded(url, value, strlen(value), ",:");
     *separator = "&";
 }
 
@@ -134,8 +122,8 @@ static void add_target(struct buffer *url, const struct request *request, const 
                        const struct parameter *changed)
 {
     const char *separator = "?", *argument = request->argument ? request->argument : "";
-    add_encoded(url, request->path, strlen(request->path) - strlen(argument), "/");
-    add_encoded(url, argument, strlen(argument), "");
+    buffer_add_encoded(url, request->path, strlen(request->path) - strlen(argument), "/");
+    buffer_add_encoded(url, argument, strlen(argument), "");
     if (space)
         add_parameter(url, &separator, "space", space);
     for (size_t i = 0; i < request->parameter_count; i++)

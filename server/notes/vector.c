@@ -3,9 +3,9 @@
 
 #include <endian.h>
 #include <math.h>
-#include <nettle/base64.h>
 #include <string.h>
 
+#include "common/base/base64.h"
 #include "common/service/json/decimal.h"
 #include "server/notes/members.h"
 
@@ -43,46 +43,15 @@ static void copy_swapped(void *to, const void *from, size_t count)
     }
 }
 
-/* Whole groups of four digits, up to the first one with anything else. Returns how many groups. nettle's decoder, which
- * gets what is left, goes byte by byte and would take a third of the time of an import. */
-static size_t decode_groups(const char *text, size_t length, uint8_t *bytes)
-{
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    uint32_t values[UINT8_MAX + 1];
-    memset(values, 0xFF, sizeof values);
-    for (uint32_t i = 0; digits[i]; i++)
-        values[(uint8_t)digits[i]] = i;
-    size_t count = 0;
-    for (const uint8_t *at = (const uint8_t *)text; count < length / 4; at += 4, count++) {
-        uint32_t group = values[at[0]] << 18 | values[at[1]] << 12 | values[at[2]] << 6 | values[at[3]];
-        if (group >> 24)
-            break;
-        *bytes++ = (uint8_t)(group >> 16);
-        *bytes++ = (uint8_t)(group >> 8);
-        *bytes++ = (uint8_t)group;
-    }
-    return count;
-}
-
-static bool decode_base64(const char *text, size_t length, uint8_t *bytes, size_t *count)
-{
-    size_t groups = decode_groups(text, length, bytes), rest = 0;
-    struct base64_decode_ctx decoder;
-    base64_decode_init(&decoder);
-    bool is_valid = base64_decode_update(&decoder, &rest, bytes + 3 * groups, length - 4 * groups, text + 4 * groups);
-    *count = 3 * groups + rest;
-    return is_valid && base64_decode_final(&decoder);
-}
-
 static int read_base64(struct json_span string, float *numbers, size_t *count, struct problem *problem)
 {
     AUTO_ARENA struct arena scratch = { 0 };
     const char *text = json_span_text(string, &scratch, NULL); /* some writers escape each "/" */
     size_t length = text ? strlen(text) : 0, bytes;
-    uint8_t *decoded = arena_take(&scratch, BASE64_DECODE_LENGTH(length), 1);
+    uint8_t *decoded = arena_take(&scratch, BASE64_COUNT_MAX(length), 1);
     if (!text || !decoded)
         return problem_no_memory(problem);
-    if (!decode_base64(text, length, decoded, &bytes) || bytes % sizeof(float))
+    if (!base64_decode(decoded, &bytes, text, length, BASE64_SPACES) || bytes % sizeof(float))
         return problem_invalid(problem, NULL, "the string is not base64 of float32; or give an array of numbers");
     if (bytes > NOTE_DIMENSIONS_MAX * sizeof(float))
         return too_long(problem);
@@ -136,18 +105,16 @@ void vector_write_numbers(struct buffer *buffer, const float *vector, size_t dim
 void vector_write_base64(struct buffer *buffer, const float *vector, size_t dimensions)
 {
     uint8_t bytes[CHUNK_FLOATS * sizeof(float)];
-    char text[BASE64_ENCODE_RAW_LENGTH(sizeof bytes)];
     buffer_add(buffer, "\"");
     for (size_t at = 0; at < dimensions; at += CHUNK_FLOATS) {
         size_t count = dimensions - at < CHUNK_FLOATS ? dimensions - at : CHUNK_FLOATS;
         copy_swapped(bytes, vector + at, count);
-        base64_encode_raw(text, count * sizeof(float), bytes);
-        buffer_add_bytes(buffer, text, BASE64_ENCODE_RAW_LENGTH(count * sizeof(float)));
+        base64_encode(buffer, bytes, count * sizeof(float), 0);
     }
     buffer_add(buffer, "\"");
 }
 
 size_t vector_base64_bytes(size_t dimensions)
 {
-    return BASE64_ENCODE_RAW_LENGTH(dimensions * sizeof(float)) + 2;
+    return BASE64_LENGTH(dimensions * sizeof(float)) + 2;
 }

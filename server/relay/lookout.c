@@ -27,7 +27,7 @@ static int ask(struct client *client, int64_t patience_ms, struct problem *probl
 {
     AUTO_CALL struct call call = {
         .path = WORKER_READY_PATH,
-        .deadline_ms = monotonic_ms() + patience_ms,
+        .deadline_ms = clock_monotonic_ms() + patience_ms,
         .reply_bytes_max = ANSWER_BYTES_MAX,
         .is_repeatable = true,
     };
@@ -96,8 +96,8 @@ int lookout_report(struct lookout *lookout, struct problem *problem)
 int lookout_glance(struct lookout *lookout, struct problem *problem)
 {
     struct problem now;
-    int64_t until_ms = monotonic_ms() + GLANCE_MS;
-    if (!lookout_report(lookout, problem) && ask(lookout->client, GLANCE_MS, &now) && monotonic_ms() < until_ms)
+    int64_t until_ms = clock_monotonic_ms() + GLANCE_MS;
+    if (!lookout_report(lookout, problem) && ask(lookout->client, GLANCE_MS, &now) && clock_monotonic_ms() < until_ms)
         *problem = now;
     return problem->status;
 }

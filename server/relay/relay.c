@@ -123,7 +123,7 @@ static int unanswered(struct trip *trip, struct problem *problem)
     if (trip->call.is_too_large)
         return problem_set(problem, 502, "too_large", "the worker's answer has more than %zu MiB: ask for less",
                            RELAY_ANSWER_BYTES_MAX >> 20);
-    if (monotonic_ms() >= trip->call.deadline_ms)
+    if (clock_monotonic_ms() >= trip->call.deadline_ms)
         return problem_set(problem, 503, "worker_away",
                            "no answer has come in time: the worker, or the model or source that it asks, is slow. "
                            "Notes are not affected; try again");
@@ -160,7 +160,7 @@ static int begin_trip(struct relay *relay, const struct errand *errand, const ch
         .body = errand->body,
         .headers = headers.data,
         .watched_fd = &trip->client_fd,
-        .deadline_ms = monotonic_ms() + errand->timeout_ms,
+        .deadline_ms = clock_monotonic_ms() + errand->timeout_ms,
         .reply_bytes_max = RELAY_ANSWER_BYTES_MAX,
         .is_repeatable = !errand->body,
         /* HAProxy 2.6.12 and 2.8.0 notice a client that has gone only during its connection's first request. */
@@ -203,7 +203,7 @@ int relay_ask(struct relay *relay, const struct errand *errand, struct buffer *a
 static int pass_piece(struct buffer *part, void *context, struct problem *problem)
 {
     struct trip *trip = context;
-    trip->call.deadline_ms = monotonic_ms() + trip->timeout_ms;
+    trip->call.deadline_ms = clock_monotonic_ms() + trip->timeout_ms;
     if (client_read_piece(trip->relay->client, &trip->call, problem))
         return unanswered(trip, problem);
     take_body(trip, part);

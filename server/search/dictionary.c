@@ -26,7 +26,7 @@ static uint64_t secret[2];
 static void choose_secret(void)
 {
     if (getrandom(secret, sizeof secret, GRND_NONBLOCK) != sizeof secret)
-        secret[0] = (uint64_t)monotonic_us(); /* the machine has only just started */
+        secret[0] = (uint64_t)clock_monotonic_us(); /* the machine has only just started */
 }
 
 static inline uint64_t rotate(uint64_t value, int bits)

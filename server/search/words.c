@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 #include <sqlite3.h>
+#include <string.h>
 #include <strings.h>
 
 #include "common/base/cleanup.h"

@@ -101,11 +101,11 @@ void room_before_transaction(struct room *room, bool adds_notes)
 static bool checkpoint(struct room *room, int mode, int patience_ms)
 {
     sqlite3 *sqlite = room->database->sqlite;
-    int64_t deadline_ms = monotonic_ms() + patience_ms;
+    int64_t deadline_ms = clock_monotonic_ms() + patience_ms;
     int code;
     sqlite3_busy_timeout(sqlite, 0);
     while ((code = sqlite3_wal_checkpoint_v2(sqlite, "main", mode, NULL, NULL)) == SQLITE_BUSY &&
-           monotonic_ms() < deadline_ms)
+           clock_monotonic_ms() < deadline_ms)
         sqlite3_sleep(READER_PAUSE_MS);
     sqlite3_busy_timeout(sqlite, DATABASE_PATIENCE_MS);
     return code == SQLITE_OK;

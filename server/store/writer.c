@@ -53,7 +53,7 @@ static void commit(struct store *store, struct transaction *transaction)
     if (is_committed) {
         writer->has_own_history = transaction->has_own_history;
         if (!writer->wipe_at_ms && removes_notes(transaction))
-            writer->wipe_at_ms = monotonic_ms() + WIPE_DELAY_MS;
+            writer->wipe_at_ms = clock_monotonic_ms() + WIPE_DELAY_MS;
         if (store->observe)
             store->observe(&(struct commit){ transaction->state.generation, transaction->is_reset, transaction->effects,
                                              transaction->effect_count },
@@ -147,7 +147,7 @@ static void serve_group(struct store *store)
 static void wipe_log(struct store *store)
 {
     pthread_mutex_unlock(&store->lock);
-    store->writer.wipe_at_ms = room_wipe_log(&store->writer.room) ? 0 : monotonic_ms() + WIPE_DELAY_MS;
+    store->writer.wipe_at_ms = room_wipe_log(&store->writer.room) ? 0 : clock_monotonic_ms() + WIPE_DELAY_MS;
     pthread_mutex_lock(&store->lock);
 }
 
@@ -157,7 +157,7 @@ static void *serve(void *context)
     const struct writer *writer = &store->writer;
     pthread_mutex_lock(&store->lock);
     while (store->first_job || !store->is_closing) {
-        int64_t wipe_in_ms = writer->wipe_at_ms - monotonic_ms();
+        int64_t wipe_in_ms = writer->wipe_at_ms - clock_monotonic_ms();
         if (writer->wipe_at_ms && wipe_in_ms <= 0) {
             wipe_log(store);
         } else if (store->first_job) {
@@ -178,7 +178,7 @@ int writer_start(struct store *store)
     struct writer *writer = &store->writer;
     writer->deletions_kept = DELETIONS_KEPT;
     if (files_bytes(&store->files, WAL_FILE)) /* a server that was killed may have left deleted notes there */
-        writer->wipe_at_ms = monotonic_ms() + WIPE_DELAY_MS;
+        writer->wipe_at_ms = clock_monotonic_ms() + WIPE_DELAY_MS;
 
     /* Signals are for other threads. With SIGXFSZ blocked, a file that grows too large is an error like a full disk. */
     sigset_t all, before;

@@ -27,11 +27,11 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/api/result.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
-#include "core/base/text.h"
 #include "tests/cli/fake_core.h"
 
 struct memories_config {
@@ -802,7 +802,7 @@ memories_cluster_status *memories_status(memories_context *context, const char *
 static void add_point(json_object *points, int64_t at_ms, double value, const char *unit)
 {
     char at[CLOCK_TEXT_BYTES];
-    clock_format(at_ms, 0, at);
+    clock_format(at_ms, false, at);
     json_object *point = json_object_new_object();
     json_object_object_add(point, "timestamp", json_object_new_string(at));
     json_object_object_add(point, "value", json_object_new_double(value));

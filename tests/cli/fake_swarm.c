@@ -2,11 +2,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "tests/cli/fake_core.h"
 
 /* A minute: a test that fails leaves nothing that runs for ever. */
@@ -34,11 +34,11 @@ static int check_sizes(const char *id, const struct memories_group_size *sizes, 
 
 static void echo_sizes(memories_context *context, const struct memories_group_size *sizes, size_t count, uint32_t flags)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < count; i++)
-        text_printf(&text, "%s=%u ", sizes[i].group, sizes[i].count);
-    text_printf(&text, "flags %u", flags);
-    fake_echo(context, text_take(&text));
+        buffer_printf(&text, "%s=%u ", sizes[i].group, sizes[i].count);
+    buffer_printf(&text, "flags %u", flags);
+    fake_echo(context, buffer_take(&text));
 }
 
 memories_deployment *memories_scale(memories_context *context, const char *id, const struct memories_group_size *sizes,
@@ -64,11 +64,11 @@ memories_deployment *memories_heal(memories_context *context, const char *id,
                                    const struct memories_heal_options *options, uint32_t flags, memories_error **error)
 {
     if (!strcmp(id, "echo")) {
-        struct text text = TEXT_INIT;
+        struct buffer text = { 0 };
         for (size_t i = 0; options->nodes && options->nodes[i]; i++)
-            text_printf(&text, "%s ", options->nodes[i]);
-        text_printf(&text, "force %s flags %u", options->force_new_cluster ? options->force_new_cluster : "-", flags);
-        fake_echo(context, text_take(&text));
+            buffer_printf(&text, "%s ", options->nodes[i]);
+        buffer_printf(&text, "force %s flags %u", options->force_new_cluster ? options->force_new_cluster : "-", flags);
+        fake_echo(context, buffer_take(&text));
     }
     if (fake_play(context, id, error))
         return NULL;

@@ -68,7 +68,7 @@ wrong '--spec and --resources exclude each other' plan x --spec --resources
 wrong '--quiet and --events exclude each other' deploy x --events -q
 
 # A message is never broken within one of them.
-verbs=$(sed -n '/define LIBRARY_VERBS/,/^$/p; /define WRAP_VERBS/p' "$srcdir/common/product/names.h" "$srcdir/common/product/wrap.h" | tr '"' ' ')
+verbs=$(sed -n '/define LIBRARY_VERBS/,/^$/p; /define WRAP_VERBS/p' "$srcdir/common/product/names.h" "$srcdir/common/product/wrap.c" | tr '"' ' ')
 for command in $commands; do
     contains "$verbs" " $command "
 done

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "plugins/providers/gcp/credentials/url.h"
 #include "tests/fuzz/fuzz_host.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/providers/gcp/credentials/url.h"
 #include "tests/unit/plugins/providers/gcp/curl_url.h"
 

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/ini.h"
-#include "plugins/common/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -40,9 +40,9 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/state.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 
 #define POLL_AFTER_MS 2

@@ -31,7 +31,8 @@ void closing_refuse_clients(int listener)
     if (listener < 0)
         return;
     struct pollfd backlog = { .fd = listener, .events = POLLIN };
-    for (int64_t end_ms = monotonic_ms() + PATIENCE_MS; poll(&backlog, 1, 0) > 0 && monotonic_ms() < end_ms;)
+    for (int64_t end_ms = clock_monotonic_ms() + PATIENCE_MS;
+         poll(&backlog, 1, 0) > 0 && clock_monotonic_ms() < end_ms;)
         poll(NULL, 0, BACKLOG_POLL_MS);
     shutdown(listener, SHUT_RDWR);
 }

@@ -1,6 +1,7 @@
 /* haproxy.c - starts a process of HAProxy, and ends it; see haproxy.h */
 #include "common/service/gateway/haproxy.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
@@ -13,7 +14,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/base/write.h"
+#include "common/base/io.h"
 #include "common/service/support/failure.h"
 #include "common/service/support/local_socket.h"
 
@@ -119,15 +120,15 @@ static int spawn(struct haproxy *haproxy, const int *listeners, size_t listener_
         _exit(EXIT_NOT_RUN);
     }
     haproxy->pid = child;
-    haproxy->started_ms = monotonic_ms();
+    haproxy->started_ms = clock_monotonic_ms();
     return 0;
 }
 
 /* Whether the process has ended within that time, and how. */
 static bool reap(struct haproxy *haproxy, int64_t patience_ms, int *status)
 {
-    for (int64_t end_ms = monotonic_ms() + patience_ms; !waitpid(haproxy->pid, status, WNOHANG);) {
-        if (monotonic_ms() >= end_ms)
+    for (int64_t end_ms = clock_monotonic_ms() + patience_ms; !waitpid(haproxy->pid, status, WNOHANG);) {
+        if (clock_monotonic_ms() >= end_ms)
             return false;
         poll(NULL, 0, STOP_POLL_MS);
     }
@@ -204,6 +205,6 @@ void haproxy_kill(struct haproxy *haproxy)
 
 int haproxy_count_end(const struct haproxy *haproxy, unsigned *short_lives, struct problem *problem)
 {
-    *short_lives = monotonic_ms() - haproxy->started_ms < SHORT_LIFE_MS ? *short_lives + 1 : 0;
+    *short_lives = clock_monotonic_ms() - haproxy->started_ms < SHORT_LIFE_MS ? *short_lives + 1 : 0;
     return *short_lives < SHORT_LIVES_MAX ? 0 : FAIL(problem, "the gateway ends again and again: %s", problem->message);
 }

@@ -52,14 +52,14 @@ static bool attend(const struct refuser *refuser, const struct pollfd *polled, s
 {
     char piece[PIECE_BYTES + 1];
     if (!polled->revents)
-        return monotonic_ms() < refused->end_ms;
+        return clock_monotonic_ms() < refused->end_ms;
     ssize_t count = recv(polled->fd, piece, PIECE_BYTES, 0);
     if (count <= 0)
         return false;
     if (refused->is_answered)
-        return monotonic_ms() < refused->end_ms;
+        return clock_monotonic_ms() < refused->end_ms;
     piece[count] = '\0';
-    *refused = (struct refused){ .end_ms = monotonic_ms() + LINGER_MS, .is_answered = true };
+    *refused = (struct refused){ .end_ms = clock_monotonic_ms() + LINGER_MS, .is_answered = true };
     return refuser->only_answer ? answer_and_end(polled->fd, refuser->only_answer) : answer(polled->fd, piece);
 }
 

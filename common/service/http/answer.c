@@ -125,7 +125,7 @@ enum MHD_Result answer_send(struct exchange *exchange)
     if (exchange->is_head && request->produce)
         MHD_set_response_options(response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
     add_headers(exchange, response);
-    tally_add(&exchange->service->tally, exchange->route, request->status, monotonic_us() - exchange->began_us);
+    tally_add(&exchange->service->tally, exchange->route, request->status, clock_monotonic_us() - exchange->began_us);
     client_allow(exchange->client, exchange->service->settings.timeout_ms);
     enum MHD_Result result = MHD_queue_response(exchange->connection, (unsigned)request->status, response);
     MHD_destroy_response(response);

@@ -40,7 +40,7 @@ void deadlines_remove(struct deadlines *deadlines, struct client *client)
 
 void client_allow(struct client *client, int64_t time_ms)
 {
-    client->deadline_ms = monotonic_ms() + time_ms;
+    client->deadline_ms = clock_monotonic_ms() + time_ms;
 }
 
 void client_excuse(struct client *client)
@@ -50,7 +50,7 @@ void client_excuse(struct client *client)
 
 int64_t deadlines_enforce(struct deadlines *deadlines, int64_t pause_ms)
 {
-    int64_t now_ms = monotonic_ms();
+    int64_t now_ms = clock_monotonic_ms();
     pthread_mutex_lock(&deadlines->lock);
     for (struct client *client = deadlines->clients.next; client != &deadlines->clients; client = client->next) {
         int64_t left_ms = client->deadline_ms - now_ms;

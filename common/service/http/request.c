@@ -28,13 +28,11 @@ int request_socket(const struct request *request)
 
 void request_add_header(struct request *request, const char *name, const char *format, ...)
 {
-    char *formatted;
     va_list arguments;
     va_start(arguments, format);
-    int length = vasprintf(&formatted, format, arguments);
+    AUTO_FREE char *text = text_vformat(format, arguments);
     va_end(arguments);
-    AUTO_FREE char *text = length < 0 ? NULL : formatted;
-    char *value = text ? arena_copy(&request->arena, text, (size_t)length) : NULL;
+    char *value = text ? arena_copy(&request->arena, text, strlen(text)) : NULL;
     struct header *header = arena_take(&request->arena, 1, sizeof *header), **last = &request->exchange->headers;
     name = arena_copy(&request->arena, name, strlen(name));
     if (!value || !header || !name) {

@@ -59,7 +59,7 @@ static struct exchange *new_exchange(struct service *service, struct MHD_Connect
         .service = service,
         .connection = connection,
         .client = client,
-        .began_us = monotonic_us(),
+        .began_us = clock_monotonic_us(),
     };
     return exchange;
 }
@@ -126,7 +126,7 @@ static void linger(int fd)
     char dropped[16 << 10];
     struct pollfd readable = { .fd = fd, .events = POLLIN };
     shutdown(fd, SHUT_WR);
-    for (int64_t end_ms = monotonic_ms() + LINGER_MS, left_ms; (left_ms = end_ms - monotonic_ms()) > 0;)
+    for (int64_t end_ms = clock_monotonic_ms() + LINGER_MS, left_ms; (left_ms = end_ms - clock_monotonic_ms()) > 0;)
         if (poll(&readable, 1, (int)left_ms) <= 0 || recv(fd, dropped, sizeof dropped, MSG_DONTWAIT) <= 0)
             return;
 }
@@ -205,7 +205,7 @@ bool service_has_requests(struct service *service)
 
 void service_stop(struct service *service)
 {
-    for (int64_t end_ms = monotonic_ms() + STOP_GRACE_MS; service->answering && monotonic_ms() < end_ms;)
+    for (int64_t end_ms = clock_monotonic_ms() + STOP_GRACE_MS; service->answering && clock_monotonic_ms() < end_ms;)
         poll(NULL, 0, STOP_POLL_MS);
     MHD_stop_daemon(service->daemon);
     free(service);

@@ -2,12 +2,12 @@
 #include "common/service/http/tokens.h"
 
 #include <nettle/base16.h>
-#include <nettle/base64.h>
 #include <nettle/memops.h>
 #include <nettle/sha2.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/service/http/space.h"
 
@@ -49,12 +49,9 @@ static const struct token *find_secret(const struct tokens *tokens, const void *
 /* The token is the password; the user's name does not count. */
 static const struct token *find_basic(const struct tokens *tokens, const char *encoded)
 {
-    uint8_t decoded[BASE64_DECODE_LENGTH(BASIC_BYTES_MAX)];
-    size_t length = sizeof decoded;
-    struct base64_decode_ctx context;
-    base64_decode_init(&context);
-    if (strlen(encoded) > BASIC_BYTES_MAX ||
-        !base64_decode_update(&context, &length, decoded, strlen(encoded), encoded) || !base64_decode_final(&context))
+    uint8_t decoded[BASE64_COUNT_MAX(BASIC_BYTES_MAX)];
+    size_t length;
+    if (strlen(encoded) > BASIC_BYTES_MAX || !base64_decode(decoded, &length, encoded, strlen(encoded), BASE64_SPACES))
         return NULL;
     const uint8_t *colon = memchr(decoded, ':', length);
     return colon ? find_secret(tokens, colon + 1, length - (size_t)(colon + 1 - decoded)) : NULL;

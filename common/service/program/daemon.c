@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 #include <sys/resource.h>
+#include <time.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -147,13 +148,14 @@ void daemon_close_ports(struct daemon *daemon)
 /* Docker may send SIGTERM twice for one stop, so only SIGINT ends this early. */
 void daemon_await_clients(struct daemon *daemon)
 {
-    int64_t began_ms = monotonic_ms(), busy_ms = began_ms;
-    while (monotonic_ms() - busy_ms < IDLE_CLIENTS_WAIT_MS && monotonic_ms() - began_ms < REQUESTS_WAIT_MS) {
+    int64_t began_ms = clock_monotonic_ms(), busy_ms = began_ms;
+    while (clock_monotonic_ms() - busy_ms < IDLE_CLIENTS_WAIT_MS &&
+           clock_monotonic_ms() - began_ms < REQUESTS_WAIT_MS) {
         int received = await_signal(daemon, CLIENTS_POLL_MS);
         if (received == SIGINT || !closing_has_clients(daemon->scratch.path))
             return;
         if (!daemon->service || service_has_requests(daemon->service))
-            busy_ms = monotonic_ms();
+            busy_ms = clock_monotonic_ms();
     }
 }
 

@@ -4,30 +4,17 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
 #include "common/service/support/failure.h"
 
 #define SCRATCH_PREFIX "memories-server-tmp."
 #define SCRATCH_ATTEMPTS 5
-#define OPEN_DIRECTORIES_MAX 8
-
-static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
-{
-    (void)status;
-    (void)place;
-    return type == FTW_DP ? rmdir(path) : unlink(path); /* `remove` gives up where only rmdir is allowed */
-}
-
-bool remove_tree(const char *path)
-{
-    return !nftw(path, remove_entry, OPEN_DIRECTORIES_MAX, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) || errno == ENOENT;
-}
 
 /* The descriptor; -1 unless the directory is this user's, unlocked and still there. */
 static int lock_scratch(const char *path)
@@ -53,7 +40,7 @@ static void remove_abandoned(const char *parent)
             continue;
         AUTO_FD int lock = lock_scratch(path);
         if (lock >= 0)
-            remove_tree(path);
+            fs_remove_tree(path, NULL);
     }
     closedir(directory);
 }
@@ -83,7 +70,7 @@ void scratch_remove(struct scratch *scratch)
 {
     if (!*scratch->path)
         return;
-    remove_tree(scratch->path);
+    fs_remove_tree(scratch->path, NULL);
     close(scratch->lock);
     *scratch->path = '\0';
 }

@@ -2,8 +2,6 @@
 #ifndef COMMON_SERVICE_PROGRAM_SCRATCH_H
 #define COMMON_SERVICE_PROGRAM_SCRATCH_H
 
-#include <stdbool.h>
-
 #include "common/service/support/problem.h"
 
 /* Leaves room for the name of a socket in it. */
@@ -18,8 +16,5 @@ struct scratch {
 /* Creates it unless that has been done, and removes those that killed programs have left. */
 int scratch_ensure(struct scratch *scratch, struct problem *problem);
 void scratch_remove(struct scratch *scratch);
-
-/* Whether it is gone, with all that was in it. */
-bool remove_tree(const char *path);
 
 #endif

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "plugins/common/quote.h"
 #include "plugins/common/ssh.h"
 
@@ -18,13 +18,13 @@ int32_t cloud_refuse_enter(struct memories_call *call, const char *key, const ch
 /* One line for the login shell: ssh hands over no more. */
 static char *remote_line(struct memories_call *call, json_object *command)
 {
-    struct plugin_text line = PLUGIN_TEXT(call);
-    plugin_text_append(&line, "exec sudo -n -- sh -c 'cd " CLOUD_DATA_DIRECTORY " && exec \"$@\"' sh");
+    struct buffer line = plugin_buffer(call);
+    buffer_add(&line, "exec sudo -n -- sh -c 'cd " CLOUD_DATA_DIRECTORY " && exec \"$@\"' sh");
     for (size_t i = 0; i < json_count(command); i++) {
-        plugin_text_append(&line, " ");
-        quote_shell(&line, json_object_get_string(json_at(command, i)));
+        buffer_add(&line, " ");
+        quote_shell(&line, json_string_at(command, i));
     }
-    return plugin_text_take(&line);
+    return buffer_text(&line);
 }
 
 int32_t cloud_enter(struct memories_call *call, const char *request, const char *user)

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 
 int32_t cloud_instance_open(const struct cloud_ops *ops, struct memories_call *call, const char *request,
                             void **instance)

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "common/base/fnv.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
 #include "plugins/common/cloud_init/service.h"
-#include "plugins/common/json.h"
 #include "plugins/common/quote.h"
 
 #define OWN "own"
@@ -77,17 +77,16 @@ size_t cloud_accounts_count(json_object *services)
 
 /* ---- Creating them ---- */
 
-static void create_apart(struct plugin_text *script, const char *account)
+static void create_apart(struct buffer *script, const char *account)
 {
-    plugin_text_printf(
-        script,
-        "id %s ||\n"
-        "    useradd --system --user-group --home-dir / --no-create-home --shell /usr/sbin/nologin %s ||\n"
-        "    fail \"the account %s can't be created\"\n",
-        account, account, account);
+    buffer_printf(script,
+                  "id %s ||\n"
+                  "    useradd --system --user-group --home-dir / --no-create-home --shell /usr/sbin/nologin %s ||\n"
+                  "    fail \"the account %s can't be created\"\n",
+                  account, account, account);
 }
 
-void cloud_accounts_create(struct plugin_text *script, json_object *services)
+void cloud_accounts_create(struct buffer *script, json_object *services)
 {
     char account[CLOUD_ACCOUNT_BYTES];
     for (size_t i = 0; i < json_count(services); i++)
@@ -95,15 +94,13 @@ void cloud_accounts_create(struct plugin_text *script, json_object *services)
             create_apart(script, account);
     if (!cloud_accounts_count(services))
         return;
-    plugin_text_append(script,
-                       "getent group " CLOUD_ACCOUNTS_GROUP " || groupadd --system " CLOUD_ACCOUNTS_GROUP " ||\n"
+    buffer_add(script, "getent group " CLOUD_ACCOUNTS_GROUP " || groupadd --system " CLOUD_ACCOUNTS_GROUP " ||\n"
                        "    fail 'the group " CLOUD_ACCOUNTS_GROUP " can not be created'\n"
                        "for account in");
     for (size_t i = 0; i < json_count(services); i++)
         if (is_next_account(services, i, account))
-            plugin_text_printf(script, " %s", account);
-    plugin_text_append(script,
-                       "; do\n"
+            buffer_printf(script, " %s", account);
+    buffer_add(script, "; do\n"
                        "    id \"$account\" ||\n"
                        "        useradd --system --gid " CLOUD_ACCOUNTS_GROUP " --home-dir " CLOUD_DATA_DIRECTORY
                        " --no-create-home --shell /usr/sbin/nologin \"$account\" ||\n"
@@ -142,29 +139,29 @@ static bool is_closed_configuration(const char *path, json_object *file)
 static json_object *find_service(json_object *services, const char *name)
 {
     for (size_t i = 0; i < json_count(services); i++)
-        if (plugin_text_equals(json_get_string(json_at(services, i), "name"), name))
+        if (text_equals(json_get_string(json_at(services, i), "name"), name))
             return json_at(services, i);
     return NULL;
 }
 
-static void append_file(struct plugin_text *script, const char *path, json_object *file, json_object *services)
+static void append_file(struct buffer *script, const char *path, json_object *file, json_object *services)
 {
     char account[CLOUD_ACCOUNT_BYTES];
     const char *service = json_get_string(file, "service");
     if (!service)
-        plugin_text_append(script, "own ");
+        buffer_add(script, "own ");
     else
-        plugin_text_printf(script, "chown %s ",
-                           cloud_account_of(find_service(services, service), account) ? account : "root");
+        buffer_printf(script, "chown %s ",
+                      cloud_account_of(find_service(services, service), account) ? account : "root");
     quote_shell(script, path);
-    plugin_text_append(script, "\n");
+    buffer_add(script, "\n");
 }
 
-static void append_files(struct plugin_text *script, json_object *files, json_object *services)
+static void append_files(struct buffer *script, json_object *files, json_object *services)
 {
     for (size_t i = 0; i < json_count(files); i++) {
         const char *given = json_get_string(json_at(files, i), "path");
-        const char *path = cloud_expand(script->call, given ? given : "");
+        const char *path = cloud_expand(script->pool, given ? given : "");
         script->failed |= !path;
         if (path && is_closed_configuration(path, json_at(files, i)))
             append_file(script, path, json_at(files, i), services);
@@ -173,7 +170,7 @@ static void append_files(struct plugin_text *script, json_object *files, json_ob
 
 const char *cloud_accounts_script(struct memories_call *call, json_object *bootstrap)
 {
-    struct plugin_text script = PLUGIN_TEXT(call);
+    struct buffer script = plugin_buffer(call);
     json_object *services = json_get_array(bootstrap, "services");
     size_t count = cloud_accounts_count(services), first = 0;
     char owner[CLOUD_ACCOUNT_BYTES], account[CLOUD_ACCOUNT_BYTES];
@@ -181,25 +178,25 @@ const char *cloud_accounts_script(struct memories_call *call, json_object *boots
         return "";
     while (!is_next_account(services, first, owner))
         first++;
-    plugin_text_printf(&script,
-                       "#!/bin/sh\n"
-                       "# Made by memories: gives the accounts of this node's services what is theirs.\n"
-                       "PATH=/usr/sbin:/usr/bin:/sbin:/bin owner=%s\n"
-                       "id \"$owner\" >/dev/null 2>&1 || exit 0\n"
-                       "own() { chown \"$owner:" CLOUD_ACCOUNTS_GROUP "\" \"$1\"%s; }\n",
-                       owner, count > 1 ? " && chmod g+r \"$1\"" : "");
+    buffer_printf(&script,
+                  "#!/bin/sh\n"
+                  "# Made by memories: gives the accounts of this node's services what is theirs.\n"
+                  "PATH=/usr/sbin:/usr/bin:/sbin:/bin owner=%s\n"
+                  "id \"$owner\" >/dev/null 2>&1 || exit 0\n"
+                  "own() { chown \"$owner:" CLOUD_ACCOUNTS_GROUP "\" \"$1\"%s; }\n",
+                  owner, count > 1 ? " && chmod g+r \"$1\"" : "");
     append_files(&script, json_get_array(bootstrap, "files"), services);
-    plugin_text_append(&script, "others='");
+    buffer_add(&script, "others='");
     for (size_t i = 0; i < json_count(services); i++)
         if (is_next_account(services, i, account))
-            plugin_text_printf(&script, "! -user %s ", account);
-    plugin_text_append(&script, "'\n");
-    plugin_text_append(&script, count > 1 ? share_data : "");
-    plugin_text_append(&script, own_data);
-    plugin_text_append(&script, "for name in");
+            buffer_printf(&script, "! -user %s ", account);
+    buffer_add(&script, "'\n");
+    buffer_add(&script, count > 1 ? share_data : "");
+    buffer_add(&script, own_data);
+    buffer_add(&script, "for name in");
     for (size_t i = 0; i < json_count(services); i++)
-        plugin_text_printf(&script, " %s", json_get_string(json_at(services, i), "name"));
-    plugin_text_append(&script, "; ");
-    plugin_text_append(&script, own_logs);
-    return plugin_text_take(&script);
+        buffer_printf(&script, " %s", json_get_string(json_at(services, i), "name"));
+    buffer_add(&script, "; ");
+    buffer_add(&script, own_logs);
+    return buffer_text(&script);
 }

@@ -32,7 +32,7 @@ size_t cloud_accounts_count(json_object *services);
 
 /* Shell commands that create those that the node does not have; they call fail() of the script that they become a part
  * of. Nothing for services that are all root's. */
-void cloud_accounts_create(struct plugin_text *script, json_object *services);
+void cloud_accounts_create(struct buffer *script, json_object *services);
 
 /* The script CLOUD_ACCOUNTS_SCRIPT, which gives the accounts what is theirs: before services start, at each boot. ""
  * for services that are all root's; NULL: no memory. */

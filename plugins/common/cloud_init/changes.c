@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
 #include "plugins/common/cloud_init/service.h"
-#include "plugins/common/json.h"
 #include "plugins/common/quote.h"
 
 /* These are not in the data directory, which belongs to the services and may be restored from another node's backup. */
@@ -33,30 +33,30 @@ static const char functions[] =
            "    command_note \"$digest\"\n"
            "}\n";
 
-void cloud_commands_prepare(struct plugin_text *script, json_object *bootstrap)
+void cloud_commands_prepare(struct buffer *script, json_object *bootstrap)
 {
     json_object *commands = json_get_array(bootstrap, "commands");
     if (!json_count(commands))
         return;
-    plugin_text_printf(script, "%swith_commands() {\n", functions);
+    buffer_printf(script, "%swith_commands() {\n", functions);
     for (size_t i = 0; i < json_count(commands); i++) {
         json_object *command = json_at(commands, i);
-        plugin_text_printf(script, "    $1 %zu", i + 1);
+        buffer_printf(script, "    $1 %zu", i + 1);
         for (size_t k = 0; k < json_count(command); k++) {
-            const char *word = cloud_expand(script->call, json_object_get_string(json_at(command, k)));
+            const char *word = cloud_expand(script->pool, json_string_at(command, k));
             script->failed |= !word;
-            plugin_text_append(script, " ");
+            buffer_add(script, " ");
             quote_shell(script, word ? word : "");
         }
-        plugin_text_append(script, "\n");
+        buffer_add(script, "\n");
     }
-    plugin_text_append(script, "}\nwith_commands command_prepare\n");
+    buffer_add(script, "}\nwith_commands command_prepare\n");
 }
 
-void cloud_commands_run(struct plugin_text *script, json_object *bootstrap)
+void cloud_commands_run(struct buffer *script, json_object *bootstrap)
 {
     if (json_count(json_get_array(bootstrap, "commands")))
-        plugin_text_append(script, "cd " CLOUD_DATA_DIRECTORY "\nwith_commands command_run\n");
+        buffer_add(script, "cd " CLOUD_DATA_DIRECTORY "\nwith_commands command_run\n");
 }
 
 /* Earlier versions left an empty file, at first among the data. Their script has the commands between a cd and a touch,
@@ -71,20 +71,20 @@ static const char adopt_part[] =
     "        !on && $0 == \"    cd " CLOUD_DATA_DIRECTORY "\" { on = begins = 1 }' " CLOUD_SCRIPT ")\"\n"
     ") >" DONE_COMMANDS "; fi\n";
 
-void cloud_commands_adopt(struct plugin_text *boot, json_object *bootstrap)
+void cloud_commands_adopt(struct buffer *boot, json_object *bootstrap)
 {
     if (json_count(json_get_array(bootstrap, "commands")))
-        plugin_text_append(boot, adopt_part);
+        buffer_add(boot, adopt_part);
 }
 
 /* ---- Files ---- */
 
-void cloud_files_clear(struct plugin_text *boot)
+void cloud_files_clear(struct buffer *boot)
 {
-    plugin_text_append(boot, "if [ -e " WRITTEN_FILES " ]; then\n"
-                             "    LC_ALL=C sha256sum -c " WRITTEN_FILES " 2>/dev/null | sed -n 's/: OK$//p' |\n"
-                             "        xargs -d '\\n' rm -f " WRITTEN_FILES "\n"
-                             "fi\n");
+    buffer_add(boot, "if [ -e " WRITTEN_FILES " ]; then\n"
+                     "    LC_ALL=C sha256sum -c " WRITTEN_FILES " 2>/dev/null | sed -n 's/: OK$//p' |\n"
+                     "        xargs -d '\\n' rm -f " WRITTEN_FILES "\n"
+                     "fi\n");
 }
 
 /* A file elsewhere may have replaced one that the system needs. */
@@ -93,7 +93,7 @@ static bool is_in_own_directory(const char *path)
     return path && path[0] == '%' && path[1] && strchr("cdl", path[1]) && path[2] == '/' && !strstr(path, "/../");
 }
 
-void cloud_files_note(struct plugin_text *text, json_object *bootstrap)
+void cloud_files_note(struct buffer *text, json_object *bootstrap)
 {
     json_object *files = json_get_array(bootstrap, "files");
     size_t count = 0;
@@ -101,13 +101,13 @@ void cloud_files_note(struct plugin_text *text, json_object *bootstrap)
         const char *given = json_get_string(json_at(files, i), "path");
         if (!is_in_own_directory(given) || !json_get(json_at(files, i), "content"))
             continue;
-        const char *path = cloud_expand(text->call, given);
+        const char *path = cloud_expand(text->pool, given);
         text->failed |= !path;
         if (!count++)
-            plugin_text_append(text, "[ ! -e " CLOUD_SCRIPT " ] || [ -e " WRITTEN_FILES " ] || (umask 077; sha256sum");
-        plugin_text_append(text, " ");
+            buffer_add(text, "[ ! -e " CLOUD_SCRIPT " ] || [ -e " WRITTEN_FILES " ] || (umask 077; sha256sum");
+        buffer_add(text, " ");
         quote_shell(text, path ? path : "");
     }
     if (count)
-        plugin_text_append(text, " >" WRITTEN_FILES ") || true\n");
+        buffer_add(text, " >" WRITTEN_FILES ") || true\n");
 }

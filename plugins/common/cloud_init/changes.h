@@ -14,14 +14,14 @@
 
 /* In the node's script, which has fail() and $units. The first stops the services if a command is due, since a later
  * boot starts them at once. The second, after it, runs the commands. */
-void cloud_commands_prepare(struct plugin_text *script, json_object *bootstrap);
-void cloud_commands_run(struct plugin_text *script, json_object *bootstrap);
+void cloud_commands_prepare(struct buffer *script, json_object *bootstrap);
+void cloud_commands_run(struct buffer *script, json_object *bootstrap);
 /* At each boot, before the script is replaced: gets the digests out of a script of an earlier version. */
-void cloud_commands_adopt(struct plugin_text *boot, json_object *bootstrap);
+void cloud_commands_adopt(struct buffer *boot, json_object *bootstrap);
 
 /* Before all wanted files are written again: deletes those that are still as they were written. */
-void cloud_files_clear(struct plugin_text *boot);
+void cloud_files_clear(struct buffer *boot);
 /* After they were written, and before anything can change them. */
-void cloud_files_note(struct plugin_text *text, json_object *bootstrap);
+void cloud_files_note(struct buffer *text, json_object *bootstrap);
 
 #endif

@@ -4,12 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/accounts.h"
 #include "plugins/common/cloud_init/changes.h"
 #include "plugins/common/cloud_init/fence.h"
 #include "plugins/common/cloud_init/service.h"
-#include "plugins/common/json.h"
 #include "plugins/common/quote.h"
 
 #define SCRIPT CLOUD_SCRIPT
@@ -23,11 +23,6 @@ extern const char script_memories_server[];
 static const struct {
     const char *package, *path, *content;
 } own_packages[] = { { "memories-server", "/usr/local/bin/memories-server", script_memories_server } };
-
-static const char *string_at(json_object *array, size_t index)
-{
-    return json_object_get_string(json_at(array, index));
-}
 
 /* The spec's schema sees to it that there is one. */
 static const char *name_of(json_object *element)
@@ -64,112 +59,112 @@ static const char install_part[] =
     "    systemctl disable --now \"$unit\" || true\n"
     "done\n";
 
-static void append_packages(struct plugin_text *script, json_object *packages)
+static void append_packages(struct buffer *script, json_object *packages)
 {
-    struct plugin_text names = PLUGIN_TEXT(script->call), commands = PLUGIN_TEXT(script->call);
+    struct buffer names = plugin_buffer(script->pool), commands = plugin_buffer(script->pool);
     for (size_t i = 0; i < json_count(packages); i++) {
         const char *name = name_of(json_at(packages, i));
         json_object *wanted = json_get_array(json_at(packages, i), "commands");
         if (cloud_config_brings(name))
             continue;
-        plugin_text_append(&names, " ");
+        buffer_add(&names, " ");
         quote_shell(&names, name);
         for (size_t c = 0; c < json_count(wanted); c++) {
-            plugin_text_append(&commands, " ");
-            quote_shell(&commands, string_at(wanted, c));
+            buffer_add(&commands, " ");
+            quote_shell(&commands, json_string_at(wanted, c));
         }
     }
     if (!names.length && !names.failed)
         return;
-    const char *name_list = plugin_text_take(&names), *command_list = plugin_text_take(&commands);
+    const char *name_list = buffer_text(&names), *command_list = buffer_text(&commands);
     script->failed |= !name_list || !command_list;
     if (!script->failed)
-        plugin_text_printf(script,
-                           "with_packages() { \"$@\"%s; }\n"
-                           "missing() {\n"
-                           "    for command in%s; do\n"
-                           "        command -v -- \"$command\" >/dev/null || return 0\n"
-                           "    done\n"
-                           "    ! with_packages dpkg-query -W >/dev/null 2>&1\n"
-                           "}\n%s",
-                           name_list, command_list, install_part);
+        buffer_printf(script,
+                      "with_packages() { \"$@\"%s; }\n"
+                      "missing() {\n"
+                      "    for command in%s; do\n"
+                      "        command -v -- \"$command\" >/dev/null || return 0\n"
+                      "    done\n"
+                      "    ! with_packages dpkg-query -W >/dev/null 2>&1\n"
+                      "}\n%s",
+                      name_list, command_list, install_part);
 }
 
-static void append_units(struct plugin_text *text, json_object *services)
+static void append_units(struct buffer *text, json_object *services)
 {
     for (size_t i = 0; i < json_count(services); i++)
-        plugin_text_printf(text, "%smemories-%s.service", i ? " " : "", name_of(json_at(services, i)));
+        buffer_printf(text, "%smemories-%s.service", i ? " " : "", name_of(json_at(services, i)));
 }
 
 /* What root has written belongs to the services, where these are not root. */
-static void append_ownership(struct plugin_text *text, json_object *services, const char *indent)
+static void append_ownership(struct buffer *text, json_object *services, const char *indent)
 {
     if (cloud_accounts_count(services))
-        plugin_text_printf(text, "%ssh " CLOUD_ACCOUNTS_SCRIPT "\n", indent);
+        buffer_printf(text, "%ssh " CLOUD_ACCOUNTS_SCRIPT "\n", indent);
 }
 
 /* Running services are not restarted. The script does not wait for services to start, because one may need another
  * node. */
-static void append_services(struct plugin_text *script)
+static void append_services(struct buffer *script)
 {
-    plugin_text_append(script, "systemctl daemon-reload\n"
-                               "for unit in $units; do systemctl enable \"$unit\"; done\n"
-                               "for unit in $units; do systemctl start --no-block \"$unit\"; done\n");
+    buffer_add(script, "systemctl daemon-reload\n"
+                       "for unit in $units; do systemctl enable \"$unit\"; done\n"
+                       "for unit in $units; do systemctl start --no-block \"$unit\"; done\n");
 }
 
 static const char *script_of(struct memories_call *call, const struct cloud_config *config)
 {
-    struct plugin_text script = PLUGIN_TEXT(call);
-    plugin_text_append(&script, "#!/bin/sh\n"
-                                "# Made by memories: installs, prepares and starts what this node runs.\n"
-                                "set -u\n"
-                                "export DEBIAN_FRONTEND=noninteractive\n"
-                                "mkdir -p " CLOUD_DATA_DIRECTORY " " CLOUD_LOG_DIRECTORY "\n"
-                                "exec >>" CLOUD_LOG_DIRECTORY "/bootstrap.log 2>&1\n"
-                                "fail() { echo \"memories: $*\"; exit 1; }\n"
-                                "units=\"");
+    struct buffer script = plugin_buffer(call);
+    buffer_add(&script, "#!/bin/sh\n"
+                        "# Made by memories: installs, prepares and starts what this node runs.\n"
+                        "set -u\n"
+                        "export DEBIAN_FRONTEND=noninteractive\n"
+                        "mkdir -p " CLOUD_DATA_DIRECTORY " " CLOUD_LOG_DIRECTORY "\n"
+                        "exec >>" CLOUD_LOG_DIRECTORY "/bootstrap.log 2>&1\n"
+                        "fail() { echo \"memories: $*\"; exit 1; }\n"
+                        "units=\"");
     append_units(&script, json_get_array(config->bootstrap, "services"));
-    plugin_text_append(&script, "\"\n");
+    buffer_add(&script, "\"\n");
     cloud_commands_prepare(&script, config->bootstrap);
     cloud_files_note(&script, config->bootstrap);
     if (config->may_forget) /* before a command or a service changes them */
-        plugin_text_append(&script, "[ -e " KEPT_FILES " ] || sh " KEEP_SCRIPT "\n");
+        buffer_add(&script, "[ -e " KEPT_FILES " ] || sh " KEEP_SCRIPT "\n");
     append_packages(&script, json_get_array(config->bootstrap, "packages"));
     cloud_accounts_create(&script, json_get_array(config->bootstrap, "services"));
     if (config->closed) /* again: only now there is an iptables for sure */
-        plugin_text_append(&script, "sh " CLOUD_FENCE_SCRIPT "\n");
+        buffer_add(&script, "sh " CLOUD_FENCE_SCRIPT "\n");
     cloud_commands_run(&script, config->bootstrap);
     append_ownership(&script, json_get_array(config->bootstrap, "services"), "");
     append_services(&script);
     if (config->finally)
-        plugin_text_printf(&script, "(\n%s\n) || echo 'memories: what comes last failed'\n", config->finally);
-    plugin_text_append(&script, "echo 'memories: done'\n");
-    return plugin_text_take(&script);
+        buffer_printf(&script, "(\n%s\n) || echo 'memories: what comes last failed'\n", config->finally);
+    buffer_add(&script, "echo 'memories: done'\n");
+    return buffer_text(&script);
 }
 
 /* At every boot, before anything is started that asks for its name. What cloud-init keeps of this machine and no copy
  * of it remembers the name, whatever the machine is told later. */
 static const char *name_part(struct memories_call *call, const struct cloud_config *config)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
-    plugin_text_printf(&text, "%s\nkept=/var/lib/cloud/instance/memories-name\nif [ ! -s $kept ]; then\n    set --",
-                       config->find_place);
+    struct buffer text = plugin_buffer(call);
+    buffer_printf(&text, "%s\nkept=/var/lib/cloud/instance/memories-name\nif [ ! -s $kept ]; then\n    set --",
+                  config->find_place);
     for (size_t i = 0; i < config->name_count; i++) {
-        plugin_text_append(&text, " ");
+        buffer_add(&text, " ");
         quote_shell(&text, config->names[i]);
     }
-    plugin_text_append(&text, "\n"
-                              "    tries=0\n"
-                              "    until place=$(find_place) && [ \"$place\" -ge 0 ]; do\n"
-                              "        tries=$((tries + 1)); [ $tries -lt 60 ] || exit 1; sleep 1\n"
-                              "    done\n"
-                              "    shift \"$place\" && [ $# -gt 0 ] && echo \"$1\" >$kept || exit 1\n"
-                              "fi\n"
-                              "cp $kept /etc/hostname\n"
-                              "hostname -F /etc/hostname\n"
-                              "sed -i '/^127\\.0\\.1\\.1[[:blank:]]/d' /etc/hosts\n"
-                              "echo \"127.0.1.1 $(cat $kept)\" >>/etc/hosts\n");
-    return plugin_text_take(&text);
+    buffer_add(&text, "\n"
+                      "    tries=0\n"
+                      "    until place=$(find_place) && [ \"$place\" -ge 0 ]; do\n"
+                      "        tries=$((tries + 1)); [ $tries -lt 60 ] || exit 1; sleep 1\n"
+                      "    done\n"
+                      "    shift \"$place\" && [ $# -gt 0 ] && echo \"$1\" >$kept || exit 1\n"
+                      "fi\n"
+                      "cp $kept /etc/hostname\n"
+                      "hostname -F /etc/hostname\n"
+                      "sed -i '/^127\\.0\\.1\\.1[[:blank:]]/d' /etc/hosts\n"
+                      "echo \"127.0.1.1 $(cat $kept)\" >>/etc/hosts\n");
+    return buffer_text(&text);
 }
 
 /* At every boot, before files are written: some of them may belong onto that disk. It is formatted at the first boot
@@ -208,42 +203,42 @@ static const char mount_part[] =
 
 /* cloud-init writes files at the first boot only. At the next ones it is asked to, before the services start: the
  * machine may have been told something else meanwhile. Services that are not wanted any more do not start again. */
-static void append_rewrite(struct plugin_text *text, const struct cloud_config *config)
+static void append_rewrite(struct buffer *text, const struct cloud_config *config)
 {
     json_object *services = json_get_array(config->bootstrap, "services");
-    plugin_text_append(text, "if [ -e " SCRIPT " ]; then\n"
-                             "    cloud-init single --name write_files --frequency always\n");
+    buffer_add(text, "if [ -e " SCRIPT " ]; then\n"
+                     "    cloud-init single --name write_files --frequency always\n");
     if (config->may_forget)
-        plugin_text_append(text, config->is_taken ? "    [ ! -e " KEPT_FILES " ] || tar -xPf " KEPT_FILES "\n"
-                                                  : "    sh " KEEP_SCRIPT "\n");
+        buffer_add(text, config->is_taken ? "    [ ! -e " KEPT_FILES " ] || tar -xPf " KEPT_FILES "\n"
+                                          : "    sh " KEEP_SCRIPT "\n");
     append_ownership(text, services, "    ");
-    plugin_text_append(text, "    for unit in " UNIT_DIRECTORY "/memories-*.service; do\n"
-                             "        case \" " SCRIPT_UNIT " ");
+    buffer_add(text, "    for unit in " UNIT_DIRECTORY "/memories-*.service; do\n"
+                     "        case \" " SCRIPT_UNIT " ");
     append_units(text, services);
-    plugin_text_append(text, " \" in *\" ${unit##*/} \"*) continue ;; esac\n"
-                             "        systemctl disable \"${unit##*/}\"\n"
-                             "        systemctl stop --no-block \"${unit##*/}\"\n"
-                             "        rm -f \"$unit\"\n"
-                             "    done\n"
-                             "    systemctl daemon-reload\n"
-                             "fi\n");
+    buffer_add(text, " \" in *\" ${unit##*/} \"*) continue ;; esac\n"
+                     "        systemctl disable \"${unit##*/}\"\n"
+                     "        systemctl stop --no-block \"${unit##*/}\"\n"
+                     "        rm -f \"$unit\"\n"
+                     "    done\n"
+                     "    systemctl daemon-reload\n"
+                     "fi\n");
 }
 
 static const char *boot_part(struct memories_call *call, const struct cloud_config *config)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     if (config->closed) /* first of all: the rules ended with the last boot, and what follows may fail */
         cloud_fence_append(&text, config->closed, config->agents);
     if (config->first)
-        plugin_text_printf(&text, "(\n%s\n) || echo 'memories: what comes first failed'\n", config->first);
+        buffer_printf(&text, "(\n%s\n) || echo 'memories: what comes first failed'\n", config->first);
     if (config->find_data_disk)
-        plugin_text_printf(&text, "%s\n%s", config->find_data_disk, mount_part);
+        buffer_printf(&text, "%s\n%s", config->find_data_disk, mount_part);
     cloud_commands_adopt(&text, config->bootstrap);
     if (!config->is_taken)
         cloud_files_clear(&text);
     append_rewrite(&text, config);
     cloud_files_note(&text, config->bootstrap);
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 static const char script_unit[] = "[Unit]\nDescription=memories: what this node runs\nWants=network-online.target\n"
@@ -269,24 +264,24 @@ static const char *logrotate(struct memories_call *call, json_object *services)
 struct rendering {
     struct memories_call *call;
     const struct cloud_config *config;
-    struct plugin_text text;
+    struct buffer text;
     size_t file_count;
     int32_t code;
 };
 
 static void add_file(struct rendering *rendering, const char *path, const char *content, const char *mode)
 {
-    struct plugin_text *text = &rendering->text;
+    struct buffer *text = &rendering->text;
     text->failed |= !path || !content;
     if (text->failed)
         return;
-    plugin_text_append(text, rendering->file_count++ ? ", {\"path\": " : "{\"path\": ");
+    buffer_add(text, rendering->file_count++ ? ", {\"path\": " : "{\"path\": ");
     quote_json(text, path);
-    plugin_text_append(text, ", \"permissions\": ");
+    buffer_add(text, ", \"permissions\": ");
     quote_json(text, mode);
-    plugin_text_append(text, ", \"content\": ");
+    buffer_add(text, ", \"content\": ");
     quote_json(text, content);
-    plugin_text_append(text, "}");
+    buffer_add(text, "}");
 }
 
 static const char *secret_of(const struct rendering *rendering, const char *reference)
@@ -330,20 +325,20 @@ static const char *unit_path(struct memories_call *call, json_object *service)
  * the secrets may leave the user data as soon as the services work. */
 static const char *keep_script(struct memories_call *call, json_object *files, json_object *services)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
-    plugin_text_append(&text, "umask 077\ntar -chPf " KEPT_FILES ".new -- " SCRIPT);
+    struct buffer text = plugin_buffer(call);
+    buffer_add(&text, "umask 077\ntar -chPf " KEPT_FILES ".new -- " SCRIPT);
     for (size_t i = 0; i < json_count(files) + json_count(services); i++) {
         size_t at = i - json_count(files);
         json_object *file = i < json_count(files) ? json_at(files, i) : NULL;
         const char *path =
             file ? cloud_expand(call, json_get_string(file, "path")) : unit_path(call, json_at(services, at));
         text.failed |= !path;
-        plugin_text_append(&text, " ");
+        buffer_add(&text, " ");
         quote_shell(&text, path ? path : "");
     }
-    plugin_text_append(&text, " &&\n    mv " KEPT_FILES ".new " KEPT_FILES " ||\n"
-                              "    rm -f " KEPT_FILES " " KEPT_FILES ".new\nsync\n");
-    return plugin_text_take(&text);
+    buffer_add(&text, " &&\n    mv " KEPT_FILES ".new " KEPT_FILES " ||\n"
+                      "    rm -f " KEPT_FILES " " KEPT_FILES ".new\nsync\n");
+    return buffer_text(&text);
 }
 
 static void add_files(struct rendering *rendering)
@@ -377,41 +372,40 @@ static void add_files(struct rendering *rendering)
         add_file(rendering, KEEP_SCRIPT, keep_script(call, files, services), "0755");
 }
 
-static void add_boot_command(struct plugin_text *text, const char *script)
+static void add_boot_command(struct buffer *text, const char *script)
 {
     text->failed |= !script;
-    plugin_text_append(text, "[\"sh\", \"-c\", ");
+    buffer_add(text, "[\"sh\", \"-c\", ");
     quote_json(text, script ? script : "");
-    plugin_text_append(text, "]");
+    buffer_add(text, "]");
 }
 
 static int32_t render(struct memories_call *call, const struct cloud_config *config, const char **text)
 {
-    struct rendering rendering = { .call = call, .config = config, .text = PLUGIN_TEXT(call) };
-    plugin_text_append(&rendering.text, "#cloud-config\n{");
+    struct rendering rendering = { .call = call, .config = config, .text = plugin_buffer(call) };
+    buffer_add(&rendering.text, "#cloud-config\n{");
     if (config->names) {
-        plugin_text_append(&rendering.text, "\"preserve_hostname\": true");
+        buffer_add(&rendering.text, "\"preserve_hostname\": true");
     } else {
-        plugin_text_append(&rendering.text, "\"hostname\": ");
+        buffer_add(&rendering.text, "\"hostname\": ");
         quote_json(&rendering.text, config->hostname);
-        plugin_text_append(&rendering.text, ", \"manage_etc_hosts\": \"localhost\"");
+        buffer_add(&rendering.text, ", \"manage_etc_hosts\": \"localhost\"");
     }
     if (config->swap_bytes)
-        plugin_text_printf(&rendering.text,
-                           ", \"swap\": {\"filename\": \"/swapfile\", \"size\": %lld, \"maxsize\": %lld}",
-                           (long long)config->swap_bytes, (long long)config->swap_bytes);
-    plugin_text_append(&rendering.text, ", \"bootcmd\": [");
+        buffer_printf(&rendering.text, ", \"swap\": {\"filename\": \"/swapfile\", \"size\": %lld, \"maxsize\": %lld}",
+                      (long long)config->swap_bytes, (long long)config->swap_bytes);
+    buffer_add(&rendering.text, ", \"bootcmd\": [");
     if (config->names) {
         add_boot_command(&rendering.text, name_part(call, config));
-        plugin_text_append(&rendering.text, ", ");
+        buffer_add(&rendering.text, ", ");
     }
     add_boot_command(&rendering.text, boot_part(call, config));
-    plugin_text_append(&rendering.text, "], \"write_files\": [");
+    buffer_add(&rendering.text, "], \"write_files\": [");
     add_files(&rendering);
-    plugin_text_append(&rendering.text,
-                       "], \"runcmd\": [[\"systemctl\", \"daemon-reload\"], [\"systemctl\", \"enable\", "
-                       "\"" SCRIPT_UNIT "\"], [\"systemctl\", \"start\", \"--no-block\", \"" SCRIPT_UNIT "\"]]}\n");
-    *text = plugin_text_take(&rendering.text);
+    buffer_add(&rendering.text,
+               "], \"runcmd\": [[\"systemctl\", \"daemon-reload\"], [\"systemctl\", \"enable\", "
+               "\"" SCRIPT_UNIT "\"], [\"systemctl\", \"start\", \"--no-block\", \"" SCRIPT_UNIT "\"]]}\n");
+    *text = buffer_text(&rendering.text);
     if (rendering.code)
         return rendering.code;
     return *text ? MEMORIES_OK : plugin_no_memory(call);
@@ -431,16 +425,16 @@ static int put_access_address(struct memories_call *call, json_object *value, co
     }
     if (!json_object_is_type(value, json_type_string) || !strstr(json_object_get_string(value), "%r"))
         return failed;
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     for (const char *at = json_object_get_string(value); *at;) {
         size_t length = at[0] == '%' && at[1] ? 2 : 1;
         if (length == 2 && at[1] == 'r')
-            plugin_text_append(&text, address);
+            buffer_add(&text, address);
         else
-            plugin_text_append_bytes(&text, at, length);
+            buffer_add_bytes(&text, at, length);
         at += length;
     }
-    const char *whole = plugin_text_take(&text);
+    const char *whole = buffer_text(&text);
     return whole && json_object_set_string(value, whole) ? 0 : MEMORIES_NO_MEMORY;
 }
 
@@ -475,15 +469,15 @@ int cloud_config_enter(struct memories_call *call, json_object *request, json_ob
 }
 
 /* A part of the bootstrap that may well be what is too large. */
-static void tell_large(struct plugin_text *text, const char *kind, const char *name, size_t bytes)
+static void tell_large(struct buffer *text, const char *kind, const char *name, size_t bytes)
 {
     if (bytes >= 512)
-        plugin_text_printf(text, "%s%s%s (%zu bytes)", text->length ? ", " : "", kind, name ? name : "?", bytes);
+        buffer_printf(text, "%s%s%s (%zu bytes)", text->length ? ", " : "", kind, name ? name : "?", bytes);
 }
 
 const char *cloud_config_large_parts(struct memories_call *call, const struct cloud_config *config)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     json_object *files = json_get_array(config->bootstrap, "files");
     json_object *commands = json_get_array(config->bootstrap, "commands");
     json_object *services = json_get_array(config->bootstrap, "services");
@@ -501,7 +495,7 @@ const char *cloud_config_large_parts(struct memories_call *call, const struct cl
                    strlen(json_object_to_json_string(json_at(services, i))));
     for (size_t i = 0; i < config->file_count; i++)
         tell_large(&text, "", config->files[i].path, strlen(config->files[i].content));
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 /* ---- Back ---- */

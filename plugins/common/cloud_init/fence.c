@@ -26,15 +26,15 @@ static const char rules[] =
     "        echo \"memories: containers can't be kept from $service\"\n"
     "done\n";
 
-void cloud_fence_append(struct plugin_text *text, const char *closed, const char *agents)
+void cloud_fence_append(struct buffer *text, const char *closed, const char *agents)
 {
-    plugin_text_printf(text,
-                       "mkdir -p \"$(dirname " CLOUD_FENCE_SCRIPT ")\"\n"
-                       "cat >" CLOUD_FENCE_SCRIPT " <<'END'\n"
-                       "#!/bin/sh\n"
-                       "# Made by memories: who on this node reaches what tells its secrets.\n"
-                       "services='%s' agents='%s'\n"
-                       "%sEND\n"
-                       "sh " CLOUD_FENCE_SCRIPT "\n",
-                       closed, agents ? agents : "", rules);
+    buffer_printf(text,
+                  "mkdir -p \"$(dirname " CLOUD_FENCE_SCRIPT ")\"\n"
+                  "cat >" CLOUD_FENCE_SCRIPT " <<'END'\n"
+                  "#!/bin/sh\n"
+                  "# Made by memories: who on this node reaches what tells its secrets.\n"
+                  "services='%s' agents='%s'\n"
+                  "%sEND\n"
+                  "sh " CLOUD_FENCE_SCRIPT "\n",
+                  closed, agents ? agents : "", rules);
 }

@@ -14,6 +14,6 @@
 
 /* Shell commands that write the script and run it. closed: "ADDRESS:PORT …", the services; agents: "NAME …", accounts
  * that reach them besides root, whether they are there yet or not; NULL: none. */
-void cloud_fence_append(struct plugin_text *text, const char *closed, const char *agents);
+void cloud_fence_append(struct buffer *text, const char *closed, const char *agents);
 
 #endif

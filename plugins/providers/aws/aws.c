@@ -7,9 +7,9 @@
 
 #include <memories/version.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/enter.h"
 #include "plugins/common/cloud/slots.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/xml.h"
 #include "plugins/providers/aws/nodes/launch.h"

@@ -3,9 +3,9 @@
 
 #include <memories/version.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/enter.h"
 #include "plugins/common/cloud/slots.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/inspect/doctor.h"
 #include "plugins/providers/azure/inspect/telemetry.h"

@@ -14,9 +14,9 @@
 
 #include <json-c/json.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/lower/resources.h"
 #include "plugins/common/cloud/objects/objects.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/api/client.h"
 
 /* The longest name of a virtual machine with Linux, and of a resource group. */

@@ -5,10 +5,10 @@
 
 #include <memories/version.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/enter.h"
 #include "plugins/common/cloud/prepare/public_key.h"
 #include "plugins/common/cloud/slots.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/inspect/doctor.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
@@ -98,7 +98,7 @@ static int32_t doctor(void *instance, struct memories_call *call, const char *re
 static int32_t enter(void *instance, struct memories_call *call, const char *request)
 {
     const struct gcp *gcp = instance;
-    const char *key = json_object_get_string(json_at(json_get_array(gcp->cloud.config, "ssh_keys"), 0));
+    const char *key = json_string_at(json_get_array(gcp->cloud.config, "ssh_keys"), 0);
     if (!key)
         return cloud_refuse_enter(
             call, "ssh_keys",

@@ -10,8 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/port.h"
 #include "plugins/providers/local/prepare.h"
@@ -327,11 +328,6 @@ static int32_t read_routes(struct chooser *chooser)
     return 0;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static bool is_taken(void *context, struct block block)
 {
     struct chooser *chooser = context;
@@ -339,7 +335,7 @@ static bool is_taken(void *context, struct block block)
     const char *key = name;
     block_claim_name(block, name);
     if (chooser->claims.count && bsearch(&key, chooser->claims.names, chooser->claims.count,
-                                             sizeof *chooser->claims.names, compare_names))
+                                         sizeof *chooser->claims.names, text_compare_elements))
         return true;
     for (size_t i = 0; i < chooser->block_count; i++)
         if (block_overlaps(chooser->blocks[i].block, block))

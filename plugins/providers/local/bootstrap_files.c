@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/node_client.h"
@@ -74,7 +74,7 @@ static int open_parent(const struct bootstrap_files *files, const char *place, b
 
 static char *path_by(int parent, const char *place)
 {
-    return local_format("/proc/self/fd/%d%s", parent, strrchr(place, '/'));
+    return text_format("/proc/self/fd/%d%s", parent, strrchr(place, '/'));
 }
 
 /* ---- What ---- */

@@ -6,7 +6,8 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/files.h"
 
 void block_claim_name(struct block block, char name[BLOCK_TEXT_BYTES])
@@ -33,7 +34,7 @@ static char *claim_path(const char *claims, struct block block, struct problem *
 {
     char name[BLOCK_TEXT_BYTES];
     block_claim_name(block, name);
-    char *path = local_format("%s/%s", claims, name);
+    char *path = text_format("%s/%s", claims, name);
     if (!path)
         problem_no_memory(problem);
     return path;

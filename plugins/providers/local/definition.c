@@ -8,9 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/accounts.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/bootstrap_files.h"
 #include "plugins/providers/local/files.h"
@@ -35,7 +35,7 @@ static const struct {
 
 static char *file_path(const struct local *local, const char *node, const char *file)
 {
-    return local_format("%s/%s/nodes/%s/%s", local->state, local->deployment, node, file);
+    return text_format("%s/%s/nodes/%s/%s", local->state, local->deployment, node, file);
 }
 
 static json_object *read_file(const struct local *local, const char *node, const char *file, struct problem *problem)
@@ -192,7 +192,7 @@ static int set_isolation(const struct local *local, json_object *definition, con
                          const char *node, bool has_namespaces)
 {
     AUTO_FREE char *space = fabric_node_space(names, node);
-    AUTO_FREE char *cgroup = local_format("memories/%s/%s", names->space, node);
+    AUTO_FREE char *cgroup = text_format("memories/%s/%s", names->space, node);
     AUTO_FREE char *holder = rootless_directory(local);
     if (!space || !cgroup || !holder)
         return MEMORIES_NO_MEMORY;
@@ -312,7 +312,7 @@ json_object *definition_make(const struct local *local, const struct memories_op
 static json_object *read_hosts(const struct local *local, struct problem *problem)
 {
     struct problem ignored;
-    AUTO_FREE char *path = local_format("%s/%s/network.json", local->state, local->deployment);
+    AUTO_FREE char *path = text_format("%s/%s/network.json", local->state, local->deployment);
     AUTO_JSON json_object *network = path ? local_json_read(path, &ignored) : NULL;
     json_object *known = json_get_object(network, "hosts");
     AUTO_JSON json_object *hosts = known ? json_ref(known) : json_object_new_object();
@@ -384,7 +384,7 @@ static int32_t make_directories(const char *node_directory, struct problem *prob
 {
     static const char *const names[] = { "config", "data", "log", "run" };
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
-        AUTO_FREE char *path = local_format("%s/%s", node_directory, names[i]);
+        AUTO_FREE char *path = text_format("%s/%s", node_directory, names[i]);
         if (!path)
             return problem_no_memory(problem);
         if (local_directory_make(path, problem))

@@ -1,9 +1,9 @@
 /* discover.c - finds deployments by their files, without a record of the core's */
 #include <string.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/state.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/resources.h"
@@ -36,7 +36,7 @@ static int add_network(json_object *resources, const struct local *local)
 static int add_node(json_object *resources, const struct local *local, const char *node)
 {
     json_object *definition = NULL;
-    AUTO_FREE char *key = local_format(LOCAL_NODE_PREFIX "%s", node);
+    AUTO_FREE char *key = text_format(LOCAL_NODE_PREFIX "%s", node);
     uint32_t state = node_state(local, node, &definition);
     int failed = key ? add_resource(resources, local, key, LOCAL_NODE_TYPE, state, node_outputs(local, definition))
                      : MEMORIES_NO_MEMORY;
@@ -49,7 +49,7 @@ static int add_members(json_object *resources, const struct local *local, json_o
     int failed = 0;
     json_object_object_foreach(json_get(record, "members"), node, address) {
         (void)address;
-        AUTO_FREE char *key = local_format(LOCAL_MEMBER_PREFIX "%s", node);
+        AUTO_FREE char *key = text_format(LOCAL_MEMBER_PREFIX "%s", node);
         failed |= key ? add_resource(resources, local, key, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY,
                                      member_outputs(record, seen, node))
                       : MEMORIES_NO_MEMORY;

@@ -1,9 +1,9 @@
 /* enter.c - the slot `enter`: memories-node runs a program beside a node's services, or restarts one of them */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/program.h"

@@ -12,9 +12,10 @@
 #include <sys/file.h>
 #include <sys/vfs.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"
@@ -101,7 +102,7 @@ static int32_t fabric_begin(const struct local *local, struct fabric *fabric, st
     find_spaces(fabric);
     if (rootless() && !fabric->holder)
         return problem_no_memory(problem);
-    AUTO_FREE char *path = fabric->directory ? local_format("%s/fabric.lock", fabric->directory) : NULL;
+    AUTO_FREE char *path = fabric->directory ? text_format("%s/fabric.lock", fabric->directory) : NULL;
     if (!path)
         return problem_no_memory(problem);
     int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
@@ -137,19 +138,19 @@ void fabric_names(const struct local *local, struct fabric_names *names)
 
 char *fabric_node_space(const struct fabric_names *names, const char *node)
 {
-    return local_format("%s-%s", names->space, node);
+    return text_format("%s-%s", names->space, node);
 }
 
 static bool space_exists(const struct fabric *fabric, const char *space)
 {
-    AUTO_FREE char *path = *fabric->spaces ? local_format("%s/%s", fabric->spaces, space) : NULL;
+    AUTO_FREE char *path = *fabric->spaces ? text_format("%s/%s", fabric->spaces, space) : NULL;
     struct statfs info;
     return path && statfs(path, &info) == 0 && info.f_type == NSFS_MAGIC;
 }
 
 static bool space_file_exists(const struct fabric *fabric, const char *space)
 {
-    AUTO_FREE char *path = *fabric->spaces ? local_format("%s/%s", fabric->spaces, space) : NULL;
+    AUTO_FREE char *path = *fabric->spaces ? text_format("%s/%s", fabric->spaces, space) : NULL;
     return path && local_exists(path);
 }
 
@@ -260,13 +261,12 @@ static int32_t probe_rootless(const char *rules, bool isolated, struct problem *
 int32_t fabric_probe(bool isolated, struct problem *problem)
 {
     static const char *const programs[] = { "ip", "nft", "unshare" };
-    static const char *const packages[] = { "iproute2", "nftables", "util-linux" };
     for (size_t i = 0; i < ARRAY_COUNT(programs); i++) {
         AUTO_FREE char *path = local_program_find(programs[i], NODE_SYSTEM_PATH);
         if (path)
             continue;
         problem_set(problem, MEMORIES_UNSUPPORTED, "namespaces need the program %s", programs[i]);
-        problem_hint(problem, "install it: apt-get install %s", packages[i]);
+        local_hint_package(problem, programs[i]);
         return problem->code;
     }
     static const char *const trial[] = { "unshare", "--net", "--mount", "--uts",       "--ipc", "--pid",
@@ -421,7 +421,7 @@ static int32_t start_routing(const struct fabric *fabric, struct problem *proble
 static int32_t write_firewall(const struct local *local, json_object *network, struct problem *problem)
 {
     AUTO_SCRIPT struct script rules = { 0 };
-    AUTO_FREE char *path = local_format("%s/%s/firewall.nft", local->state, local->deployment);
+    AUTO_FREE char *path = text_format("%s/%s/firewall.nft", local->state, local->deployment);
     if (!path || script_begin(&rules))
         return problem_no_memory(problem);
     int32_t failed =
@@ -584,7 +584,7 @@ static void write_translation(FILE *out, const struct fabric_plug *plug, const c
 static int32_t relay(const struct local *local, const struct fabric *fabric, const struct fabric_plug *plugs,
                      size_t count, struct problem *problem)
 {
-    AUTO_FREE char *path = local_format("%s/%s/network.json", local->state, local->deployment);
+    AUTO_FREE char *path = text_format("%s/%s/network.json", local->state, local->deployment);
     AUTO_JSON json_object *network = path && fabric->holder ? local_json_read(path, problem) : NULL;
     for (size_t i = 0; network && !problem->code && i < count; i++) {
         AUTO_JSON json_object *ports = relay_ports(json_get_object(network, "firewall"), plugs[i].ports);

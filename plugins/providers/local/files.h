@@ -11,9 +11,6 @@
 
 #include "plugins/providers/local/problem.h"
 
-/* asprintf that returns the string, the caller's (free), or NULL. */
-char *local_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
-
 bool local_exists(const char *path);
 
 /* The content of a file, NUL-terminated, the caller's (free). MEMORIES_NOT_FOUND when there is no file. */

@@ -8,8 +8,8 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/definition.h"
@@ -24,7 +24,7 @@
 static json_object *read_record(const struct local *local, const char *deployment)
 {
     struct problem ignored;
-    AUTO_FREE char *path = local_format("%s/%s/network.json", local->state, deployment);
+    AUTO_FREE char *path = text_format("%s/%s/network.json", local->state, deployment);
     return path ? local_json_read(path, &ignored) : NULL;
 }
 
@@ -107,7 +107,7 @@ static bool any_overlaps(json_object *blocks, struct block network)
 {
     struct block block;
     for (size_t i = 0; i < json_count(blocks); i++)
-        if (block_parse(json_object_get_string(json_at(blocks, i)), &block) && block_overlaps(block, network))
+        if (block_parse(json_string_at(blocks, i), &block) && block_overlaps(block, network))
             return true;
     return false;
 }
@@ -124,8 +124,8 @@ static int32_t check_addresses(struct preparation *preparation, const char *name
         !(block_parse(other_cidr, &block) && any_overlaps(json_get_array(preparation->choices, "blocks"), block)))
         return 0;
     AUTO_FREE char *reason =
-        local_format("the network %s of %s has the addresses by which the nodes of %s are reached",
-                     own ? cidr : other_cidr, own ? "this deployment" : name, own ? name : "this deployment");
+        text_format("the network %s of %s has the addresses by which the nodes of %s are reached",
+                    own ? cidr : other_cidr, own ? "this deployment" : name, own ? name : "this deployment");
     if (!reason)
         return problem_no_memory(&preparation->problem);
     return refuse(preparation, "give that network a cidr outside of 100.64.0.0/10", name, reason);
@@ -180,12 +180,12 @@ int32_t joins_choose(struct preparation *preparation)
                    : 0;
     if (preparation->has_relays)
         return refuse(preparation, "run as root, or use isolation: process, with which nothing has to be joined",
-                      json_object_get_string(json_at(wanted, 0)), "networks can be joined by root only");
+                      json_string_at(wanted, 0), "networks can be joined by root only");
     json_object *chosen = json_set_new_array(preparation->choices, "joins");
     if (!chosen)
         return problem_no_memory(&preparation->problem);
     for (size_t i = 0; i < json_count(wanted); i++)
-        if (choose_one(preparation, json_object_get_string(json_at(wanted, i)), chosen))
+        if (choose_one(preparation, json_string_at(wanted, i), chosen))
             return preparation->problem.code;
     return 0;
 }
@@ -194,7 +194,7 @@ int32_t joins_choose(struct preparation *preparation)
 
 static char *names_path(const struct local *local)
 {
-    return local_format("%s/%s/joined.json", local->state, local->deployment);
+    return text_format("%s/%s/joined.json", local->state, local->deployment);
 }
 
 static int add_balancer_name(json_object *names, const char *name, const struct local *called)
@@ -204,7 +204,7 @@ static int add_balancer_name(json_object *names, const char *name, const struct 
     const char *address = json_get_string(json_get(record, "inputs"), "address");
     if (!address)
         return 0;
-    AUTO_FREE char *whole = local_format("balancer.%s", name);
+    AUTO_FREE char *whole = text_format("balancer.%s", name);
     return whole ? json_set_string(names, whole, address) : MEMORIES_NO_MEMORY;
 }
 
@@ -218,7 +218,7 @@ static int32_t add_names(json_object *names, const char *name, const struct loca
     for (size_t i = 0; i < nodes.count; i++) {
         char address[BLOCK_TEXT_BYTES];
         block_address_format(nodes.plugs[i].access, address);
-        AUTO_FREE char *whole = local_format("%s.%s", nodes.plugs[i].node, name);
+        AUTO_FREE char *whole = text_format("%s.%s", nodes.plugs[i].node, name);
         failed |= i ? 0 : json_set_string(names, name, address);
         failed |= whole ? json_set_string(names, whole, address) : MEMORIES_NO_MEMORY;
     }

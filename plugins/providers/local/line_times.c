@@ -9,7 +9,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/log_expiry.h"
 
@@ -19,7 +20,7 @@
 void line_times_open(struct line_times *times, const char *log, int fd)
 {
     *times = (struct line_times){ .fd = -1 };
-    AUTO_FREE char *path = local_format("%s" LOG_TIMES_SUFFIX, log);
+    AUTO_FREE char *path = text_format("%s" LOG_TIMES_SUFFIX, log);
     struct stat info;
     times->fd = path ? open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK) : -1;
     if (times->fd >= 0 && (fstat(times->fd, &info) || !S_ISREG(info.st_mode)))

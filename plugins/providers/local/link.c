@@ -5,8 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/run.h"
@@ -73,7 +74,7 @@ static void write_link(FILE *out, const char *near, const char *far, const char 
 static void fabric_address(json_object *record, char text[BLOCK_TEXT_BYTES])
 {
     struct block block = { 0 };
-    block_parse(json_object_get_string(json_at(json_get_array(record, "blocks"), 0)), &block);
+    block_parse(json_string_at(json_get_array(record, "blocks"), 0), &block);
     block_address_format(block.address + 2, text);
 }
 
@@ -93,7 +94,7 @@ static void write_end(FILE *out, const char *space, const char *link, json_objec
             space, link_rules, link, address);
     for (size_t i = 0; i < json_count(blocks); i++) {
         struct block block;
-        if (!block_parse(json_object_get_string(json_at(blocks, i)), &block))
+        if (!block_parse(json_string_at(blocks, i), &block))
             continue;
         block_format(block, text);
         fprintf(out, "ip -n %s route replace %s via %s dev %s onlink metric %d\n", space, text, gateway, link, metric);
@@ -119,7 +120,7 @@ int32_t link_make(const struct joined_network *caller, const struct joined_netwo
     write_end(out, near.space, to, caller->record, called->record, CALLER_METRIC);
     write_end(out, far.space, from, called->record, caller->record, CALLED_METRIC);
     AUTO_FREE char *purpose =
-        local_format("join the networks of %s and %s", caller->local.deployment, called->local.deployment);
+        text_format("join the networks of %s and %s", caller->local.deployment, called->local.deployment);
     int32_t failed = run_script(out, &text, held, purpose ? purpose : "join two networks", problem);
     /* If one of the networks was deleted in the meantime, there is nothing to link. */
     if (!failed || (fabric_exists(&caller->local) && fabric_exists(&called->local)))

@@ -7,30 +7,30 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/resources.h"
 #include "plugins/providers/local/files.h"
 
 char *local_claims_directory(const struct local *local)
 {
-    return local_format("%s/claims", local->state);
+    return text_format("%s/claims", local->state);
 }
 
 char *local_deployment_directory(const struct local *local)
 {
-    return local_format("%s/%s", local->state, local->deployment);
+    return text_format("%s/%s", local->state, local->deployment);
 }
 
 char *local_nodes_directory(const struct local *local)
 {
-    return local_format("%s/%s/nodes", local->state, local->deployment);
+    return text_format("%s/%s/nodes", local->state, local->deployment);
 }
 
 char *local_node_directory(const struct local *local, const char *node)
 {
-    return local_format("%s/%s/nodes/%s", local->state, local->deployment, node);
+    return text_format("%s/%s/nodes/%s", local->state, local->deployment, node);
 }
 
 /* The name becomes part of paths, of a namespace's name and of scripts. */
@@ -130,7 +130,7 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
     if (!local)
         return plugin_no_memory(call);
     AUTO_FREE char *resolved = realpath(state_dir, NULL);
-    local->state = local_format("%s/local", resolved ? resolved : state_dir);
+    local->state = text_format("%s/local", resolved ? resolved : state_dir);
     local->deployment = deployment ? strdup(deployment) : NULL;
     const char *name = json_get_string(document, "name");
     local->name = name ? strdup(name) : NULL;

@@ -8,7 +8,7 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/files.h"

@@ -9,8 +9,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/definition.h"
@@ -99,8 +100,8 @@ static off_t send_rest(struct log_reader *reader, const struct log *log, struct 
 /* times: opened too, unless NULL. */
 static int open_log(const struct log *log, unsigned rotation, struct line_times *times)
 {
-    AUTO_FREE char *path = rotation ? local_format("%s/%s.%u", log->directory, log->file, rotation)
-                                    : local_format("%s/%s", log->directory, log->file);
+    AUTO_FREE char *path = rotation ? text_format("%s/%s.%u", log->directory, log->file, rotation)
+                                    : text_format("%s/%s", log->directory, log->file);
     /* The node's programs may have created any file here. Without O_NONBLOCK, opening a FIFO would wait for a
      * writer. */
     int fd = path ? open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK) : -1;
@@ -256,7 +257,7 @@ char *log_directory(const struct local *local, const char *node)
 {
     AUTO_FREE char *parent =
         strcmp(node, LOG_BALANCER_NAME) ? local_node_directory(local, node) : balancer_directory(local);
-    return parent ? local_format("%s/log", parent) : NULL;
+    return parent ? text_format("%s/log", parent) : NULL;
 }
 
 /* A running node's supervisor does this itself. The balancer's does not: its logs are kept as long as the nodes'. */
@@ -269,7 +270,7 @@ static void expire(struct log_reader *reader, const char *node, const char *dire
         reader->keep_ms = json_get_int(json_get(definition, "monitoring"), "log_keep_s", 0) * 1000;
     AUTO_FREE char *home = definition ? local_node_directory(reader->local, node) : NULL;
     if (reader->keep_ms > 0 && !(home && node_is_running(home)))
-        log_expire(AT_FDCWD, directory, reader->keep_ms, node_now_ms());
+        log_expire(AT_FDCWD, directory, reader->keep_ms, clock_now_ms());
 }
 
 int32_t log_reader_send_node(struct log_reader *reader, const char *node, size_t lines, struct problem *problem)
@@ -299,9 +300,8 @@ static void catch_up(struct log_reader *reader, struct log *log)
     struct stat info;
     if (log->fd >= 0 && !fstat(log->fd, &info) && info.st_size < log->offset)
         log->offset = 0;
-    AUTO_FREE char *path = reader->has_times && log->fd >= 0 && log->times.fd < 0
-                               ? local_format("%s/%s", log->directory, log->file)
-                               : NULL;
+    AUTO_FREE char *path =
+        reader->has_times && log->fd >= 0 && log->times.fd < 0 ? text_format("%s/%s", log->directory, log->file) : NULL;
     if (path) /* the file with the times may exist by now */
         line_times_open(&log->times, path, log->fd);
     if (log->fd >= 0)

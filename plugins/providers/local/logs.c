@@ -1,8 +1,8 @@
 /* logs.c - the slot `logs`: the output of the nodes' services, and of the balancer */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/log_follow.h"

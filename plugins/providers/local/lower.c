@@ -1,8 +1,8 @@
 /* lower.c - turns a spec and its choices into the network, the nodes and the balancer; pure */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/openings.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/plan.h"
@@ -113,7 +113,7 @@ static int64_t port_number(const struct lowering *lowering, const char *access_a
     json_object *blocks = json_get_array(lowering->choices, "blocks");
     for (size_t i = 0; block_address_parse(access_address, &address) && i < json_count(blocks); i++) {
         struct block block;
-        if (block_parse(json_object_get_string(json_at(blocks, i)), &block) && block_contains(block, address))
+        if (block_parse(json_string_at(blocks, i), &block) && block_contains(block, address))
             return (int64_t)(i * block_size(block) + (address - block.address));
     }
     return 0;

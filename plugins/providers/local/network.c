@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/fabric.h"
@@ -21,7 +21,7 @@
 
 static char *record_path(const struct local *local)
 {
-    return local_format("%s/%s/network.json", local->state, local->deployment);
+    return text_format("%s/%s/network.json", local->state, local->deployment);
 }
 
 static bool has_namespaces(json_object *network)
@@ -85,7 +85,7 @@ static int32_t release_other_claims(const struct local *local, json_object *bloc
     AUTO_JSON json_object *kept = json_object_new_object();
     int failed = !claims || !kept;
     for (size_t i = 0; i < json_count(blocks); i++)
-        failed |= json_set_bool(kept, json_object_get_string(json_at(blocks, i)), true);
+        failed |= json_set_bool(kept, json_string_at(blocks, i), true);
     if (failed)
         return problem_no_memory(problem);
     struct local_names names;
@@ -113,7 +113,7 @@ static int32_t take_claims(const struct local *local, json_object *network, stru
         return problem_no_memory(problem);
     for (size_t i = 0; i < json_count(blocks); i++) {
         struct block block;
-        if (!block_parse(json_object_get_string(json_at(blocks, i)), &block))
+        if (!block_parse(json_string_at(blocks, i), &block))
             return problem_set(problem, MEMORIES_INTERNAL, "the network's blocks of addresses are damaged");
         if (block_claim(claims, block, local->deployment, problem))
             return problem->code;

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
@@ -39,7 +39,7 @@ static bool has_lost_holder(json_object *definition)
  * cluster would have forgotten what it agreed to. */
 static bool has_lost_data(const char *directory, struct problem *problem)
 {
-    AUTO_FREE char *data = local_format("%s/data", directory);
+    AUTO_FREE char *data = text_format("%s/data", directory);
     if (!data || local_exists(data))
         return false;
     problem_set(problem, MEMORIES_FAILED, "the node's data are gone");
@@ -81,7 +81,7 @@ json_object *node_outputs(const struct local *local, json_object *definition)
     const char *address = access_address ? access_address : private_address;
     const char *name = json_get_string(definition, "name");
     AUTO_FREE char *directory = name ? local_node_directory(local, name) : NULL;
-    AUTO_FREE char *data = directory ? local_format("%s/data", directory) : NULL;
+    AUTO_FREE char *data = directory ? text_format("%s/data", directory) : NULL;
     json_object *outputs = json_object_new_object();
     int failed = data || !name ? json_set_string(outputs, "data_directory", data) : MEMORIES_NO_MEMORY;
     failed |= json_set_string(outputs, "instance_id", json_get_string(definition, "instance_id"));

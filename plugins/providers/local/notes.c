@@ -9,8 +9,9 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/files.h"
 
 #define BYTES_PER_GB 1e9
@@ -242,7 +243,7 @@ static int walk_members(const struct walk *all, json_object *object, const char 
 {
     int failed = 0;
     json_object_object_foreach(object, key, value) {
-        AUTO_FREE char *path = local_format("%s.%s", where, key);
+        AUTO_FREE char *path = text_format("%s.%s", where, key);
         note_fn *note = value ? find_rule(parent, key) : NULL;
         if (!path)
             return MEMORIES_NO_MEMORY;
@@ -257,7 +258,7 @@ static int walk(const struct walk *all, json_object *value, const char *key, con
         return walk_members(all, value, key, where);
     int failed = 0;
     for (size_t i = 0; i < json_count(value); i++) {
-        AUTO_FREE char *path = local_format("%s[%zu]", where, i);
+        AUTO_FREE char *path = text_format("%s[%zu]", where, i);
         failed |= path ? walk(all, json_at(value, i), key, path) : MEMORIES_NO_MEMORY;
     }
     return failed;
@@ -288,7 +289,7 @@ static int add_distinct(json_object *notes, json_object *found)
         if (!where)
             return MEMORIES_NO_MEMORY;
         generalise(where);
-        AUTO_FREE char *identity = local_format("%s %s", where, json_get_string(note, "text"));
+        AUTO_FREE char *identity = text_format("%s %s", where, json_get_string(note, "text"));
         json_object *same = identity ? json_get(seen, identity) : NULL;
         if (same)
             failed = json_set_string(same, "where", where);

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/fabric.h"
@@ -48,7 +48,7 @@ char *nspawn_root(struct problem *problem)
 {
     const char *directory = wanted_root() ? wanted_root() : ROOT;
     AUTO_FREE char *root = realpath(directory, NULL);
-    AUTO_FREE char *path = root ? local_format("%s/" ROOT_VERSION_FILE, root) : NULL;
+    AUTO_FREE char *path = root ? text_format("%s/" ROOT_VERSION_FILE, root) : NULL;
     struct problem ignored = { 0 };
     AUTO_FREE char *version = path ? local_file_read(path, NULL, &ignored) : NULL;
     int number = version ? atoi(version) : 0;
@@ -87,8 +87,8 @@ int32_t nspawn_check(struct problem *problem)
 static bool lists_package(const char *root, const char *list, const char *package)
 {
     struct problem ignored = { 0 };
-    AUTO_FREE char *path = local_format("%s/%s", root, list);
-    AUTO_FREE char *line = local_format("\nPackage: %s\n", package);
+    AUTO_FREE char *path = text_format("%s/%s", root, list);
+    AUTO_FREE char *line = text_format("\nPackage: %s\n", package);
     AUTO_FREE char *text = path ? local_file_read(path, NULL, &ignored) : NULL;
     return text && line && (strstr(text, line) || !strncmp(text, line + 1, strlen(line) - 1));
 }
@@ -151,7 +151,7 @@ int nspawn_define(json_object *definition, json_object *inputs, const char *spac
 {
     /* A node's name may contain characters that a host name may not. This host name is used until cloud-init sets the
      * node's. */
-    AUTO_FREE char *option = local_format("--machine=%s-%lld", space, (long long)json_get_int(inputs, "port", 0));
+    AUTO_FREE char *option = text_format("--machine=%s-%lld", space, (long long)json_get_int(inputs, "port", 0));
     if (!option)
         return MEMORIES_NO_MEMORY;
     json_object *bootstrap = json_get_object(inputs, "bootstrap");
@@ -173,10 +173,10 @@ int nspawn_define(json_object *definition, json_object *inputs, const char *spac
 /* The instance id never changes, because cloud-init treats a machine with another id as a new one. */
 static int32_t write_meta_data(json_object *definition, const char *node_directory, struct problem *problem)
 {
-    AUTO_FREE char *path = local_format("%s/config/meta-data", node_directory);
+    AUTO_FREE char *path = text_format("%s/config/meta-data", node_directory);
     AUTO_FREE char *text =
-        local_format("instance-id: %s-%lld\nlocal-hostname: %s\n", json_get_string(definition, "instance_id"),
-                     (long long)json_get_int(definition, "generation", 0), json_get_string(definition, "name"));
+        text_format("instance-id: %s-%lld\nlocal-hostname: %s\n", json_get_string(definition, "instance_id"),
+                    (long long)json_get_int(definition, "generation", 0), json_get_string(definition, "name"));
     if (!path || !text)
         return problem_no_memory(problem);
     return local_exists(path) ? 0 : local_file_write(path, text, strlen(text), 0600, false, problem);
@@ -193,7 +193,7 @@ int32_t nspawn_write_seed(struct memories_call *call, json_object *definition, c
     if (cloud_config_render(call, &config, &text))
         return problem_set(problem, MEMORIES_FAILED, "can't put together what %s is told at its boot", name);
     struct problem ignored = { 0 };
-    AUTO_FREE char *path = local_format("%s/config/user-data", node_directory);
+    AUTO_FREE char *path = text_format("%s/config/user-data", node_directory);
     AUTO_FREE char *present = path ? local_file_read(path, NULL, &ignored) : NULL;
     if (!path)
         return problem_no_memory(problem);
@@ -207,7 +207,7 @@ int32_t nspawn_write_seed(struct memories_call *call, json_object *definition, c
 
 uint32_t nspawn_state(const char *node_directory, struct problem *problem)
 {
-    AUTO_FREE char *log = local_format("%s/log/" NODE_BOOT_LOG, node_directory);
+    AUTO_FREE char *log = text_format("%s/log/" NODE_BOOT_LOG, node_directory);
     AUTO_FREE char *said = log ? local_file_last_line(log) : NULL;
     if (said && !strcmp(said, DONE))
         return MEMORIES_STATE_READY;

@@ -10,10 +10,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/plan.h"
 #include "plugins/providers/local/bootstrap_files.h"
@@ -195,7 +195,7 @@ static void check_worker(struct missing *missing, json_object *bootstrap)
     bool is_wanted = json_get(json_get(bootstrap, "memories_server"), "worker");
     json_object *services = json_get_array(bootstrap, "services"); /* a spec on record has it among these */
     for (size_t i = 0; i < json_count(services); i++)
-        is_wanted |= plugin_text_equals(json_get_string(json_at(services, i), "name"), name);
+        is_wanted |= text_equals(json_get_string(json_at(services, i), "name"), name);
     if (is_wanted && !json_get(missing->checked, name) && !is_installed(missing, name))
         add_word(missing->packages, sizeof missing->packages, " ", name);
 }
@@ -387,7 +387,7 @@ int32_t local_prepare(void *instance, struct memories_call *call, const char *re
     };
     if (!preparation.choices || !preparation.notes)
         return plugin_no_memory(call);
-    bool is_restart = plugin_text_equals(json_get_string(document, "reason"), "restart");
+    bool is_restart = text_equals(json_get_string(document, "reason"), "restart");
     int32_t failed = is_restart ? check_restart(&preparation) : make_choices(&preparation);
     return failed ? problem_fail(call, &preparation.problem) : plugin_result(call, STEAL(result));
 }

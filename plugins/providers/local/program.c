@@ -6,8 +6,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/text.h"
 #include "common/product/installation.h"
-#include "plugins/common/cleanup.h"
 #include "plugins/providers/local/files.h"
 
 static char *executable(char *path)
@@ -25,7 +26,7 @@ char *local_program_find(const char *name, const char *search_path)
         return executable(strdup(name));
     for (const char *element = search_path; *element;) {
         size_t length = strcspn(element, ":");
-        char *path = *element == '/' ? executable(local_format("%.*s/%s", (int)length, element, name)) : NULL;
+        char *path = *element == '/' ? executable(text_format("%.*s/%s", (int)length, element, name)) : NULL;
         if (path)
             return path;
         element += length + (element[length] == ':');
@@ -33,9 +34,19 @@ char *local_program_find(const char *name, const char *search_path)
     return NULL;
 }
 
+void local_hint_package(struct problem *problem, const char *program)
+{
+    static const struct {
+        const char *program, *package;
+    } known[] = { { "ip", "iproute2" }, { "nft", "nftables" }, { "unshare", "util-linux" } };
+    for (size_t i = 0; i < ARRAY_COUNT(known); i++)
+        if (!strcmp(program, known[i].program))
+            problem_hint(problem, "install it: apt-get install %s", known[i].package);
+}
+
 char *local_helper(const char *name, struct problem *problem)
 {
-    AUTO_FREE char *path = local_format("%s/%s", installed_helpers().path, name);
+    AUTO_FREE char *path = text_format("%s/%s", installed_helpers().path, name);
     if (!path) {
         problem_no_memory(problem);
         return NULL;

@@ -7,6 +7,8 @@
 /* The path of program `name` in the absolute directories of `search_path`, the caller's (free); NULL when there is none
  * (or no memory). A name with a slash stands for itself. */
 char *local_program_find(const char *name, const char *search_path);
+/* For a system program that is missing: adds the hint at its package, if that is known. */
+void local_hint_package(struct problem *problem, const char *program);
 
 /* The path of one of memories' own programs, the caller's (free). */
 char *local_helper(const char *name, struct problem *problem);

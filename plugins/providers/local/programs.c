@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/local.h"
@@ -16,10 +16,10 @@
 static char *read_last_lines(const char *directory, const char *service, const char *ending, size_t lines)
 {
     static const char *const crashes[] = { "panic: ", "fatal error: ", NULL };
-    AUTO_FREE char *path = local_format("%s/log/%s.log", directory, service);
+    AUTO_FREE char *path = text_format("%s/log/%s.log", directory, service);
     AUTO_FREE char *last = path ? local_file_last_lines(path, lines) : NULL;
     AUTO_FREE char *cause = last && ending && !strcmp(ending, "exit 2") ? local_file_find_line(path, crashes) : NULL;
-    return cause && !strstr(last, cause) ? local_format("%s\n...\n%s", cause, last) : STEAL(last);
+    return cause && !strstr(last, cause) ? text_format("%s\n...\n%s", cause, last) : STEAL(last);
 }
 
 static int add_program(json_object *programs, const char *node, const char *directory, json_object *service,

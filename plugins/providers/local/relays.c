@@ -9,8 +9,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/port.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
@@ -34,7 +34,7 @@ static bool is_from_anywhere(json_object *rule)
 {
     json_object *sources = json_get_array(rule, "source_ranges");
     for (size_t i = 0; i < json_count(sources); i++) {
-        const char *range = json_object_get_string(json_at(sources, i));
+        const char *range = json_string_at(sources, i);
         size_t length = range ? strlen(range) : 0;
         if (length > 2 && !strcmp(range + length - 2, "/0"))
             return true;
@@ -67,7 +67,7 @@ static int add_rule(json_object *relayed, json_object *rule, json_object *ports)
     int failed = 0;
     for (size_t i = 0; i < json_count(opened); i++) {
         int first = 0, last = 0;
-        int fields = sscanf(json_object_get_string(json_at(opened, i)), "%5d-%5d", &first, &last);
+        int fields = sscanf(json_string_at(opened, i), "%5d-%5d", &first, &last);
         if (fields >= 1)
             failed |= add_range(relayed, ports, first, fields == 2 ? last : first);
     }

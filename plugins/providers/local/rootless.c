@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/search_path.h"
@@ -23,7 +23,7 @@ bool rootless(void)
 
 char *rootless_directory(const struct local *local)
 {
-    return local_format("%s/%s/rootless", local->state, local->deployment);
+    return text_format("%s/%s/rootless", local->state, local->deployment);
 }
 
 /* ---- can it be done? ---- */
@@ -37,7 +37,7 @@ void rootless_hint(struct problem *problem, const char *first, bool isolated)
 static int64_t read_number(const char *root, const char *path, int64_t otherwise)
 {
     struct problem ignored;
-    AUTO_FREE char *whole = local_format("%s%s", root, path);
+    AUTO_FREE char *whole = text_format("%s%s", root, path);
     AUTO_FREE char *text = whole ? local_file_read(whole, NULL, &ignored) : NULL;
     return text ? strtoll(text, NULL, 10) : otherwise;
 }
@@ -45,7 +45,7 @@ static int64_t read_number(const char *root, const char *path, int64_t otherwise
 static int32_t check_programs(const char *root, bool isolated, struct problem *problem)
 {
     static const char *const programs[] = { "newuidmap", "newgidmap" };
-    AUTO_FREE char *search_path = local_format("%s/usr/bin:%s/usr/sbin:%s/usr/local/bin", root, root, root);
+    AUTO_FREE char *search_path = text_format("%s/usr/bin:%s/usr/sbin:%s/usr/local/bin", root, root, root);
     for (size_t i = 0; i < ARRAY_COUNT(programs); i++) {
         AUTO_FREE char *path = search_path ? local_program_find(programs[i], search_path) : NULL;
         if (path)
@@ -61,7 +61,7 @@ static int32_t check_range(const char *root, const char *file, const char *optio
                            bool isolated, struct problem *problem)
 {
     struct subid_range range;
-    AUTO_FREE char *path = local_format("%s%s", root, file);
+    AUTO_FREE char *path = text_format("%s%s", root, file);
     if (!path)
         return problem_no_memory(problem);
     bool found = subid_read(path, name, uid, &range);
@@ -76,7 +76,7 @@ static int32_t check_range(const char *root, const char *file, const char *optio
         problem_cause(problem, "the largest range has %u", range.count);
     else
         problem_cause(problem, "there is none");
-    AUTO_FREE char *remedy = local_format(
+    AUTO_FREE char *remedy = text_format(
         "have root give one that no other user has, such as usermod %s 100000-165535 %s", option, name ? name : number);
     rootless_hint(problem, remedy, isolated);
     return problem->code;
@@ -146,7 +146,7 @@ int32_t rootless_directory_remove(const char *path, struct problem *problem)
     }
     const char *arguments[] = { program, "run", "rm", "-rf", "--one-file-system", "--", path, NULL };
     struct local_run run = { .arguments = arguments };
-    AUTO_FREE char *purpose = local_format("remove %s", path);
+    AUTO_FREE char *purpose = text_format("remove %s", path);
     return local_run(&run, purpose ? purpose : "remove a directory", problem) ? problem->code
                                                                               : local_directory_remove(path, problem);
 }

@@ -6,47 +6,17 @@
 #include "plugins/providers/local/run.h"
 
 #include <errno.h>
-#include <string.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/io.h"
 #include "common/base/spawn.h"
-#include "plugins/common/cleanup.h"
 #include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"
 
-static int memory_file(const char *content)
-{
-    int fd = memfd_create("memories", MFD_CLOEXEC);
-    if (fd < 0)
-        return -1;
-    for (size_t left = strlen(content); left;) {
-        ssize_t written = write(fd, content, left);
-        if (written < 0 && errno == EINTR)
-            continue;
-        if (written < 0) {
-            close(fd);
-            return -1;
-        }
-        content += written;
-        left -= (size_t)written;
-    }
-    lseek(fd, 0, SEEK_SET);
-    return fd;
-}
-
 static char *memory_file_text(int fd)
 {
-    struct stat info;
-    if (fstat(fd, &info))
-        return NULL;
-    char *text = malloc((size_t)info.st_size + 1);
-    if (!text)
-        return NULL;
-    ssize_t got = pread(fd, text, (size_t)info.st_size, 0);
-    text[got < 0 ? 0 : got] = '\0';
-    return text;
+    return lseek(fd, 0, SEEK_SET) ? NULL : read_to_end(fd, SIZE_MAX, NULL);
 }
 
 static int32_t ended_badly(struct problem *problem, const char *program, int status, int errors, const char *purpose)
@@ -84,16 +54,15 @@ static const char **command_line(const struct local_run *run, const char *entran
 static int32_t refuse_missing(struct problem *problem, const char *program, const char *purpose)
 {
     problem_set(problem, MEMORIES_NOT_FOUND, "can't %s: %s is not installed", purpose, program);
-    if (!strcmp(program, "ip"))
-        problem_hint(problem, "install it: apt-get install iproute2");
+    local_hint_package(problem, program);
     return MEMORIES_NOT_FOUND;
 }
 
 int32_t local_run(struct local_run *run, const char *purpose, struct problem *problem)
 {
-    AUTO_FD int input = memory_file(run->input ? run->input : "");
-    AUTO_FD int output = memory_file("");
-    AUTO_FD int errors = memory_file("");
+    AUTO_FD int input = memory_file_new(run->input ? run->input : "");
+    AUTO_FD int output = memory_file_new("");
+    AUTO_FD int errors = memory_file_new("");
     if (input < 0 || output < 0 || errors < 0)
         return problem_set_errno(problem, errno, "can't %s", purpose);
     AUTO_FREE char *path = local_program_find(run->arguments[0], NODE_SYSTEM_PATH);

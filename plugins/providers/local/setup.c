@@ -5,7 +5,7 @@
 #include <fcntl.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/commands.h"
@@ -31,7 +31,7 @@ static uint32_t state_of_commands(const char *directory, struct problem *problem
         return MEMORIES_STATE_READY;
     problem_set(problem, MEMORIES_FAILED, "a command of the node's bootstrap failed");
     const char *cause = json_get_string(status, "commands_error");
-    AUTO_FREE char *log = local_format("%s/log/commands.log", directory);
+    AUTO_FREE char *log = text_format("%s/log/commands.log", directory);
     AUTO_FREE char *said = log ? local_file_last_line(log) : NULL;
     problem_cause(problem, "%s%s%s", cause ? cause : "", said ? ": " : "", said ? said : "");
     problem_hint(problem, "all that it said is in %s, if --keep-on-failure keeps the node", log ? log : directory);
@@ -79,6 +79,6 @@ int32_t setup_prepare_change(const char *directory, json_object *former, json_ob
 
 bool setup_is_outdated(const char *directory)
 {
-    AUTO_FREE char *mark = local_format("%s/" NODE_OUTDATED_MARK, directory);
+    AUTO_FREE char *mark = text_format("%s/" NODE_OUTDATED_MARK, directory);
     return mark && local_exists(mark);
 }

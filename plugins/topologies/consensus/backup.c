@@ -9,9 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/base64.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/grpc.h"
@@ -73,13 +74,11 @@ static int take_bytes(struct download *download, const unsigned char *bytes, siz
 
 static int take_piece(struct download *download, const char *text)
 {
-    size_t length = strlen(text);
-    AUTO_FREE unsigned char *bytes = malloc(length / 4 * 3 + 1);
-    int count = bytes ? EVP_DecodeBlock(bytes, (const unsigned char *)text, (int)length) : -1;
-    if (count < 0)
+    size_t length = strlen(text), count;
+    AUTO_FREE unsigned char *bytes = malloc(BASE64_COUNT_MAX(length) + 1);
+    if (!bytes || !base64_decode(bytes, &count, text, length, BASE64_SPARE_BITS))
         return stop(download, bytes ? "a part of it is not base64" : "memory ran out");
-    count -= (length && text[length - 1] == '=') + (length > 1 && text[length - 2] == '=');
-    return take_bytes(download, bytes, (size_t)count);
+    return take_bytes(download, bytes, count);
 }
 
 static int take_line(struct download *download)

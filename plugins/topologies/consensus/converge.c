@@ -1,6 +1,6 @@
 /* converge.c - waits until the cluster works as a whole, and helps it to */
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
 

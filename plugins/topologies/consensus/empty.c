@@ -5,8 +5,8 @@
  * of a cluster, beginning with revision 1. memories writes to each cluster that it forms, so a cluster at revision 1
  * is one that its members have formed by themselves.
  */
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 
 bool cluster_is_empty(const struct cluster *cluster)

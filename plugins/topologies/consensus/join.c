@@ -6,9 +6,9 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
 

@@ -1,8 +1,8 @@
 /* plan_balancer.c - one address for a cluster's Memories Servers, see plan_balancer.h */
 #include "plugins/topologies/consensus/plan_balancer.h"
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/server.h"
 
 /* The balancer's own port counts too: the firewall opens it on the nodes, and some providers redirect it there. */

@@ -2,13 +2,13 @@
 #include "plugins/topologies/consensus/protobuf.h"
 
 #include <inttypes.h>
-#include <openssl/evp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/base64.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 enum wire_type { WIRE_VARINT = 0, WIRE_64_BITS = 1, WIRE_LENGTH = 2, WIRE_32_BITS = 5 };
 
@@ -43,9 +43,9 @@ static bool put_bytes(struct protobuf_buffer *buffer, uint32_t number, const voi
 static bool put_base64(struct protobuf_buffer *buffer, uint32_t number, const char *text)
 {
     unsigned char bytes[sizeof buffer->bytes];
-    size_t length = strlen(text), padding = length - strcspn(text, "=");
-    int count = length < sizeof bytes ? EVP_DecodeBlock(bytes, (const unsigned char *)text, (int)length) : -1;
-    return count >= (int)padding && put_bytes(buffer, number, bytes, (size_t)count - padding);
+    size_t length = strlen(text), count;
+    return length < sizeof bytes && base64_decode(bytes, &count, text, length, BASE64_SPARE_BITS) &&
+           put_bytes(buffer, number, bytes, count);
 }
 
 static bool put_value(struct protobuf_buffer *buffer, const struct protobuf_field *field, json_object *value)

@@ -18,7 +18,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
 

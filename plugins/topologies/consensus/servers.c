@@ -1,6 +1,6 @@
 /* servers.c - the Memories Server beside each member, if the configuration asks for it */
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/consensus/consensus.h"
 

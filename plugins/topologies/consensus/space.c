@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
 

@@ -5,9 +5,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/server.h"
-#include "plugins/common/text.h"
 #include "plugins/topologies/standalone/standalone.h"
 
 int64_t balancing_patience_s(json_object *spec)
@@ -28,7 +28,7 @@ static int32_t check_workload(struct spec *spec, json_object *bootstrap)
                                "let the workload listen on another port",
                                "port %d is the one at which the load balancer checks the node", GATEWAY_CHECK_PORT);
     for (size_t i = 0; i < json_count(services); i++)
-        if (plugin_text_equals(json_get_string(json_at(services, i), "name"), GATEWAY_SERVICE))
+        if (text_equals(json_get_string(json_at(services, i), "name"), GATEWAY_SERVICE))
             return plugin_fail(
                 spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.services[%zu].name", i),
                 "give the service another name", GATEWAY_SERVICE " is the service that takes the balancer's requests");

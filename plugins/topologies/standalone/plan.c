@@ -1,8 +1,8 @@
 /* plan.c - turns a standalone configuration into a spec */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/standalone/balancing.h"
 #include "plugins/topologies/standalone/shipment.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 
 #define RELEASE_TIMEOUT_S 600
 #define START_PERIOD_S 10

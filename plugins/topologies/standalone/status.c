@@ -1,9 +1,9 @@
 /* status.c - checks whether the workload answers: `converge` waits until it does, `status` reports it */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/standalone/balancing.h"

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/topologies/standalone/standalone.h"
 
 static int connect_within(int fd, const struct addrinfo *address, int timeout_ms)

@@ -1,4 +1,4 @@
-/* encode.c - digests and base64, as Docker's API takes them */
+/* encode.c - digests for the names of configs and secrets */
 #include <openssl/evp.h>
 #include <string.h>
 
@@ -17,12 +17,4 @@ const char *encode_fingerprint(const struct swarm *swarm, const char *text)
         return NULL;
     hex_write(digest, FINGERPRINT_BYTES, digits);
     return digits;
-}
-
-char *encode_base64(struct memories_call *call, const char *bytes, size_t count)
-{
-    char *text = plugin_allocate(call, (count + 2) / 3 * 4 + 1);
-    if (text)
-        EVP_EncodeBlock((unsigned char *)text, (const unsigned char *)bytes, (int)count);
-    return text;
 }

@@ -1,9 +1,9 @@
 /* status.c - `status`: what the swarm, its nodes and its services are like now */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
@@ -166,7 +166,7 @@ static const char *first_address(json_object *services)
     for (size_t i = 0; i < json_count(services); i++) {
         json_object *addresses = json_get_array(json_at(services, i), "addresses");
         if (json_count(addresses))
-            return json_object_get_string(json_at(addresses, 0));
+            return json_string_at(addresses, 0);
     }
     return NULL;
 }

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 /* The newest API whose documents are as they are read here. An engine with an older one is asked in that. */

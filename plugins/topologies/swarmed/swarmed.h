@@ -256,6 +256,5 @@ int32_t swarm_check_update(struct swarm *swarm);
 
 /* encode.c: 32 digits that stand for the text in this deployment. NULL for NULL, and without memory. */
 const char *encode_fingerprint(const struct swarm *swarm, const char *text);
-char *encode_base64(struct memories_call *call, const char *bytes, size_t count);
 
 #endif

@@ -71,7 +71,8 @@ const char *fetch_header(struct fetch *fetch, const char *name)
 static int64_t time_left_ms(const struct fetch *fetch)
 {
     int64_t silent_ms = fetch->transfer->heard_ms + fetch->silence_ms;
-    return (fetch->silence_ms && silent_ms < fetch->deadline_ms ? silent_ms : fetch->deadline_ms) - monotonic_ms();
+    return (fetch->silence_ms && silent_ms < fetch->deadline_ms ? silent_ms : fetch->deadline_ms) -
+           clock_monotonic_ms();
 }
 
 static bool has_news(const struct transfer *transfer, bool had_head, size_t had_bytes)
@@ -108,7 +109,7 @@ static void await_news(struct fetch *fetch)
         { .fd = interrupt_fd, .events = CURL_WAIT_POLLIN },
         { .fd = fetch->watched_fd ? *fetch->watched_fd : -1, .events = CURL_WAIT_POLLIN },
     };
-    while (!transfer->has_ended && !is_interrupted && monotonic_ms() < fetch->deadline_ms) {
+    while (!transfer->has_ended && !is_interrupted && clock_monotonic_ms() < fetch->deadline_ms) {
         transfer_step(fetch);
         if (has_news(transfer, had_head, had_bytes))
             return;
@@ -210,7 +211,8 @@ static int64_t pause_ms(struct fetch *fetch, int attempt)
         return -1;
     const char *asked = fetch_header(fetch, "Retry-After");
     double wait_ms = MAX(FIRST_PAUSE_MS << attempt, asked ? strtod(asked, NULL) * 1000 : 0);
-    return wait_ms <= PAUSE_MAX_MS && monotonic_ms() + (int64_t)wait_ms < fetch->deadline_ms ? (int64_t)wait_ms : -1;
+    return wait_ms <= PAUSE_MAX_MS && clock_monotonic_ms() + (int64_t)wait_ms < fetch->deadline_ms ? (int64_t)wait_ms
+                                                                                                   : -1;
 }
 
 int fetch_begin(struct fetch *fetch, struct problem *problem)

@@ -48,7 +48,7 @@ static size_t refuse_size(struct transfer *transfer, const char *part, size_t by
 static size_t take_header(char *line, size_t one, size_t count, void *data)
 {
     struct transfer *transfer = data;
-    transfer->heard_ms = monotonic_ms();
+    transfer->heard_ms = clock_monotonic_ms();
     transfer->head_bytes += count;
     if (transfer->head_bytes > HEAD_BYTES_MAX)
         return refuse_size(transfer, "head of the reply", HEAD_BYTES_MAX);
@@ -65,7 +65,7 @@ static size_t take_body(char *bytes, size_t one, size_t count, void *data)
 {
     struct transfer *transfer = data;
     struct fetch *fetch = transfer->fetch;
-    transfer->heard_ms = monotonic_ms();
+    transfer->heard_ms = clock_monotonic_ms();
     if (transfer->body_bytes + count > fetch->bytes_max)
         return refuse_size(transfer, "reply", fetch->bytes_max);
     transfer->body_bytes += count;
@@ -157,7 +157,7 @@ struct transfer *transfer_new(const struct fetch *fetch)
         .shown = url_shown(fetch->url),
         .reach = *fetch->reach,
         .easy = curl_easy_init(),
-        .heard_ms = monotonic_ms(),
+        .heard_ms = clock_monotonic_ms(),
     };
     if (transfer->easy && !url_parse(fetch->url, &transfer->url) && set_guard(transfer) &&
         set_authorities(transfer->easy, fetch->reach->authority) && set_request(transfer, fetch)) {

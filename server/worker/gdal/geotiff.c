@@ -200,7 +200,7 @@ static double number_at(const void *block, GDALDataType type, size_t index)
 static int unpack(struct geotiff *geotiff, GDALRasterBandH band, struct pixel place, void *content,
                   struct problem *problem)
 {
-    if (monotonic_ms() > geotiff->file.allowance->deadline_ms)
+    if (clock_monotonic_ms() > geotiff->file.allowance->deadline_ms)
         return problem_set(problem, 504, "timeout", "%s was not read in time; ask for a smaller box",
                            url_shown(geotiff->file.url).text);
     CPLErrorReset();

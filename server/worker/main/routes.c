@@ -26,7 +26,8 @@ static int answer_info(struct request *request)
     buffer_printf(&request->answer,
                   "{\"role\":\"worker\",\"version\":\"" MEMORIES_VERSION "\",\"gdal\":" HAS_GDAL
                   ",\"landlock\":%s,\"uptime_s\":%lld}",
-                  worker->has_landlock ? "true" : "false", (long long)(monotonic_ms() - worker->started_ms) / 1000);
+                  worker->has_landlock ? "true" : "false",
+                  (long long)(clock_monotonic_ms() - worker->started_ms) / 1000);
     return 0;
 }
 

@@ -95,7 +95,7 @@ static int start(struct program *program, struct problem *problem)
         daemon_listen(&program->daemon, options->address, options->port, problem) ||
         (options->gateway && start_gateway(program, problem)))
         return problem->status;
-    program->worker.started_ms = monotonic_ms();
+    program->worker.started_ms = clock_monotonic_ms();
     return daemon_start_service(&program->daemon, &settings, problem);
 }
 
@@ -126,7 +126,7 @@ int serve(const struct options *options, struct problem *problem)
     stop(&program);
     if (!status)
         fprintf(stderr, "memories-worker: ended by SIG%s after %lld s\n", sigabbrev_np(received),
-                (long long)(monotonic_ms() - program.worker.started_ms) / 1000);
+                (long long)(clock_monotonic_ms() - program.worker.started_ms) / 1000);
     return status;
 }
 

@@ -68,7 +68,7 @@ static int begin_call(struct model_call *call, size_t bytes_max, struct problem 
         .url = call->url.data,
         .body = &call->body,
         .bearer = model->key,
-        .deadline_ms = monotonic_ms() + CALL_MS,
+        .deadline_ms = clock_monotonic_ms() + CALL_MS,
         .silence_ms = SILENCE_MS,
         .bytes_max = bytes_max,
         .watched_fd = &call->client_fd,

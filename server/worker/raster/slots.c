@@ -24,7 +24,7 @@ static struct waiter **link_to(struct slots *slots, const struct waiter *waiter)
 
 static bool wait_in_queue(struct slots *slots, int64_t deadline_ms)
 {
-    int64_t left_ms = deadline_ms - monotonic_ms();
+    int64_t left_ms = deadline_ms - clock_monotonic_ms();
     if (left_ms <= 0)
         return false;
     struct timespec deadline = condition_deadline(left_ms);

@@ -107,7 +107,7 @@ bool cache_find(struct cache *cache, const struct buffer *key, struct buffer *co
     struct digest digest = digest_of(key);
     pthread_mutex_lock(&cache->mutex);
     struct entry *entry = look_up(cache, &digest);
-    bool is_found = entry && monotonic_ms() < entry->until_ms;
+    bool is_found = entry && clock_monotonic_ms() < entry->until_ms;
     if (is_found) {
         TAILQ_REMOVE(&cache->by_use, entry, by_use);
         TAILQ_INSERT_TAIL(&cache->by_use, entry, by_use);

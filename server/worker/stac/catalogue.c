@@ -90,7 +90,7 @@ static int get_page(struct paging *paging, int *http_status, struct problem *pro
         return problem->status;
     if (!is_kept)
         cache_keep(paging->catalogue->pages, &key, paging->reply.data, paging->reply.length,
-                   monotonic_ms() + PAGE_LIFE_MS);
+                   clock_monotonic_ms() + PAGE_LIFE_MS);
     judge_page(paging);
     return 0;
 }
@@ -127,7 +127,7 @@ static bool refuses_form(int http_status)
 int paging_begin(struct paging *paging, const struct item_query *query, struct problem *problem)
 {
     struct catalogue *catalogue = paging->catalogue;
-    enum query_form first = monotonic_ms() < catalogue->form_until_ms ? catalogue->form : 0;
+    enum query_form first = clock_monotonic_ms() < catalogue->form_until_ms ? catalogue->form : 0;
     struct problem refusal = { 0 };
     for (enum query_form form = first; form < FORM_COUNT; form++) {
         int http_status;
@@ -136,7 +136,7 @@ int paging_begin(struct paging *paging, const struct item_query *query, struct p
         int status = get_page(paging, &http_status, problem);
         if (!status && form != first) {
             catalogue->form = form;
-            catalogue->form_until_ms = monotonic_ms() + FORM_LIFE_MS;
+            catalogue->form_until_ms = clock_monotonic_ms() + FORM_LIFE_MS;
         }
         if (!status && paging->body.length)
             buffer_add(&paging->first_body, paging->body.data);

@@ -260,7 +260,7 @@ static int read_pages(struct gathering *gathering, struct problem *problem)
         if (is_answered(gathering))
             return 0;
         if (gathering->is_full || paging.page_count == PAGES_MAX || paging.bytes > (size_t)SOURCE_BYTES_MAX ||
-            (monotonic_ms() >= question->late_ms && can_stop_early(gathering)))
+            (clock_monotonic_ms() >= question->late_ms && can_stop_early(gathering)))
             return stop_early(gathering, problem);
         status = paging_continue(&paging, problem);
     }

@@ -1,7 +1,6 @@
 /* links.c - URLs, see links.h */
 #include "server/worker/stac/links.h"
 
-#include <ctype.h>
 #include <string.h>
 #include <strings.h>
 
@@ -29,11 +28,7 @@ const char *link_resolve(const char *base, const char *reference, struct arena *
 
 void link_add_escaped(struct buffer *url, const char *text)
 {
-    for (; *text; text++)
-        if (isalnum((unsigned char)*text) || strchr("-._~", *text))
-            buffer_add_bytes(url, text, 1);
-        else
-            buffer_printf(url, "%%%02X", (unsigned char)*text);
+    buffer_add_encoded(url, text, strlen(text), "");
 }
 
 void link_add_shown(struct buffer *json, const char *url)

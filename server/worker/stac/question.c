@@ -32,7 +32,7 @@ int question_read(struct request *request, const char *const *known, int64_t tim
     struct problem *problem = &request->problem;
     const char *box = request_parameter(request, "bbox"), *period = request_parameter(request, "datetime");
     const char *after = request_parameter(request, "after");
-    int64_t now_ms = monotonic_ms();
+    int64_t now_ms = clock_monotonic_ms();
     *question = (struct question){
         .has_box = box != NULL,
         .period = { INT64_MIN, INT64_MAX },

@@ -17,7 +17,7 @@ static void *work(void *context)
     struct series *series = context;
     for (size_t i; !series->is_refused && (i = series->next++) < series->count;) {
         struct sample *sample = &series->samples[i];
-        if (sample->is_done || (i && monotonic_ms() >= sample->question->late_ms))
+        if (sample->is_done || (i && clock_monotonic_ms() >= sample->question->late_ms))
             continue;
         sample_measure(sample);
         if (sample->problem.status == 400)

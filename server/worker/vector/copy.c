@@ -7,8 +7,9 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
-#include "common/base/write.h"
+#include "common/base/io.h"
 #include "common/service/support/failure.h"
 #include "server/worker/vector/shape.h"
 

@@ -9,11 +9,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
-#include "common/base/write.h"
+#include "common/base/io.h"
 #include "common/service/support/failure.h"
 #include "server/worker/fetch/fetch.h"
 
@@ -54,7 +55,7 @@ static int fetch_file(const struct download *download, struct problem *problem)
     AUTO_FETCH struct fetch fetch = {
         .reach = &download->settings->reach,
         .url = download->settings->url,
-        .deadline_ms = monotonic_ms() + DOWNLOAD_TIMEOUT_MS,
+        .deadline_ms = clock_monotonic_ms() + DOWNLOAD_TIMEOUT_MS,
         .silence_ms = DOWNLOAD_SILENCE_MS,
         .bytes_max = DOWNLOAD_BYTES_MAX,
     };
@@ -132,7 +133,8 @@ static void *refresh(void *context)
         fresh_s = download->refresh_s;
     }
     download->problem = has_failed ? problem : (struct problem){ 0 };
-    download->due_ms = monotonic_ms() + 1000 * (has_failed ? lesser(download->retry_s, download->refresh_s) : fresh_s);
+    download->due_ms =
+        clock_monotonic_ms() + 1000 * (has_failed ? lesser(download->retry_s, download->refresh_s) : fresh_s);
     download->retry_s = has_failed ? lesser(2 * download->retry_s, RETRY_MAX_S) : RETRY_MIN_S;
     download->is_fetching = false;
     pthread_cond_broadcast(&download->changed);
@@ -144,11 +146,11 @@ static void *refresh(void *context)
 
 static void refresh_if_due(struct download *download)
 {
-    if (download->is_fetching || monotonic_ms() < download->due_ms)
+    if (download->is_fetching || clock_monotonic_ms() < download->due_ms)
         return;
     if (download->has_thread)
         pthread_join(download->thread, NULL);
-    download->began_ms = monotonic_ms();
+    download->began_ms = clock_monotonic_ms();
     download->is_fetching = download->has_thread = !pthread_create(&download->thread, NULL, refresh, download);
     if (!download->has_thread)
         problem_no_memory(&download->problem);
@@ -158,7 +160,7 @@ int download_get(struct download *download, int64_t patience_ms, struct map **ma
 {
     pthread_mutex_lock(&download->mutex);
     refresh_if_due(download);
-    int64_t left_ms = download->began_ms + patience_ms - monotonic_ms();
+    int64_t left_ms = download->began_ms + patience_ms - clock_monotonic_ms();
     struct timespec deadline = condition_deadline(left_ms > 0 ? left_ms : 0);
     while (!download->map && download->is_fetching &&
            !pthread_cond_timedwait(&download->changed, &download->mutex, &deadline))

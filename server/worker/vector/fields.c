@@ -3,9 +3,9 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <nettle/base64.h>
 #include <string.h>
 
+#include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
 #include "common/service/json/decimal.h"
@@ -157,11 +157,9 @@ static void add_binary(struct buffer *buffer, OGRFeatureH feature, int index)
 {
     int count;
     const uint8_t *bytes = OGR_F_GetFieldAsBinary(feature, index, &count);
-    AUTO_FREE char *digits = calloc(BASE64_ENCODE_RAW_LENGTH((size_t)count) + 1, 1);
-    buffer->failed |= !digits;
-    if (digits && count)
-        base64_encode_raw(digits, (size_t)count, bytes);
-    buffer_add_string(buffer, digits);
+    buffer_add(buffer, "\"");
+    base64_encode(buffer, bytes, (size_t)count, 0);
+    buffer_add(buffer, "\"");
 }
 
 static void add_array(struct buffer *buffer, OGRFeatureH feature, int index)

@@ -106,7 +106,7 @@ static struct reader *find_idle_reader(struct indexed *indexed)
 /* NULL at the deadline. */
 static struct reader *take_reader(struct indexed *indexed, int64_t deadline_ms)
 {
-    struct timespec deadline = condition_deadline(deadline_ms - monotonic_ms());
+    struct timespec deadline = condition_deadline(deadline_ms - clock_monotonic_ms());
     struct reader *reader;
     pthread_mutex_lock(&indexed->mutex);
     while (!(reader = find_idle_reader(indexed)) &&

@@ -92,7 +92,7 @@ static int describe(void *opened, struct buffer *members, struct problem *proble
 
 static int answer_items(void *source, struct request *request)
 {
-    int64_t deadline_ms = monotonic_ms() + SOURCE_TIMEOUT_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + SOURCE_TIMEOUT_MS;
     AUTO_MAP struct map *map = NULL;
     int status = get_map(source, REQUEST_PATIENCE_MS, &map, &request->problem);
     return status ? status : items_answer_page(map, deadline_ms, request);
@@ -100,7 +100,7 @@ static int answer_items(void *source, struct request *request)
 
 static int answer_item(void *source, struct request *request, const char *id)
 {
-    int64_t deadline_ms = monotonic_ms() + SOURCE_TIMEOUT_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + SOURCE_TIMEOUT_MS;
     AUTO_MAP struct map *map = NULL;
     int status = get_map(source, REQUEST_PATIENCE_MS, &map, &request->problem);
     return status ? status : items_answer_one(map, deadline_ms, request, id);

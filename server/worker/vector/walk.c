@@ -28,7 +28,7 @@ void walk_offer(struct walk *walk, const struct row *row)
 
 int walk_check_time(const struct walk *walk, struct problem *problem)
 {
-    if (monotonic_ms() < walk->deadline_ms)
+    if (clock_monotonic_ms() < walk->deadline_ms)
         return 0;
     return problem_set(problem, 504, "timeout",
                        "the search through the features has taken too long; narrow it with a small bbox");

@@ -7,6 +7,7 @@
 #include <ogr_srs_api.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -167,7 +168,7 @@ static void answer(const char *line)
         .reach = { prefixes, texts_of(json_get(asked, "prefixes"), prefixes, ARRAY_COUNT(prefixes)), addresses,
                    texts_of(json_get(asked, "addresses"), addresses, ARRAY_COUNT(addresses)),
                    text_of(asked, "authority") },
-        .deadline_ms = monotonic_ms() + json_get_int(asked, "timeout_ms", TIMEOUT_MS),
+        .deadline_ms = clock_monotonic_ms() + json_get_int(asked, "timeout_ms", TIMEOUT_MS),
     };
     for (size_t i = 0; i < ARRAY_COUNT(calls); i++) {
         if (strcmp(calls[i].name, text_of(asked, "call")) || !calls[i].function(&call))

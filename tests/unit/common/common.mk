@@ -1,3 +1,16 @@
+# common/base
+base_test_libs = common/base/libbase.la $(JSON_C_LIBS) $(CHECK_LIBS)
+check_PROGRAMS += %D%/base/test_base64
+%C%_base_test_base64_LDADD = $(base_test_libs) $(NETTLE_LIBS)
+check_PROGRAMS += %D%/base/test_buffer
+%C%_base_test_buffer_LDADD = $(base_test_libs)
+check_PROGRAMS += %D%/base/test_clock
+%C%_base_test_clock_LDADD = $(base_test_libs)
+check_PROGRAMS += %D%/base/test_fs
+%C%_base_test_fs_LDADD = $(base_test_libs)
+check_PROGRAMS += %D%/base/test_utf8
+%C%_base_test_utf8_LDADD = $(base_test_libs)
+
 # common/service
 EXTRA_DIST += %D%/service/fixture.h
 check_PROGRAMS += %D%/service/json/test_decimal %D%/service/json/test_json_reader

@@ -21,10 +21,9 @@ check_PROGRAMS += %D%/api/test_api %D%/api/test_arguments %D%/api/test_autoscale
 check_PROGRAMS += %D%/backup/test_backup
 %C%_backup_test_backup_LDADD = $(unit_libs)
 
-check_PROGRAMS += %D%/base/test_file %D%/base/test_hint_parts %D%/base/test_utf8
+check_PROGRAMS += %D%/base/test_file %D%/base/test_hint_parts
 %C%_base_test_file_LDADD = $(unit_libs)
 %C%_base_test_hint_parts_LDADD = $(unit_libs)
-%C%_base_test_utf8_LDADD = $(unit_libs)
 
 check_PROGRAMS += %D%/bootstrap/test_bootstrap
 %C%_bootstrap_test_bootstrap_LDADD = $(unit_libs)

@@ -8,17 +8,17 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/store.h"
 
 char api_state_dir[] = "/tmp/memories-api.XXXXXX";
 memories_context *context;
 
 static char *plugin_path;
-static struct text events;
+static struct buffer events;
 static char *shown;
 static const char *cancel_at;
 static json_object *last_record;
@@ -44,10 +44,10 @@ static void note_event(const struct memories_event *event, void *user_data)
     bool is_release = event->operation && !strcmp(event->operation, "release");
     (void)user_data;
     if (event->kind == MEMORIES_EVENT_PROGRESS && is_release)
-        text_printf(&events, "release: %s\n", event->text);
+        buffer_printf(&events, "release: %s\n", event->text);
     else if (event->kind == MEMORIES_EVENT_DONE || (event->kind == MEMORIES_EVENT_PHASE && !is_release))
-        text_printf(&events, "%s%s%s\n", event->operation, event->key ? " " : "", event->key ? event->key : "");
-    if (cancel_at && events.length > before && strstr(events.bytes + before, cancel_at)) {
+        buffer_printf(&events, "%s%s%s\n", event->operation, event->key ? " " : "", event->key ? event->key : "");
+    if (cancel_at && events.length > before && strstr(events.data + before, cancel_at)) {
         cancel_at = NULL;
         memories_cancel(context);
     }
@@ -79,7 +79,7 @@ void api_tear_down(void)
     context = NULL;
     json_object_put(last_record);
     last_record = NULL;
-    text_clear(&events);
+    buffer_clear(&events);
     free(shown);
     shown = NULL;
     cancel_at = NULL;
@@ -105,7 +105,7 @@ void api_lose_store(void)
 const char *api_events(void)
 {
     free(shown);
-    shown = text_take(&events);
+    shown = buffer_take(&events);
     if (!shown)
         shown = strdup("");
     return shown;

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 
 extern char **environ;
@@ -94,11 +94,11 @@ char *cloud_read(const char *name)
     FILE *file = fopen(path, "re");
     if (!file)
         return NULL;
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     for (size_t count; (count = fread(bytes, 1, sizeof bytes, file)) > 0;)
-        plugin_text_append_bytes(&text, bytes, count);
+        buffer_add_bytes(&text, bytes, count);
     fclose(file);
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 /* ---- The script ---- */
@@ -162,15 +162,15 @@ const struct memories_error_detail *cloud_error(void)
 
 const char *cloud_checks(void)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     json_object *checks = json_get_array(fake_call_result(call), "checks");
     for (size_t i = 0; i < json_count(checks); i++) {
         json_object *check = json_at(checks, i);
         const char *hint = json_get_string(check, "hint");
-        plugin_text_printf(&text, "%s: %s: %s%s%s\n", json_get_string(check, "name"), json_get_string(check, "status"),
-                           json_get_string(check, "text"), hint ? "; " : "", hint ? hint : "");
+        buffer_printf(&text, "%s: %s: %s%s%s\n", json_get_string(check, "name"), json_get_string(check, "status"),
+                      json_get_string(check, "text"), hint ? "; " : "", hint ? hint : "");
     }
-    const char *all = plugin_text_take(&text);
+    const char *all = buffer_text(&text);
     ck_assert_ptr_null(strstr(all, "secret"));
     return all;
 }

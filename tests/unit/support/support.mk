@@ -8,7 +8,7 @@ api_test_libs = %D%/libapifixture.la $(unit_libs)
 # A host table for tests that drive a plugin's slots directly.
 check_LTLIBRARIES += %D%/libfakehost.la
 %C%_libfakehost_la_SOURCES = %D%/fake_host.c %D%/fake_host.h
-fake_host_libs = %D%/libfakehost.la $(CHECK_LIBS) $(JSON_C_LIBS) -lpthread
+fake_host_libs = %D%/libfakehost.la common/base/libbase.la $(CHECK_LIBS) $(JSON_C_LIBS) -lpthread
 
 # What the tests of all clouds need besides.
 check_LTLIBRARIES += %D%/libcloudfixture.la

@@ -7,10 +7,10 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/call.h"
 
 static char state_dir[PATH_MAX];

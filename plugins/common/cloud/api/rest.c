@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/header.h"
-#include "plugins/common/json.h"
 
 #define TIMEOUT_MS 60000
 /* Five hundred machines in a page, each with its user data; all sizes of machines in a region are some megabytes. */

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/clock.h"
 #include "plugins/common/plugin.h"
 
 int64_t rfc3339_parse_ms(const char *text)
@@ -31,10 +32,7 @@ int64_t rfc3339_parse(const char *text)
 
 const char *rfc3339_format(struct memories_call *call, int64_t time_ms)
 {
-    char text[32];
-    time_t seconds = (time_t)(time_ms / 1000);
-    struct tm parts;
-    gmtime_r(&seconds, &parts);
-    strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts);
+    char text[CLOCK_TEXT_BYTES];
+    clock_format(time_ms, false, text);
     return plugin_format(call, "%s", text);
 }

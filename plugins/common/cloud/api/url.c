@@ -51,22 +51,22 @@ bool url_is_loopback(const char *url)
 const char *url_query(struct memories_call *call, const char *path, ...)
 {
     va_list pairs;
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     if (!path)
         return NULL; /* there was no memory for it */
     const char *separator = strchr(path, '?') ? "&" : "?";
     va_start(pairs, path);
-    plugin_text_append(&text, path);
+    buffer_add(&text, path);
     for (const char *name; (name = va_arg(pairs, const char *)); separator = "&") {
         const char *value = va_arg(pairs, const char *);
         text.failed |= !value;
         if (text.failed)
             break;
-        plugin_text_append(&text, separator);
-        plugin_text_append_encoded(&text, name, strlen(name), "");
-        plugin_text_append(&text, "=");
-        plugin_text_append_encoded(&text, value, strlen(value), "");
+        buffer_add(&text, separator);
+        buffer_add_encoded(&text, name, strlen(name), "");
+        buffer_add(&text, "=");
+        buffer_add_encoded(&text, value, strlen(value), "");
     }
     va_end(pairs);
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }

@@ -57,38 +57,33 @@ static const char *normal_path(struct memories_call *call, const char *path)
 
 static const char *canonical_path(struct memories_call *call, const struct sign_request *request)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     const char *path = request->keep_path ? request->path : normal_path(call, request->path);
     if (!path)
         return NULL;
-    plugin_text_append_encoded(&text, path, strlen(path), "/");
-    return plugin_text_take(&text);
+    buffer_add_encoded(&text, path, strlen(path), "/");
+    return buffer_text(&text);
 }
 
 /* ---- Query ---- */
 
 /* Encodes what is not encoded yet: a query comes as it is sent. */
-static void append_query_part(struct plugin_text *text, const char *part, size_t length)
+static void append_query_part(struct buffer *text, const char *part, size_t length)
 {
-    plugin_text_append_encoded(text, part, length, "%");
-}
-
-static int compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
+    buffer_add_encoded(text, part, length, "%");
 }
 
 /* "name\1value": sorts by name, then by value, for no encoded byte is below \1. */
 static const char *query_pair(struct memories_call *call, const char *pair, size_t length)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     const char *equals = memchr(pair, '=', length);
     size_t name_length = equals ? (size_t)(equals - pair) : length;
     append_query_part(&text, pair, name_length);
-    plugin_text_append(&text, "\1");
+    buffer_add(&text, "\1");
     if (equals)
         append_query_part(&text, equals + 1, length - name_length - 1);
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 static const char *canonical_query(struct memories_call *call, const char *query)
@@ -103,13 +98,13 @@ static const char *canonical_query(struct memories_call *call, const char *query
             return NULL;
         at += length;
     }
-    qsort(pairs, count, sizeof *pairs, compare_texts);
-    struct plugin_text text = PLUGIN_TEXT(call);
+    qsort(pairs, count, sizeof *pairs, text_compare_elements);
+    struct buffer text = plugin_buffer(call);
     for (size_t i = 0; i < count; i++) {
         size_t name_length = strcspn(pairs[i], "\1");
-        plugin_text_printf(&text, "%s%.*s=%s", i ? "&" : "", (int)name_length, pairs[i], pairs[i] + name_length + 1);
+        buffer_printf(&text, "%s%.*s=%s", i ? "&" : "", (int)name_length, pairs[i], pairs[i] + name_length + 1);
     }
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 /* ---- Headers ---- */
@@ -163,18 +158,18 @@ static const char *canonical_headers(struct memories_call *call, const struct si
         if (!parse_header(call, request->headers[i], i, &headers[i]))
             return NULL;
     qsort(headers, count, sizeof *headers, compare_headers);
-    struct plugin_text lines = PLUGIN_TEXT(call), names = PLUGIN_TEXT(call);
+    struct buffer lines = plugin_buffer(call), names = plugin_buffer(call);
     for (size_t i = 0; i < count; i++) {
         bool repeated = i && !strcmp(headers[i].name, headers[i - 1].name);
         bool continued = i + 1 < count && !strcmp(headers[i].name, headers[i + 1].name);
         if (!repeated) {
-            plugin_text_printf(&names, "%s%s", i ? ";" : "", headers[i].name);
-            plugin_text_printf(&lines, "%s:", headers[i].name);
+            buffer_printf(&names, "%s%s", i ? ";" : "", headers[i].name);
+            buffer_printf(&lines, "%s:", headers[i].name);
         }
-        plugin_text_printf(&lines, "%s%s", headers[i].value, continued ? "," : "\n");
+        buffer_printf(&lines, "%s%s", headers[i].value, continued ? "," : "\n");
     }
-    *signed_headers = plugin_text_take(&names);
-    return plugin_text_take(&lines);
+    *signed_headers = buffer_text(&names);
+    return buffer_text(&lines);
 }
 
 /* ---- All of it ---- */

@@ -5,16 +5,16 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
+#include "plugins/common/text.h"
 
 static const char *encode_json(struct memories_call *call, json_object *document)
 {
     const char *text =
         json_object_to_json_string_ext(document, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
-    return text ? digest_base64url(call, text, strlen(text)) : NULL;
+    return text ? plugin_base64(call, text, strlen(text), BASE64_JOSE) : NULL;
 }
 
 static bool use_padding(EVP_PKEY_CTX *key, enum jwt_algorithm algorithm)
@@ -33,7 +33,7 @@ static const char *sign(struct memories_call *call, EVP_PKEY *key, enum jwt_algo
                 use_padding(settings, algorithm) &&
                 EVP_DigestSign(context, signature, &length, (const unsigned char *)text, strlen(text)) == 1;
     EVP_MD_CTX_free(context);
-    return done ? digest_base64url(call, signature, length) : NULL;
+    return done ? plugin_base64(call, signature, length, BASE64_JOSE) : NULL;
 }
 
 const char *jwt_sign(struct memories_call *call, EVP_PKEY *key, enum jwt_algorithm algorithm, const char *key_member,
@@ -53,7 +53,7 @@ json_object *jwt_read(struct memories_call *call, const char *token)
     const char *begin = strchr(token, '.'), *end = begin ? strchr(begin + 1, '.') : NULL;
     size_t count;
     const unsigned char *text =
-        end ? digest_base64url_decode(call, begin + 1, (size_t)(end - begin - 1), &count) : NULL;
+        end ? plugin_base64_decode(call, begin + 1, (size_t)(end - begin - 1), BASE64_JOSE, &count) : NULL;
     json_object *document = text ? json_tokener_parse((const char *)text) : NULL;
     if (json_object_is_type(document, json_type_object))
         return document;

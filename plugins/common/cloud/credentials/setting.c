@@ -6,36 +6,27 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/base/path.h"
-#include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/common/cloud/credentials/ini.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 
 #define SPACE " \t\r\n"
 
-const char *setting_variable(const char *name)
-{
-    const char *value = secure_getenv(name);
-    return value && *value ? value : NULL;
-}
-
 struct setting setting_find(const char *const *variables)
 {
     for (; *variables; variables++)
-        if (setting_variable(*variables))
-            return (struct setting){ setting_variable(*variables), *variables };
+        if (text_of_variable(*variables))
+            return (struct setting){ text_of_variable(*variables), *variables };
     return (struct setting){ 0 };
 }
 
 char *setting_directory(const char *variable, const char *name)
 {
-    const char *given = setting_variable(variable), *home = setting_variable("HOME");
-    char *path = NULL;
-    if (given)
-        return strdup(given);
-    return asprintf(&path, "%s/%s", home ? home : "", name) < 0 ? NULL : path;
+    const char *given = text_of_variable(variable), *home = text_of_variable("HOME");
+    return given ? strdup(given) : text_format("%s/%s", home ? home : "", name);
 }
 
 /* The value is not repeated. */
@@ -48,7 +39,7 @@ static int32_t refuse_path(struct memories_call *call, int32_t code, const char 
 
 int32_t setting_check_path(struct memories_call *call, const char *variable)
 {
-    const char *path = setting_variable(variable);
+    const char *path = text_of_variable(variable);
     return path && path_is_content(path) ? refuse_path(call, MEMORIES_INVALID, variable) : MEMORIES_OK;
 }
 

@@ -12,8 +12,6 @@ struct setting {
     const char *source; /* "GOOGLE_CLOUD_PROJECT", "az's configuration" */
 };
 
-/* An environment variable; NULL when it is empty, too. */
-const char *setting_variable(const char *name);
 /* The first of these variables that is set; the last element is NULL. */
 struct setting setting_find(const char *const *variables);
 

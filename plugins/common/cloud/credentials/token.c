@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/text.h"
+#include "common/base/text.h"
 
 static bool lasts(const struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused)
 {
-    return kept->text && !plugin_text_equals(kept->text, refused) &&
+    return kept->text && !text_equals(kept->text, refused) &&
            (!kept->expires_ms || kept->expires_ms - plugin_host->now_ms(call) > margin_ms);
 }
 
@@ -18,11 +18,11 @@ static bool keep(struct kept_token *kept, const struct access_token *token)
 {
     token_forget(kept);
     kept->expires_ms = token->expires_ms;
-    if (plugin_keep(&kept->text, token->text) && plugin_keep(&kept->source, token->source) &&
-        plugin_keep(&kept->principal, token->principal) && plugin_keep(&kept->project, token->project) &&
-        plugin_keep(&kept->quota_project, token->quota_project) && plugin_keep(&kept->object, token->object) &&
-        plugin_keep(&kept->tenant, token->tenant) && plugin_keep(&kept->secret, token->secret) &&
-        plugin_keep(&kept->session, token->session))
+    if (text_keep(&kept->text, token->text) && text_keep(&kept->source, token->source) &&
+        text_keep(&kept->principal, token->principal) && text_keep(&kept->project, token->project) &&
+        text_keep(&kept->quota_project, token->quota_project) && text_keep(&kept->object, token->object) &&
+        text_keep(&kept->tenant, token->tenant) && text_keep(&kept->secret, token->secret) &&
+        text_keep(&kept->session, token->session))
         return true;
     token_forget(kept);
     return false;
@@ -124,14 +124,14 @@ int32_t token_copy(const struct kept_token *kept, struct memories_call *call, st
 
 void token_forget(struct kept_token *kept)
 {
-    plugin_wipe(&kept->text);
-    plugin_wipe(&kept->source);
-    plugin_wipe(&kept->principal);
-    plugin_wipe(&kept->project);
-    plugin_wipe(&kept->quota_project);
-    plugin_wipe(&kept->object);
-    plugin_wipe(&kept->tenant);
-    plugin_wipe(&kept->secret);
-    plugin_wipe(&kept->session);
+    text_wipe(&kept->text);
+    text_wipe(&kept->source);
+    text_wipe(&kept->principal);
+    text_wipe(&kept->project);
+    text_wipe(&kept->quota_project);
+    text_wipe(&kept->object);
+    text_wipe(&kept->tenant);
+    text_wipe(&kept->secret);
+    text_wipe(&kept->session);
     kept->expires_ms = 0;
 }

@@ -2,7 +2,7 @@
 #ifndef PLUGINS_COMMON_CLOUD_TOKEN_H
 #define PLUGINS_COMMON_CLOUD_TOKEN_H
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 
 /* The texts are in the call's memory. Those after `source` are NULL where the credentials do not tell them. */

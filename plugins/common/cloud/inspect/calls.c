@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/kinds/kinds.h"
-#include "plugins/common/json.h"
 
 int calls_forget(struct cloud *cloud)
 {

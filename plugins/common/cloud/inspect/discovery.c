@@ -1,10 +1,10 @@
 /* discovery.c - the slot `discover` of a cloud's provider, see discovery.h */
 #include "plugins/common/cloud/inspect/discovery.h"
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/product/state.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 
 static int32_t find(struct discovery *discovery, const struct discovery_steps *steps, json_object *result)
 {
@@ -62,7 +62,7 @@ void discovery_add(struct discovery *discovery, const struct found_resource *fou
 void discovery_compare_bootstrap(struct discovery *discovery, const char *present, const char *wanted,
                                  json_object *names)
 {
-    discovery->failed |= !wanted || (!plugin_text_equals(present, wanted) && json_add_string(names, "bootstrap"));
+    discovery->failed |= !wanted || (!text_equals(present, wanted) && json_add_string(names, "bootstrap"));
 }
 
 void discovery_note_changed(struct discovery *discovery, const char *key, json_object *names)

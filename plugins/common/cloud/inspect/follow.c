@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define LINES_DEFAULT 100
 #define HOUR_MS (3600 * 1000LL)

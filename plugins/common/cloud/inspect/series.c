@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define PERIOD_DEFAULT_S 60
 
@@ -91,7 +91,7 @@ int32_t series_finish(struct series *series)
     AUTO_JSON json_object *result = json_object_new_object();
     json_object *metrics = json_set_new_object(result, "metrics");
     for (size_t i = 0; i < json_count(series->metrics); i++) {
-        const char *name = json_object_get_string(json_at(series->metrics, i));
+        const char *name = json_string_at(series->metrics, i);
         json_object *list = json_set_new_array(metrics, name), *nodes = json_get_object(series->sums, name);
         series->failed |= !list;
         if (!nodes)

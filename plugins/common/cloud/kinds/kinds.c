@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 
 /* A pointer to a struct also points to its first member (C17, 6.7.2.1). */
 const char *kind_type(const struct kind *kind)

@@ -1,10 +1,10 @@
 /* lowering.c - the slot `lower` of a cloud's provider, see lowering.h */
 #include "plugins/common/cloud/lower/lowering.h"
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 
 /* From here on the firewall's rules in the spec let in those who were chosen for them (prepare/operators.h). */
 static struct lowering begin(struct memories_call *call, const char *deployment, json_object *spec,
@@ -28,7 +28,7 @@ static struct lowering begin(struct memories_call *call, const char *deployment,
 static json_object *chosen_subnet(const struct lowering *lowering, const char *key)
 {
     for (size_t i = 0; i < json_count(lowering->subnets); i++)
-        if (plugin_text_equals(json_get_string(json_at(lowering->subnets, i), "key"), key))
+        if (text_equals(json_get_string(json_at(lowering->subnets, i), "key"), key))
             return json_at(lowering->subnets, i);
     return NULL;
 }

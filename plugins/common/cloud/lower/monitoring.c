@@ -1,9 +1,9 @@
 /* monitoring.c - what a spec asks of a cloud's services for metrics, alerts and logs, see monitoring.h */
 #include "plugins/common/cloud/lower/monitoring.h"
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 
 #define ALERT_DURATION_S 300
 
@@ -22,7 +22,7 @@ bool monitoring_needs_memory(json_object *spec)
     json_object *monitoring = if_enabled(json_get_object(spec, "monitoring"));
     json_object *metrics = json_get_array(monitoring, "metrics"), *alerts = monitoring_alerts(spec);
     for (size_t i = 0; i < json_count(alerts); i++)
-        if (plugin_text_equals(json_get_string(json_at(alerts, i), "type"), "memory"))
+        if (text_equals(json_get_string(json_at(alerts, i), "type"), "memory"))
             return true;
     return monitoring && (!metrics || json_has_string(metrics, "memory_usage"));
 }
@@ -34,7 +34,7 @@ json_object *monitoring_receivers(json_object *spec)
     for (size_t i = 0; i < json_count(alerts); i++) {
         json_object *people = json_get_array(json_at(alerts, i), "notify");
         for (size_t k = 0; k < json_count(people); k++) {
-            const char *address = json_object_get_string(json_at(people, k));
+            const char *address = json_string_at(people, k);
             if (!json_has_string(receivers, address) && json_add_string(receivers, address))
                 return NULL;
         }

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/json.h"
 
 #define HASH_LENGTH 8
 

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <zlib.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 
 /* More than any text that a cloud takes when it is compressed. */
@@ -30,7 +30,7 @@ static const char *stand_in(struct memories_call *call, const char *reference)
             return NULL;
         memcpy(bytes + at, part, at + SHA256_BYTES < count ? SHA256_BYTES : count - at);
     }
-    return digest_base64(call, bytes, count);
+    return plugin_base64(call, bytes, count, 0);
 }
 
 /* The static public address of a node, or NULL. While the input is a reference, this is the longest address. */
@@ -106,7 +106,7 @@ int32_t user_data_fit_base64(struct memories_call *call, const struct cloud_conf
     size_t bytes;
     int32_t code = user_data_fit(call, config, config->hostname, limit, data, &bytes);
     if (!code)
-        *data = digest_base64(call, *data, bytes);
+        *data = plugin_base64(call, *data, bytes, 0);
     return code || *data ? code : plugin_no_memory(call);
 }
 
@@ -143,16 +143,16 @@ int32_t user_data_check_longest(const struct resources *resources, json_object *
 
 const char *user_data_hash(struct memories_call *call, json_object *inputs, const char *const *members)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     char hash[SHA256_HEX];
     for (size_t i = 0; members[i]; i++) {
         json_object *value = json_get(inputs, members[i]);
         const char *part = value ? json_object_to_json_string_ext(value, JSON_C_TO_STRING_PLAIN) : "";
-        plugin_text_printf(&text, "%s\n", part ? part : "");
+        buffer_printf(&text, "%s\n", part ? part : "");
     }
     if (access_address(inputs)) /* other machines keep the fingerprints that earlier versions gave them */
-        plugin_text_append(&text, access_address(inputs));
-    const char *all = plugin_text_take(&text);
+        buffer_add(&text, access_address(inputs));
+    const char *all = buffer_text(&text);
     return all && digest_sha256_hex(all, strlen(all), hash) ? plugin_format(call, "%.16s", hash) : NULL;
 }
 
@@ -174,7 +174,7 @@ static const char *decompress_text(struct memories_call *call, unsigned char *by
 int user_data_secrets(struct memories_call *call, const char *data, json_object *inputs, json_object *secrets)
 {
     size_t count = 0;
-    unsigned char *bytes = digest_base64_decode(call, data, &count);
+    unsigned char *bytes = plugin_base64_decode(call, data, strlen(data), BASE64_SPACES, &count);
     bool packed = bytes && count > 2 && bytes[0] == 0x1f && bytes[1] == 0x8b;
     const char *text = packed ? decompress_text(call, bytes, count) : (const char *)bytes;
     return text ? cloud_config_secrets(call, text, json_get_object(inputs, "bootstrap"), secrets) : 0;

@@ -4,7 +4,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 
 /* Clouds show most objects within a second or two. One that is not shown after this time, or after a quarter of the
  * time in which the cloud promises to show everything, is created again: a deployment should not wait for minutes. */

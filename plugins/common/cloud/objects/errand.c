@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/client.h"
-#include "plugins/common/json.h"
 
 struct round {
     struct rest_request *requests;

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/slots.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 
 /* How long other parts of a cloud may take to learn of a change. */
 #define KNOWN_AFTER_MS 60000
@@ -137,7 +137,7 @@ static int add_creation_time(const struct objects *objects, const struct object 
     if (recorded)
         return json_set(outputs, "created_ms", json_ref(recorded));
     const struct memories_operation *operation = object->operation;
-    bool is_recovered = plugin_text_equals(operation->token, "") || (operation->outputs && object->outputs);
+    bool is_recovered = text_equals(operation->token, "") || (operation->outputs && object->outputs);
     return is_recovered ? 0 : json_set_int(outputs, "created_ms", plugin_host->now_ms(objects->call));
 }
 

@@ -3,15 +3,14 @@
 
 #include <stdio.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 
 /* The key of a refused zone and type. The same object has node names as keys, and these contain no space. */
 static char *place(const char *zone, const char *type)
 {
-    char *text = NULL;
-    return asprintf(&text, "%s %s", zone, type) < 0 ? NULL : text;
+    return text_format("%s %s", zone, type);
 }
 
 static bool is_noted(struct cloud *cloud, const char *key)
@@ -61,7 +60,7 @@ void place_note_found(struct cloud *cloud, const char *node)
 bool image_is_withdrawn(struct cloud *cloud, const char *node, const char *image)
 {
     pthread_mutex_lock(&cloud->lock);
-    bool withdrawn = image && plugin_text_equals(json_get_string(cloud->withdrawn, node), image);
+    bool withdrawn = image && text_equals(json_get_string(cloud->withdrawn, node), image);
     pthread_mutex_unlock(&cloud->lock);
     return withdrawn;
 }

@@ -1,10 +1,10 @@
 /* balancers.c - what every cloud has to choose for a load balancer, see balancers.h */
 #include "plugins/common/cloud/prepare/balancers.h"
 
+#include "common/base/json.h"
 #include "plugins/common/block.h"
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/common/json.h"
 
 json_object *balancers_asked(const struct preparation *preparation)
 {
@@ -23,7 +23,7 @@ bool balancers_is_internal(const struct preparation *preparation)
 
 json_object *balancers_member(const struct preparation *preparation, size_t index)
 {
-    const char *name = json_object_get_string(json_at(json_get_array(balancers_asked(preparation), "nodes"), index));
+    const char *name = json_string_at(json_get_array(balancers_asked(preparation), "nodes"), index);
     return name ? json_get_object(json_get_object(preparation->choices, "nodes"), name) : NULL;
 }
 

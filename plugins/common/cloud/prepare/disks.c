@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 const struct disk_type *disk_type_find(const struct disk_types *types, const char *name)
 {

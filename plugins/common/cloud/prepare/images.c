@@ -1,8 +1,8 @@
 /* images.c - which nodes keep an image that was chosen earlier, see preparation.h */
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/preparation.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 
 json_object *image_of_earlier(const struct preparation *preparation, const char *architecture)
 {
@@ -32,7 +32,7 @@ static bool keeps_image(const struct preparation *preparation, const struct dema
 bool image_is_needed(const struct preparation *preparation, const char *architecture, bool to_be_made)
 {
     for (size_t i = 0; i < preparation->count; i++)
-        if (plugin_text_equals(preparation->demands[i].architecture, architecture) &&
+        if (text_equals(preparation->demands[i].architecture, architecture) &&
             !(to_be_made && keeps_image(preparation, &preparation->demands[i])))
             return true;
     return false;
@@ -57,7 +57,7 @@ int32_t images_keep_earlier(struct preparation *preparation)
         json_object *before = former_image(preparation, demand);
         json_object *now = json_get_object(images, demand->architecture);
         if (json_get(before, key) && keeps_image(preparation, demand) &&
-            plugin_text_equals(architecture, demand->architecture) &&
+            text_equals(architecture, demand->architecture) &&
             !json_object_equal(json_get(before, key), json_get(now, key)))
             preparation->failed |= json_set(json_get_object(nodes, demand->name), "image", json_ref(before));
     }

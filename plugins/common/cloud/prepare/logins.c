@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "common/base/encoding.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 
 #define USER_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_-"
 
@@ -15,7 +15,7 @@ static const struct public_key_fault no_user = { "does not begin with a user's n
 static bool has_item(json_object *list, const char *text)
 {
     for (size_t i = 0; i < json_count(list); i++)
-        if (plugin_text_equals(json_object_get_string(json_at(list, i)), text))
+        if (text_equals(json_string_at(list, i), text))
             return true;
     return false;
 }
@@ -61,7 +61,7 @@ int32_t logins_choose(struct preparation *preparation, const struct login_rules 
     json_object *given = json_get_array(preparation->cloud->config, "ssh_keys");
     json_object *chosen = json_set_new_array(preparation->choices, "ssh_keys");
     for (size_t i = 0; chosen && i < json_count(given); i++) {
-        const char *item = json_object_get_string(json_at(given, i));
+        const char *item = json_string_at(given, i);
         const char *where = plugin_format(call, "config.ssh_keys[%zu]", i);
         const struct reading read = read_item(call, rules, item);
         bool stays = !read.is_refused && may_be_in_use(preparation, item);

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 
 #define BYTES_PER_GB 1e9

@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/common/json.h"
 #include "plugins/common/openings.h"
 #include "plugins/common/text.h"
 
@@ -127,14 +127,14 @@ int32_t operators_ask(struct preparation *preparation)
 /* ---- What is told ---- */
 
 /* "tcp 22, 80 (allow-web)" */
-static void append_rule(struct plugin_text *text, json_object *rule)
+static void append_rule(struct buffer *text, json_object *rule)
 {
     const char *protocol = json_get_string(rule, "protocol"), *name = json_get_string(rule, "name");
     json_object *ports = json_get_array(rule, "ports");
-    plugin_text_printf(text, "%s%s", text->length ? "; " : "", protocol ? protocol : "all");
+    buffer_printf(text, "%s%s", text->length ? "; " : "", protocol ? protocol : "all");
     for (size_t i = 0; i < json_count(ports); i++)
-        plugin_text_printf(text, "%s%s", i ? ", " : " ", json_object_get_string(json_at(ports, i)));
-    plugin_text_printf(text, " (%s)", name ? name : "a rule without a name");
+        buffer_printf(text, "%s%s", i ? ", " : " ", json_string_at(ports, i));
+    buffer_printf(text, " (%s)", name ? name : "a rule without a name");
 }
 
 /* Adds a note for each port of a new deployment that is open to the whole internet. */
@@ -142,13 +142,13 @@ static void note_openings(struct preparation *preparation)
 {
     json_object *firewall = json_get_object(json_get_object(preparation->spec, "network"), "firewall");
     json_object *rules = json_get_array(firewall, "rules");
-    struct plugin_text text = PLUGIN_TEXT(preparation->call);
+    struct buffer text = plugin_buffer(preparation->call);
     for (size_t i = 0; i < json_count(rules); i++) {
         json_object *sources = json_get_array(json_at(rules, i), "source_ranges");
         if (json_has_string(sources, EVERYBODY) || json_has_string(sources, "::/0"))
             append_rule(&text, json_at(rules, i));
     }
-    const char *openings = plugin_text_take(&text);
+    const char *openings = buffer_text(&text);
     if (openings && *openings)
         preparation_note(preparation, "firewall",
                          "everybody can reach: %s. Who may is said by rules with source_ranges in "
@@ -159,21 +159,21 @@ static void note_openings(struct preparation *preparation)
 /* "198.51.100.7, 10.0.0.0/8": a block of one address is that address. */
 static const char *list_blocks(struct preparation *preparation, json_object *blocks)
 {
-    struct plugin_text text = PLUGIN_TEXT(preparation->call);
+    struct buffer text = plugin_buffer(preparation->call);
     for (size_t i = 0; i < json_count(blocks); i++) {
-        const char *block = json_object_get_string(json_at(blocks, i));
+        const char *block = json_string_at(blocks, i);
         const char *slash = strchr(block, ':') ? NULL : strstr(block, "/32");
-        plugin_text_printf(&text, "%s%.*s", i ? ", " : "", (int)(slash ? slash - block : (long)strlen(block)), block);
+        buffer_printf(&text, "%s%.*s", i ? ", " : "", (int)(slash ? slash - block : (long)strlen(block)), block);
     }
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 static const char *list_rules(struct preparation *preparation)
 {
-    struct plugin_text text = PLUGIN_TEXT(preparation->call);
+    struct buffer text = plugin_buffer(preparation->call);
     for (size_t i = 0; i < openings_count(preparation->spec); i++)
         append_rule(&text, openings_rule(preparation->spec, i));
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 static void note_operators(struct preparation *preparation, json_object *chosen)
@@ -224,7 +224,7 @@ static int add_unless_held(json_object *ranges, const char *cidr)
     if (!block_parse(cidr, &block))
         return 0;
     for (size_t i = 0; i < json_count(ranges); i++)
-        if (block_parse(json_object_get_string(json_at(ranges, i)), &range) && block_holds(range, block))
+        if (block_parse(json_string_at(ranges, i), &range) && block_holds(range, block))
             return 0;
     return json_add_string(ranges, cidr);
 }

@@ -5,11 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/question.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 
 int preparation_begin(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,

@@ -4,10 +4,10 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/encoding.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/plugin.h"
+#include "plugins/common/text.h"
 
 #define SPACE " \t\r\n"
 #define RSA_BITS_LEAST 1024 /* sshd's RequiredRSASize */
@@ -108,8 +108,7 @@ const struct public_key_fault *public_key_read(struct memories_call *call, const
         if (!is_named(type, line, length))
             continue;
         struct bytes data = { 0 };
-        const char *word = plugin_format(call, "%.*s", (int)strcspn(encoded, SPACE), encoded);
-        data.at = word ? digest_base64_decode(call, word, &data.count) : NULL;
+        data.at = plugin_base64_decode(call, encoded, strcspn(encoded, SPACE), 0, &data.count);
         return data.at ? read_data(type, data, key) : &damaged;
     }
     return &no_type;

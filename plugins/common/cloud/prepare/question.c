@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/client.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
 
 /* Takes the answer of the same question among those that were asked ahead; false: it is not among them. */
 static bool take_ready(const struct preparation *preparation, struct question *question)

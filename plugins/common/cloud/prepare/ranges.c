@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define DEFAULT_CIDR "10.0.0.0/16"
 /* A network's block holds 4 of the spec's subnets. */
@@ -19,7 +19,7 @@ int32_t ranges_refuse(struct preparation *preparation, const char *where, const 
 
 static bool parse_at(json_object *cidrs, size_t at, struct block *block)
 {
-    const char *text = json_object_get_string(json_at(cidrs, at));
+    const char *text = json_string_at(cidrs, at);
     block->prefix = 32;
     return text && (strchr(text, '/') ? block_parse(text, block) : block_address_parse(text, &block->address));
 }

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/ranges.h"
-#include "plugins/common/json.h"
 
 static size_t hosts_kept(const struct preparation *preparation)
 {

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/preparation.h"
-#include "plugins/common/json.h"
 
 static bool is_among(const char *const *zones, size_t count, const char *zone)
 {
@@ -47,11 +47,6 @@ static const char *role_of(const struct demand *demand)
 static bool is_available(const struct placing *placing, const char *zone)
 {
     return is_among(placing->available, placing->available_count, zone);
-}
-
-static int compare_names(const void *one, const void *other)
-{
-    return strcmp(*(const char *const *)one, *(const char *const *)other);
 }
 
 static bool can_have(struct placing *placing, const struct demand *demand, const char *zone)
@@ -168,7 +163,7 @@ static void note_majority(const struct placing *placing)
 int32_t preparation_choose_zones(struct preparation *preparation, const char **available, size_t count)
 {
     struct placing placing = { preparation, available, count };
-    qsort(available, count, sizeof *available, compare_names);
+    qsort(available, count, sizeof *available, text_compare_elements);
     int32_t code = place_where_wanted(&placing);
     for (size_t i = 0; !code && i < preparation->count; i++) {
         struct demand *demand = &preparation->demands[i];

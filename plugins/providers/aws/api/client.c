@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/api/rest.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/api/failure.h"
 
 /* Before their end by this much credentials are renewed, so that none expires in the middle of a round of requests. */
@@ -139,7 +139,7 @@ static int32_t renew_credentials(struct aws_client *client, struct memories_call
     if (!failure_is_credentials(reply->code))
         return MEMORIES_OK;
     pthread_mutex_lock(&client->lock);
-    bool same = plugin_text_equals(client->credentials.text, signer->identity.access_key_id);
+    bool same = text_equals(client->credentials.text, signer->identity.access_key_id);
     int32_t code = MEMORIES_OK;
     *renewed = !same || client->credentials.expires_ms;
     if (same && client->credentials.expires_ms) {

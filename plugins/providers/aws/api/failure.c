@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/api/reason.h"
 
 /* What callers ask about; an error may be several of these. */
@@ -147,11 +148,6 @@ static bool is_kind(const char *code, unsigned kind)
     return reason && (reason->kind & kind);
 }
 
-static bool begins_with(const char *text, const char *beginning)
-{
-    return text && !strncmp(text, beginning, strlen(beginning));
-}
-
 static bool ends_with(const char *text, const char *end)
 {
     size_t length = strlen(text), end_length = strlen(end);
@@ -223,7 +219,7 @@ bool failure_is_no_balancers(const char *text)
 /* An instance whose disks can't be decrypted ends with one of these state reasons. */
 static bool is_disk_key(const char *reason)
 {
-    return begins_with(reason, "Client.InternalError") || begins_with(reason, "Client.InvalidKMSKey");
+    return text_begins_with(reason, "Client.InternalError") || text_begins_with(reason, "Client.InvalidKMSKey");
 }
 
 int32_t failure_code(const char *code, int32_t status)
@@ -242,10 +238,11 @@ int32_t failure_code(const char *code, int32_t status)
 
 int32_t failure_of_reason(const char *reason)
 {
-    bool is_clients = begins_with(reason, "Client.");
+    bool is_clients = text_begins_with(reason, "Client.");
     if (is_disk_key(reason))
         return MEMORIES_DENIED;
-    int32_t code = failure_code(is_clients || begins_with(reason, "Server.") ? strchr(reason, '.') + 1 : reason, 400);
+    int32_t code =
+        failure_code(is_clients || text_begins_with(reason, "Server.") ? strchr(reason, '.') + 1 : reason, 400);
     switch (code) {
     case MEMORIES_THROTTLED:
     case MEMORIES_TRANSIENT:

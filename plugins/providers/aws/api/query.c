@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 
 struct form {
     struct memories_call *call;
-    struct plugin_text body;
+    struct buffer body;
     const char *list_word; /* between a list's name and an element's number */
 };
 
@@ -33,10 +33,10 @@ static void add_list(struct form *form, const char *name, json_object *list)
 static void add_scalar(struct form *form, const char *name, json_object *value)
 {
     const char *text = json_object_get_string(value);
-    plugin_text_append(&form->body, "&");
-    plugin_text_append_encoded(&form->body, name, strlen(name), "");
-    plugin_text_append(&form->body, "=");
-    plugin_text_append_encoded(&form->body, text, strlen(text), "");
+    buffer_add(&form->body, "&");
+    buffer_add_encoded(&form->body, name, strlen(name), "");
+    buffer_add(&form->body, "=");
+    buffer_add_encoded(&form->body, text, strlen(text), "");
 }
 
 static void add(struct form *form, const char *name, json_object *value)
@@ -55,10 +55,10 @@ const char *query_body(struct memories_call *call, const struct aws_service *ser
                        json_object *parameters, size_t *bytes)
 {
     struct form form = { .call = call,
-                         .body = PLUGIN_TEXT(call),
+                         .body = plugin_buffer(call),
                          .list_word = service->protocol == AWS_PROTOCOL_EC2 ? "" : "member." };
-    plugin_text_printf(&form.body, "Action=%s&Version=%s", action, service->version);
+    buffer_printf(&form.body, "Action=%s&Version=%s", action, service->version);
     add(&form, "", parameters);
     *bytes = form.body.length;
-    return plugin_text_take(&form.body);
+    return buffer_text(&form.body);
 }

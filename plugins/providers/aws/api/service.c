@@ -4,8 +4,8 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 
 #define FORM "application/x-www-form-urlencoded; charset=utf-8"
@@ -113,8 +113,8 @@ static const char *configured_url(struct memories_call *call, const struct setti
     if (settings_flag(settings, "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "ignore_configured_endpoint_urls"))
         return NULL;
     const char *variable = service_variable(call, service);
-    const char *url = variable ? settings_environment(variable) : NULL;
-    url = url ? url : settings_environment("AWS_ENDPOINT_URL");
+    const char *url = variable ? text_of_variable(variable) : NULL;
+    url = url ? url : text_of_variable("AWS_ENDPOINT_URL");
     url = url ? url : services_section_url(settings, service);
     return url ? url : settings_of_profile(settings, settings->profile, "endpoint_url");
 }

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/credentials/sources.h"
 
@@ -42,10 +42,10 @@ static int32_t half_a_pair(struct memories_call *call, const char *where, const 
 
 static int32_t from_environment(const struct credential_search *search, struct credentials *found)
 {
-    const char *id = settings_environment("AWS_ACCESS_KEY_ID"), *secret = settings_environment("AWS_SECRET_ACCESS_KEY");
-    const char *old_token = settings_environment("AWS_SECURITY_TOKEN"); /* its name of before, which comes first */
-    const char *token = old_token ? old_token : settings_environment("AWS_SESSION_TOKEN");
-    const char *expiration = settings_environment("AWS_CREDENTIAL_EXPIRATION");
+    const char *id = text_of_variable("AWS_ACCESS_KEY_ID"), *secret = text_of_variable("AWS_SECRET_ACCESS_KEY");
+    const char *old_token = text_of_variable("AWS_SECURITY_TOKEN"); /* its name of before, which comes first */
+    const char *token = old_token ? old_token : text_of_variable("AWS_SESSION_TOKEN");
+    const char *expiration = text_of_variable("AWS_CREDENTIAL_EXPIRATION");
     if (search->from_program || (!id && !secret))
         return MEMORIES_OK;
     if (!id || !secret)

@@ -5,9 +5,9 @@
 #include <strings.h>
 #include <time.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/setting.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/credentials/sources.h"
 
@@ -74,7 +74,7 @@ static bool is_trusted(const char *url)
 static int32_t authorization(struct memories_call *call, const char **header)
 {
     const struct setting file = setting_find((const char *const[]){ "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", NULL });
-    const char *token = settings_environment("AWS_CONTAINER_AUTHORIZATION_TOKEN");
+    const char *token = text_of_variable("AWS_CONTAINER_AUTHORIZATION_TOKEN");
     AUTO_FREE char *text = NULL;
     *header = NULL;
     int32_t code = file.text ? setting_read_token(call, "the container's token", file, &text) : MEMORIES_OK;
@@ -106,8 +106,8 @@ static int32_t ask_container(struct memories_call *call, const char *url, const 
 int32_t credentials_from_container(const struct credential_search *search, struct credentials *found)
 {
     struct memories_call *call = search->call;
-    const char *relative = settings_environment("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
-    const char *url = settings_environment("AWS_CONTAINER_CREDENTIALS_FULL_URI"), *header = NULL;
+    const char *relative = text_of_variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
+    const char *url = text_of_variable("AWS_CONTAINER_CREDENTIALS_FULL_URI"), *header = NULL;
     const struct memories_http_response *response = NULL;
     if (relative)
         url = plugin_format(call, CONTAINER_HOST "%s", relative);
@@ -142,7 +142,7 @@ static const char *instance_host(const struct credential_search *search)
 
 static bool is_disabled(void)
 {
-    const char *value = settings_environment("AWS_EC2_METADATA_DISABLED");
+    const char *value = text_of_variable("AWS_EC2_METADATA_DISABLED");
     return value && !strcasecmp(value, "true");
 }
 

@@ -9,19 +9,13 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/base/path.h"
-#include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/common/cloud/credentials/ini.h"
 #include "plugins/common/cloud/credentials/setting.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-
-const char *settings_environment(const char *name)
-{
-    const char *value = secure_getenv(name);
-    return value && *value ? value : NULL;
-}
 
 /* ---- Sections ---- */
 
@@ -76,16 +70,13 @@ static int add_config_section(struct settings *settings, const char *section, js
 /* The path that `variable` gives, or ~/.aws/NAME. NULL: no memory. */
 static char *path_of(const char *variable, const char *name)
 {
-    const char *given = settings_environment(variable), *home = settings_environment("HOME");
-    char *path = NULL;
+    const char *given = text_of_variable(variable), *home = text_of_variable("HOME");
     /* There is no such file then. Later messages name it, and must not show what may be a secret. */
     if (given && *given != '~' && !path_may_be_shown(given))
-        return asprintf(&path, "$%s", variable) < 0 ? NULL : path;
+        return text_format("$%s", variable);
     if (given && strncmp(given, "~/", 2) != 0)
         return strdup(given);
-    int length = given ? asprintf(&path, "%s%s", home ? home : "", given + 1)
-                       : asprintf(&path, "%s/.aws/%s", home ? home : "", name);
-    return length < 0 ? NULL : path;
+    return given ? text_format("%s%s", home ? home : "", given + 1) : text_format("%s/.aws/%s", home ? home : "", name);
 }
 
 /* NULL in *sections: there is no such file. */
@@ -122,8 +113,8 @@ static int32_t load_config(struct settings *settings, struct memories_call *call
 
 int32_t settings_load(struct settings *settings, struct memories_call *call, const char *profile)
 {
-    const char *variable = settings_environment("AWS_DEFAULT_PROFILE") ? "AWS_DEFAULT_PROFILE" : "AWS_PROFILE";
-    const char *chosen = settings_environment(variable);
+    const char *variable = text_of_variable("AWS_DEFAULT_PROFILE") ? "AWS_DEFAULT_PROFILE" : "AWS_PROFILE";
+    const char *chosen = text_of_variable(variable);
     *settings = (struct settings){
         .profiles = json_object_new_object(),
         .sso_sessions = json_object_new_object(),
@@ -181,7 +172,7 @@ const char *settings_of_profile(const struct settings *settings, const char *pro
 
 const char *settings_value(const struct settings *settings, const char *variable, const char *key)
 {
-    const char *value = settings_environment(variable);
+    const char *value = text_of_variable(variable);
     return value ? value : settings_of_profile(settings, settings->profile, key);
 }
 
@@ -193,6 +184,6 @@ bool settings_flag(const struct settings *settings, const char *variable, const 
 
 const char *settings_region(const struct settings *settings)
 {
-    const char *region = settings_environment("AWS_REGION");
+    const char *region = text_of_variable("AWS_REGION");
     return region ? region : settings_value(settings, "AWS_DEFAULT_REGION", "region");
 }

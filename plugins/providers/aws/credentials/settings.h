@@ -27,9 +27,6 @@ struct settings {
 int32_t settings_load(struct settings *settings, struct memories_call *call, const char *profile);
 void settings_clear(struct settings *settings);
 
-/* A variable of the environment; NULL when it is empty too. */
-const char *settings_environment(const char *name);
-
 /* Whether one of the files has it, and a value of it, the credentials file's before the config file's: NULL when there
  * is none. */
 bool settings_has_profile(const struct settings *settings, const char *profile);

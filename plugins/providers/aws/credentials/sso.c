@@ -10,11 +10,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/fs.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/credentials/file.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/aws/credentials/sources.h"
@@ -74,7 +75,7 @@ static int32_t read_profile(struct sso *sso)
 static int32_t read_session(struct sso *sso)
 {
     char hash[SHA1_HEX];
-    const char *named = sso->session_name ? sso->session_name : sso->start_url, *home = settings_environment("HOME");
+    const char *named = sso->session_name ? sso->session_name : sso->start_url, *home = text_of_variable("HOME");
     AUTO_FREE char *text = NULL;
     if (!digest_sha1_hex(named, strlen(named), hash))
         return plugin_no_memory(sso->call);
@@ -128,7 +129,7 @@ static int write_session(const struct sso *sso)
 {
     const char *text =
         json_object_to_json_string_ext(sso->session, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
-    return text ? file_replace(sso->file, text) : ENOMEM;
+    return text ? fs_replace(sso->file, text, strlen(text), FS_OWNER_ONLY, FS_SYNC_CONTENT, NULL) : ENOMEM;
 }
 
 static int32_t keep_refreshed(const struct sso *sso, json_object *answer)
@@ -210,12 +211,12 @@ static int32_t make_valid(struct sso *sso)
 
 static const char *credentials_url(const struct sso *sso, const struct aws_endpoint *endpoint)
 {
-    struct plugin_text url = PLUGIN_TEXT(sso->call);
-    plugin_text_printf(&url, "%sfederation/credentials?role_name=", endpoint->url);
-    plugin_text_append_encoded(&url, sso->role, strlen(sso->role), "");
-    plugin_text_append(&url, "&account_id=");
-    plugin_text_append_encoded(&url, sso->account, strlen(sso->account), "");
-    return plugin_text_take(&url);
+    struct buffer url = plugin_buffer(sso->call);
+    buffer_printf(&url, "%sfederation/credentials?role_name=", endpoint->url);
+    buffer_add_encoded(&url, sso->role, strlen(sso->role), "");
+    buffer_add(&url, "&account_id=");
+    buffer_add_encoded(&url, sso->account, strlen(sso->account), "");
+    return buffer_text(&url);
 }
 
 static int32_t fetch(const struct sso *sso, struct credentials *found)

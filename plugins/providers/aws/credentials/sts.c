@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/setting.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/credentials/sources.h"
 
@@ -73,7 +73,7 @@ int32_t credentials_from_role(const struct credential_search *search, const stru
 /* The environment's, unless the program named a profile, else the profile's. */
 static const char *web_setting(const struct credential_search *search, const char *variable, const char *key)
 {
-    const char *value = search->from_program ? NULL : settings_environment(variable);
+    const char *value = search->from_program ? NULL : text_of_variable(variable);
     return value ? value : credential_setting(search, key);
 }
 
@@ -81,7 +81,7 @@ int32_t credentials_from_web_identity(const struct credential_search *search, st
 {
     static const char variable[] = "AWS_WEB_IDENTITY_TOKEN_FILE", key[] = "web_identity_token_file";
     const char *file = web_setting(search, variable, key);
-    const char *source = file == settings_environment(variable) ? variable : key;
+    const char *source = file == text_of_variable(variable) ? variable : key;
     const char *role = web_setting(search, "AWS_ROLE_ARN", "role_arn");
     const char *name = session_name(search, web_setting(search, "AWS_ROLE_SESSION_NAME", "role_session_name"));
     AUTO_FREE char *token = NULL;

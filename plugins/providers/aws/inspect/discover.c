@@ -9,9 +9,9 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/discovery.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"

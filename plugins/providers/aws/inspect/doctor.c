@@ -3,9 +3,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/doctor.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/aws.h"
@@ -29,7 +29,7 @@ static const char *source_of_profile(const struct settings *settings)
         return "of the configuration";
     if (!settings->profile_is_given)
         return "since nothing names another";
-    return settings_environment("AWS_DEFAULT_PROFILE") ? "of AWS_DEFAULT_PROFILE" : "of AWS_PROFILE";
+    return text_of_variable("AWS_DEFAULT_PROFILE") ? "of AWS_DEFAULT_PROFILE" : "of AWS_PROFILE";
 }
 
 static void check_profile(struct examination *examination)
@@ -56,10 +56,10 @@ static void check_region(struct examination *examination)
 {
     const char *given = json_get_string(examination->aws->cloud.config, "region");
     const struct settings *settings = examination->settings;
-    const char *source = given                                        ? "of the configuration"
-                         : settings_environment("AWS_REGION")         ? "of AWS_REGION"
-                         : settings_environment("AWS_DEFAULT_REGION") ? "of AWS_DEFAULT_REGION"
-                                                                      : "of the profile";
+    const char *source = given                                    ? "of the configuration"
+                         : text_of_variable("AWS_REGION")         ? "of AWS_REGION"
+                         : text_of_variable("AWS_DEFAULT_REGION") ? "of AWS_DEFAULT_REGION"
+                                                                  : "of the profile";
     examination->region = given ? given : settings_region(settings);
     if (examination->region)
         doctor_add(&examination->doctor, "region", "ok",

@@ -1,8 +1,8 @@
 /* estimate.c - how many calls a new deployment or a change takes, when all goes well */
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 

@@ -6,11 +6,11 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 
 /* A name has 32 characters at most, which an id may exceed. */
@@ -89,9 +89,9 @@ static void balancer_look(const struct snapshot *snapshot, const struct object *
         return;
     const char *state = json_get_string(json_get_object(balancer, "State"), "Code");
     const char *reason = json_get_string(json_get_object(balancer, "State"), "Reason");
-    observed->state = plugin_text_equals(state, "provisioning") ? MEMORIES_STATE_PENDING
-                      : plugin_text_equals(state, "failed")     ? MEMORIES_STATE_BROKEN
-                                                                : MEMORIES_STATE_READY;
+    observed->state = text_equals(state, "provisioning") ? MEMORIES_STATE_PENDING
+                      : text_equals(state, "failed")     ? MEMORIES_STATE_BROKEN
+                                                         : MEMORIES_STATE_READY;
     observed->poll_ms = PROVISIONING_POLL_MS;
     observed->outputs = object->outputs ? NULL : balancer_outputs(balancer);
     if (observed->state == MEMORIES_STATE_BROKEN)
@@ -111,7 +111,7 @@ static int balancer_compare(const struct snapshot *snapshot, const struct object
         const char *subnet = json_get_string(json_at(zones, i), "SubnetId");
         has_subnets = subnet && json_has_string(subnets, subnet);
     }
-    bool has_scheme = plugin_text_equals(json_get_string(balancer, "Scheme"), scheme_of(object));
+    bool has_scheme = text_equals(json_get_string(balancer, "Scheme"), scheme_of(object));
     return (has_subnets ? 0 : json_add_string(names, "subnets")) |
            (has_scheme ? 0 : json_add_string(names, "internal"));
 }
@@ -302,7 +302,7 @@ static void listener_look(const struct snapshot *snapshot, const struct object *
     const char *arn = json_get_string(object->outputs, "id");
     const char *port = json_object_get_string(json_get(object->inputs, "port"));
     json_object *listener = snapshot_find(snapshot, LIST_LISTENERS, arn ? "ListenerArn" : "Port", arn ? arn : port);
-    if (!listener || !plugin_text_equals(json_get_string(listener, "LoadBalancerArn"), object_text(object, "balancer")))
+    if (!listener || !text_equals(json_get_string(listener, "LoadBalancerArn"), object_text(object, "balancer")))
         return;
     observed->state = MEMORIES_STATE_READY;
     observed->outputs = object->outputs ? NULL : listener_outputs(listener);

@@ -6,10 +6,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 
@@ -23,12 +23,12 @@ static const char *const health_names[] = { "healthy", "unknown", "initial", "un
 static enum health health_of(json_object *told)
 {
     const char *state = json_get_string(told, "State");
-    if (plugin_text_equals(state, "healthy"))
+    if (text_equals(state, "healthy"))
         return HEALTH_HEALTHY;
-    if (plugin_text_equals(state, "unhealthy") || plugin_text_equals(state, "unhealthy.draining") ||
-        plugin_text_equals(json_get_string(told, "Reason"), "Target.InvalidState"))
+    if (text_equals(state, "unhealthy") || text_equals(state, "unhealthy.draining") ||
+        text_equals(json_get_string(told, "Reason"), "Target.InvalidState"))
         return HEALTH_UNHEALTHY;
-    if (plugin_text_equals(state, "initial") || plugin_text_equals(state, "unused"))
+    if (text_equals(state, "initial") || text_equals(state, "unused"))
         return HEALTH_INITIAL;
     return HEALTH_UNKNOWN;
 }
@@ -50,9 +50,9 @@ static json_object *find_target(const struct snapshot *snapshot, const char *gro
     json_object *targets = snapshot->lists[LIST_TARGETS].items;
     for (size_t i = 0; group && address && i < json_count(targets); i++) {
         json_object *target = json_at(targets, i), *told = json_get_object(target, "TargetHealth");
-        if (plugin_text_equals(json_get_string(json_get_object(target, "Target"), "Id"), address) &&
-            plugin_text_equals(json_get_string(target, "listed_by"), group) &&
-            !plugin_text_equals(json_get_string(told, "State"), "draining"))
+        if (text_equals(json_get_string(json_get_object(target, "Target"), "Id"), address) &&
+            text_equals(json_get_string(target, "listed_by"), group) &&
+            !text_equals(json_get_string(told, "State"), "draining"))
             return told;
     }
     return NULL;
@@ -65,8 +65,7 @@ static void member_look(const struct snapshot *snapshot, const struct object *ob
     json_object *groups = json_get_array(member, "groups"), *worst = NULL;
     size_t found = 0;
     for (size_t i = 0; i < json_count(groups); i++) {
-        json_object *told =
-            find_target(snapshot, json_object_get_string(json_at(groups, i)), json_get_string(member, "address"));
+        json_object *told = find_target(snapshot, json_string_at(groups, i), json_get_string(member, "address"));
         found += told != NULL;
         if (told && (!worst || health_of(told) > health_of(worst)))
             worst = told;
@@ -97,7 +96,7 @@ static bool is_of_another(const struct objects *objects, const struct object *ob
     bool is_taken = false;
     pthread_mutex_lock(&aws->cloud.lock);
     json_object_object_foreach(aws->members, key, other)
-        is_taken |= strcmp(key, object->operation->key) && plugin_text_equals(json_object_get_string(other), address);
+        is_taken |= strcmp(key, object->operation->key) && text_equals(json_object_get_string(other), address);
     pthread_mutex_unlock(&aws->cloud.lock);
     return is_taken;
 }
@@ -147,7 +146,7 @@ static int add_requests(const struct objects *objects, json_object *groups, addr
 {
     int failed = 0;
     for (size_t i = 0; i < json_count(groups); i++) {
-        const char *group = json_object_get_string(json_at(groups, i));
+        const char *group = json_string_at(groups, i);
         if (!group || json_get(by_group, group))
             continue;
         AUTO_JSON json_object *parameters = json_object_new_object();

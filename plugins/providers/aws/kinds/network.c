@@ -1,8 +1,8 @@
 /* network.c - a deployment's own network: VPC, subnets, the ways out of it */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/objects/holders.h"

@@ -1,5 +1,5 @@
 /* balancer.c - the resources of a Network Load Balancer and of its members; see lower.h */
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/providers/aws/lower/lower.h"
 
 static const char *group_key(const struct lowering *lowering, json_object *port)

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"
 
@@ -125,7 +125,7 @@ static void add_ports(struct rules *rules, json_object *asked, const char *sourc
         add_rule(rules, protocol, 0, PORT_MAX, source);
     for (size_t i = 0; has_ports && i < json_count(ports); i++) {
         int from = 0, to = 0;
-        int found = sscanf(json_object_get_string(json_at(ports, i)), "%d-%d", &from, &to);
+        int found = sscanf(json_string_at(ports, i), "%d-%d", &from, &to);
         add_rule(rules, protocol, from, found == 2 ? to : from, source);
     }
 }
@@ -158,7 +158,7 @@ json_object *firewall_rules(json_object *spec, json_object *choices)
     for (size_t i = 0; !rules.failed && i < json_count(asked); i++) {
         json_object *sources = json_get_array(json_at(asked, i), "source_ranges");
         for (size_t k = 0; k < json_count(sources); k++) {
-            const char *source = json_object_get_string(json_at(sources, k));
+            const char *source = json_string_at(sources, k);
             if (!strcmp(source, "network"))
                 add_from_network(&rules, json_at(asked, i), choices);
             else

@@ -2,8 +2,8 @@
  */
 #include <string.h>
 
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/aws/lower/firewall.h"
 #include "plugins/providers/aws/lower/lower.h"
 
@@ -29,7 +29,7 @@ static bool are_nodes_public(const struct lowering *lowering)
     const char *range = json_get_string(json_at(json_get_array(lowering->spec, "nodes"), 0), "subnet");
     bool is_public = false;
     for (size_t i = 0; i < json_count(lowering->subnets); i++)
-        if (plugin_text_equals(json_get_string(json_at(lowering->subnets, i), "name"), range))
+        if (text_equals(json_get_string(json_at(lowering->subnets, i), "name"), range))
             is_public = json_get_bool(json_at(lowering->subnets, i), "public", false);
     return is_public;
 }

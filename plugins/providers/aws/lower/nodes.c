@@ -1,7 +1,7 @@
 /* nodes.c - the resources of nodes: instances and their static addresses; see lower.h */
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/providers/aws/lower/lower.h"
 #include "plugins/providers/aws/prepare/volumes.h"
 

@@ -1,10 +1,10 @@
 /* watch.c - the resources that watch the nodes: the agent's role, the log group, alarms and their topic; see lower.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/lower/monitoring.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/aws/lower/lower.h"
 
 #define AGENT_POLICY "CloudWatchAgentServerPolicy"
@@ -116,7 +116,7 @@ static bool lower_topic(struct lowering *lowering)
                        plugin_format(lowering->call, "memories-%s", lowering->deployment));
     resources_set_text(&lowering->resources, topic, "topic", topic_arn(lowering));
     for (size_t i = 0; i < json_count(told); i++) {
-        const char *address = json_object_get_string(json_at(told, i));
+        const char *address = json_string_at(told, i);
         json_object *subscription =
             resources_add(&lowering->resources, plugin_format(lowering->call, "topic/%s", address), "aws.subscription");
         resources_set_reference(&lowering->resources, subscription, "topic", "topic", "topic");

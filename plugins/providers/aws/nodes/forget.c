@@ -4,8 +4,8 @@
  * AWS changes user data only while an instance is stopped, one instance a request. The next boot reads what is there
  * then.
  */
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"

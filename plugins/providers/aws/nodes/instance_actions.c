@@ -6,10 +6,10 @@
  */
 #include <stdlib.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
 
@@ -39,7 +39,7 @@ int32_t instances_ask(struct objects *objects, const char *action, struct object
 /* An unknown instance has no tags, so that a policy which asks for them denies the request (api/denial.h). */
 static bool may_name_unknown(const struct aws_reply *reply)
 {
-    return failure_is_not_found(reply->code) || plugin_text_equals(reply->code, "UnauthorizedOperation");
+    return failure_is_not_found(reply->code) || text_equals(reply->code, "UnauthorizedOperation");
 }
 
 /* If instances can't be listed, all count as present. */
@@ -95,8 +95,7 @@ static int compare_zones(const void *a, const void *b)
 static size_t cut(const struct aws_reply *reply, struct object *const *chosen, size_t count, size_t *firsts)
 {
     bool is_whole = !reply->error.code || reply->error.code == MEMORIES_THROTTLED;
-    bool by_zone =
-        reply->error.code == MEMORIES_TRANSIENT && !plugin_text_equals(reply->code, "IncorrectInstanceState");
+    bool by_zone = reply->error.code == MEMORIES_TRANSIENT && !text_equals(reply->code, "IncorrectInstanceState");
     size_t parts = 1, size = (count + PARTS - 1) / PARTS;
     firsts[0] = 0;
     for (size_t i = 1; !is_whole && i < count; i++)

@@ -4,10 +4,10 @@
  * A launch can't name an elastic IP address. So the instance starts with an address of AWS's choice, and the elastic
  * one takes its place as soon as the instance runs. Both requests can be repeated without harm.
  */
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
@@ -36,13 +36,13 @@ static json_object *association_of(const struct object *object)
 /* AWS may not know yet of the address, of the gateway, or that the instance has left the state pending. */
 static bool may_be_too_early(const char *code)
 {
-    return failure_is_not_found(code) || plugin_text_equals(code, "InvalidInstanceID");
+    return failure_is_not_found(code) || text_equals(code, "InvalidInstanceID");
 }
 
 int32_t instance_associate(struct objects *objects, struct object *object, struct observed *observed)
 {
     const char *wanted = json_get_string(object->inputs, "access_address");
-    if (!wanted || plugin_text_equals(json_get_string(observed->outputs, "public_ip"), wanted))
+    if (!wanted || text_equals(json_get_string(observed->outputs, "public_ip"), wanted))
         return MEMORIES_OK;
     AUTO_JSON json_object *parameters = association_of(object);
     if (!parameters)

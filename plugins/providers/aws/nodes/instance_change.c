@@ -5,11 +5,11 @@
  * fingerprint in the tag never names user data that the instance may not have. So the way back from a refusal does not
  * need the request that was refused.
  */
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 
@@ -31,7 +31,7 @@ static const char *shown(const struct object *object, const struct observed *obs
 static bool has_type(const struct object *object, const struct observed *observed)
 {
     const char *type = json_get_string(object->inputs, "instance_type");
-    return type && plugin_text_equals(shown(object, observed, "machine_type"), type);
+    return type && text_equals(shown(object, observed, "machine_type"), type);
 }
 
 static bool has_user_data(struct objects *objects, const struct object *object, const struct observed *observed,
@@ -39,10 +39,10 @@ static bool has_user_data(struct objects *objects, const struct object *object, 
 {
     struct aws *aws = aws_of(objects);
     const char *runs = shown(object, observed, "runs");
-    if (!plugin_text_equals(runs, RUNS_UNKNOWN))
-        return plugin_text_equals(runs, fingerprint);
+    if (!text_equals(runs, RUNS_UNKNOWN))
+        return text_equals(runs, fingerprint);
     pthread_mutex_lock(&aws->cloud.lock);
-    bool is_told = plugin_text_equals(json_get_string(aws->told, id_of(object)), fingerprint);
+    bool is_told = text_equals(json_get_string(aws->told, id_of(object)), fingerprint);
     pthread_mutex_unlock(&aws->cloud.lock);
     return is_told;
 }

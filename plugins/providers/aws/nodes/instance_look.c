@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/api/rfc3339.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 
@@ -45,7 +45,7 @@ json_object *instance_outputs(json_object *instance)
         json_set_bool(outputs, "detailed_monitoring", is_monitored(instance)) |
         json_set_string(outputs, "runs", tag_of(json_get_array(instance, "tagSet"), TAG_RUNS)) |
         json_set_bool(outputs, "holds_secrets",
-                      plugin_text_equals(tag_of(json_get_array(instance, "tagSet"), USER_DATA_MARK), USER_DATA_HELD));
+                      text_equals(tag_of(json_get_array(instance, "tagSet"), USER_DATA_MARK), USER_DATA_HELD));
     return failed ? NULL : STEAL(outputs);
 }
 

@@ -1,12 +1,12 @@
 /* instances.c - nodes that are there: switched on and off, told to run something else, removed; see instance.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/instance.h"
@@ -100,7 +100,7 @@ static void judge_start(struct objects *objects, struct object *object, struct o
     bool is_awaited = stopped && object->operation->generation && object->operation->power_on;
     const char *reason = observed->reason ? observed->reason : "AWS gives no reason";
     const char *code = plugin_format(objects->call, "%.*s", (int)strcspn(reason, ":"), reason);
-    if (is_awaited && age_ms < STALE_STOP_MS && plugin_text_equals(code, "Client.UserInitiatedShutdown")) {
+    if (is_awaited && age_ms < STALE_STOP_MS && text_equals(code, "Client.UserInitiatedShutdown")) {
         observed->state = MEMORIES_STATE_PENDING;
         observed->poll_ms = STALE_STOP_POLL_MS;
         return;

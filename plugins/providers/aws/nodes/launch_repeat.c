@@ -13,9 +13,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/fs.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/file.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/instance.h"
@@ -42,10 +43,9 @@ int launches_open(struct aws *aws, const char *state_dir)
         return MEMORIES_NO_MEMORY;
     if (!state_dir || !aws->cloud.deployment)
         return 0;
-    if (asprintf(&aws->launches_file, "%s/aws/%s.json", state_dir, aws->cloud.deployment) < 0) {
-        aws->launches_file = NULL;
+    aws->launches_file = text_format("%s/aws/%s.json", state_dir, aws->cloud.deployment);
+    if (!aws->launches_file)
         return MEMORIES_NO_MEMORY;
-    }
     /* A file that can't be read is ignored. The launches are unknown then, like those from another machine. */
     if (file_read(aws->launches_file, &text))
         return 0;
@@ -54,7 +54,7 @@ int launches_open(struct aws *aws, const char *state_dir)
     for (size_t i = 0; json_object_is_type(launches, json_type_array) && i < json_count(launches); i++) {
         json_object *launch = json_at(launches, i), *nodes = json_get_array(launch, "nodes");
         for (size_t k = 0; is_launch(launch) && k < json_count(nodes); k++)
-            failed |= json_set(aws->launches, json_object_get_string(json_at(nodes, k)), json_ref(launch));
+            failed |= json_set(aws->launches, json_string_at(nodes, k), json_ref(launch));
     }
     return failed;
 }
@@ -82,7 +82,7 @@ static int write_launches(struct aws *aws)
     *strrchr(directory, '/') = '\0';
     if (mkdir(directory, 0700) && errno != EEXIST)
         return errno;
-    return file_replace(aws->launches_file, text);
+    return fs_replace(aws->launches_file, text, strlen(text), FS_OWNER_ONLY, FS_SYNC_CONTENT, NULL);
 }
 
 /* ---- What is remembered ---- */
@@ -145,7 +145,7 @@ static json_object *launch_of(const struct aws *aws, const struct object *object
     json_object *launch = json_get_object(aws->launches, object_node(object));
     json_object *tokens = json_get_array(launch, "tokens");
     for (*index = 0; *index < json_count(tokens); *index += 1)
-        if (!strcmp(json_object_get_string(json_at(tokens, *index)), object->operation->token))
+        if (!strcmp(json_string_at(tokens, *index), object->operation->token))
             return launch;
     return NULL;
 }
@@ -170,8 +170,8 @@ static bool read_launch(struct memories_call *call, json_object *known, struct l
     launch->subnet = plugin_copy(call, json_get_string(known, "subnet"));
     launch->count = json_count(nodes);
     for (size_t i = 0; i < launch->count; i++) {
-        launch->nodes[i] = plugin_copy(call, json_object_get_string(json_at(nodes, i)));
-        launch->tokens[i] = plugin_copy(call, json_object_get_string(json_at(tokens, i)));
+        launch->nodes[i] = plugin_copy(call, json_string_at(nodes, i));
+        launch->tokens[i] = plugin_copy(call, json_string_at(tokens, i));
         whole = whole && launch->nodes[i] && launch->tokens[i];
     }
     return whole;

@@ -1,8 +1,8 @@
 /* launch_request.c - the parameters of a launch, see launch.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/aws/nodes/instance.h"
@@ -69,7 +69,7 @@ static int add_tag(json_object *tags, const char *key, const char *value)
 /* "worker-1:0a1b2c3d,worker-2:…" in as many tags as it takes. */
 static int add_members(struct memories_call *call, const struct launch *launch, json_object *tags)
 {
-    struct plugin_text value = PLUGIN_TEXT(call);
+    struct buffer value = plugin_buffer(call);
     int failed = 0, number = 0;
     for (size_t i = 0; i < launch->count; i++) {
         const char *member = plugin_format(call, "%s:%.*s", launch->nodes[i], MEMBER_TOKEN_LENGTH, launch->tokens[i]);
@@ -77,14 +77,14 @@ static int add_members(struct memories_call *call, const struct launch *launch, 
             return MEMORIES_NO_MEMORY;
         if (value.length && value.length + 1 + strlen(member) > TAG_VALUE_MAX) {
             failed |= add_tag(tags, number ? plugin_format(call, TAG_MEMBERS "-%d", number) : TAG_MEMBERS,
-                              plugin_text_take(&value));
-            value = PLUGIN_TEXT(call);
+                              buffer_text(&value));
+            value = plugin_buffer(call);
             number++;
         }
-        plugin_text_printf(&value, "%s%s", value.length ? "," : "", member);
+        buffer_printf(&value, "%s%s", value.length ? "," : "", member);
     }
-    return failed | add_tag(tags, number ? plugin_format(call, TAG_MEMBERS "-%d", number) : TAG_MEMBERS,
-                            plugin_text_take(&value));
+    return failed |
+           add_tag(tags, number ? plugin_format(call, TAG_MEMBERS "-%d", number) : TAG_MEMBERS, buffer_text(&value));
 }
 
 static int add_marks(const struct objects *objects, const struct launch *launch)

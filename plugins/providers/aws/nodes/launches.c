@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/aws/api/failure.h"
@@ -29,14 +29,14 @@ static char *likeness_of(const struct object *object)
 /* The token of a lone launch is its node's; of several it follows from theirs. */
 static bool make_token(struct memories_call *call, struct launch *launch)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     if (launch->count == 1) {
         snprintf(launch->token, sizeof launch->token, "%s", launch->tokens[0]);
         return true;
     }
     for (size_t i = 0; i < launch->count; i++)
-        plugin_text_printf(&text, "%s\n", launch->tokens[i]);
-    const char *tokens = plugin_text_take(&text);
+        buffer_printf(&text, "%s\n", launch->tokens[i]);
+    const char *tokens = buffer_text(&text);
     return tokens && digest_sha256_hex(tokens, strlen(tokens), launch->token);
 }
 

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/aws/api/service.h"

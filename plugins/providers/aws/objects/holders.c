@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/aws/objects/snapshot.h"
@@ -27,7 +27,7 @@ static bool goes_along(json_object *item)
 
 /* Adds what is known of an object that still uses another: what it is attached to, its owner, and its name. Interfaces
  * that a service of AWS has created tell in their description what they are for. */
-static void tell_user(struct plugin_text *text, json_object *item)
+static void tell_user(struct buffer *text, json_object *item)
 {
     json_object *attachment = json_get_object(item, "attachment");
     const char *description = json_get_string(item, "description");
@@ -39,10 +39,10 @@ static void tell_user(struct plugin_text *text, json_object *item)
     bool of_instance = known[0][1] && *known[0][1];
     for (size_t i = 0; i < ARRAY_COUNT(known); i++)
         if (known[i][1] && *known[i][1] && !(i == 1 && of_instance))
-            plugin_text_printf(text, "%s%s", known[i][0], known[i][1]);
+            buffer_printf(text, "%s%s", known[i][0], known[i][1]);
 }
 
-static void tell_holders(struct plugin_text *text, const struct holder *holder, json_object *items)
+static void tell_holders(struct buffer *text, const struct holder *holder, json_object *items)
 {
     size_t told = 0;
     for (size_t i = 0; i < json_count(items) && told < HOLDERS_TOLD; i++) {
@@ -50,7 +50,7 @@ static void tell_holders(struct plugin_text *text, const struct holder *holder, 
         const char *id = json_get_string(item, holder->id);
         if (!id || goes_along(item))
             continue;
-        plugin_text_printf(text, "%sthe %s %s", text->length ? ", " : "", holder->noun, id);
+        buffer_printf(text, "%sthe %s %s", text->length ? ", " : "", holder->noun, id);
         tell_user(text, item);
         told++;
     }
@@ -69,7 +69,7 @@ const char *object_holders(struct objects *objects, const struct object *object)
 {
     struct aws_request requests[HOLDERS_MAX];
     struct aws_reply replies[HOLDERS_MAX];
-    struct plugin_text text = PLUGIN_TEXT(objects->call);
+    struct buffer text = plugin_buffer(objects->call);
     const struct holder *holders = object->kind->holders;
     size_t count = 0;
     for (; holders && count < HOLDERS_MAX && holders[count].action; count++)
@@ -84,5 +84,5 @@ const char *object_holders(struct objects *objects, const struct object *object)
     }
     if (count)
         aws_replies_clear(replies, count);
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"
 
@@ -36,7 +36,7 @@ static int add_missing(json_object *names, json_object *more)
 {
     int failed = 0;
     for (size_t i = 0; i < json_count(more); i++) {
-        const char *name = json_object_get_string(json_at(more, i));
+        const char *name = json_string_at(more, i);
         if (name && !json_has_string(names, name))
             failed |= json_add_string(names, name);
     }

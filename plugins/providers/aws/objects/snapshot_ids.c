@@ -9,8 +9,8 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"
 
@@ -94,7 +94,7 @@ static int keep_unnamed(json_object *groups, json_object *group, const char *tex
     size_t count = json_count(group);
     int failed = !left;
     for (size_t i = 0; count > 1 && i < count; i++)
-        if (!text || !strstr(text, json_object_get_string(json_at(group, i))))
+        if (!text || !strstr(text, json_string_at(group, i)))
             failed |= json_add(left, json_ref(json_at(group, i)));
     if (failed || !json_count(left))
         return failed;
@@ -113,7 +113,7 @@ static int note_unseen(struct snapshot *snapshot, json_object *group)
     if (!snapshot->unseen)
         snapshot->unseen = json_object_new_object();
     for (size_t i = 0; i < json_count(group); i++)
-        failed |= json_set_bool(snapshot->unseen, json_object_get_string(json_at(group, i)), true);
+        failed |= json_set_bool(snapshot->unseen, json_string_at(group, i), true);
     return failed;
 }
 

@@ -7,10 +7,10 @@
  */
 #include <string.h>
 
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/block.h"
 #include "plugins/common/cloud/prepare/balancers.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/prepare/prepare.h"
 
 /* Two failed checks take up to 15 s, but new connections may come for two minutes more. OpenShift's API server waits
@@ -29,7 +29,7 @@ static bool is_internal(const struct preparation *preparation)
 static json_object *find_subnet(json_object *subnets, const char *member, const char *text)
 {
     for (size_t i = 0; text && i < json_count(subnets); i++)
-        if (plugin_text_equals(json_get_string(json_at(subnets, i), member), text))
+        if (text_equals(json_get_string(json_at(subnets, i), member), text))
             return json_at(subnets, i);
     return NULL;
 }
@@ -123,7 +123,7 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
     const char *vpc = json_get_string(json_get_object(preparation->choices, "network"), "vpc");
     const char *id = json_get_string(seen, "subnetId"), *zone = json_get_string(seen, "availabilityZone");
     const char *before = json_get_string(find_subnet(earlier_subnets(preparation), "zone", zone), "id");
-    if (!plugin_text_equals(json_get_string(seen, "vpcId"), vpc))
+    if (!text_equals(json_get_string(seen, "vpcId"), vpc))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "choose subnets of that VPC",
                            "%s is not in %s, which subnet_ids are in", id, vpc);
     if (find_subnet(chosen, "zone", zone))
@@ -168,7 +168,7 @@ static int32_t choose_among_nodes(struct preparation *preparation, json_object *
                            "a public load balancer needs public subnets, and subnet_ids are for private nodes");
     preparation->failed |= json_add_all(chosen, earlier_subnets(preparation));
     for (size_t i = 0; i < json_count(ids); i++) {
-        json_object *subnet = find_subnet(subnets, "id", json_object_get_string(json_at(ids, i)));
+        json_object *subnet = find_subnet(subnets, "id", json_string_at(ids, i));
         if (subnet && !find_subnet(chosen, "zone", json_get_string(subnet, "zone")))
             preparation->failed |= json_add(chosen, json_ref(subnet));
     }
@@ -184,7 +184,7 @@ static bool opens(json_object *permission, int64_t port)
         reply_number(permission, "fromPort") <= (double)port && (double)port <= reply_number(permission, "toPort");
     bool has_ranges =
         json_count(json_get_array(permission, "ipRanges")) || json_count(json_get_array(permission, "prefixListIds"));
-    return has_ranges && (plugin_text_equals(protocol, "-1") || (plugin_text_equals(protocol, "tcp") && has_port));
+    return has_ranges && (text_equals(protocol, "-1") || (text_equals(protocol, "tcp") && has_port));
 }
 
 static void warn_if_closed(struct preparation *preparation, int64_t port, const char *whom)

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/machine.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/aws/api/failure.h"
@@ -30,8 +30,7 @@ static int ask_about(struct preparation *preparation, json_object *names)
     failed |= questions_filter(offers, "instance-type", json_ref(names));
     failed |= questions_add(questions_of(preparation), ASK_OFFERS, offers);
     for (size_t i = 0; i < json_count(names); i++)
-        failed |= questions_add_quota(questions_of(preparation), "ec2",
-                                      machine_quota(json_object_get_string(json_at(names, i))));
+        failed |= questions_add_quota(questions_of(preparation), "ec2", machine_quota(json_string_at(names, i)));
     return failed;
 }
 
@@ -93,7 +92,7 @@ static int ask_running(struct preparation *preparation)
 
 bool machine_is_new(const struct demand *demand)
 {
-    return !demand->earlier || !plugin_text_equals(json_get_string(demand->earlier, "instance_type"), demand->type);
+    return !demand->earlier || !text_equals(json_get_string(demand->earlier, "instance_type"), demand->type);
 }
 
 int machines_ask(struct preparation *preparation)
@@ -146,14 +145,14 @@ bool machine_is_offered(const struct preparation *preparation, const char *type,
 /* "us-west-2a, us-west-2b" */
 static const char *zones_of(struct preparation *preparation, const char *type)
 {
-    struct plugin_text text = PLUGIN_TEXT(preparation->call);
+    struct buffer text = plugin_buffer(preparation->call);
     json_object *offers = questions_items(questions_of(preparation), ASK_OFFERS);
     for (size_t i = 0; i < json_count(offers); i++) {
         const char *name = json_get_string(json_at(offers, i), "instanceType");
         if (name && !strcmp(name, type))
-            plugin_text_printf(&text, "%s%s", text.length ? ", " : "", json_get_string(json_at(offers, i), "location"));
+            buffer_printf(&text, "%s%s", text.length ? ", " : "", json_get_string(json_at(offers, i), "location"));
     }
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 static int order_elements(const void *one, const void *other)

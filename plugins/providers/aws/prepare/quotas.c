@@ -1,10 +1,10 @@
 /* quotas.c - whether the account may run the nodes: its plan, and its quotas of virtual processors */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/objects/snapshot.h"
@@ -28,12 +28,12 @@ int plan_ask(struct preparation *preparation)
 bool plan_is_free(const struct preparation *preparation)
 {
     json_object *state = json_at(questions_items(questions_of(preparation), ASK_PLAN), 0);
-    return plugin_text_equals(json_get_string(state, "accountPlanType"), "FREE");
+    return text_equals(json_get_string(state, "accountPlanType"), "FREE");
 }
 
 bool plan_allows(const struct preparation *preparation, json_object *type)
 {
-    return !plan_is_free(preparation) || plugin_text_equals(json_get_string(type, "freeTierEligible"), "true");
+    return !plan_is_free(preparation) || text_equals(json_get_string(type, "freeTierEligible"), "true");
 }
 
 /* ---- Quotas ---- */
@@ -54,8 +54,7 @@ static double processors_needed(struct preparation *preparation, const char *quo
 static double processors_counted(json_object *instance, const char *quota)
 {
     json_object *cpu = json_get_object(instance, "cpuOptions");
-    if (!plugin_text_equals(machine_quota(machine_name(instance)), quota) ||
-        json_get_string(instance, "instanceLifecycle"))
+    if (!text_equals(machine_quota(machine_name(instance)), quota) || json_get_string(instance, "instanceLifecycle"))
         return 0;
     return reply_number(cpu, "coreCount") * reply_number(cpu, "threadsPerCore");
 }
@@ -65,12 +64,12 @@ static double processors_added(struct preparation *preparation, json_object *res
                                const char *quota)
 {
     const char *deployment = tag_of(json_get_array(instance, "tagSet"), TAG_DEPLOYMENT), *token;
-    bool is_own = deployment && plugin_text_equals(deployment, preparation->cloud->deployment);
+    bool is_own = deployment && text_equals(deployment, preparation->cloud->deployment);
     const char *node = is_own ? instance_node(preparation->call, instance, &token) : NULL;
     const char *type = node ? json_get_string(resized, node) : NULL;
     if (!type)
         return 0;
-    bool counts = plugin_text_equals(machine_quota(type), quota);
+    bool counts = text_equals(machine_quota(type), quota);
     return (counts ? machine_processors(machine_type(preparation, type)) : 0) - processors_counted(instance, quota);
 }
 

@@ -1,7 +1,7 @@
 /* zones.c - the zones that nodes may be in */
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/prepare/prepare.h"
 

@@ -4,10 +4,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/reason.h"
 #include "plugins/common/cloud/api/rest.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 
 /* The deepest nesting of errors that is read; a deployment in a deployment has five levels. */

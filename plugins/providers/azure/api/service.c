@@ -4,9 +4,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 
 /* The clouds, by their names in az, in Terraform and in Microsoft's older libraries. */
@@ -89,7 +89,7 @@ static int32_t choose(struct memories_call *call, const struct azure_settings *s
     if (!name.text)
         name = (struct setting){ azure_option(settings, "cloud", "name"), "az's option cloud.name" };
     const struct known_cloud *known =
-        name.text ? find_known(name.text) : find_by_login(setting_variable("AZURE_AUTHORITY_HOST"));
+        name.text ? find_known(name.text) : find_by_login(text_of_variable("AZURE_AUTHORITY_HOST"));
     if (!known)
         return use_registered(call, settings, name.text, name.source, cloud);
     use_known(cloud, known);
@@ -115,8 +115,8 @@ static int32_t check(struct memories_call *call, const char *source, const char 
 
 int32_t azure_cloud_find(struct memories_call *call, const struct azure_settings *settings, struct azure_cloud *cloud)
 {
-    const char *login = setting_variable("AZURE_AUTHORITY_HOST"), *management = setting_variable("ARM_ENDPOINT");
-    const char *logs = setting_variable("AZURE_LOG_ANALYTICS_ENDPOINT");
+    const char *login = text_of_variable("AZURE_AUTHORITY_HOST"), *management = text_of_variable("ARM_ENDPOINT");
+    const char *logs = text_of_variable("AZURE_LOG_ANALYTICS_ENDPOINT");
     int32_t code = choose(call, settings, cloud);
     if (code)
         return code;

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/credentials/certificate.h"
 #include "plugins/providers/azure/credentials/oauth.h"
@@ -22,7 +22,7 @@ static const struct family {
 
 static const char *value_of(const char *variable)
 {
-    return variable ? setting_variable(variable) : NULL;
+    return variable ? text_of_variable(variable) : NULL;
 }
 
 /* The file is read each time, because the identity provider replaces the token every hour. */
@@ -53,8 +53,8 @@ static const char *find_proof(const struct family *family)
 static int32_t from_family(const struct azure_search *search, const struct family *family, struct access_token *found)
 {
     const char *variable = find_proof(family), *proof = value_of(variable);
-    struct azure_application application = { .tenant = setting_variable(family->tenant),
-                                             .client = setting_variable(family->client),
+    struct azure_application application = { .tenant = text_of_variable(family->tenant),
+                                             .client = text_of_variable(family->client),
                                              .where = variable };
     if (!proof)
         return MEMORIES_OK;

@@ -1,9 +1,9 @@
 /* az.c - the token of the account that az itself works with (az login) */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/command.h"
-#include "plugins/common/json.h"
 #include "plugins/common/quote.h"
 #include "plugins/providers/azure/credentials/oauth.h"
 #include "plugins/providers/azure/credentials/sources.h"
@@ -13,16 +13,16 @@
 
 static const char *write_line(const struct azure_search *search)
 {
-    struct plugin_text line = PLUGIN_TEXT(search->call);
+    struct buffer line = plugin_buffer(search->call);
     const char *scope = azure_oauth_scope(search);
-    plugin_text_append(&line, "exec env AZURE_CORE_COLLECT_TELEMETRY=no az account get-access-token --output json "
-                              "--scope ");
+    buffer_add(&line, "exec env AZURE_CORE_COLLECT_TELEMETRY=no az account get-access-token --output json "
+                      "--scope ");
     quote_shell(&line, scope ? scope : "");
     if (search->subscription) {
-        plugin_text_append(&line, " --subscription ");
+        buffer_add(&line, " --subscription ");
         quote_shell(&line, search->subscription);
     }
-    return scope ? plugin_text_take(&line) : NULL;
+    return scope ? buffer_text(&line) : NULL;
 }
 
 /* Reads "expires_on", seconds since 1970. "expiresOn" is not used, because its time zone is not known. */

@@ -1,20 +1,21 @@
 /* certificate.c - an application that proves who it is by a certificate, see certificate.h */
 #include "plugins/providers/azure/credentials/certificate.h"
 
+#include <errno.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
 #include <openssl/x509.h>
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/encoding.h"
+#include "common/base/fs.h"
 #include "common/base/hex.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/common/cloud/credentials/jwt.h"
 #include "plugins/common/cloud/credentials/setting.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 
 /* How long an assertion is valid: ten minutes, as in Microsoft's libraries. It is used for one request. */
@@ -75,11 +76,10 @@ static int32_t read_identity(struct memories_call *call, struct setting file, co
                              struct identity *identity)
 {
     const char *path = file.text;
-    AUTO_FREE char *bytes = NULL;
-    size_t count = 0;
-    int problem = file_read_bytes(path, &bytes, &count);
-    if (problem)
-        return setting_fail_file(call, problem, "the certificate in", file);
+    size_t count;
+    AUTO_FREE char *bytes = fs_read(AT_FDCWD, path, FILE_BYTES_MAX, &count);
+    if (!bytes)
+        return setting_fail_file(call, errno, "the certificate in", file);
     if (!read_either(bytes, count, password, identity))
         return plugin_no_memory(call);
     unsigned long number = ERR_peek_last_error();
@@ -99,7 +99,8 @@ static const char *fingerprint(struct memories_call *call, const X509 *certifica
 {
     unsigned char digest[EVP_MAX_MD_SIZE];
     unsigned length = 0;
-    return X509_digest(certificate, EVP_sha256(), digest, &length) ? digest_base64url(call, digest, length) : NULL;
+    return X509_digest(certificate, EVP_sha256(), digest, &length) ? plugin_base64(call, digest, length, BASE64_JOSE)
+                                                                   : NULL;
 }
 
 /* NULL: no memory. */

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/jwt.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/credentials/sources.h"
 
@@ -15,7 +15,7 @@ typedef int32_t source_fn(const struct azure_search *search, struct access_token
 /* A token from the environment must be one word, because line breaks would add headers to the requests. */
 static int32_t from_environment(const struct azure_search *search, struct access_token *found)
 {
-    const char *token = setting_variable("AZURE_ACCESS_TOKEN");
+    const char *token = text_of_variable("AZURE_ACCESS_TOKEN");
     if (!token)
         return MEMORIES_OK;
     if (token[strcspn(token, " \t\r\n")])
@@ -39,7 +39,7 @@ static const struct source {
 
 static bool is_wanted(const struct source *source)
 {
-    const char *wanted = setting_variable("AZURE_TOKEN_CREDENTIALS");
+    const char *wanted = text_of_variable("AZURE_TOKEN_CREDENTIALS");
     if (!wanted || !source->names[0])
         return true;
     for (size_t i = 0; i < ARRAY_COUNT(source->names) && source->names[i]; i++)

@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/common/header.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/api/request.h"
 #include "plugins/providers/azure/credentials/sources.h"
@@ -27,7 +27,7 @@ const char *azure_arc_keys = "/var/opt/azcmagent/tokens";
 
 static bool is_switched_off(void)
 {
-    const char *wanted = setting_variable("ARM_USE_MSI");
+    const char *wanted = text_of_variable("ARM_USE_MSI");
     return wanted && strchr("Ff0Nn", *wanted);
 }
 
@@ -53,16 +53,16 @@ static bool may_have_secret(const char *url)
 /* Azure Arc's agent sets the variables of two endpoints, and no secret. */
 static bool is_arc(void)
 {
-    return setting_variable("IDENTITY_ENDPOINT") && setting_variable("IMDS_ENDPOINT") &&
-           !setting_variable("IDENTITY_HEADER");
+    return text_of_variable("IDENTITY_ENDPOINT") && text_of_variable("IMDS_ENDPOINT") &&
+           !text_of_variable("IDENTITY_HEADER");
 }
 
 /* The URL of the request, and the header that the endpoint requires. NULL: no memory. */
 static const char *compose(const struct azure_search *search, const char **header)
 {
     struct memories_call *call = search->call;
-    const char *endpoint = setting_variable("IDENTITY_ENDPOINT"), *secret = setting_variable("IDENTITY_HEADER");
-    const char *host = setting_variable("AZURE_POD_IDENTITY_AUTHORITY_HOST"), *version = "2018-02-01";
+    const char *endpoint = text_of_variable("IDENTITY_ENDPOINT"), *secret = text_of_variable("IDENTITY_HEADER");
+    const char *host = text_of_variable("AZURE_POD_IDENTITY_AUTHORITY_HOST"), *version = "2018-02-01";
     const char *client = azure_variable("CLIENT_ID").text, *url;
     if (endpoint && secret) {
         version = "2019-08-01";
@@ -142,8 +142,8 @@ static int32_t answer_arc(struct memories_call *call, const char *url, const str
 int32_t azure_credentials_from_managed_identity(const struct azure_search *search, struct access_token *found)
 {
     struct memories_call *call = search->call;
-    const char *endpoint = setting_variable("IDENTITY_ENDPOINT");
-    bool gets_secret = endpoint && (setting_variable("IDENTITY_HEADER") || is_arc());
+    const char *endpoint = text_of_variable("IDENTITY_ENDPOINT");
+    bool gets_secret = endpoint && (text_of_variable("IDENTITY_HEADER") || is_arc());
     if (gets_secret && !is_switched_off() && !may_have_secret(endpoint))
         return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset it, or correct it",
                            "IDENTITY_ENDPOINT is %s, and no secret is sent there", endpoint);

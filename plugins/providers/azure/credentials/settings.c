@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 
 /* ---- Files ---- */
@@ -62,7 +62,7 @@ const char *azure_option(const struct azure_settings *settings, const char *sect
     snprintf(variable, sizeof variable, "AZURE_%s_%s", section, name);
     for (char *at = variable; *at; at++)
         *at = (char)toupper((unsigned char)*at);
-    const char *value = setting_variable(variable);
+    const char *value = text_of_variable(variable);
     value = value ? value : json_get_string(json_get_object(settings->config, section), name);
     return value && *value ? value : NULL;
 }

@@ -2,8 +2,8 @@
 #include <fnmatch.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/azure/inspect/doctor.h"
 
 /* docs/providers/azure-role.json, a custom role as az takes it */
@@ -89,7 +89,7 @@ static bool check_provider(const struct access *access, const struct area *area,
 static bool matches(json_object *patterns, const char *action)
 {
     for (size_t i = 0; i < json_count(patterns); i++) {
-        const char *pattern = json_object_get_string(json_at(patterns, i));
+        const char *pattern = json_string_at(patterns, i);
         if (pattern && !fnmatch(pattern, action, FNM_NOESCAPE | FNM_CASEFOLD))
             return true;
     }
@@ -147,9 +147,9 @@ static bool is_of_area(const struct area *area, const char *action)
 static void check_actions(const struct access *access, const struct area *area, const struct scope *scope)
 {
     struct memories_call *call = access->doctor->call;
-    struct doctor_rights rights = { .missing = PLUGIN_TEXT(call) };
+    struct doctor_rights rights = { .missing = plugin_buffer(call) };
     for (size_t i = 0; i < json_count(access->actions); i++) {
-        const char *action = json_object_get_string(json_at(access->actions, i));
+        const char *action = json_string_at(access->actions, i);
         bool is_here = scope->is_whole || scope->is_group != is_of_subscription(action);
         if (is_here && is_of_area(area, action))
             doctor_note_right(&rights, action, may(scope->granted, action));

@@ -1,10 +1,10 @@
 /* discover.c - finds the objects of deployments in a subscription by their tags, see discovery.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/discovery.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/balancer.h"
@@ -235,7 +235,7 @@ static void add_nodes(struct discovery *discovery, const struct view *view)
         json_object *node = json_set_new_object(nodes, key + strlen(NODE_PREFIX));
         json_object *configuration = interface_configuration(machine_interface(view, machine));
         const char *subnet = id_name(json_get_string(json_get_object(configuration, "subnet"), "id"));
-        const char *zone = json_object_get_string(json_at(json_get_array(machine, "zones"), 0));
+        const char *zone = json_string_at(json_get_array(machine, "zones"), 0);
         if (subnet_key(discovery, subnet))
             discovery->failed |= json_set_string(node, "subnet", subnet_key(discovery, subnet));
         discovery->failed |=

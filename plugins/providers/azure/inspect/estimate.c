@@ -1,8 +1,8 @@
 /* estimate.c - how many calls a new deployment takes, when all goes well */
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 

@@ -1,11 +1,11 @@
 /* logs.c - reads the logs of the nodes' services from Log Analytics, see telemetry.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 
 /* Lines can be searched some minutes after they were written. */
@@ -113,8 +113,7 @@ static bool read_event(void *context, json_object *event, struct follow_line *li
     const char *texts[COLUMNS];
     json_object *row = json_get_array(event, "row");
     for (size_t i = 0; i < COLUMNS; i++)
-        texts[i] =
-            json_object_is_type(json_at(row, i), json_type_string) ? json_object_get_string(json_at(row, i)) : NULL;
+        texts[i] = json_object_is_type(json_at(row, i), json_type_string) ? json_string_at(row, i) : NULL;
     const char *node = json_get_string(azure_node(reading->call, reading->nodes, texts[MACHINE]), "node");
     *line = (struct follow_line){ .id = json_get_string(event, "id"),
                                   .node = node ? node : texts[COMPUTER],

@@ -5,10 +5,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/series.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 
@@ -63,11 +63,11 @@ static const struct interval *choose_interval(int64_t period_s)
 
 static const char *names_of(struct inquiry *inquiry)
 {
-    struct plugin_text names = PLUGIN_TEXT(inquiry->call);
+    struct buffer names = plugin_buffer(inquiry->call);
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         if (series_is_wanted(inquiry->series, parts[i].metric))
-            plugin_text_printf(&names, "%s%s", names.length ? "," : "", parts[i].name);
-    return plugin_text_take(&names);
+            buffer_printf(&names, "%s%s", names.length ? "," : "", parts[i].name);
+    return buffer_text(&names);
 }
 
 /* Only the filter, which is too long for a URL, goes into the body. NULL: no memory. */
@@ -93,14 +93,14 @@ static json_object *body_of(const char *filter)
 /* The filter for up to NODES_MAX nodes from *next on. "": there are no more nodes; NULL: no memory. */
 static const char *next_filter(struct inquiry *inquiry, size_t *next)
 {
-    struct plugin_text filter = PLUGIN_TEXT(inquiry->call);
+    struct buffer filter = plugin_buffer(inquiry->call);
     for (size_t count = 0; count < NODES_MAX && *next < json_count(inquiry->resources); ++*next) {
         json_object *resource = json_at(inquiry->resources, *next);
         const char *id = json_get_string(json_get_object(resource, "outputs"), "id");
         if (id && json_get_string(resource, "node"))
-            plugin_text_printf(&filter, "%sMicrosoft.ResourceId eq '%s'", count++ ? " or " : "", id);
+            buffer_printf(&filter, "%sMicrosoft.ResourceId eq '%s'", count++ ? " or " : "", id);
     }
-    return plugin_text_take(&filter);
+    return buffer_text(&filter);
 }
 
 /* ---- Answers ---- */

@@ -1,9 +1,9 @@
 /* telemetry.c - finds nodes by the ids of their machines, and configures rsyslog for logs; see telemetry.h */
 #include "plugins/providers/azure/inspect/telemetry.h"
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 
 /* Azure does not keep the case of ids. */
@@ -34,23 +34,23 @@ json_object *azure_node(struct memories_call *call, json_object *nodes, const ch
     return key ? json_get(nodes, key) : NULL;
 }
 
-static void add_input(struct plugin_text *text, const char *service)
+static void add_input(struct buffer *text, const char *service)
 {
-    plugin_text_printf(text,
-                       "input(type=\"imfile\" File=\"" CLOUD_LOG_DIRECTORY
-                       "/%s.log\" Tag=\"%s:\" Facility=\"" AZURE_LOG_FACILITY
-                       "\" Severity=\"info\" reopenOnTruncate=\"on\")\n",
-                       service, service);
+    buffer_printf(text,
+                  "input(type=\"imfile\" File=\"" CLOUD_LOG_DIRECTORY
+                  "/%s.log\" Tag=\"%s:\" Facility=\"" AZURE_LOG_FACILITY
+                  "\" Severity=\"info\" reopenOnTruncate=\"on\")\n",
+                  service, service);
 }
 
 /* rsyslog reads this file after the agent's own one and before the system's. */
 const char *azure_syslog_configuration(struct memories_call *call, json_object *services)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
-    plugin_text_append(&text, "module(load=\"imfile\")\n");
+    struct buffer text = plugin_buffer(call);
+    buffer_add(&text, "module(load=\"imfile\")\n");
     add_input(&text, "bootstrap");
     for (size_t i = 0; i < json_count(services); i++)
         add_input(&text, json_get_string(json_at(services, i), "name"));
-    plugin_text_append(&text, AZURE_LOG_FACILITY ".* stop\n");
-    return plugin_text_take(&text);
+    buffer_add(&text, AZURE_LOG_FACILITY ".* stop\n");
+    return buffer_text(&text);
 }

@@ -1,9 +1,9 @@
 /* balancer.c - a Standard Load Balancer, see balancer.h */
 #include "plugins/providers/azure/kinds/balancer.h"
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/azure/objects/looks.h"
 #include "plugins/providers/azure/objects/view.h"
 
@@ -106,7 +106,7 @@ static bool has_check(const struct object *object, json_object *seen)
     json_object *probe = properties_of(find_part(seen, "probes", PROBE_NAME));
     json_object *check = json_get_object(object->inputs, "check");
     return json_get_int(probe, "port", 0) == json_get_int(check, "port", 0) &&
-           plugin_text_equals(json_get_string(probe, "requestPath"), json_get_string(check, "path"));
+           text_equals(json_get_string(probe, "requestPath"), json_get_string(check, "path"));
 }
 
 static int balancer_compare(const struct object *object, json_object *seen, json_object *names)

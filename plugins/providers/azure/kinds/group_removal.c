@@ -5,8 +5,8 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"
@@ -34,7 +34,7 @@ static bool came_with_machine(const char *deployment, json_object *item)
 }
 
 /* Returns how many of the items are not the deployment's, and names the first ones. */
-static size_t name_foreign(const char *deployment, json_object *items, struct plugin_text *names)
+static size_t name_foreign(const char *deployment, json_object *items, struct buffer *names)
 {
     size_t count = 0;
     for (size_t i = 0; i < json_count(items); i++) {
@@ -44,10 +44,10 @@ static size_t name_foreign(const char *deployment, json_object *items, struct pl
         if (owner ? !strcmp(owner, deployment) : came_with_machine(deployment, item))
             continue;
         if (++count <= NAMED_MAX)
-            plugin_text_printf(names, "%s%s/%s", count > 1 ? ", " : "", type ? type : "?", name ? name : "?");
+            buffer_printf(names, "%s%s/%s", count > 1 ? ", " : "", type ? type : "?", name ? name : "?");
     }
     if (count > NAMED_MAX)
-        plugin_text_printf(names, " and %zu more", count - NAMED_MAX);
+        buffer_printf(names, " and %zu more", count - NAMED_MAX);
     return count;
 }
 
@@ -98,13 +98,13 @@ int32_t group_spare(struct objects *objects, struct object *object)
 {
     const char *path = kind_path(objects->call, &kind_group, object_id(objects, object), "/resources");
     struct rest_list list = azure_list_at(path);
-    struct plugin_text names = PLUGIN_TEXT(objects->call);
+    struct buffer names = plugin_buffer(objects->call);
     int32_t code =
         path ? azure_collect(&azure_of(objects)->client, objects->call, &list, 1) : plugin_no_memory(objects->call);
     if (!code && list.error.code && !azure_failure_is_not_found(list.reason))
         object_fail(objects, object, &list.error);
     else if (!code && name_foreign(objects->cloud->deployment, list.items, &names))
-        code = keep(objects, object, plugin_text_take(&names));
+        code = keep(objects, object, buffer_text(&names));
     rest_lists_clear(&list, 1);
     return code;
 }

@@ -1,7 +1,7 @@
 /* kinds.c - the list of kinds, see kinds.h */
 #include "plugins/providers/azure/kinds/kinds.h"
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 
 const struct kind *const kinds[KINDS_COUNT] = { KINDS(KIND_ADDRESS) };
 

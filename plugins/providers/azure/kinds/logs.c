@@ -7,8 +7,8 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 #include "plugins/providers/azure/kinds/kinds.h"

@@ -9,10 +9,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/azure/kinds/balancer.h"
 #include "plugins/providers/azure/objects/looks.h"
 #include "plugins/providers/azure/objects/view.h"
@@ -85,7 +85,7 @@ static void fail_without_pool(const struct step *step, const struct member *memb
 static void judge(struct step *step, const struct member *member)
 {
     json_object *entry = find_entry(step, member);
-    bool is_in = entry && (!member->address || plugin_text_equals(entry_address(entry), member->address));
+    bool is_in = entry && (!member->address || text_equals(entry_address(entry), member->address));
     bool is_busy = balancer_is_busy(step->balancer), is_sure = !balancer_has_failed(step->balancer);
     if (member->goal == GOAL_JOIN && !balancer_pool(step->balancer))
         fail_without_pool(step, member);
@@ -107,7 +107,7 @@ static bool is_displaced(const struct step *step, json_object *entry)
     for (size_t i = 0; i < step->changed_count; i++) {
         const struct member *member = &step->changed[i];
         if (is_same_id(json_get_string(entry, "name"), member->name) ||
-            (member->address && plugin_text_equals(entry_address(entry), member->address)))
+            (member->address && text_equals(entry_address(entry), member->address)))
             return true;
     }
     return false;

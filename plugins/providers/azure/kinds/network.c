@@ -1,8 +1,8 @@
 /* network.c - the resource group and its network: firewall, subnets, NAT gateway, interfaces of nodes */
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 
@@ -147,7 +147,7 @@ static int network_compare(const struct object *object, json_object *seen, json_
 {
     json_object *prefixes =
         json_get_array(json_get_object(json_get_object(seen, "properties"), "addressSpace"), "addressPrefixes");
-    const char *wanted = json_get_string(object->inputs, "cidr"), *there = json_object_get_string(json_at(prefixes, 0));
+    const char *wanted = json_get_string(object->inputs, "cidr"), *there = json_string_at(prefixes, 0);
     return wanted && there && !strcmp(wanted, there) ? 0 : json_add_string(names, "cidr");
 }
 

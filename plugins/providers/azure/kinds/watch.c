@@ -1,8 +1,8 @@
 /* watch.c - alerts of Azure Monitor: rules, and their receivers */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 
@@ -17,7 +17,7 @@ static int receivers_fill(const struct objects *objects, const struct object *ob
     (void)objects;
     for (size_t i = 0; i < json_count(people); i++) {
         json_object *receiver = json_add_new_object(receivers);
-        const char *address = json_object_get_string(json_at(people, i));
+        const char *address = json_string_at(people, i);
         failed |= json_set_string(receiver, "name", address) | json_set_string(receiver, "emailAddress", address) |
                   json_set_bool(receiver, "useCommonAlertSchema", true);
     }

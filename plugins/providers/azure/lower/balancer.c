@@ -1,8 +1,8 @@
 /* balancer.c - the resources of a load balancer: its address, itself, and its members; see lower.h */
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/lower/lower.h"
 
 #define BALANCER_KEY "balancer"

@@ -1,7 +1,7 @@
 /* lower.c - the slot `lower`: the steps from a spec and its choices to objects of Azure, see lower.h */
 #include "plugins/providers/azure/lower/lower.h"
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/providers/azure/nodes/user_data.h"
 
 static lowering_step *const steps[] = {

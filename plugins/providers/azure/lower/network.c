@@ -1,9 +1,9 @@
 /* network.c - the resource group and its network: security group, subnets and NAT gateway; see lower.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/ranges.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/lower/lower.h"
 
 #define FIRST_PRIORITY 100
@@ -53,7 +53,7 @@ static int add_sources(const struct lowering *lowering, json_object *rule, json_
     json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
     for (size_t i = 0; i < json_count(asked); i++) {
-        const char *source = json_object_get_string(json_at(asked, i));
+        const char *source = json_string_at(asked, i);
         if (!strcmp(source, "network"))
             failed |= lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':'))

@@ -1,10 +1,10 @@
 /* nodes.c - the resources of nodes: machines, and the addresses, interfaces and disks that come first; see lower.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/prepare/logins.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/lower/lower.h"
 #include "plugins/providers/azure/prepare/disks.h"
 
@@ -89,7 +89,7 @@ static const char *nobodys_key(struct memories_call *call, const char *deploymen
     memcpy(bytes, algorithm, sizeof algorithm - 1);
     if (!digest_hmac("memories", strlen("memories"), deployment, bytes + sizeof algorithm - 1))
         return NULL;
-    const char *text = digest_base64(call, bytes, sizeof bytes);
+    const char *text = plugin_base64(call, bytes, sizeof bytes, 0);
     return text ? plugin_format(call, "ssh-ed25519 %s nobody", text) : NULL;
 }
 

@@ -1,9 +1,9 @@
 /* watch.c - the resources that watch the nodes: alerts with their receivers, and what collects logs; see lower.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/lower/monitoring.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 #include "plugins/providers/azure/lower/lower.h"
 

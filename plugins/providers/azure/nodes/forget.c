@@ -4,9 +4,9 @@
  * User data are changed while a machine runs (learn.microsoft.com/azure/virtual-machines/user-data); the next boot
  * reads what is there then. Tags are written as a whole, so that all machines are looked at first, by one list.
  */
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"

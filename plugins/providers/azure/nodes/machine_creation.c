@@ -7,12 +7,12 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/azure/api/failure.h"
@@ -103,7 +103,7 @@ static int add_login(const struct object *object, json_object *properties)
     for (size_t i = 0; i < json_count(given); i++) {
         json_object *key = json_add_new_object(keys);
         failed |= json_set_string(key, "path", "/home/" LOGIN_NAME "/.ssh/authorized_keys") |
-                  json_set_string(key, "keyData", json_object_get_string(json_at(given, i)));
+                  json_set_string(key, "keyData", json_string_at(given, i));
     }
     return failed;
 }
@@ -145,7 +145,7 @@ static const char *machine_id(const struct objects *objects, const struct object
 void machine_take_no_room(const struct objects *objects, const struct object *object,
                           const struct memories_error_detail *error)
 {
-    const char *zone = json_object_get_string(json_at(json_get_array(object->inputs, "zones"), 0));
+    const char *zone = json_string_at(json_get_array(object->inputs, "zones"), 0);
     const char *size = json_get_string(object->inputs, "vm_size");
     json_object *image = json_get(object->inputs, "image");
     if (azure_failure_is_no_image(error))
@@ -248,11 +248,11 @@ static int32_t fill_deployment(const struct objects *objects, const struct deplo
 /* The name follows from the machines' tokens, so that the same request again is for the same deployment. */
 static const char *deployment_path(const struct objects *objects, const struct deployment *deployment)
 {
-    struct plugin_text tokens = PLUGIN_TEXT(objects->call);
+    struct buffer tokens = plugin_buffer(objects->call);
     char hash[SHA256_HEX];
     for (size_t i = 0; i < deployment->count; i++)
-        plugin_text_printf(&tokens, "%s\n", deployment->members[i]->operation->token);
-    const char *all = plugin_text_take(&tokens);
+        buffer_printf(&tokens, "%s\n", deployment->members[i]->operation->token);
+    const char *all = buffer_text(&tokens);
     const char *group = group_id(objects->call, json_get_object(deployment->members[0]->inputs, "home"));
     if (!all || !group || !digest_sha256_hex(all, strlen(all), hash))
         return NULL;

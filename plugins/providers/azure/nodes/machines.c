@@ -1,11 +1,11 @@
 /* machines.c - nodes: virtual machines with their disks; what they tell, and how they are changed */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/nodes/machine_address.h"
 #include "plugins/providers/azure/nodes/machines.h"
@@ -68,7 +68,7 @@ static int machine_tell(const struct view *view, json_object *seen, json_object 
            json_set_string(outputs, "address", public_ip ? public_ip : private_address) |
            json_set_string(outputs, "private_address", private_address) |
            json_set_string(outputs, "public_ip", public_ip) |
-           json_set_string(outputs, "zone", json_object_get_string(json_at(json_get_array(seen, "zones"), 0))) |
+           json_set_string(outputs, "zone", json_string_at(json_get_array(seen, "zones"), 0)) |
            json_set_string(outputs, "vm_size",
                            json_get_string(json_get_object(properties, "hardwareProfile"), "vmSize")) |
            json_set_string(outputs, "runs", json_get_string(tags, TAG_RUNS)) |
@@ -86,13 +86,13 @@ static bool has_failed(json_object *seen)
 static bool has_failed_to_forget(json_object *seen)
 {
     const char *power = power_of(seen), *mark = json_get_string(json_get_object(seen, "tags"), USER_DATA_MARK);
-    return has_failed(seen) && plugin_text_equals(power, "running") && plugin_text_equals(mark, USER_DATA_FORGOTTEN);
+    return has_failed(seen) && text_equals(power, "running") && text_equals(mark, USER_DATA_FORGOTTEN);
 }
 
 bool machine_holds_secrets(json_object *seen)
 {
     const char *mark = json_get_string(json_get_object(seen, "tags"), USER_DATA_MARK);
-    return plugin_text_equals(mark, USER_DATA_HELD) || has_failed_to_forget(seen);
+    return text_equals(mark, USER_DATA_HELD) || has_failed_to_forget(seen);
 }
 
 /* "Failed" tells only how the last change has ended: after a start that was refused, a machine is off as before. */
@@ -101,9 +101,9 @@ static void machine_judge(json_object *seen, struct observed *observed)
     const char *power = power_of(seen);
     bool is_idle = has_failed(seen) || !strcasecmp(provisioning_of(seen), "Succeeded");
     observed->poll_ms = POLL_MS;
-    if (is_idle && plugin_text_equals(power, "running"))
+    if (is_idle && text_equals(power, "running"))
         observed->state = MEMORIES_STATE_READY;
-    else if (is_idle && (plugin_text_equals(power, "deallocated") || plugin_text_equals(power, "stopped")))
+    else if (is_idle && (text_equals(power, "deallocated") || text_equals(power, "stopped")))
         observed->state = MEMORIES_STATE_STOPPED;
     else
         observed->state = has_failed(seen) && !power ? MEMORIES_STATE_BROKEN : MEMORIES_STATE_PENDING;

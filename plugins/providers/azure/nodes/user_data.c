@@ -1,10 +1,10 @@
 /* user_data.c - what a machine is given to do at its boots, see user_data.h */
 #include "plugins/providers/azure/nodes/user_data.h"
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/common/cloud_init/fence.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 
 /* Azure takes 65,536 bytes of base64 (learn.microsoft.com/azure/virtual-machines/user-data). */

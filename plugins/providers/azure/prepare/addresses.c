@@ -4,7 +4,7 @@
  * A node that exists with a fixed private address has a resource for its public one, which stays. Other nodes get a
  * reserved address. They keep it when the key is turned off, because any other address would cost the same.
  */
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/nodes/machine_address.h"

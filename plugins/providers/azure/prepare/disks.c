@@ -1,7 +1,7 @@
 /* disks.c - Azure's types of managed disks, see disks.h */
 #include "plugins/providers/azure/prepare/disks.h"
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 
 /* learn.microsoft.com/azure/virtual-machines/disks-types */
 static const struct disk_type types[] = {

@@ -6,10 +6,10 @@
  */
 #include <string.h>
 
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/prepare/logins.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/prepare/prepare.h"
@@ -23,7 +23,7 @@ static const char *key_among(struct preparation *preparation, json_object *group
     for (size_t i = 0; i < json_count(groups); i++) {
         json_object *tags = json_get_object(json_at(groups, i), "tags");
         const char *key = json_get_string(tags, TAG_KEY);
-        if (!key || !plugin_text_equals(json_get_string(tags, TAG_DEPLOYMENT), preparation->cloud->deployment))
+        if (!key || !text_equals(json_get_string(tags, TAG_DEPLOYMENT), preparation->cloud->deployment))
             continue;
         *is_renamed = !is_same_id(json_get_string(json_at(groups, i), "name"), name);
         if (!*is_renamed)
@@ -57,7 +57,7 @@ int32_t firewall_choose(struct preparation *preparation)
         return plugin_no_memory(preparation->call);
     int32_t code = MEMORIES_OK;
     bool is_renamed = false;
-    if (json_get(preparation->earlier, "home") && !plugin_text_equals(json_get_string(earlier, "name"), name)) {
+    if (json_get(preparation->earlier, "home") && !text_equals(json_get_string(earlier, "name"), name)) {
         struct question question;
         code = preparation_list(preparation, &kind_firewall, "networkSecurityGroups.list", &question);
         key = key_among(preparation, question.answer, name, &is_renamed);

@@ -6,10 +6,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 
@@ -61,7 +61,7 @@ static struct question ask_versions(struct preparation *preparation, const char 
 static bool is_chosen(const struct preparation *preparation, size_t which)
 {
     json_object *earlier = image_of_earlier(preparation, architectures[which].name);
-    bool same = plugin_text_equals(json_get_string(earlier, "asked"), asked_image(preparation, which)) &&
+    bool same = text_equals(json_get_string(earlier, "asked"), asked_image(preparation, which)) &&
                 !image_is_missed(preparation, earlier);
     return earlier && (same || !image_is_needed(preparation, architectures[which].name, true));
 }

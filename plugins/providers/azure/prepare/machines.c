@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/prepare/machine.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/prepare/disks.h"
@@ -106,7 +106,7 @@ static bool makes_any(const struct preparation *preparation)
 static int32_t take_feature(struct preparation *preparation, const struct question *question, bool *has)
 {
     const char *state = json_get_string(json_get_object(question->answer, "properties"), "state");
-    *has = plugin_text_equals(state, "Registered");
+    *has = text_equals(state, "Registered");
     if (!question->error.code || question->error.code == MEMORIES_DENIED ||
         azure_failure_is_not_found(question->reason))
         return MEMORIES_OK;
@@ -201,7 +201,7 @@ static bool is_sold(json_object *size, const char *zone)
 static bool is_sold_in_zones(json_object *size)
 {
     for (size_t i = 0; i < json_count(zones_of(size)); i++)
-        if (is_sold(size, json_object_get_string(json_at(zones_of(size), i))))
+        if (is_sold(size, json_string_at(zones_of(size), i)))
             return true;
     return false;
 }
@@ -230,7 +230,7 @@ static bool takes_ultra(json_object *size, const char *zone)
     if (zone || !is_sold_in_zones(size))
         return takes_ultra_in(size, zone ? zone : "");
     for (size_t i = 0; i < json_count(zones_of(size)); i++) {
-        const char *one = json_object_get_string(json_at(zones_of(size), i));
+        const char *one = json_string_at(zones_of(size), i);
         if (is_sold(size, one) && takes_ultra_in(size, one))
             return true;
     }
@@ -269,7 +269,7 @@ static const char *misfit(struct preparation *preparation, const struct demand *
         if (is_premium(json_get_object(disks, "root")) || is_premium(json_get_object(disks, "data")))
             return "takes no premium disks, only StandardSSD_LRS and Standard_LRS";
     }
-    if (plugin_text_equals(json_get_string(demand->earlier, "vm_size"), name_of(size)))
+    if (text_equals(json_get_string(demand->earlier, "vm_size"), name_of(size)))
         return NULL;
     if (generations && !strstr(generations, "V2") && !json_get(preparation->cloud->config, "image"))
         return "boots only images of generation 1, and the usual image is of generation 2";
@@ -317,7 +317,7 @@ static bool suits(struct preparation *preparation, const struct demand *demand, 
 static bool is_alike(const struct demand *one, const struct demand *other)
 {
     return !one->earlier == !other->earlier && json_object_equal(one->hardware, other->hardware) &&
-           (one->type == other->type || plugin_text_equals(one->type, other->type));
+           (one->type == other->type || text_equals(one->type, other->type));
 }
 
 static size_t count_alike(const struct preparation *preparation, const struct demand *demand)
@@ -455,7 +455,7 @@ int32_t zones_choose(struct preparation *preparation)
         const struct demand *demand = &preparation->demands[i];
         json_object *size = size_find(preparation, demand->chosen_type), *own = zones_of(size);
         for (size_t k = 0; k < json_count(own); k++)
-            count = add_zone(zones, count, json_object_get_string(json_at(own, k)));
+            count = add_zone(zones, count, json_string_at(own, k));
         if (!demand->zone && json_count(own) && !is_sold_in_zones(size))
             preparation_note(preparation, preparation_where(preparation, demand),
                              "it is in no zone: the subscription may use %s in %s only without one",

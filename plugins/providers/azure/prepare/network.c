@@ -1,10 +1,10 @@
 /* network.c - chooses subnets, and the nodes' addresses in them */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/prepare/prepare.h"
@@ -50,11 +50,10 @@ static int32_t take_existing(struct preparation *preparation, const char *id, js
     const char *cidr = json_get_string(properties, "addressPrefix");
     json_object *chosen = code ? NULL : json_add_new_object(json_set_new_array(preparation->choices, "subnets"));
     if (!code)
-        preparation->failed |=
-            json_set_bool(json_set_new_object(preparation->choices, "network"), "existing", true) |
-            json_set_string(chosen, "key", EXISTING_SUBNET_KEY) | json_set_string(chosen, "id", id) |
-            json_set_string(chosen, "cidr", cidr ? cidr : json_object_get_string(json_at(prefixes, 0))) |
-            take_neighbours(question.answer, taken);
+        preparation->failed |= json_set_bool(json_set_new_object(preparation->choices, "network"), "existing", true) |
+                               json_set_string(chosen, "key", EXISTING_SUBNET_KEY) | json_set_string(chosen, "id", id) |
+                               json_set_string(chosen, "cidr", cidr ? cidr : json_string_at(prefixes, 0)) |
+                               take_neighbours(question.answer, taken);
     answers_clear(&question, 1);
     return code;
 }

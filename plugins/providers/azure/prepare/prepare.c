@@ -3,11 +3,11 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/lower/resources.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/objects/objects.h"

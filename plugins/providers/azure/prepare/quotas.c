@@ -1,10 +1,10 @@
 /* quotas.c - whether the subscription may have the new nodes, and whether existing ones can get their sizes */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 
@@ -40,7 +40,7 @@ static int32_t check(struct preparation *preparation, json_object *usages, const
         return MEMORIES_OK;
     for (size_t i = 0; i < preparation->count; i++) {
         json_object *size = size_find(preparation, preparation->demands[i].chosen_type);
-        if (plugin_text_equals(json_get_string(size, "family"), name)) {
+        if (text_equals(json_get_string(size, "family"), name)) {
             other = size_alternative(preparation, &preparation->demands[i], size);
             break;
         }
@@ -83,7 +83,7 @@ static int32_t add_resize(struct preparation *preparation, const struct demand *
     json_object *before = size_find(preparation, json_get_string(json_get_object(seen, "hardwareProfile"), "vmSize"));
     const char *has = json_get_string(json_get_object(seen, "storageProfile"), "diskControllerType");
     const char *takes = size_capability(size, "DiskControllerTypes");
-    bool stays = plugin_text_equals(json_get_string(demand->earlier, "architecture"), demand->architecture);
+    bool stays = text_equals(json_get_string(demand->earlier, "architecture"), demand->architecture);
     if (seen && stays && !strcasestr(takes ? takes : "SCSI", has ? has : "SCSI"))
         return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
                            "choose a vm_size of the generation that it has, or deploy it as a new deployment",

@@ -36,14 +36,14 @@ bool batch_fits(struct memories_call *call, const struct gcp_setting *setting, c
 
 static const char *compose_parts(struct memories_call *call, const struct rest_request *requests, size_t count)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     for (size_t i = 0; i < count; i++)
-        plugin_text_printf(&text,
-                           "--" BOUNDARY "\r\nContent-Type: application/http\r\nContent-ID: <part-%zu>\r\n\r\n"
-                           "%s /" API "%s HTTP/1.1\r\n\r\n\r\n",
-                           i, requests[i].method, requests[i].path);
-    plugin_text_append(&text, "--" BOUNDARY "--\r\n");
-    return plugin_text_take(&text);
+        buffer_printf(&text,
+                      "--" BOUNDARY "\r\nContent-Type: application/http\r\nContent-ID: <part-%zu>\r\n\r\n"
+                      "%s /" API "%s HTTP/1.1\r\n\r\n\r\n",
+                      i, requests[i].method, requests[i].path);
+    buffer_add(&text, "--" BOUNDARY "--\r\n");
+    return buffer_text(&text);
 }
 
 /* ---- Reading ---- */

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/api/batch.h"
 #include "plugins/providers/gcp/api/failure.h"
 
@@ -68,8 +68,8 @@ static const char *find_project_id(struct gcp_client *client, struct memories_ca
     rest_replies_clear(&reply, 1);
     pthread_mutex_lock(&client->common.lock);
     if (id && client->token.project && !strcmp(client->token.project, number)) {
-        plugin_wipe(&client->token.project);
-        plugin_keep(&client->token.project, id);
+        text_wipe(&client->token.project);
+        text_keep(&client->token.project, id);
     }
     pthread_mutex_unlock(&client->common.lock);
     return id;
@@ -193,7 +193,7 @@ static int read_page(struct memories_call *call, struct rest_list *list, json_ob
     int failed =
         json_object_is_type(items, json_type_object) ? take_places(list, items) : json_add_all(list->items, items);
     for (size_t i = 0; i < json_count(unreachable); i++)
-        failed |= note_unreachable(list, json_object_get_string(json_at(unreachable, i)));
+        failed |= note_unreachable(list, json_string_at(unreachable, i));
     if (token && *token)
         return failed | ask_for_page(call, list, token, request);
     request->path = NULL;

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/reason.h"
 #include "plugins/common/cloud/api/rest.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 
 #define MINUTE_MS 60000

@@ -35,7 +35,7 @@ static const char *find_override(const struct gcp_settings *settings, enum gcp_s
     if (url)
         return url;
     *source = services[service].variable;
-    return setting_variable(services[service].variable);
+    return text_of_variable(services[service].variable);
 }
 
 bool gcp_service_is_overridden(const struct gcp_settings *settings, enum gcp_service service, const char **source)

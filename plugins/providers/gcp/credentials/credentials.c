@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/sources.h"
@@ -31,7 +31,7 @@ static int32_t take(const struct credential_search *search, const char *text, co
 
 static int32_t from_environment(const struct credential_search *search, struct access_token *found)
 {
-    const char *token = setting_variable("GOOGLE_OAUTH_ACCESS_TOKEN");
+    const char *token = text_of_variable("GOOGLE_OAUTH_ACCESS_TOKEN");
     return token ? take(search, token, "GOOGLE_OAUTH_ACCESS_TOKEN", found) : MEMORIES_OK;
 }
 
@@ -59,12 +59,12 @@ static int32_t read_document(const struct credential_search *search, const char 
 
 static int32_t from_named_file(const struct credential_search *search, struct access_token *found)
 {
-    const char *path = setting_variable("GOOGLE_APPLICATION_CREDENTIALS"), *name = "GOOGLE_APPLICATION_CREDENTIALS";
+    const char *path = text_of_variable("GOOGLE_APPLICATION_CREDENTIALS"), *name = "GOOGLE_APPLICATION_CREDENTIALS";
     struct credential_search here = *search;
     AUTO_FREE char *text = NULL;
     if (!path) {
         path = gcp_setting(search->settings, "auth", "credential_file_override");
-        name = setting_variable(OVERRIDE) ? OVERRIDE : "gcloud's auth/credential_file_override";
+        name = text_of_variable(OVERRIDE) ? OVERRIDE : "gcloud's auth/credential_file_override";
     }
     if (!path)
         return MEMORIES_OK;
@@ -96,7 +96,7 @@ int32_t gcp_credentials_find(struct memories_call *call, const struct gcp_settin
     static source_fn *const sources[] = { from_environment,  from_token_file,         from_named_file,
                                           from_default_file, credentials_from_gcloud, credentials_from_metadata };
     const struct credential_search search = { .call = call, .settings = settings };
-    const char *quota_project = setting_variable("GOOGLE_CLOUD_QUOTA_PROJECT");
+    const char *quota_project = text_of_variable("GOOGLE_CLOUD_QUOTA_PROJECT");
     int32_t code = MEMORIES_OK;
     *found = (struct access_token){ 0 };
     for (size_t i = 0; !code && !found->text && i < ARRAY_COUNT(sources); i++)

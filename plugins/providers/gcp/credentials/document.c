@@ -2,8 +2,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "plugins/providers/gcp/credentials/url.h"

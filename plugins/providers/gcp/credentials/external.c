@@ -1,7 +1,7 @@
 /* external.c - tokens in exchange for those of another identity provider (workload identity federation) */
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/oauth.h"
 #include "plugins/providers/gcp/credentials/sources.h"
@@ -13,14 +13,14 @@
 static const char *options_of(const struct credential_search *search, json_object *document, bool *failed)
 {
     const char *project = json_get_string(document, "workforce_pool_user_project");
-    struct plugin_text text = PLUGIN_TEXT(search->call);
+    struct buffer text = plugin_buffer(search->call);
     if (!project || json_get_string(document, "client_id"))
         return NULL;
     json_object *options = json_object_new_object();
     const char *json = json_set_string(options, "userProject", project) ? NULL : json_object_to_json_string(options);
     if (json)
-        plugin_text_append_encoded(&text, json, strlen(json), "");
-    const char *encoded = json ? plugin_text_take(&text) : NULL;
+        buffer_add_encoded(&text, json, strlen(json), "");
+    const char *encoded = json ? buffer_text(&text) : NULL;
     json_object_put(options);
     *failed |= !encoded;
     return encoded;
@@ -29,7 +29,7 @@ static const char *options_of(const struct credential_search *search, json_objec
 static int32_t exchange(const struct credential_search *search, json_object *document, const char *url,
                         const char *subject, struct access_token *found)
 {
-    struct plugin_text form = PLUGIN_TEXT(search->call);
+    struct buffer form = plugin_buffer(search->call);
     bool failed = false;
     oauth_form_add(&form, "grant_type", "urn:ietf:params:oauth:grant-type:token-exchange");
     oauth_form_add(&form, "audience", json_get_string(document, "audience"));
@@ -44,7 +44,7 @@ static int32_t exchange(const struct credential_search *search, json_object *doc
         .url = url,
         .authorization = oauth_basic(search->call, json_get_string(document, "client_id"),
                                      json_get_string(document, "client_secret"), &failed),
-        .form = plugin_text_take(&form),
+        .form = buffer_text(&form),
         .where = search->where,
         .hint = "the identity pool has to accept this token: look at its provider's issuer, audience and condition",
     };

@@ -1,8 +1,8 @@
 /* gcloud.c - the token of the account that gcloud itself works with (gcloud auth login) */
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/credentials/command.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 

@@ -1,8 +1,8 @@
 /* impersonated.c - tokens of a service account that the owner of other credentials may impersonate */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/api/service.h"
 #include "plugins/providers/gcp/credentials/oauth.h"
@@ -46,7 +46,7 @@ static const char *name_of(struct memories_call *call, const char *account, size
 int32_t credentials_impersonate(const struct credential_search *search, struct access_token *found)
 {
     const char *accounts = gcp_setting(search->settings, "auth", "impersonate_service_account");
-    accounts = accounts ? accounts : setting_variable("GOOGLE_IMPERSONATE_SERVICE_ACCOUNT");
+    accounts = accounts ? accounts : text_of_variable("GOOGLE_IMPERSONATE_SERVICE_ACCOUNT");
     if (!accounts)
         return MEMORIES_OK;
     const char *base = gcp_service_url(search->call, search->settings, GCP_IAM_CREDENTIALS);

@@ -3,9 +3,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/header.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 
@@ -17,20 +17,20 @@ enum question { TOKEN, EMAIL, PROJECT, QUESTIONS };
 
 static bool is_switched_off(const struct gcp_settings *settings)
 {
-    const char *variable = setting_variable("NO_GCE_CHECK");
+    const char *variable = text_of_variable("NO_GCE_CHECK");
     const char *property = gcp_setting(settings, "core", "check_gce_metadata");
     return (variable && !strcasecmp(variable, "true")) || (property && strchr("Ff0Nn", *property));
 }
 
 static const char *host(void)
 {
-    const char *name = setting_variable("GCE_METADATA_HOST"), *old = setting_variable("GCE_METADATA_ROOT");
+    const char *name = text_of_variable("GCE_METADATA_HOST"), *old = text_of_variable("GCE_METADATA_ROOT");
     return name ? name : old ? old : "metadata.google.internal";
 }
 
 static uint32_t timeout_ms(void)
 {
-    const char *seconds = setting_variable("GCE_METADATA_TIMEOUT");
+    const char *seconds = text_of_variable("GCE_METADATA_TIMEOUT");
     uint32_t given = seconds ? (uint32_t)strtoul(seconds, NULL, 10) * 1000 : 0;
     return given ? given : TIMEOUT_MS;
 }

@@ -4,23 +4,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/header.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/api/failure.h"
 
 #define TIMEOUT_MS 30000
 #define LIFETIME_S 3600
 
-void oauth_form_add(struct plugin_text *form, const char *name, const char *value)
+void oauth_form_add(struct buffer *form, const char *name, const char *value)
 {
     if (!value)
         return;
-    plugin_text_printf(form, "%s%s=", form->length ? "&" : "", name);
-    plugin_text_append_encoded(form, value, strlen(value), "");
+    buffer_printf(form, "%s%s=", form->length ? "&" : "", name);
+    buffer_add_encoded(form, value, strlen(value), "");
 }
 
 const char *oauth_basic(struct memories_call *call, const char *id, const char *secret, bool *failed)
@@ -28,7 +27,7 @@ const char *oauth_basic(struct memories_call *call, const char *id, const char *
     if (!id)
         return NULL;
     const char *pair = plugin_format(call, "%s:%s", id, secret ? secret : "");
-    const char *encoded = pair ? digest_base64(call, pair, strlen(pair)) : NULL;
+    const char *encoded = pair ? plugin_base64(call, pair, strlen(pair), 0) : NULL;
     const char *basic = encoded ? plugin_format(call, "Basic %s", encoded) : NULL;
     *failed |= !basic;
     return basic;

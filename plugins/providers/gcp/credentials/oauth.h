@@ -12,7 +12,7 @@
 #define GCP_SCOPE_IMPERSONATION "https://www.googleapis.com/auth/iam"
 
 /* Adds "name=value", quoted, behind an "&" unless it is the first. value NULL: nothing. */
-void oauth_form_add(struct plugin_text *form, const char *name, const char *value);
+void oauth_form_add(struct buffer *form, const char *name, const char *value);
 
 struct oauth_request {
     const char *url;           /* checked by the caller: secrets go there */

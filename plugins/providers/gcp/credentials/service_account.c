@@ -3,9 +3,9 @@
 #include <openssl/pem.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/jwt.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/oauth.h"
 #include "plugins/providers/gcp/credentials/sources.h"
@@ -72,7 +72,7 @@ static bool signs_itself(const struct gcp_settings *settings)
 static int32_t exchange(const struct credential_search *search, json_object *document, const char *url,
                         int64_t *clock_offset_ms, bool again, struct access_token *found)
 {
-    struct plugin_text form = PLUGIN_TEXT(search->call);
+    struct buffer form = plugin_buffer(search->call);
     const char *jwt;
     int32_t code = make_assertion(search, document, TOKEN_URL, *clock_offset_ms, &jwt);
     if (code)
@@ -80,7 +80,7 @@ static int32_t exchange(const struct credential_search *search, json_object *doc
     oauth_form_add(&form, "grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer");
     oauth_form_add(&form, "assertion", jwt);
     const struct oauth_request request = { .url = url,
-                                           .form = plugin_text_take(&form),
+                                           .form = buffer_text(&form),
                                            .where = search->where,
                                            .hint = "the key may have been deleted; a new one: gcloud iam "
                                                    "service-accounts keys create FILE --iam-account=ACCOUNT" };

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/url.h"
 
@@ -16,7 +16,7 @@
 /* CLOUDSDK_ACTIVE_CONFIG_NAME, else what `gcloud config configurations activate` wrote down. */
 static int32_t find_configuration(struct gcp_settings *settings, struct memories_call *call)
 {
-    const char *given = setting_variable("CLOUDSDK_ACTIVE_CONFIG_NAME");
+    const char *given = text_of_variable("CLOUDSDK_ACTIVE_CONFIG_NAME");
     const char *path = plugin_format(call, "%s/active_config", settings->directory);
     AUTO_FREE char *text = NULL;
     int32_t code = given ? MEMORIES_OK : setting_read(call, "gcloud", path, &text);
@@ -43,10 +43,9 @@ int32_t gcp_settings_load(struct gcp_settings *settings, struct memories_call *c
         code = find_configuration(settings, call);
     if (code)
         return code;
-    if (asprintf(&settings->file, "%s/configurations/config_%s", settings->directory, settings->configuration) < 0) {
-        settings->file = NULL;
+    settings->file = text_format("%s/configurations/config_%s", settings->directory, settings->configuration);
+    if (!settings->file)
         return plugin_no_memory(call);
-    }
     return setting_read_ini(call, "gcloud", settings->file, "gcloud config set", &settings->properties);
 }
 
@@ -100,7 +99,7 @@ struct setting gcp_settings_zone(const struct gcp_settings *settings)
 
 const char *gcp_settings_universe(const struct gcp_settings *settings)
 {
-    const char *given = setting_variable("GOOGLE_CLOUD_UNIVERSE_DOMAIN");
+    const char *given = text_of_variable("GOOGLE_CLOUD_UNIVERSE_DOMAIN");
     given = given ? given : gcp_setting(settings, "core", "universe_domain");
     return given ? given : GCP_UNIVERSE;
 }

@@ -1,9 +1,9 @@
 /* subject_aws.c - what an external account on AWS hands in: a signed request that tells who it is there */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/credentials/sources.h"
@@ -101,11 +101,11 @@ static int32_t read_region(const struct credential_search *search, json_object *
 
 static int32_t find_caller(const struct credential_search *search, json_object *source, struct aws_caller *caller)
 {
-    const char *region = setting_variable("AWS_REGION"), *header = NULL;
-    *caller = (struct aws_caller){ .access_key_id = setting_variable("AWS_ACCESS_KEY_ID"),
-                                   .secret_access_key = setting_variable("AWS_SECRET_ACCESS_KEY"),
-                                   .session_token = setting_variable("AWS_SESSION_TOKEN"),
-                                   .region = region ? region : setting_variable("AWS_DEFAULT_REGION") };
+    const char *region = text_of_variable("AWS_REGION"), *header = NULL;
+    *caller = (struct aws_caller){ .access_key_id = text_of_variable("AWS_ACCESS_KEY_ID"),
+                                   .secret_access_key = text_of_variable("AWS_SECRET_ACCESS_KEY"),
+                                   .session_token = text_of_variable("AWS_SESSION_TOKEN"),
+                                   .region = region ? region : text_of_variable("AWS_DEFAULT_REGION") };
     bool has_keys = caller->access_key_id && caller->secret_access_key;
     int32_t code = has_keys && caller->region ? MEMORIES_OK : find_session(search, source, &header);
     if (!code && !has_keys)
@@ -167,10 +167,10 @@ static int32_t write_request(const struct credential_search *search, const char 
         failed || !authorization || add_header(list, authorization)
             ? NULL
             : json_object_to_json_string_ext(document, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     if (json)
-        plugin_text_append_encoded(&text, json, strlen(json), "");
-    *subject = json ? plugin_text_take(&text) : NULL;
+        buffer_add_encoded(&text, json, strlen(json), "");
+    *subject = json ? buffer_text(&text) : NULL;
     return *subject ? MEMORIES_OK : plugin_no_memory(call);
 }
 

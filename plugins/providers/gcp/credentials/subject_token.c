@@ -2,10 +2,10 @@
 #include <errno.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/command.h"
 #include "plugins/common/cloud/credentials/file.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/quote.h"
 #include "plugins/providers/gcp/credentials/sources.h"
@@ -119,13 +119,13 @@ static int32_t take_answer(const struct credential_search *search, const char *t
     return *subject ? MEMORIES_OK : plugin_no_memory(search->call);
 }
 
-static void add_variable(struct plugin_text *line, const char *name, const char *value)
+static void add_variable(struct buffer *line, const char *name, const char *value)
 {
     if (!value)
         return;
-    plugin_text_printf(line, "%s=", name);
+    buffer_printf(line, "%s=", name);
     quote_shell(line, value);
-    plugin_text_append(line, " ");
+    buffer_add(line, " ");
 }
 
 /* The account to be impersonated: …/serviceAccounts/ACCOUNT:generateAccessToken */
@@ -138,9 +138,9 @@ static const char *account_of(struct memories_call *call, const char *url)
 /* Google's libraries run the words of the command as they are: no shell reads them. */
 static const char *line_of(const struct credential_search *search, json_object *document, json_object *program)
 {
-    struct plugin_text line = PLUGIN_TEXT(search->call);
+    struct buffer line = plugin_buffer(search->call);
     const char *command = json_get_string(program, "command");
-    plugin_text_append(&line, "exec env ");
+    buffer_add(&line, "exec env ");
     add_variable(&line, "GOOGLE_EXTERNAL_ACCOUNT_AUDIENCE", json_get_string(document, "audience"));
     add_variable(&line, "GOOGLE_EXTERNAL_ACCOUNT_TOKEN_TYPE", json_get_string(document, "subject_token_type"));
     add_variable(&line, "GOOGLE_EXTERNAL_ACCOUNT_INTERACTIVE", "0");
@@ -151,16 +151,16 @@ static const char *line_of(const struct credential_search *search, json_object *
     for (const char *word = command; *(word += strspn(word, " \t\n")); word += strcspn(word, " \t\n")) {
         const char *copy = plugin_format(search->call, "%.*s", (int)strcspn(word, " \t\n"), word);
         quote_shell(&line, copy ? copy : "");
-        plugin_text_append(&line, " ");
+        buffer_add(&line, " ");
         line.failed |= !copy;
     }
-    return plugin_text_take(&line);
+    return buffer_text(&line);
 }
 
 static int32_t from_program(const struct credential_search *search, json_object *document, json_object *program,
                             const char **subject)
 {
-    const char *allowed = setting_variable("GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES");
+    const char *allowed = text_of_variable("GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES");
     const char *command = json_get_string(program, "command"), *path = json_get_string(program, "output_file");
     AUTO_FREE char *kept = NULL;
     if (!command || !*command)

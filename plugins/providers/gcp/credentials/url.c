@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 
 /* A label of `service`'s host: its name, or that beside the name of a region or of a private endpoint. */
 static bool names_service(const char *label, size_t label_length, const char *service)

@@ -1,7 +1,7 @@
 /* user.c - tokens of people who have logged in: gcloud auth application-default login */
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/credentials/oauth.h"
 #include "plugins/providers/gcp/credentials/sources.h"
@@ -17,7 +17,7 @@ int32_t credentials_from_user(const struct credential_search *search, json_objec
     const char *id = credential_member(search, document, "client_id");
     const char *secret = id ? credential_member(search, document, "client_secret") : NULL;
     const char *refresh_token = secret ? credential_member(search, document, "refresh_token") : NULL;
-    struct plugin_text form = PLUGIN_TEXT(search->call);
+    struct buffer form = plugin_buffer(search->call);
     if (!refresh_token)
         return MEMORIES_DENIED; /* reported */
     if (strncmp(url, "https://", 8) != 0 && !url_is_loopback(url))
@@ -27,7 +27,7 @@ int32_t credentials_from_user(const struct credential_search *search, json_objec
     oauth_form_add(&form, "client_secret", secret);
     oauth_form_add(&form, "refresh_token", refresh_token);
     const struct oauth_request request = {
-        .url = url, .form = plugin_text_take(&form), .where = search->where, .hint = LOGIN_HINT
+        .url = url, .form = buffer_text(&form), .where = search->where, .hint = LOGIN_HINT
     };
     int32_t code = oauth_exchange(search->call, &request, NULL, found);
     found->source = plugin_format(search->call, "the user's login in %s", search->where);
@@ -41,7 +41,7 @@ int32_t credentials_from_external_user(const struct credential_search *search, j
     const char *url = credential_member(search, document, "token_url");
     const char *refresh_token = url ? credential_member(search, document, "refresh_token") : NULL;
     bool failed = false;
-    struct plugin_text form = PLUGIN_TEXT(search->call);
+    struct buffer form = plugin_buffer(search->call);
     if (!refresh_token)
         return MEMORIES_DENIED; /* reported */
     if (!gcp_url_is_service(url, "sts", gcp_settings_universe(search->settings)) && !url_is_loopback(url))
@@ -52,7 +52,7 @@ int32_t credentials_from_external_user(const struct credential_search *search, j
         .url = url,
         .authorization = oauth_basic(search->call, json_get_string(document, "client_id"),
                                      json_get_string(document, "client_secret"), &failed),
-        .form = plugin_text_take(&form),
+        .form = buffer_text(&form),
         .where = search->where,
         .hint = LOGIN_HINT,
     };

@@ -1,8 +1,8 @@
 /* access.c - what a project lets us do: services that are off, permissions that are missing; see doctor.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/inspect/doctor.h"
 
@@ -143,9 +143,9 @@ static const char *hint_of(const struct access *access, const struct area *area)
 static void check_permissions(const struct access *access, const struct area *area, json_object *granted)
 {
     struct memories_call *call = access->doctor->call;
-    struct doctor_rights rights = { .missing = PLUGIN_TEXT(call) };
+    struct doctor_rights rights = { .missing = plugin_buffer(call) };
     for (size_t i = 0; i < json_count(access->permissions); i++) {
-        const char *permission = json_object_get_string(json_at(access->permissions, i));
+        const char *permission = json_string_at(access->permissions, i);
         if (is_of(permission, area))
             doctor_note_right(&rights, permission, json_has_string(granted, permission));
     }

@@ -2,12 +2,12 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/discovery.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/nodes/access_config.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
@@ -43,7 +43,7 @@ static bool is_sought(const struct discovery *discovery, json_object *seen, cons
                       const char **token)
 {
     return marks_identify(discovery->call, seen, deployment, key, token) &&
-           (!discovery->deployment || plugin_text_equals(*deployment, discovery->deployment));
+           (!discovery->deployment || text_equals(*deployment, discovery->deployment));
 }
 
 /* The region of an object. Global objects, and those of the project, have it in their marks. */
@@ -223,7 +223,7 @@ static json_object *resume_listing(struct discovery *discovery)
 {
     const char *deployment = discovery->deployment ? discovery->deployment : "";
     AUTO_JSON json_object *left = atomic_exchange(&provider_of(discovery)->listed, NULL);
-    if (plugin_text_equals(json_get_string(left, "deployment"), deployment) &&
+    if (text_equals(json_get_string(left, "deployment"), deployment) &&
         plugin_host->monotonic_ms(discovery->call) < json_get_int(left, "until_ms", 0))
         return STEAL(left);
     json_object *listed = json_object_new_object();

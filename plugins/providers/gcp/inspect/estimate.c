@@ -1,7 +1,7 @@
 /* estimate.c - how many calls a new deployment takes, when all goes well */
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/nodes/instance.h"

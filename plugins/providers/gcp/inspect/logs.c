@@ -1,10 +1,10 @@
 /* logs.c - what the nodes' services have written, out of Cloud Logging, see telemetry.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "plugins/providers/gcp/nodes/agent.h"
 

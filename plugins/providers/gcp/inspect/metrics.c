@@ -6,10 +6,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/series.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
@@ -89,7 +89,7 @@ static int32_t add_request(struct inquiry *inquiry, const struct part *part, con
 
 static int32_t add_requests(struct inquiry *inquiry, const struct part *part)
 {
-    struct plugin_text ids = PLUGIN_TEXT(inquiry->call);
+    struct buffer ids = plugin_buffer(inquiry->call);
     const char *project = NULL;
     int32_t code = MEMORIES_OK;
     size_t count = 0;
@@ -99,16 +99,16 @@ static int32_t add_requests(struct inquiry *inquiry, const struct part *part)
         project = project ? project : json_get_string(json_get_object(outputs, "home"), "project");
         if (!id)
             continue;
-        plugin_text_printf(&ids, "%s\"%s\"", count ? "," : "", id);
+        buffer_printf(&ids, "%s\"%s\"", count ? "," : "", id);
         if (json_set_string(inquiry->nodes, id, json_get_string(resource, "node")))
             return plugin_no_memory(inquiry->call);
         if (++count < NODES_MAX)
             continue;
-        code = add_request(inquiry, part, project, plugin_text_take(&ids));
-        ids = PLUGIN_TEXT(inquiry->call);
+        code = add_request(inquiry, part, project, buffer_text(&ids));
+        ids = plugin_buffer(inquiry->call);
         count = 0;
     }
-    return code || !count ? code : add_request(inquiry, part, project, plugin_text_take(&ids));
+    return code || !count ? code : add_request(inquiry, part, project, buffer_text(&ids));
 }
 
 /* ---- Answers ---- */

@@ -6,9 +6,9 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
@@ -101,7 +101,7 @@ static json_object *find_binding(json_object *policy, const char *role, const ch
     }
     json_object *members = json_get_array(found, "members");
     for (size_t i = 0; i < json_count(members); i++)
-        if (!strcmp(json_object_get_string(json_at(members, i)), member))
+        if (!strcmp(json_string_at(members, i), member))
             *place = (int)i;
     return found;
 }
@@ -151,7 +151,7 @@ static bool has_any_role(json_object *policy, json_object *roles, const char *me
 {
     int place = -1;
     for (size_t i = 0; i < json_count(roles) && place < 0; i++)
-        find_binding(policy, json_object_get_string(json_at(roles, i)), member, &place);
+        find_binding(policy, json_string_at(roles, i), member, &place);
     return place >= 0;
 }
 
@@ -159,7 +159,7 @@ static bool has_roles(json_object *policy, json_object *roles, const char *membe
 {
     int place = 0;
     for (size_t i = 0; i < json_count(roles) && place >= 0; i++)
-        find_binding(policy, json_object_get_string(json_at(roles, i)), member, &place);
+        find_binding(policy, json_string_at(roles, i), member, &place);
     return place >= 0;
 }
 
@@ -193,7 +193,7 @@ static int change_policy(const struct objects *objects, const struct object *obj
     json_object *roles = roles_of(object);
     int failed = !member;
     for (size_t i = 0; !failed && i < json_count(roles); i++) {
-        const char *role = json_object_get_string(json_at(roles, i));
+        const char *role = json_string_at(roles, i);
         if (wanted)
             failed = add_member(policy, role, member);
         else

@@ -4,9 +4,9 @@
  * A forwarding rule for each port leads from the address to the one backend service. That has a health check, and
  * groups of network endpoints, which hold the members (members.c).
  */
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 
 #define CHECK_INTERVAL_S 5
@@ -27,7 +27,7 @@ static const char *scheme_of(const struct object *object)
 
 static int compare_scheme(const struct object *object, const char *present, json_object *names)
 {
-    return plugin_text_equals(present, scheme_of(object)) ? 0 : json_add_string(names, "internal");
+    return text_equals(present, scheme_of(object)) ? 0 : json_add_string(names, "internal");
 }
 
 /* ---- The address ---- */
@@ -108,8 +108,7 @@ static int service_fill_change(const struct objects *objects, const struct objec
     json_object *groups = json_get_array(object->inputs, "groups"), *backends = json_set_new_array(body, "backends");
     int failed = json_add_string(json_set_new_array(body, "healthChecks"), json_get_string(object->inputs, "check"));
     for (size_t i = 0; !failed && i < json_count(groups); i++) {
-        const char *link =
-            plugin_format(objects->call, GCP_LINK_PREFIX "%s", json_object_get_string(json_at(groups, i)));
+        const char *link = plugin_format(objects->call, GCP_LINK_PREFIX "%s", json_string_at(groups, i));
         json_object *backend = json_add_new_object(backends);
         failed =
             !link || json_set_string(backend, "group", link) || json_set_string(backend, "balancingMode", "CONNECTION");
@@ -132,7 +131,7 @@ static const char *group_at(json_object *seen, size_t index)
 
 static int service_refer(json_object *seen, json_object *referred)
 {
-    const char *check = link_path(json_object_get_string(json_at(json_get_array(seen, "healthChecks"), 0)));
+    const char *check = link_path(json_string_at(json_get_array(seen, "healthChecks"), 0));
     int failed = check ? json_set_bool(referred, check, true) : 0;
     for (size_t i = 0; group_at(seen, i); i++)
         failed |= json_set_bool(referred, group_at(seen, i), true);

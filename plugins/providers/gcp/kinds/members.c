@@ -9,10 +9,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 
@@ -129,7 +129,7 @@ static bool is_listed(const struct object *member, json_object *items)
 {
     for (size_t i = 0; i < json_count(items); i++) {
         const char *instance = json_get_string(json_get_object(json_at(items, i), "networkEndpoint"), "instance");
-        if (plugin_text_equals(link_name(instance), instance_of(member)))
+        if (text_equals(link_name(instance), instance_of(member)))
             return true;
     }
     return false;
@@ -263,8 +263,8 @@ static void take_health(struct objects *objects, struct object *member, void *us
         ((const char **)user_data)[member->index] = reply->error.cause ? reply->error.cause : reply->error.message;
     for (size_t i = 0; !member->answered && i < json_count(states); i++) {
         json_object *state = json_at(states, i);
-        bool is_healthy = plugin_text_equals(json_get_string(state, "healthState"), "HEALTHY");
-        if (plugin_text_equals(link_name(json_get_string(state, "instance")), instance_of(member)))
+        bool is_healthy = text_equals(json_get_string(state, "healthState"), "HEALTHY");
+        if (text_equals(link_name(json_get_string(state, "instance")), instance_of(member)))
             answer_ready(objects, member, is_healthy ? "healthy" : "unhealthy", NULL);
     }
 }

@@ -1,9 +1,9 @@
 /* network.c - a deployment's own network: subnets, the way out of it, static addresses, what is let in */
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 
 /* ---- Network ---- */
@@ -78,7 +78,7 @@ static int address_tell(json_object *seen, json_object *outputs)
 
 void address_judge(json_object *seen, struct observed *observed)
 {
-    if (!json_get_string(seen, "address") || plugin_text_equals(json_get_string(seen, "status"), "RESERVING"))
+    if (!json_get_string(seen, "address") || text_equals(json_get_string(seen, "status"), "RESERVING"))
         observed->state = MEMORIES_STATE_PENDING;
 }
 

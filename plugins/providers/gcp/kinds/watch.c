@@ -1,8 +1,8 @@
 /* watch.c - alerts of Cloud Monitoring: policies, and channels by which people are told */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/objects/marks.h"
@@ -114,7 +114,7 @@ static int policy_refer(json_object *seen, json_object *referred)
     json_object *channels = json_get_array(seen, "notificationChannels");
     int failed = 0;
     for (size_t i = 0; i < json_count(channels); i++)
-        failed |= json_set_bool(referred, json_object_get_string(json_at(channels, i)), true);
+        failed |= json_set_bool(referred, json_string_at(channels, i), true);
     return failed;
 }
 

@@ -1,8 +1,8 @@
 /* balancer.c - the resources of a load balancer, see lower.h */
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/gcp/lower/lower.h"
 
 #define CHECK_KEY BALANCER_KEY "/check"
@@ -95,8 +95,7 @@ static void lower_service(struct lowering *lowering)
     resources_set_reference(resources, inputs, "check", CHECK_KEY, "path");
     json_object *groups = json_set_new_array(inputs, "groups");
     for (size_t i = 0; i < json_count(places); i++) {
-        json_object *group =
-            resource_reference(lower_group(lowering, json_object_get_string(json_at(places, i))), "path");
+        json_object *group = resource_reference(lower_group(lowering, json_string_at(places, i)), "path");
         resources->failed |= !group || json_add(groups, group);
     }
 }

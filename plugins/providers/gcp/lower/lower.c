@@ -1,7 +1,7 @@
 /* lower.c - the slot `lower`: the steps from a spec and its choices to objects of Google Cloud, see lower.h */
 #include "plugins/providers/gcp/lower/lower.h"
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 
 static lowering_step *const steps[] = {

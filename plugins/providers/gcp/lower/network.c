@@ -1,9 +1,9 @@
 /* network.c - the resources of a deployment's network: subnets, router and firewalls; see lower.h */
 #include <string.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/gateway.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/gcp/lower/lower.h"
 
 /* ---- Network ---- */
@@ -94,7 +94,7 @@ static json_object *sources_of(const struct lowering *lowering, json_object *rul
     json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
     for (size_t i = 0; i < json_count(asked); i++) {
-        const char *source = json_object_get_string(json_at(asked, i));
+        const char *source = json_string_at(asked, i);
         if (!strcmp(source, "network"))
             failed |= ipv6 ? 0 : lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':') == !ipv6)

@@ -1,6 +1,6 @@
 /* nodes.c - the resources of nodes: instances and their static addresses; see lower.h */
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/logins.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/lower/lower.h"
 #include "plugins/providers/gcp/nodes/redirect.h"
@@ -11,10 +11,10 @@
 static const char *ssh_keys(const struct lowering *lowering)
 {
     json_object *keys = logins_chosen(lowering->choices, lowering->config);
-    struct plugin_text text = PLUGIN_TEXT(lowering->call);
+    struct buffer text = plugin_buffer(lowering->call);
     for (size_t i = 0; i < json_count(keys); i++)
-        plugin_text_printf(&text, "%s%s", i ? "\n" : "", json_object_get_string(json_at(keys, i)));
-    return plugin_text_take(&text);
+        buffer_printf(&text, "%s%s", i ? "\n" : "", json_string_at(keys, i));
+    return buffer_text(&text);
 }
 
 static void set_place(struct lowering *lowering, json_object *inputs, json_object *choice, json_object *chosen)

@@ -1,8 +1,8 @@
 /* watch.c - what measures the nodes, tells people, and keeps logs; see lower.h */
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/lower/monitoring.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "plugins/providers/gcp/lower/lower.h"
@@ -74,7 +74,7 @@ static void lower_channels(struct resources *resources, json_object *spec)
     AUTO_JSON json_object *receivers = monitoring_receivers(spec);
     resources->failed |= !receivers;
     for (size_t i = 0; i < json_count(receivers); i++) {
-        const char *address = json_object_get_string(json_at(receivers, i));
+        const char *address = json_string_at(receivers, i);
         json_object *channel = resources_add(resources, channel_key(resources, address), "gcp.notification_channel");
         resources_set_text(resources, channel, "address", address);
     }
@@ -95,7 +95,7 @@ static void lower_policy(struct resources *resources, json_object *alert, size_t
     resources->failed |= json_set(policy, "threshold", json_ref(json_get(alert, "threshold"))) |
                          json_set_int(policy, "duration_s", minutes * MINUTE_S);
     for (size_t i = 0; i < json_count(people); i++) {
-        const char *channel = channel_key(resources, json_object_get_string(json_at(people, i)));
+        const char *channel = channel_key(resources, json_string_at(people, i));
         json_object *pair = json_set_new_array(json_add_new_object(channels), "$output");
         resources->failed |= !channel || json_add_string(pair, channel) | json_add_string(pair, "path");
     }

@@ -1,9 +1,9 @@
 /* access_config.c - the public address of an instance, see access_config.h */
 #include "plugins/providers/gcp/nodes/access_config.h"
 
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/gcp.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
 
@@ -58,8 +58,8 @@ bool access_config_fits(json_object *seen, json_object *inputs)
     if (!access_config_is_marked(seen))
         return true;
     if (address)
-        return plugin_text_equals(access_config_address(seen), address);
-    return config && !plugin_text_equals(json_get_string(config, "name"), STATIC_NAME);
+        return text_equals(access_config_address(seen), address);
+    return config && !text_equals(json_get_string(config, "name"), STATIC_NAME);
 }
 
 const char *access_config_next_change(struct memories_call *call, json_object *seen, json_object *inputs,

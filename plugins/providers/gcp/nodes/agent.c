@@ -3,9 +3,9 @@
 
 #include <stdio.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/gcp/objects/marks.h"
 
 /* The agent's package brings a configuration, so ours is copied after the installation. At the first boot Ubuntu's own

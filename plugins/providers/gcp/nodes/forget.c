@@ -4,10 +4,10 @@
  * Metadata are changed while an instance runs; the next boot reads what is there then. They are written as a whole, so
  * that all instances are looked at first, by one list.
  */
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 #include "plugins/providers/gcp/objects/looks.h"
@@ -52,8 +52,7 @@ static bool compose(struct objects *objects, struct object *object, void *user_d
         object_fail_with(objects, object, MEMORIES_NOT_FOUND, NULL, "Google Cloud does not show it");
         return false;
     }
-    if (!plugin_text_equals(metadata_of(look->seen, USER_DATA_MARK),
-                            USER_DATA_HELD)) { /* an earlier request has done it */
+    if (!text_equals(metadata_of(look->seen, USER_DATA_MARK), USER_DATA_HELD)) { /* an earlier request has done it */
         object_answer_forgotten(objects, object, state_of(look));
         return false;
     }

@@ -1,9 +1,9 @@
 /* instance_change.c - how an instance is changed step by step, and switched on or off, see instance.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/gcp/nodes/access_config.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
@@ -93,9 +93,9 @@ static int32_t change_access(struct objects *objects, struct object *object, jso
 int32_t instance_advance(struct objects *objects, struct object *object, json_object *seen)
 {
     const char *runs = user_data_fingerprint(objects->call, object->inputs);
-    bool same_type = plugin_text_equals(link_name(json_get_string(seen, "machineType")),
-                                        json_get_string(object->inputs, "machine_type"));
-    bool same_runs = plugin_text_equals(metadata_of(seen, RUNS_KEY), runs);
+    bool same_type =
+        text_equals(link_name(json_get_string(seen, "machineType")), json_get_string(object->inputs, "machine_type"));
+    bool same_runs = text_equals(metadata_of(seen, RUNS_KEY), runs);
     bool same_access = access_config_fits(seen, object->inputs), is_current = same_type && same_runs && same_access;
     bool runs_now = !strcmp(instance_status(seen), "RUNNING"), is_off = !strcmp(instance_status(seen), "TERMINATED");
     if (!runs)

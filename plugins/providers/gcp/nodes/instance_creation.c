@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/nodes/instance.h"
@@ -71,7 +71,7 @@ static size_t describe(const struct objects *objects, struct group *groups, size
 {
     for (size_t i = 0; i < count; i++) {
         struct group *group = &groups[i];
-        struct plugin_text text = PLUGIN_TEXT(objects->call);
+        struct buffer text = plugin_buffer(objects->call);
         marks_begin_members(&text, objects->cloud->deployment);
         for (size_t k = 0; k < group->count; k++) {
             const struct object *member = group->members[k];
@@ -84,7 +84,7 @@ static size_t describe(const struct objects *objects, struct group *groups, size
             memcpy(next->members, &group->members[k], next->count * sizeof *next->members);
             group->count = k;
         }
-        group->description = group->count == 1 ? marks_of(objects, group->members[0]) : plugin_text_take(&text);
+        group->description = group->count == 1 ? marks_of(objects, group->members[0]) : buffer_text(&text);
     }
     return count;
 }
@@ -98,7 +98,7 @@ static void note_no_room(const struct objects *objects, const struct object *obj
     if (zone && type)
         place_note_refused(objects->cloud, node, zone, type);
     for (size_t i = 0; !zone && type && i < json_count(zones); i++)
-        place_note_refused(objects->cloud, node, json_object_get_string(json_at(zones, i)), type);
+        place_note_refused(objects->cloud, node, json_string_at(zones, i), type);
 }
 
 /* Google keeps old images for a while, and makes no machines from them in the end. */

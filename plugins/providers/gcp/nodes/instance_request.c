@@ -1,10 +1,10 @@
 /* instance_request.c - the request that creates one instance, or several that are alike, see instance.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/nodes/access_config.h"
 #include "plugins/providers/gcp/nodes/instance.h"
@@ -139,7 +139,7 @@ static int add_locations(const struct objects *objects, json_object *locations, 
 {
     int failed = 0;
     for (size_t i = 0; i < json_count(zones); i++) {
-        const char *zone = plugin_format(objects->call, "zones/%s", json_object_get_string(json_at(zones, i)));
+        const char *zone = plugin_format(objects->call, "zones/%s", json_string_at(zones, i));
         failed |= zone ? json_set_string(json_set_new_object(locations, zone), "preference", preference) : 1;
     }
     return failed;
@@ -178,7 +178,7 @@ static const char *choose_zone(const struct objects *objects, json_object *input
     for (; name && *name; name++)
         first = first * 31 + (unsigned char)*name;
     for (size_t i = 0; !zone && i < count; i++) {
-        const char *one = json_object_get_string(json_at(zones, (first + i) % count));
+        const char *one = json_string_at(zones, (first + i) % count);
         if (!place_is_refused(objects->cloud, one, type) || i + 1 == count)
             zone = one;
     }
@@ -189,12 +189,12 @@ int32_t instance_compose_creation(const struct objects *objects, struct group *g
 {
     struct memories_call *call = objects->call;
     struct object *first = group->members[0];
-    struct plugin_text tokens = PLUGIN_TEXT(call);
+    struct buffer tokens = plugin_buffer(call);
     AUTO_JSON json_object *body = json_object_new_object();
     json_object *home = json_get_object(first->inputs, "home"), *instance = body;
     const char *collection;
     for (size_t i = 0; i < group->count; i++)
-        plugin_text_printf(&tokens, "%s\n", group->members[i]->operation->token);
+        buffer_printf(&tokens, "%s\n", group->members[i]->operation->token);
     group->zone = group->count == 1 ? choose_zone(objects, first->inputs) : json_get_string(first->inputs, "zone");
     if (group->zone)
         collection = plugin_format(call, "%s%s", object_collection(objects, first, group->zone),
@@ -202,7 +202,7 @@ int32_t instance_compose_creation(const struct objects *objects, struct group *g
     else
         collection = plugin_format(call, "projects/%s/regions/%s/instances/bulkInsert",
                                    json_get_string(home, "project"), json_get_string(home, "region"));
-    const char *token = plugin_text_take(&tokens), *id = token ? gcp_request_id(call, token) : NULL;
+    const char *token = buffer_text(&tokens), *id = token ? gcp_request_id(call, token) : NULL;
     int failed = !collection || !id || !body;
     if (!failed && group->count > 1)
         failed = fill_group(objects, group, body, &instance);

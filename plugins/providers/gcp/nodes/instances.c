@@ -1,10 +1,10 @@
 /* instances.c - the kind of nodes, and what an instance tells of itself, see instance.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/nodes/access_config.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
@@ -32,8 +32,7 @@ static int instance_tell(json_object *seen, json_object *outputs)
            json_set_string(outputs, "zone", link_name(json_get_string(seen, "zone"))) |
            json_set_string(outputs, "machine_type", link_name(json_get_string(seen, "machineType"))) |
            json_set_string(outputs, "runs", metadata_of(seen, RUNS_KEY)) |
-           json_set_bool(outputs, "holds_secrets",
-                         plugin_text_equals(metadata_of(seen, USER_DATA_MARK), USER_DATA_HELD));
+           json_set_bool(outputs, "holds_secrets", text_equals(metadata_of(seen, USER_DATA_MARK), USER_DATA_HELD));
 }
 
 static int instance_refer(json_object *seen, json_object *referred)
@@ -65,8 +64,8 @@ static void instance_judge(json_object *seen, struct observed *observed)
 
 static int instance_compare(const struct object *object, json_object *seen, json_object *names)
 {
-    bool same = plugin_text_equals(link_name(json_get_string(seen, "machineType")),
-                                   json_get_string(object->inputs, "machine_type"));
+    bool same =
+        text_equals(link_name(json_get_string(seen, "machineType")), json_get_string(object->inputs, "machine_type"));
     return (same ? 0 : json_add_string(names, "machine_type")) |
            (access_config_fits(seen, object->inputs) ? 0 : json_add_string(names, "access_address"));
 }

@@ -1,15 +1,15 @@
 /* metadata.c - an instance's metadata, see metadata.h */
 #include "plugins/providers/gcp/nodes/metadata.h"
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 
 static json_object *item_of(json_object *items, const char *key)
 {
     for (size_t i = 0; i < json_count(items); i++)
-        if (plugin_text_equals(json_get_string(json_at(items, i), "key"), key))
+        if (text_equals(json_get_string(json_at(items, i), "key"), key))
             return json_at(items, i);
     return NULL;
 }
@@ -33,7 +33,7 @@ int metadata_set(json_object *items, const char *key, const char *value)
 void metadata_remove(json_object *items, const char *key)
 {
     for (size_t i = json_count(items); i-- > 0;)
-        if (plugin_text_equals(json_get_string(json_at(items, i), "key"), key))
+        if (text_equals(json_get_string(json_at(items, i), "key"), key))
             json_object_array_del_idx(items, i, 1);
 }
 

@@ -6,9 +6,9 @@
  */
 #include "plugins/providers/gcp/nodes/redirect.h"
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/gateway.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 
 /* The kernel shifts a port to FIRST + (port - BASE) % SPAN, and iptables takes no BASE of 0. */
@@ -65,13 +65,13 @@ static const char prologue[] =
 const char *redirect_commands(struct memories_call *call, json_object *inputs)
 {
     json_object *exceptions = json_get_array(inputs, "redirect");
-    struct plugin_text text = PLUGIN_TEXT(call);
-    plugin_text_append(&text, prologue);
+    struct buffer text = plugin_buffer(call);
+    buffer_add(&text, prologue);
     for (size_t i = 0; i < json_count(exceptions); i++)
-        plugin_text_printf(&text, "redirect %d %d\n", (int)json_get_int(json_at(exceptions, i), "port", 0),
-                           (int)json_get_int(json_at(exceptions, i), "node_port", 0));
-    plugin_text_printf(&text, "redirect %d:65535 %d-%d/%d\n", SHIFT_BASE, SHIFT_FIRST, SHIFT_LAST, SHIFT_BASE);
-    return plugin_text_take(&text);
+        buffer_printf(&text, "redirect %d %d\n", (int)json_get_int(json_at(exceptions, i), "port", 0),
+                      (int)json_get_int(json_at(exceptions, i), "node_port", 0));
+    buffer_printf(&text, "redirect %d:65535 %d-%d/%d\n", SHIFT_BASE, SHIFT_FIRST, SHIFT_LAST, SHIFT_BASE);
+    return buffer_text(&text);
 }
 
 json_object *redirect_bootstrap(json_object *inputs)

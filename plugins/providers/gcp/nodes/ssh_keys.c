@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
 
@@ -26,15 +26,15 @@ static bool has_line(const char *text, const char *line, size_t length)
 /* The wanted keys, together with those that others have set; NULL: no memory. */
 static const char *keys_for(struct memories_call *call, json_object *items, const char *wanted)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     const char *own = metadata_get(items, OWN_KEYS_KEY), *line = metadata_get(items, KEYS_KEY);
-    plugin_text_printf(&text, "%s", wanted);
+    buffer_printf(&text, "%s", wanted);
     for (size_t length; line && *line; line += length + (line[length] != '\0')) {
         length = strcspn(line, "\n");
         if (length && !has_line(own, line, length) && !has_line(wanted, line, length))
-            plugin_text_printf(&text, "%s%.*s", text.length ? "\n" : "", (int)length, line);
+            buffer_printf(&text, "%s%.*s", text.length ? "\n" : "", (int)length, line);
     }
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 /* Whether memories has set keys, or is to. */
@@ -54,9 +54,8 @@ bool ssh_keys_fit(struct memories_call *call, json_object *seen, json_object *in
 {
     json_object *items = json_get_array(json_get_object(seen, "metadata"), "items");
     const char *wanted = wanted_keys(inputs);
-    return !has_own_keys(items, wanted) ||
-           (plugin_text_equals(metadata_get(items, OWN_KEYS_KEY), wanted) &&
-            plugin_text_equals(metadata_get(items, KEYS_KEY), keys_for(call, items, wanted)));
+    return !has_own_keys(items, wanted) || (text_equals(metadata_get(items, OWN_KEYS_KEY), wanted) &&
+                                            text_equals(metadata_get(items, KEYS_KEY), keys_for(call, items, wanted)));
 }
 
 /* Keys in the metadata count only where OS Login does not. */

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/nodes/agent.h"
 #include "plugins/providers/gcp/nodes/redirect.h"
@@ -24,18 +24,18 @@ static const char find_data_disk[] = "find_data_disk() {\n"
 /* Instances that one request has made have the same user data, and a name each. */
 static const char *find_place(struct memories_call *call, const char *const *names, size_t count)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
-    plugin_text_append(&text, "find_place() {\n"
-                              "    own=$(cloud-init query local_hostname) place=0\n"
-                              "    for name in");
+    struct buffer text = plugin_buffer(call);
+    buffer_add(&text, "find_place() {\n"
+                      "    own=$(cloud-init query local_hostname) place=0\n"
+                      "    for name in");
     for (size_t i = 0; i < count; i++)
-        plugin_text_printf(&text, " %s", names[i]);
-    plugin_text_append(&text, "; do\n"
-                              "        if [ \"$name\" = \"${own%%.*}\" ]; then echo \"$place\"; return; fi\n"
-                              "        place=$((place + 1))\n"
-                              "    done\n"
-                              "}");
-    return plugin_text_take(&text);
+        buffer_printf(&text, " %s", names[i]);
+    buffer_add(&text, "; do\n"
+                      "        if [ \"$name\" = \"${own%%.*}\" ]; then echo \"$place\"; return; fi\n"
+                      "        place=$((place + 1))\n"
+                      "    done\n"
+                      "}");
+    return buffer_text(&text);
 }
 
 /* The workload may want to be an account that the configuration names: the metadata server makes it so. One that was

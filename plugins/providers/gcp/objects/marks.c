@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/lower/resources.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 
 #define MARK_KEY "memories-key"
@@ -120,16 +120,16 @@ bool marks_fit(json_object *seen, const struct object *object, const char *insta
     return !token || !*token || is_text(given, length, token);
 }
 
-void marks_begin_members(struct plugin_text *marks, const char *deployment)
+void marks_begin_members(struct buffer *marks, const char *deployment)
 {
-    plugin_text_printf(marks, MARK_DEPLOYMENT "=%s; " MARK_MEMBERS "=", deployment);
+    buffer_printf(marks, MARK_DEPLOYMENT "=%s; " MARK_MEMBERS "=", deployment);
 }
 
-bool marks_add_member(struct plugin_text *marks, const char *node, const char *token)
+bool marks_add_member(struct buffer *marks, const char *node, const char *token)
 {
-    bool first = marks->length && marks->bytes[marks->length - 1] == '=';
+    bool first = marks->length && marks->data[marks->length - 1] == '=';
     if (marks->length + strlen(node) + MEMBER_TOKEN_LENGTH + 2 > MARKS_BYTES_MAX)
         return false;
-    plugin_text_printf(marks, "%s%s:%.*s", first ? "" : ",", node, MEMBER_TOKEN_LENGTH, token);
+    buffer_printf(marks, "%s%s:%.*s", first ? "" : ",", node, MEMBER_TOKEN_LENGTH, token);
     return true;
 }

@@ -43,7 +43,7 @@ bool marks_identify(struct memories_call *call, json_object *seen, const char **
                     const char **token);
 
 /* Members are added until the description is full; false: it is. */
-bool marks_add_member(struct plugin_text *marks, const char *node, const char *token);
-void marks_begin_members(struct plugin_text *marks, const char *deployment);
+bool marks_add_member(struct buffer *marks, const char *node, const char *token);
+void marks_begin_members(struct buffer *marks, const char *deployment);
 
 #endif

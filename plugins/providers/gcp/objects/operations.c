@@ -1,8 +1,8 @@
 /* operations.c - how a batch waits for Google's operations, and requests deletions, see looks.h */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/objects/looks.h"

@@ -1,9 +1,9 @@
 /* balancer.c - what a load balancer needs to be chosen: its groups, and its address if that is a private one */
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/balancers.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 
@@ -26,7 +26,7 @@ static void choose_groups(struct preparation *preparation, json_object *groups)
 {
     json_object *earlier = json_get_array(balancers_earlier(preparation), "groups"), *member;
     for (size_t i = 0; i < json_count(earlier); i++) {
-        const char *place = json_object_get_string(json_at(earlier, i)), *slash = place ? strchr(place, '/') : NULL;
+        const char *place = json_string_at(earlier, i), *slash = place ? strchr(place, '/') : NULL;
         if (slash && subnets_find(json_get_array(preparation->choices, "subnets"), slash + 1))
             preparation->failed |= json_add_string(groups, place);
     }
@@ -36,7 +36,7 @@ static void choose_groups(struct preparation *preparation, json_object *groups)
         if (zone)
             add_group(preparation, groups, zone, subnet);
         for (size_t k = 0; k < json_count(zones); k++)
-            add_group(preparation, groups, json_object_get_string(json_at(zones, k)), subnet);
+            add_group(preparation, groups, json_string_at(zones, k), subnet);
     }
 }
 

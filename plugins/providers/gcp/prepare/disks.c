@@ -1,8 +1,8 @@
 /* disks.c - disks that Google Cloud has, see disks.h */
 #include "plugins/providers/gcp/prepare/disks.h"
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/gcp/prepare/machine_series.h"
 
 /* cloud.google.com/compute/docs/disks: persistent disks, hyperdisks */

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/machine.h"
-#include "plugins/common/json.h"
 
 #define GIB 1024.0
 #define ATTACHED_MAX 8

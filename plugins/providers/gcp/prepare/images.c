@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/objects/objects.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
@@ -36,8 +36,8 @@ static const char *asked_image(const struct preparation *preparation, size_t whi
 static bool is_withdrawn(const struct question *question)
 {
     const char *state = json_get_string(json_get_object(question->answer, "deprecated"), "state");
-    return gcp_failure_is_not_found(question->reason) || plugin_text_equals(state, "OBSOLETE") ||
-           plugin_text_equals(state, "DELETED");
+    return gcp_failure_is_not_found(question->reason) || text_equals(state, "OBSOLETE") ||
+           text_equals(state, "DELETED");
 }
 
 static int32_t take_image(struct preparation *preparation, size_t which, const struct question *question)
@@ -76,7 +76,7 @@ static bool is_chosen(const struct preparation *preparation, size_t which)
 {
     const char *name = architectures[which].name;
     json_object *earlier = image_of_earlier(preparation, name);
-    return earlier && (plugin_text_equals(json_get_string(earlier, "asked"), asked_image(preparation, which)) ||
+    return earlier && (text_equals(json_get_string(earlier, "asked"), asked_image(preparation, which)) ||
                        !image_is_needed(preparation, name, true));
 }
 

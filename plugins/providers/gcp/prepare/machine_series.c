@@ -3,16 +3,13 @@
 
 #include <string.h>
 
-static bool begins(const char *text, const char *prefix)
-{
-    return !strncmp(text, prefix, strlen(prefix));
-}
+#include "common/base/text.h"
 
 /* The position of the type's series in a list that ends with NULL; SERIES_SPECIAL: it is not there. */
 static size_t find(const char *type, const char *const *series)
 {
     for (size_t i = 0; series[i]; i++)
-        if (begins(type, series[i]) && type[strlen(series[i])] == '-')
+        if (text_begins_with(type, series[i]) && type[strlen(series[i])] == '-')
             return i;
     return SERIES_SPECIAL;
 }
@@ -29,7 +26,7 @@ bool series_takes_disk(const char *type, const char *disk)
 {
     if (!strcmp(disk, "hyperdisk-balanced") && IS_OF(type, "n2d", "t2d", "c2", "c2d"))
         return false;
-    if (begins(disk, "hyperdisk-"))
+    if (text_begins_with(disk, "hyperdisk-"))
         return !series_shares_quota(type) && !IS_OF(type, "t2a");
     if (!strcmp(disk, "pd-standard") && IS_OF(type, "c3", "c3d", "h3", "a3"))
         return false;

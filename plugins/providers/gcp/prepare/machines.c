@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/prepare/machine.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/objects/objects.h"
@@ -92,16 +92,16 @@ static bool is_custom(const char *type)
 static const char *named_types(struct preparation *preparation)
 {
     AUTO_JSON json_object *known = json_object_new_array();
-    struct plugin_text text = PLUGIN_TEXT(preparation->call);
+    struct buffer text = plugin_buffer(preparation->call);
     for (size_t i = 0; i < 2 * preparation->count; i++) {
         const struct demand *demand = &preparation->demands[i / 2];
         const char *type = i % 2 ? json_get_string(demand->earlier, "machine_type") : demand->type;
         if (!type || json_has_string(known, type))
             continue;
         preparation->failed |= json_add_string(known, type);
-        plugin_text_printf(&text, "%s(name = \"%s\")", text.length ? " OR " : "", type);
+        buffer_printf(&text, "%s(name = \"%s\")", text.length ? " OR " : "", type);
     }
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 /* A filter for machine types with enough processors for the nodes without a type; NULL: all have one. */
@@ -200,7 +200,7 @@ static int32_t ask_custom(struct preparation *preparation, const char *type)
     for (size_t i = 0; i < count; i++) {
         questions[i].action = "machineTypes.get";
         questions[i].path = plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes/%s", own->project,
-                                          link_name(json_object_get_string(json_at(zones, i))), type);
+                                          link_name(json_string_at(zones, i)), type);
     }
     int32_t code = preparation_ask(preparation, questions, count);
     for (size_t i = 0; !code && i < count; i++) {
@@ -226,7 +226,7 @@ static int32_t ask(struct preparation *preparation)
     size_t count = machines_ask_ahead(preparation, questions);
     for (size_t i = 0; processors && i < json_count(zones); i++) {
         const char *path = plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project,
-                                         link_name(json_object_get_string(json_at(zones, i))));
+                                         link_name(json_string_at(zones, i)));
         questions[count++] = (struct question){ .action = "machineTypes.list",
                                                 .path = url_query(preparation->call, path, "filter", processors,
                                                                   "maxResults", "500", NULL),
@@ -265,14 +265,14 @@ bool machine_is_offered(const struct preparation *preparation, const struct dema
 static const char *zones_with(struct preparation *preparation, const char *type, json_object *hardware,
                               const char *zone)
 {
-    struct plugin_text text = PLUGIN_TEXT(preparation->call);
+    struct buffer text = plugin_buffer(preparation->call);
     json_object *zones = json_get_array(gcp_preparing(preparation)->region, "zones");
     for (size_t i = 0; i < json_count(zones); i++) {
-        const char *name = link_name(json_object_get_string(json_at(zones, i)));
+        const char *name = link_name(json_string_at(zones, i));
         if ((!zone || !strcmp(zone, name)) && is_sold(preparation, type, hardware, name))
-            plugin_text_printf(&text, "%s%s", text.length ? ", " : "", name);
+            buffer_printf(&text, "%s%s", text.length ? ", " : "", name);
     }
-    const char *all = plugin_text_take(&text);
+    const char *all = buffer_text(&text);
     return all ? all : "";
 }
 

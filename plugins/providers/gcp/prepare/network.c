@@ -1,14 +1,14 @@
 /* network.c - subnets, and the places of nodes in them */
 #include <string.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/block.h"
-#include "plugins/common/cleanup.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/objects/objects.h"
 #include "plugins/providers/gcp/prepare/disks.h"
@@ -218,7 +218,7 @@ static bool is_earlier(const struct preparation *preparation, const char *key)
 {
     json_object *earlier = json_get_array(preparation->earlier, "subnets");
     for (size_t i = 0; i < json_count(earlier); i++)
-        if (plugin_text_equals(json_get_string(json_at(earlier, i), "key"), key))
+        if (text_equals(json_get_string(json_at(earlier, i), "key"), key))
             return true;
     return false;
 }
@@ -294,7 +294,7 @@ static void set_zone(struct preparation *preparation, const struct demand *deman
     }
     json_object *list = json_set_new_array(choice, "zones"), *excluded = json_set_new_array(choice, "excluded_zones");
     for (size_t i = 0; i < json_count(zones); i++) {
-        const char *zone = link_name(json_object_get_string(json_at(zones, i)));
+        const char *zone = link_name(json_string_at(zones, i));
         bool fits = machine_is_offered(preparation, demand, zone) &&
                     !place_is_refused(preparation->cloud, zone, demand->chosen_type);
         preparation->failed |= json_add_string(fits ? list : excluded, zone);

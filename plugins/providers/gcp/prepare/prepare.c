@@ -3,11 +3,11 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "plugins/common/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/lower/lower.h"
@@ -78,7 +78,7 @@ bool prepare_has_zone(const struct preparation *preparation, const char *zone)
 {
     json_object *zones = json_get_array(gcp_preparing(preparation)->region, "zones");
     for (size_t i = 0; zone && i < json_count(zones); i++)
-        if (!strcmp(link_name(json_object_get_string(json_at(zones, i))), zone))
+        if (!strcmp(link_name(json_string_at(zones, i)), zone))
             return true;
     return false;
 }
@@ -184,7 +184,7 @@ static int32_t choose_zones(struct preparation *preparation)
     if (!names)
         return plugin_no_memory(preparation->call);
     for (size_t i = 0; i < json_count(zones); i++)
-        names[i] = link_name(json_object_get_string(json_at(zones, i)));
+        names[i] = link_name(json_string_at(zones, i));
     return preparation_choose_zones(preparation, names, json_count(zones));
 }
 

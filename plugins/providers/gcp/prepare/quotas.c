@@ -1,10 +1,10 @@
 /* quotas.c - whether the project may have so much, in the region and in all */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
-#include "plugins/common/text.h"
 #include "plugins/providers/gcp/lower/lower.h"
 #include "plugins/providers/gcp/prepare/disks.h"
 #include "plugins/providers/gcp/prepare/gpus.h"
@@ -113,7 +113,7 @@ static void add_network(struct preparation *preparation, json_object *needed)
     preparation->failed |= !resources;
     for (size_t i = 0; i < json_count(resources); i++)
         for (size_t k = 0; k < ARRAY_COUNT(network_quotas); k++)
-            if (plugin_text_equals(json_get_string(json_at(resources, i), "type"), network_quotas[k].type))
+            if (text_equals(json_get_string(json_at(resources, i), "type"), network_quotas[k].type))
                 add(preparation, needed, network_quotas[k].metric, 1);
 }
 
@@ -156,7 +156,7 @@ static json_object *find_quota(json_object *owner, const char *metric)
 {
     json_object *quotas = json_get_array(owner, "quotas");
     for (size_t i = 0; i < json_count(quotas); i++)
-        if (plugin_text_equals(json_get_string(json_at(quotas, i), "metric"), metric))
+        if (text_equals(json_get_string(json_at(quotas, i), "metric"), metric))
             return json_at(quotas, i);
     return NULL;
 }
@@ -196,7 +196,7 @@ size_t quotas_ask_ahead(struct preparation *preparation, struct question *questi
     bool may_grow = false;
     for (size_t i = 0; !may_grow && i < preparation->count; i++) {
         const struct demand *demand = &preparation->demands[i];
-        may_grow = !demand->type || !plugin_text_equals(json_get_string(demand->earlier, "machine_type"), demand->type);
+        may_grow = !demand->type || !text_equals(json_get_string(demand->earlier, "machine_type"), demand->type);
     }
     if (!may_grow)
         return 0;

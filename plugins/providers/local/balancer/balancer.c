@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/file.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/balancer/control.h"
@@ -29,7 +29,7 @@
 
 char *balancer_directory(const struct local *local)
 {
-    return local_format("%s/%s/balancer", local->state, local->deployment);
+    return text_format("%s/%s/balancer", local->state, local->deployment);
 }
 
 bool balancer_exists(const struct local *local)
@@ -40,13 +40,13 @@ bool balancer_exists(const struct local *local)
 
 static bool is_changing(const struct local *local)
 {
-    AUTO_FREE char *mark = local_format("%s/%s/balancer/" CHANGING_MARK, local->state, local->deployment);
+    AUTO_FREE char *mark = text_format("%s/%s/balancer/" CHANGING_MARK, local->state, local->deployment);
     return mark && local_exists(mark);
 }
 
 static json_object *read_record(const char *directory, struct problem *problem)
 {
-    AUTO_FREE char *path = local_format("%s/" RECORD_FILE, directory);
+    AUTO_FREE char *path = text_format("%s/" RECORD_FILE, directory);
     if (!path) {
         problem_no_memory(problem);
         return NULL;
@@ -187,14 +187,14 @@ static int32_t balancer_open(const struct local *local, struct balancer *balance
 
 static int32_t write_json(const char *directory, const char *name, json_object *json, struct problem *problem)
 {
-    AUTO_FREE char *path = json ? local_format("%s/%s", directory, name) : NULL;
+    AUTO_FREE char *path = json ? text_format("%s/%s", directory, name) : NULL;
     return path ? local_json_write(path, json, problem) : problem_no_memory(problem);
 }
 
 /* It need not be durable, because it is written again before each start. */
 static int32_t write_text(const char *directory, const char *name, const char *text, struct problem *problem)
 {
-    AUTO_FREE char *path = local_format("%s/%s", directory, name);
+    AUTO_FREE char *path = text_format("%s/%s", directory, name);
     return path ? local_file_write(path, text, strlen(text), 0600, false, problem) : problem_no_memory(problem);
 }
 
@@ -228,7 +228,7 @@ static json_object *define(const struct balancer *balancer)
     struct fabric_names names;
     fabric_names(balancer->local, &names);
     bool is_in_fabric = has_namespaces(balancer->record);
-    AUTO_FREE char *cgroup = local_format("memories/%s-balancer", names.space);
+    AUTO_FREE char *cgroup = text_format("memories/%s-balancer", names.space);
     AUTO_FREE char *holder = rootless_directory(balancer->local);
     AUTO_JSON json_object *definition = json_object_new_object();
     int failed = json_set_int(definition, "version", DOCUMENT_VERSION);
@@ -247,7 +247,7 @@ static int32_t write_definition(const struct balancer *balancer, struct problem 
 {
     static const char *const names[] = { "data", "log", "run" };
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
-        AUTO_FREE char *path = local_format("%s/%s", balancer->directory, names[i]);
+        AUTO_FREE char *path = text_format("%s/%s", balancer->directory, names[i]);
         if (path ? local_directory_make(path, problem) : problem_no_memory(problem))
             return problem->code;
     }

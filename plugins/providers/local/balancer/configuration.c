@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/local.h"
 
 #define ADDRESS_CHARACTERS "0123456789abcdefABCDEF.:/"
@@ -47,8 +47,7 @@ static const char *word(const char *text, const char *allowed, struct problem *p
 static void write_sources(FILE *out, json_object *sources, struct problem *problem)
 {
     for (size_t i = 0; i < json_count(sources); i++)
-        fprintf(out, "    acl allowed src %s\n",
-                word(json_object_get_string(json_at(sources, i)), ADDRESS_CHARACTERS, problem));
+        fprintf(out, "    acl allowed src %s\n", word(json_string_at(sources, i), ADDRESS_CHARACTERS, problem));
     if (json_count(sources))
         fputs("    tcp-request connection reject unless allowed\n", out);
 }

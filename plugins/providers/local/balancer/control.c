@@ -9,7 +9,8 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include "plugins/common/json.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/files.h"
@@ -63,7 +64,7 @@ static char *ask(const char *directory, const char *socket_name, const char *com
 
 static int32_t fail_with_log(const char *directory, int32_t code, const char *message, struct problem *problem)
 {
-    AUTO_FREE char *log = local_format("%s/log/" BALANCER_PROGRAM ".log", directory);
+    AUTO_FREE char *log = text_format("%s/log/" BALANCER_PROGRAM ".log", directory);
     AUTO_FREE char *said = log ? local_file_last_lines(log, 3) : NULL;
     problem_set(problem, code, "%s", message);
     problem_cause(problem, "%s", said ? said : "it has written nothing");
@@ -90,13 +91,13 @@ static bool ask_master(const char *directory, unsigned *failures)
 
 static int32_t await_master(const char *directory, unsigned *failures, struct problem *problem)
 {
-    int64_t deadline_ms = node_monotonic_ms() + START_TIMEOUT_S * 1000, first = -1;
+    int64_t deadline_ms = clock_monotonic_ms() + START_TIMEOUT_S * 1000, first = -1;
     while (!ask_master(directory, failures)) {
         int64_t restarts = count_restarts(directory);
         first = first < 0 ? restarts : first;
         if (restarts > first + STARTS_MAX || !node_is_running(directory))
             return fail_with_log(directory, MEMORIES_FAILED, "the balancer's HAProxy can't start", problem);
-        if (node_monotonic_ms() > deadline_ms)
+        if (clock_monotonic_ms() > deadline_ms)
             return fail_with_log(directory, MEMORIES_TIMEOUT, "the balancer's HAProxy does not answer", problem);
         poll(NULL, 0, POLL_MS);
     }
@@ -139,11 +140,6 @@ enum column {
 #define SHOW_MEMBERS "show stat " BALANCER_BACKEND " 6 -1\n"
 #define SHOW_TRIES 3
 
-static bool begins_with(const char *text, const char *beginning)
-{
-    return !strncmp(text, beginning, strlen(beginning));
-}
-
 /* Why the last check has failed. False: it has passed, or there was none. */
 static bool describe_failure(const char *check, const char *code, char *text, size_t size)
 {
@@ -170,7 +166,7 @@ static int add_member(json_object *members, char *line)
         columns[i] = strsep(&line, ",");
     if (!line || strcmp(columns[COLUMN_TYPE], TYPE_SERVER) != 0)
         return 0;
-    bool is_up = begins_with(columns[COLUMN_STATUS], "UP");
+    bool is_up = text_begins_with(columns[COLUMN_STATUS], "UP");
     bool has_failed = describe_failure(columns[COLUMN_CHECK], columns[COLUMN_CODE], reason, sizeof reason);
     json_object *member = json_set_new_object(members, columns[COLUMN_SERVER]);
     int failed = json_set_string(member, "health", is_up ? "healthy" : has_failed ? "unhealthy" : "initial");
@@ -196,7 +192,7 @@ json_object *balancer_see_members(const char *directory)
         return NULL;
     AUTO_JSON json_object *members = json_object_new_object();
     for (char *rest = table, *line; (line = strsep(&rest, "\n"));)
-        if (begins_with(line, BALANCER_BACKEND ",") && add_member(members, line))
+        if (text_begins_with(line, BALANCER_BACKEND ",") && add_member(members, line))
             return NULL;
     return STEAL(members);
 }

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/files.h"
@@ -27,7 +27,7 @@ static int note_shared_ports(json_object *notes, json_object *ports)
     for (size_t i = 0; i < json_count(ports); i++) {
         json_object *port = json_at(ports, i);
         int number = (int)json_get_int(port, "port", 0);
-        if (number == json_get_int(port, "to", 0) && !plugin_text_equals(json_get_string(port, "scheme"), "https"))
+        if (number == json_get_int(port, "to", 0) && !text_equals(json_get_string(port, "scheme"), "https"))
             return notes_add(notes, WHERE,
                              "with isolation: process the program of port %d must listen on its node's address (%%a), "
                              "not on all addresses: the balancer has that port too",
@@ -43,7 +43,7 @@ int32_t balancer_choose(struct preparation *preparation)
     struct block block;
     if (!wanted)
         return 0;
-    if (!block_parse(json_object_get_string(json_at(json_get_array(preparation->choices, "blocks"), 0)), &block))
+    if (!block_parse(json_string_at(json_get_array(preparation->choices, "blocks"), 0), &block))
         return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of addresses");
     char address[BLOCK_TEXT_BYTES];
     block_address_format(block.address + LOCAL_BALANCER_HOST, address);
@@ -77,7 +77,7 @@ static int add_sources(const struct lowering *lowering, json_object *sources, js
     bool has_relay = strcmp(lowering->address, lowering->private_address) != 0;
     int failed = sources ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; i < json_count(ranges); i++) {
-        const char *range = json_object_get_string(json_at(ranges, i));
+        const char *range = json_string_at(ranges, i);
         struct block block;
         failed |= json_add_string(sources, strcmp(range, "network") ? range : network);
         if (has_relay && block_parse(range, &block) && block_holds(block, LOCAL_ACCESS_POOL))
@@ -116,8 +116,8 @@ static int lower_balancer(const struct lowering *lowering, json_object *resource
 /* It refers to the balancer, so that it is created again when that is replaced. */
 static int lower_member(const struct lowering *lowering, json_object *resource, const char *node)
 {
-    AUTO_FREE char *key = local_format(LOCAL_MEMBER_PREFIX "%s", node);
-    AUTO_FREE char *node_key = local_format(LOCAL_NODE_PREFIX "%s", node);
+    AUTO_FREE char *key = text_format(LOCAL_MEMBER_PREFIX "%s", node);
+    AUTO_FREE char *node_key = text_format(LOCAL_NODE_PREFIX "%s", node);
     if (!key || !node_key)
         return MEMORIES_NO_MEMORY;
     json_object *choice = json_get_object(json_get_object(lowering->choices, "nodes"), node);
@@ -135,7 +135,7 @@ static int lower_member(const struct lowering *lowering, json_object *resource, 
 
 static int add_rule_port(json_object *ports, int64_t port)
 {
-    AUTO_FREE char *text = local_format("%d", (int)port);
+    AUTO_FREE char *text = text_format("%d", (int)port);
     return text ? json_add_string(ports, text) : MEMORIES_NO_MEMORY;
 }
 
@@ -168,6 +168,6 @@ int balancer_lower(json_object *spec, json_object *choices, json_object *resourc
     json_object *nodes = json_get_array(lowering.wanted, "nodes");
     int failed = lower_balancer(&lowering, json_add_new_object(resources));
     for (size_t i = 0; i < json_count(nodes); i++)
-        failed |= lower_member(&lowering, json_add_new_object(resources), json_object_get_string(json_at(nodes, i)));
+        failed |= lower_member(&lowering, json_add_new_object(resources), json_string_at(nodes, i));
     return failed;
 }

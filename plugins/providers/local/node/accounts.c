@@ -17,7 +17,9 @@
 #include <sys/syscall.h>
 
 #include "common/base/fnv.h"
-#include "plugins/common/json.h"
+#include "common/base/fs.h"
+#include "common/base/io.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 
 #define GROUP "memories"
@@ -142,7 +144,7 @@ static int32_t open_directories(const struct accounts *accounts, const char *pat
 static int copy_table(const char *original, const char *copy)
 {
     size_t length;
-    AUTO_FREE char *lines = node_read_file(AT_FDCWD, original, &length);
+    AUTO_FREE char *lines = fs_read(AT_FDCWD, original, SIZE_MAX, &length);
     AUTO_FD int file = lines ? open(copy, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644) : -1;
     if (file < 0 || fchmod(file, 0644) || write_all(file, lines, length) ||
         (length && lines[length - 1] != '\n' && write_all(file, "\n", 1)))

@@ -6,7 +6,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
+
+#include "common/base/io.h"
 
 static int32_t code_of_errno(int number)
 {
@@ -76,54 +77,6 @@ void node_hint(struct node_error *error, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(error->hint, sizeof error->hint, format, arguments);
     va_end(arguments);
-}
-
-static int64_t clock_ms(clockid_t clock)
-{
-    struct timespec now;
-    clock_gettime(clock, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
-int64_t node_now_ms(void)
-{
-    return clock_ms(CLOCK_REALTIME);
-}
-
-int64_t node_monotonic_ms(void)
-{
-    return clock_ms(CLOCK_MONOTONIC);
-}
-
-/* Files in /proc and cgroups have no size, so they are read until their end. */
-char *node_read_file(int directory, const char *path, size_t *count)
-{
-    AUTO_FD int fd = openat(directory, path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
-    if (fd < 0)
-        return NULL;
-    size_t length = 0, capacity = 4096;
-    AUTO_FREE char *content = malloc(capacity);
-    while (content) {
-        ssize_t got = read(fd, content + length, capacity - length - 1);
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0)
-            return NULL;
-        length += (size_t)got;
-        content[length] = '\0';
-        if (!got) {
-            if (count)
-                *count = length;
-            return STEAL(content);
-        }
-        if (length + 1 < capacity)
-            continue;
-        char *larger = realloc(content, capacity *= 2);
-        if (!larger)
-            return NULL;
-        content = larger;
-    }
-    return NULL;
 }
 
 int node_write_file(int directory, const char *path, const char *content)

@@ -1,4 +1,4 @@
-/* base.h - shared by the supervisor and its client: errors, clocks, complete reads and writes */
+/* base.h - shared by the supervisor and its client: names and errors */
 #ifndef LOCAL_NODE_BASE_H
 #define LOCAL_NODE_BASE_H
 
@@ -7,11 +7,9 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "common/base/write.h"
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/node_client.h"
-
-#define PRINTF_LIKE(text, first) __attribute__((format(printf, text, first)))
 
 /* Names within a node's directory. */
 #define NODE_DEFINITION_FILE "node.json"
@@ -40,11 +38,6 @@ int32_t node_fail_errno(struct node_error *error, int number, const char *format
 void node_cause(struct node_error *error, const char *format, ...) PRINTF_LIKE(2, 3);
 void node_hint(struct node_error *error, const char *format, ...) PRINTF_LIKE(2, 3);
 
-int64_t node_now_ms(void);       /* since 1970 */
-int64_t node_monotonic_ms(void); /* never jumps */
-
-/* The content of a file below `directory` (AT_FDCWD for none), NUL-terminated, the caller's (free); NULL with errno. */
-char *node_read_file(int directory, const char *path, size_t *count);
 /* Writes to a file in place, for /proc and cgroups. */
 int node_write_file(int directory, const char *path, const char *content);
 

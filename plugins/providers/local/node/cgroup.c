@@ -11,6 +11,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/clock.h"
+#include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/record.h"
 
@@ -56,7 +58,7 @@ static char *controllers_of(char *options)
 static char *read_value(const char *directory, const char *name)
 {
     AUTO_FD int opened = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
-    return opened < 0 ? NULL : node_read_file(opened, name, NULL);
+    return opened < 0 ? NULL : fs_read(opened, name, SIZE_MAX, NULL);
 }
 
 static int write_value(const char *directory, const char *name, const char *value)
@@ -110,7 +112,7 @@ static int add_mount(struct cgroups *groups, char *line)
 int cgroups_read(struct cgroups *groups)
 {
     *groups = (struct cgroups){ NULL, 0 };
-    AUTO_FREE char *mounts = node_read_file(AT_FDCWD, "/proc/self/mountinfo", NULL);
+    AUTO_FREE char *mounts = fs_read(AT_FDCWD, "/proc/self/mountinfo", SIZE_MAX, NULL);
     if (!mounts)
         return -1;
     for (char *state, *line = strtok_r(mounts, "\n", &state); line; line = strtok_r(NULL, "\n", &state))
@@ -287,7 +289,7 @@ void cgroup_meters_close(struct cgroup_meters *meters)
 /* Kills the processes of this one cgroup. */
 static void kill_members(int directory)
 {
-    AUTO_FREE char *members = node_read_file(directory, "cgroup.procs", NULL);
+    AUTO_FREE char *members = fs_read(directory, "cgroup.procs", SIZE_MAX, NULL);
     for (char *state, *line = members ? strtok_r(members, "\n", &state) : NULL; line;
          line = strtok_r(NULL, "\n", &state))
         if (atoi(line) > 0)
@@ -345,7 +347,7 @@ int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t d
         snprintf(directory, sizeof directory, "%s/%s", groups->items[i].mount, path);
         /* While its processes end, a cgroup can't be deleted (EBUSY), and v1 does not tell when they have ended. */
         while (remove_tree(directory)) {
-            if (errno != EBUSY || node_monotonic_ms() > deadline_ms)
+            if (errno != EBUSY || clock_monotonic_ms() > deadline_ms)
                 return node_fail_errno(error, errno, "can't remove cgroup %s", directory);
             poll(NULL, 0, 2);
         }

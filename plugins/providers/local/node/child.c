@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "common/base/io.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/search_path.h"
 
@@ -18,10 +19,9 @@ int32_t child_setup_init(struct child_setup *setup, const struct node_definition
                          const char *path, struct node_error *error)
 {
     *setup = (struct child_setup){ .mark = path, .home_directory = -1 };
-    if (asprintf(&setup->home, "%s/data", definition->has_users ? NODE_OPEN_DIRECTORY : path) < 0) {
-        setup->home = NULL;
+    setup->home = text_format("%s/data", definition->has_users ? NODE_OPEN_DIRECTORY : path);
+    if (!setup->home)
         return node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
-    }
     setup->home_directory =
         openat(directory, definition->has_users ? setup->home : "data", O_PATH | O_DIRECTORY | O_CLOEXEC);
     return setup->home_directory < 0 ? node_fail_errno(error, errno, "can't use the directory %s", setup->home)
@@ -100,13 +100,6 @@ char *child_find_program(const char *search_path, const char *name, const char *
     return NULL;
 }
 
-static void free_environment(char **environment)
-{
-    for (char **variable = environment; variable && *variable; variable++)
-        free(*variable);
-    free(environment);
-}
-
 static bool defines(char *const *environment, const char *name)
 {
     size_t length = strlen(name);
@@ -118,10 +111,9 @@ static bool defines(char *const *environment, const char *name)
 
 static bool add_variable(char **environment, size_t *count, const char *name, const char *value)
 {
-    if (asprintf(&environment[*count], "%s=%s", name, value) < 0) {
-        environment[*count] = NULL;
+    environment[*count] = text_format("%s=%s", name, value);
+    if (!environment[*count])
         return false;
-    }
     ++*count;
     return true;
 }
@@ -144,7 +136,7 @@ char **child_environment(const struct child_setup *setup, const char *search_pat
             good = (environment[count++] = strdup(own[i])) != NULL;
     if (good)
         return environment;
-    free_environment(environment);
+    text_free_list(environment);
     return NULL;
 }
 
@@ -208,7 +200,7 @@ pid_t child_start(const struct child_setup *setup, char *const *command, char *c
     int report[2];
     if (!whole || pipe2(report, O_CLOEXEC)) {
         node_fail_errno(error, whole ? errno : ENOMEM, "%s: can't start %s", what, program);
-        free_environment(whole);
+        text_free_list(whole);
         return -1;
     }
     const struct account *account = user ? accounts_find(setup->accounts, user) : NULL;
@@ -219,7 +211,7 @@ pid_t child_start(const struct child_setup *setup, char *const *command, char *c
         run_child(setup, &wanted, report[1], parent);
     int reason = child < 0 ? errno : 0;
     close(report[1]);
-    free_environment(whole);
+    text_free_list(whole);
     /* The exec closes the pipe, so that nothing can be read after success. */
     if (child > 0 && read(report[0], &reason, sizeof reason) == (ssize_t)sizeof reason)
         waitpid(child, NULL, 0);

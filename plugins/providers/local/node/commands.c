@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/fs.h"
+#include "common/base/io.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 
 static int write_durably(int directory, const char *name, const char *text)
@@ -27,7 +29,7 @@ int commands_note_set_up(int directory)
 
 size_t commands_count_done(int directory, json_object *commands)
 {
-    AUTO_FREE char *text = node_read_file(directory, NODE_COMMANDS_FILE, NULL);
+    AUTO_FREE char *text = fs_read(directory, NODE_COMMANDS_FILE, SIZE_MAX, NULL);
     if (!text)
         return commands_node_is_set_up(directory) ? json_count(commands) : 0;
     AUTO_JSON json_object *done = json_tokener_parse(text);

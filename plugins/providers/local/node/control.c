@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
+#include "common/base/clock.h"
 #include "plugins/providers/local/node/base.h"
 
 /* The path goes by /proc, because a socket address has room for 107 bytes only. */
@@ -93,7 +94,7 @@ static void accept_clients(struct control *control)
             continue;
         }
         struct control_client *client = make_room(control);
-        *client = (struct control_client){ .fd = fd, .since_ms = node_monotonic_ms() };
+        *client = (struct control_client){ .fd = fd, .since_ms = clock_monotonic_ms() };
     }
 }
 
@@ -118,8 +119,7 @@ static char *answer_line(const char *line, control_fn *answer, void *context)
 {
     AUTO_JSON json_object *request = json_tokener_parse(line);
     AUTO_FREE char *text = answer(context, request);
-    char *whole;
-    return text && asprintf(&whole, "%s\n", text) >= 0 ? whole : NULL;
+    return text ? text_format("%s\n", text) : NULL;
 }
 
 /* True when more of a line has arrived. */

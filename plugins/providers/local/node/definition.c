@@ -10,7 +10,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "plugins/common/json.h"
+#include "common/base/fs.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 
@@ -84,13 +85,6 @@ static json_object *read_part(struct reader *reader, json_object *from, const ch
         return value;
     wrong(reader, where, key, type == json_type_array ? "a list" : "an object");
     return NULL;
-}
-
-static void free_list(char **list)
-{
-    for (char **item = list; item && *item; item++)
-        free(*item);
-    free(list);
 }
 
 static char **read_command(struct reader *reader, json_object *from, const char *where, const char *key)
@@ -358,7 +352,7 @@ static char *read_own_file(int directory, const char *path, struct node_error *e
         node_hint(error, "it must be a file of your own with mode 0600");
         return NULL;
     }
-    char *content = node_read_file(directory, NODE_DEFINITION_FILE, NULL);
+    char *content = fs_read(directory, NODE_DEFINITION_FILE, SIZE_MAX, NULL);
     if (!content)
         node_fail_errno(error, errno, "can't read %s/" NODE_DEFINITION_FILE, path);
     return content;
@@ -398,16 +392,16 @@ void definition_free(struct node_definition *definition)
     }
     free(definition->hosts);
     for (size_t i = 0; i < definition->command_count; i++)
-        free_list(definition->commands[i]);
+        text_free_list(definition->commands[i]);
     free(definition->commands);
     json_object_put(definition->command_list);
     json_object_put(definition->files);
-    free_list(definition->private_directories);
+    text_free_list(definition->private_directories);
     for (size_t i = 0; i < definition->service_count; i++) {
         free(definition->services[i].name);
         free(definition->services[i].user);
-        free_list(definition->services[i].command);
-        free_list(definition->services[i].environment);
+        text_free_list(definition->services[i].command);
+        text_free_list(definition->services[i].environment);
     }
     free(definition->services);
     *definition = (struct node_definition){ 0 };

@@ -12,7 +12,8 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "plugins/common/json.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/child.h"
 #include "plugins/providers/local/node/definition.h"
@@ -122,7 +123,7 @@ static int await(pid_t pid, const struct process *supervisor)
             break;
     if (held && !ends[0].revents) {
         kill(pid, SIGHUP);
-        if (!process_wait(&program, node_monotonic_ms() + HANG_UP_MS))
+        if (!process_wait(&program, clock_monotonic_ms() + HANG_UP_MS))
             kill(pid, SIGKILL);
     }
     process_release(&program);

@@ -2,6 +2,7 @@
 #include "plugins/providers/local/node/log_expiry.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -10,6 +11,7 @@
 #include <sys/stat.h>
 
 #include "common/base/fnv.h"
+#include "common/base/io.h"
 #include "plugins/providers/local/log_times.h"
 #include "plugins/providers/local/node/base.h"
 

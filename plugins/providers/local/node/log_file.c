@@ -8,6 +8,8 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "common/base/clock.h"
+#include "common/base/io.h"
 #include "plugins/providers/local/node/base.h"
 
 /* A service may have laid a link or a FIFO where a log is to be. */
@@ -48,7 +50,7 @@ static void open_times(struct log_file *log)
  * one note; when the notes are longer than the text, it is one a second. On a full disk only notes are lost. */
 static void note_time(struct log_file *log)
 {
-    struct log_time now = { (uint64_t)log->size, node_now_ms() };
+    struct log_time now = { (uint64_t)log->size, clock_now_ms() };
     int64_t least_ms = log->times_size > log->size + 65536 ? 1000 : 1;
     bool is_same = now.time_ms >= log->last.time_ms && now.time_ms - log->last.time_ms < least_ms;
     if (log->times_fd < 0 || is_same)
@@ -139,11 +141,9 @@ void log_file_write(struct log_file *log, const char *bytes, size_t count)
 void log_file_printf(struct log_file *log, const char *format, ...)
 {
     char line[2048];
-    int64_t now = node_now_ms();
-    time_t seconds = (time_t)(now / 1000);
-    struct tm utc;
-    size_t length = strftime(line, sizeof line, "%Y-%m-%dT%H:%M:%S", gmtime_r(&seconds, &utc));
-    length += (size_t)snprintf(line + length, sizeof line - length, ".%03dZ ", (int)(now % 1000));
+    clock_format(clock_now_ms(), true, line);
+    size_t length = strlen(line);
+    line[length++] = ' ';
     va_list arguments;
     va_start(arguments, format);
     int text = vsnprintf(line + length, sizeof line - length - 1, format, arguments);

@@ -15,7 +15,9 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "plugins/common/json.h"
+#include "common/base/clock.h"
+#include "common/base/io.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/definition.h"
@@ -215,7 +217,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct nod
     struct process process;
     if (!node_record_read(launch->alive, &record) || !node_record_hold(&record, &process))
         return MEMORIES_OK;
-    bool ended = process_wait(&process, node_monotonic_ms() + END_MS);
+    bool ended = process_wait(&process, clock_monotonic_ms() + END_MS);
     process_release(&process);
     if (ended)
         return MEMORIES_OK;
@@ -225,7 +227,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct nod
 /* Tries to take the node's lock. *running: another supervisor runs the node. */
 static int32_t become_alive(const struct launch *launch, bool *running, struct node_error *error)
 {
-    int64_t deadline_ms = node_monotonic_ms() + END_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + END_MS;
     *running = false;
     while (node_lock_take(launch->alive, NODE_LOCK_ALIVE, false)) {
         if (errno != EAGAIN && errno != EACCES)
@@ -233,7 +235,7 @@ static int32_t become_alive(const struct launch *launch, bool *running, struct n
         int32_t failed = ask_holder(launch, running, error);
         if (failed || *running)
             return failed;
-        if (node_monotonic_ms() > deadline_ms)
+        if (clock_monotonic_ms() > deadline_ms)
             return node_fail(error, MEMORIES_BUSY, "%s/" NODE_LOCK_FILE " is held, and not by a supervisor",
                              launch->path);
     }
@@ -254,7 +256,7 @@ static int32_t take_node(struct launch *launch, const char *directory, bool *run
     int32_t failed = become_alive(launch, running, error);
     if (failed || *running)
         return failed;
-    return sweep_node(launch->alive, launch->path, node_monotonic_ms() + SWEEP_MS, error);
+    return sweep_node(launch->alive, launch->path, clock_monotonic_ms() + SWEEP_MS, error);
 }
 
 static int32_t enter_cgroup(struct launch *launch, struct node_error *error)
@@ -347,7 +349,7 @@ int main(int argc, char **argv)
     close_range(STDERR_FILENO + 1, ~0U, 0);
     umask(077);
     signal(SIGCHLD, SIG_DFL);
-    struct launch launch = { .directory = -1, .alive = -1, .guard = -1, .change = -1, .run_ms = node_now_ms() };
+    struct launch launch = { .directory = -1, .alive = -1, .guard = -1, .change = -1, .run_ms = clock_now_ms() };
     launch.meters = (struct cgroup_meters){ .cpu = -1, .memory = -1 };
     launch.notes = json_object_new_array();
     struct node_error error;

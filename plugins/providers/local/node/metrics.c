@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 
 #define FILE_BYTES_MAX (16 << 20)
@@ -25,7 +27,7 @@ void metrics_open(struct metrics *metrics, const struct node_definition *definit
     };
     if (!definition->metrics_interval_ms)
         return;
-    metrics->next_ms = node_monotonic_ms();
+    metrics->next_ms = clock_monotonic_ms();
     log_file_open(&metrics->file, directory, NODE_METRICS_FILE, FILE_BYTES_MAX, 2, HEADER);
     if (!definition->network_namespace)
         metrics->connections = connections_open(definition->address);
@@ -41,7 +43,7 @@ void metrics_close(struct metrics *metrics)
 /* Reads a file with one number, or the number after `key` in a file of lines "key number"; -1: there is none. */
 static int64_t group_value(int group, const char *file, const char *key)
 {
-    AUTO_FREE char *content = group < 0 ? NULL : node_read_file(group, file, NULL);
+    AUTO_FREE char *content = group < 0 ? NULL : fs_read(group, file, SIZE_MAX, NULL);
     const char *at = content;
     size_t length = key ? strlen(key) : 0;
     while (at && key && (strncmp(at, key, length) || at[length] != ' '))
@@ -75,7 +77,7 @@ static int64_t memory_bytes(const struct metrics *metrics)
 static void interface_bytes(const char *wanted, int64_t *received, int64_t *sent)
 {
     *received = *sent = -1;
-    AUTO_FREE char *table = node_read_file(AT_FDCWD, "/proc/self/net/dev", NULL);
+    AUTO_FREE char *table = fs_read(AT_FDCWD, "/proc/self/net/dev", SIZE_MAX, NULL);
     for (char *state, *line = table ? strtok_r(table, "\n", &state) : NULL; line; line = strtok_r(NULL, "\n", &state)) {
         char *colon = strchr(line, ':');
         int64_t in, out;
@@ -99,13 +101,13 @@ static int64_t at_least(int64_t value, int64_t last)
 
 void metrics_skip(struct metrics *metrics)
 {
-    metrics->next_ms = node_monotonic_ms() + metrics->definition->metrics_interval_ms;
+    metrics->next_ms = clock_monotonic_ms() + metrics->definition->metrics_interval_ms;
 }
 
 bool metrics_sample(struct metrics *metrics)
 {
     struct node_sample sample = {
-        .time_ms = node_now_ms(), .run_ms = metrics->run_ms, .network_receive_bytes = -1, .network_send_bytes = -1
+        .time_ms = clock_now_ms(), .run_ms = metrics->run_ms, .network_receive_bytes = -1, .network_send_bytes = -1
     };
     metrics_skip(metrics);
     if (processes_list(&metrics->processes))

@@ -7,7 +7,8 @@
 #include <sys/sysinfo.h>
 #include <unistd.h>
 
-#include "plugins/common/json.h"
+#include "common/base/fs.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 
 static const char *const type_names[] = { "cpu", "memory", "disk", "network" };
@@ -71,7 +72,7 @@ void monitoring_refresh(struct monitoring *monitoring, int directory, struct log
 {
     if (!has_changed(monitoring, directory))
         return;
-    AUTO_FREE char *content = node_read_file(directory, NODE_DEFINITION_FILE, NULL);
+    AUTO_FREE char *content = fs_read(directory, NODE_DEFINITION_FILE, SIZE_MAX, NULL);
     AUTO_JSON json_object *definition = content ? json_tokener_parse(content) : NULL;
     json_object *wanted = json_get_object(definition, "monitoring"), *list = json_get_array(wanted, "alerts");
     struct alert *alerts = calloc(json_count(list) + 1, sizeof *alerts);

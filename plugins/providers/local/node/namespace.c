@@ -11,7 +11,8 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
-#include "plugins/common/json.h"
+#include "common/base/io.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/rootless/holder.h"

@@ -11,7 +11,8 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include "plugins/common/json.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 #include "plugins/providers/local/node/record.h"
@@ -96,7 +97,7 @@ static void lock_for_sweep(struct sweeping *sweeping)
     }
     struct node_record record;
     sweeping->processes = node_record_read(sweeping->lock, &record) && record.pid;
-    int32_t failed = sweep_supervisor(sweeping->lock, sweeping->path, node_monotonic_ms() + SWEEP_TIMEOUT_MS, error);
+    int32_t failed = sweep_supervisor(sweeping->lock, sweeping->path, clock_monotonic_ms() + SWEEP_TIMEOUT_MS, error);
     if (failed)
         give_up(sweeping, failed);
 }
@@ -109,7 +110,7 @@ static void sweep_all_processes(struct sweeping *all, size_t count)
         if (all[i].lock >= 0 && all[i].processes)
             marks[marked++] = all[i].path;
     struct node_error error;
-    int32_t failed = sweep_processes(marks, marked, node_monotonic_ms() + SWEEP_TIMEOUT_MS, &error);
+    int32_t failed = sweep_processes(marks, marked, clock_monotonic_ms() + SWEEP_TIMEOUT_MS, &error);
     for (size_t i = 0; failed && i < count; i++)
         if (all[i].lock >= 0 && all[i].processes) {
             all[i].job->error = error;
@@ -137,7 +138,7 @@ static void sweep_some(struct node_job *const *nodes, size_t count)
     sweep_all_processes(all, used);
     for (size_t i = 0; i < used; i++) {
         if (all[i].lock >= 0)
-            all[i].job->result = sweep_cgroup(all[i].lock, node_monotonic_ms() + SWEEP_TIMEOUT_MS, &all[i].job->error);
+            all[i].job->result = sweep_cgroup(all[i].lock, clock_monotonic_ms() + SWEEP_TIMEOUT_MS, &all[i].job->error);
         if (all[i].lock >= 0)
             unlinkat(all[i].directory, NODE_SOCKET_FILE, 0);
         close_fd(&all[i].lock);
@@ -218,7 +219,7 @@ static char *receive_line(int fd, int64_t deadline_ms)
             line[length - 1] = '\0';
             return STEAL(line);
         }
-        if (node_monotonic_ms() > deadline_ms) {
+        if (clock_monotonic_ms() > deadline_ms) {
             errno = EAGAIN;
             return NULL;
         }
@@ -240,7 +241,7 @@ static char *ask(const char *directory, const char *command, const char *service
         node_fail(error, MEMORIES_NOT_FOUND, "the node in %s is not running", directory);
         return NULL;
     }
-    int64_t deadline_ms = node_monotonic_ms() + timeout_ms;
+    int64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
     AUTO_FD int fd = connect_in(opened, timeout_ms);
     if (fd >= 0 && !send_command(fd, command, service)) {
         char *line = receive_line(fd, deadline_ms);
@@ -289,11 +290,11 @@ int32_t node_restart_service(const char *directory, const char *service, struct 
         node_hint(error, "if an earlier version has started the node, restart the whole node once");
         return error->code;
     }
-    int64_t deadline_ms = node_monotonic_ms() + json_get_int(answer, "stop_timeout_ms", 0) + KILL_TIMEOUT_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + json_get_int(answer, "stop_timeout_ms", 0) + KILL_TIMEOUT_MS;
     while (before >= 0 && count_restarts(directory, service) <= before) {
         if (!node_is_running(directory))
             return node_fail(error, MEMORIES_CONFLICT, "the node in %s has just ended", directory);
-        if (node_monotonic_ms() > deadline_ms)
+        if (clock_monotonic_ms() > deadline_ms)
             return node_fail(error, MEMORIES_TIMEOUT, "service %s of the node in %s does not end", service, directory);
         poll(NULL, 0, RESTART_POLL_MS);
     }
@@ -363,11 +364,11 @@ static void begin_stop(struct node_job *job, struct process *supervisor)
     if (directory < 0)
         return;
     AUTO_FD int lock = lock_for_stop(directory, job);
-    int64_t deadline_ms = node_monotonic_ms() + KILL_TIMEOUT_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + KILL_TIMEOUT_MS;
     while (lock >= 0 && node_lock_held(lock, NODE_LOCK_ALIVE)) {
         if (tell_by_socket(directory, supervisor) || tell_by_signal(lock, supervisor))
             return;
-        if (node_monotonic_ms() > deadline_ms) {
+        if (clock_monotonic_ms() > deadline_ms) {
             job->result =
                 node_fail(&job->error, MEMORIES_FAILED, "the supervisor of %s can't be found", job->directory);
             node_hint(&job->error,
@@ -384,7 +385,7 @@ static void finish_stop(struct node_job *job, const struct process *supervisor, 
         return;
     if (process_kill(supervisor, SIGKILL) && errno != ESRCH)
         job->result = node_fail_errno(&job->error, errno, "can't kill the supervisor of %s", job->directory);
-    else if (!process_wait(supervisor, node_monotonic_ms() + KILL_TIMEOUT_MS))
+    else if (!process_wait(supervisor, clock_monotonic_ms() + KILL_TIMEOUT_MS))
         job->result = node_fail(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s does not end", job->directory);
 }
 
@@ -393,7 +394,7 @@ static void stop_some(struct node_job *nodes, size_t count, uint32_t timeout_ms)
     struct process supervisors[NODES_AT_ONCE];
     struct node_job *stopped[NODES_AT_ONCE];
     size_t stopped_count = 0;
-    int64_t deadline_ms = node_monotonic_ms() + timeout_ms;
+    int64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
     for (size_t i = 0; i < count; i++)
         begin_stop(&nodes[i], &supervisors[i]);
     for (size_t i = 0; i < count; i++) {

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "common/base/clock.h"
 #include "common/base/spawn.h"
 #include "plugins/providers/local/node/base.h"
 
@@ -27,8 +28,7 @@ struct starting {
 static char *environment_of(const char *name)
 {
     const char *value = secure_getenv(name);
-    char *variable;
-    return value && asprintf(&variable, "%s=%s", name, value) >= 0 ? variable : NULL;
+    return value ? text_format("%s=%s", name, value) : NULL;
 }
 
 /* The launcher gets its own session, so that Ctrl-C ends the caller and not the start, and default signals. */
@@ -56,7 +56,7 @@ static int spawn_launcher(const char *program, const char *directory, int output
 
 static bool begin_start(struct starting *starting, struct node_job *job, const char *program)
 {
-    *starting = (struct starting){ .job = job, .output = -1, .deadline_ms = node_monotonic_ms() + START_TIMEOUT_MS };
+    *starting = (struct starting){ .job = job, .output = -1, .deadline_ms = clock_monotonic_ms() + START_TIMEOUT_MS };
     int output[2];
     if (pipe2(output, O_CLOEXEC)) {
         job->result = node_fail_errno(&job->error, errno, "can't make a pipe");
@@ -159,14 +159,14 @@ static size_t wait_for_starts(struct starting *all, size_t count)
         polled[i] = (struct pollfd){ .fd = all[i].output, .events = POLLIN };
         first = all[i].deadline_ms < first ? all[i].deadline_ms : first;
     }
-    int64_t left = first - node_monotonic_ms();
+    int64_t left = first - clock_monotonic_ms();
     if (poll(polled, count, left < 0 ? 0 : (int)left) < 0)
         return count;
     size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
         if (polled[i].revents)
             read_output(&all[i]);
-        else if (all[i].deadline_ms <= node_monotonic_ms())
+        else if (all[i].deadline_ms <= clock_monotonic_ms())
             abandon_start(&all[i]);
         if (all[i].output < 0)
             continue;

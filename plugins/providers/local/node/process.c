@@ -9,13 +9,15 @@
 #include <string.h>
 #include <sys/pidfd.h>
 
+#include "common/base/clock.h"
+#include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 
 uint64_t process_start_time(pid_t pid)
 {
     char path[32];
     snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    AUTO_FREE char *stat = node_read_file(AT_FDCWD, path, NULL);
+    AUTO_FREE char *stat = fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
     /* The second field is the name, in brackets, and may hold anything; the third is the state, the 22nd the time. */
     const char *field = stat ? strrchr(stat, ')') : NULL;
     if (!field || !field[1] || strchr("ZX", field[2]))
@@ -64,7 +66,7 @@ int process_kill(const struct process *process, int signal_number)
 bool process_wait(const struct process *process, int64_t deadline_ms)
 {
     for (;;) {
-        int64_t left = deadline_ms - node_monotonic_ms();
+        int64_t left = deadline_ms - clock_monotonic_ms();
         if (process->pidfd < 0 && process_start_time(process->pid) != process->start_time)
             return true;
         struct pollfd ended = { .fd = process->pidfd, .events = POLLIN };

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 
 static int append(struct process_list *list, pid_t pid)
@@ -29,7 +30,7 @@ static int append_children_of_thread(struct process_list *list, pid_t pid, const
 {
     char path[64];
     snprintf(path, sizeof path, "/proc/%d/task/%.20s/children", pid, thread);
-    AUTO_FREE char *children = node_read_file(AT_FDCWD, path, NULL);
+    AUTO_FREE char *children = fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
     int failed = 0;
     for (char *at = children, *end; at && !failed; at = end) {
         long child = strtol(at, &end, 10);
@@ -80,7 +81,7 @@ static char *read_of(pid_t pid, const char *name)
 {
     char path[64];
     snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
-    return node_read_file(AT_FDCWD, path, NULL);
+    return fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
 }
 
 int64_t processes_cpu_ns(const struct process_list *list)

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "common/base/clock.h"
 #include "plugins/providers/local/node/base.h"
 
 #define BACKOFF_MAX_MS 10000
@@ -82,7 +83,7 @@ static void next_try(struct service *service, bool ended_well)
         return;
     }
     service->state = SERVICE_WAITING;
-    service->start_at_ms = node_monotonic_ms() + service->backoff_ms;
+    service->start_at_ms = clock_monotonic_ms() + service->backoff_ms;
     if (service->backoff_ms < BACKOFF_MAX_MS)
         service->backoff_ms = service->backoff_ms * 2 < BACKOFF_MAX_MS ? service->backoff_ms * 2 : BACKOFF_MAX_MS;
 }
@@ -106,7 +107,7 @@ int32_t service_start(struct service *service, const struct child_setup *setup, 
         return error->code;
     }
     service->state = SERVICE_RUNNING;
-    service->started_at_ms = node_monotonic_ms();
+    service->started_at_ms = clock_monotonic_ms();
     return MEMORIES_OK;
 }
 
@@ -117,7 +118,7 @@ static void start_afresh(struct service *service)
     service->short_runs = 0;
     service->backoff_ms = service->definition->restart_delay_ms;
     service->state = SERVICE_WAITING;
-    service->start_at_ms = node_monotonic_ms();
+    service->start_at_ms = clock_monotonic_ms();
 }
 
 void service_ended(struct service *service, int status, bool stopping)
@@ -135,7 +136,7 @@ void service_ended(struct service *service, int status, bool stopping)
         return;
     }
     service->short_runs++;
-    if (node_monotonic_ms() - service->started_at_ms >= UPTIME_GOOD_MS) {
+    if (clock_monotonic_ms() - service->started_at_ms >= UPTIME_GOOD_MS) {
         service->backoff_ms = service->definition->restart_delay_ms;
         service->short_runs = 0;
     }
@@ -147,7 +148,7 @@ void service_stop(struct service *service)
     service->start_at_ms = INT64_MAX;
     if (service->state != SERVICE_RUNNING)
         return;
-    service->kill_at_ms = node_monotonic_ms() + service->definition->stop_timeout_ms;
+    service->kill_at_ms = clock_monotonic_ms() + service->definition->stop_timeout_ms;
     kill(-service->pid, SIGTERM);
 }
 
@@ -185,7 +186,7 @@ const char *service_shown_state(const struct service *service)
 
 int64_t service_up_ms(const struct service *service)
 {
-    return service->state == SERVICE_RUNNING ? node_monotonic_ms() - service->started_at_ms : -1;
+    return service->state == SERVICE_RUNNING ? clock_monotonic_ms() - service->started_at_ms : -1;
 }
 
 uint32_t service_short_runs(const struct service *service)

@@ -11,7 +11,8 @@
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 
-#include "plugins/common/json.h"
+#include "common/base/clock.h"
+#include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/child.h"
 #include "plugins/providers/local/node/commands.h"
@@ -70,7 +71,7 @@ static void begin_services(struct supervisor *supervisor)
     struct node_error error;
     if (accounts_give_files(supervisor->setup.accounts, &error))
         log_file_printf(&supervisor->log, "%s: %s", error.message, error.cause);
-    int64_t now = node_monotonic_ms();
+    int64_t now = clock_monotonic_ms();
     for (size_t i = 0; i < supervisor->service_count; i++)
         supervisor->services[i].start_at_ms = now + supervisor->services[i].definition->start_delay_ms;
 }
@@ -260,11 +261,11 @@ static int32_t start_first_services(struct supervisor *supervisor, struct node_e
 
 static void expire_logs(struct supervisor *supervisor)
 {
-    int64_t now = node_monotonic_ms(), keep_ms = supervisor->monitoring.log_keep_ms;
+    int64_t now = clock_monotonic_ms(), keep_ms = supervisor->monitoring.log_keep_ms;
     if (!keep_ms || now < supervisor->expire_at_ms)
         return;
     supervisor->expire_at_ms = now + EXPIRE_EVERY_MS;
-    log_expire(supervisor->setup.directory, "log", keep_ms, node_now_ms());
+    log_expire(supervisor->setup.directory, "log", keep_ms, clock_now_ms());
 }
 
 static void measure(struct supervisor *supervisor)
@@ -280,7 +281,7 @@ static void measure(struct supervisor *supervisor)
 
 static void run_timers(struct supervisor *supervisor)
 {
-    int64_t now = node_monotonic_ms();
+    int64_t now = clock_monotonic_ms();
     struct commands *commands = &supervisor->commands;
     if (commands->pid && commands->kill_at_ms <= now) {
         commands->kill_at_ms = INT64_MAX;
@@ -313,7 +314,7 @@ static int time_left(const struct supervisor *supervisor)
     }
     if (next == INT64_MAX)
         return -1;
-    int64_t left = next - node_monotonic_ms();
+    int64_t left = next - clock_monotonic_ms();
     return left < 0 ? 0 : left > INT_MAX ? INT_MAX : (int)left;
 }
 
@@ -330,7 +331,7 @@ static void begin_stop(struct supervisor *supervisor)
         metrics_finish(&supervisor->metrics);
     struct commands *commands = &supervisor->commands;
     if (commands->pid) {
-        commands->kill_at_ms = node_monotonic_ms() + COMMAND_STOP_MS;
+        commands->kill_at_ms = clock_monotonic_ms() + COMMAND_STOP_MS;
         kill(-commands->pid, SIGTERM);
     }
     stop_services(supervisor);
@@ -351,7 +352,7 @@ static int add_service_status(json_object *services, const struct service *servi
     failed |= json_set_int(status, "short_runs", service_short_runs(service));
     failed |= service->pid ? json_set_int(status, "up_ms", service_up_ms(service)) : json_set(status, "up_ms", NULL);
     if (service->started_at_ms)
-        failed |= json_set_int(status, "started_ms", node_now_ms() - (node_monotonic_ms() - service->started_at_ms));
+        failed |= json_set_int(status, "started_ms", clock_now_ms() - (clock_monotonic_ms() - service->started_at_ms));
     return failed | json_set_string(status, "exit", text_or_null(service->exit));
 }
 

@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/process.h"
@@ -25,11 +27,6 @@ struct dying {
     struct process items[DYING_MAX];
     size_t count;
 };
-
-static int compare_paths(const void *left, const void *right)
-{
-    return strcmp(*(const char *const *)left, *(const char *const *)right);
-}
 
 /* The directory of the process's node, borrowed from its environment; NULL: it belongs to no node. */
 static const char *mark_of(const char *environment, size_t count)
@@ -49,7 +46,7 @@ static bool is_changing(pid_t pid)
     unsigned int flags;
     unsigned long environment_end;
     snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    AUTO_FREE char *stat = node_read_file(AT_FDCWD, path, NULL);
+    AUTO_FREE char *stat = fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
     const char *fields = stat ? strrchr(stat, ')') : NULL;
     if (!fields || sscanf(fields, ") %c %*d %*d %*d %*d %*d %u", &state, &flags) != 2 || strchr("ZX", state))
         return false;
@@ -65,9 +62,9 @@ static char *read_environment(pid_t pid, size_t *bytes)
 {
     char path[32];
     snprintf(path, sizeof path, "/proc/%d/environ", pid);
-    for (int64_t deadline_ms = node_monotonic_ms() + CHANGE_MS;; poll(NULL, 0, 1)) {
-        char *environment = node_read_file(AT_FDCWD, path, bytes);
-        if (!environment || *bytes || !is_changing(pid) || node_monotonic_ms() > deadline_ms)
+    for (int64_t deadline_ms = clock_monotonic_ms() + CHANGE_MS;; poll(NULL, 0, 1)) {
+        char *environment = fs_read(AT_FDCWD, path, SIZE_MAX, bytes);
+        if (!environment || *bytes || !is_changing(pid) || clock_monotonic_ms() > deadline_ms)
             return environment;
         free(environment);
     }
@@ -79,7 +76,7 @@ static bool has_lost_leader(pid_t pid)
     char path[32];
     pid_t leader = getsid(pid);
     snprintf(path, sizeof path, "/proc/%d/stat", leader);
-    AUTO_FREE char *stat = leader > 0 ? node_read_file(AT_FDCWD, path, NULL) : NULL;
+    AUTO_FREE char *stat = leader > 0 ? fs_read(AT_FDCWD, path, SIZE_MAX, NULL) : NULL;
     const char *fields = stat ? strrchr(stat, ')') : NULL;
     return leader > 0 && (!fields || !strncmp(fields, ") Z", 3));
 }
@@ -92,7 +89,7 @@ static bool works_below(pid_t pid, const char *const *directories, size_t count)
     path[length > 0 ? length : 0] = '\0';
     for (char *slash; (slash = strrchr(path, '/'));) {
         *slash = '\0';
-        if (bsearch(&key, directories, count, sizeof *directories, compare_paths))
+        if (bsearch(&key, directories, count, sizeof *directories, text_compare_elements))
             return true;
     }
     return false;
@@ -107,7 +104,7 @@ static bool is_marked(pid_t pid, const char *const *directories, size_t count)
     if (environment && !memchr(environment, '=', bytes))
         return works_below(pid, directories, count) && has_lost_leader(pid);
     const char *mark = environment ? mark_of(environment, bytes) : NULL;
-    return mark && bsearch(&mark, directories, count, sizeof *directories, compare_paths);
+    return mark && bsearch(&mark, directories, count, sizeof *directories, text_compare_elements);
 }
 
 static bool await_dying(struct dying *dying, int64_t deadline_ms)
@@ -153,12 +150,12 @@ int32_t sweep_processes(const char **directories, size_t count, int64_t deadline
 {
     if (!count)
         return MEMORIES_OK;
-    qsort(directories, count, sizeof *directories, compare_paths);
+    qsort(directories, count, sizeof *directories, text_compare_elements);
     /* A pass may miss processes that are forked in the meantime. So the passes are repeated until one finds nothing. */
     for (bool found = true; found;) {
         found = false;
         bool ended = kill_marked(directories, count, deadline_ms, &found);
-        if (!ended || (found && node_monotonic_ms() > deadline_ms)) {
+        if (!ended || (found && clock_monotonic_ms() > deadline_ms)) {
             node_fail(error, MEMORIES_TIMEOUT, "processes of the node in %s don't end", directories[0]);
             node_hint(error, "they are those with " NODE_MARK "=%s in their environment", directories[0]);
             return MEMORIES_TIMEOUT;

@@ -1,9 +1,9 @@
 /* gateway_reports.c - what the gateways tell of themselves and of their targets (GET /status in docs/gateway.md) */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/services/services.h"

@@ -6,9 +6,9 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
@@ -24,7 +24,7 @@ static json_object *balancer_of(const struct swarm *swarm)
 
 bool service_is_gateway(json_object *service)
 {
-    return plugin_text_equals(json_get_string(service, "name"), GATEWAY_SERVICE);
+    return text_equals(json_get_string(service, "name"), GATEWAY_SERVICE);
 }
 
 json_object *gateways_service(const struct swarm *swarm)
@@ -107,7 +107,7 @@ static bool is_in_network(const struct swarm *swarm, json_object *listed)
 {
     AUTO_JSON json_object *definition = definition_essence(service_listed_spec(listed));
     json_object *networks = json_get_array(json_get_object(definition, "TaskTemplate"), "Networks");
-    return plugin_text_equals(json_get_string(json_at(networks, 0), "Target"), services_network(swarm));
+    return text_equals(json_get_string(json_at(networks, 0), "Target"), services_network(swarm));
 }
 
 size_t gateways_checked_ports(const struct swarm *swarm, json_object *service, int ports[GATEWAY_ROUTES_MAX])
@@ -146,7 +146,7 @@ static bool has_port_of(json_object *task, json_object *ports)
 {
     AUTO_JSON json_object *settings = json_tokener_parse(settings_of_task(task));
     for (size_t i = 0; i < json_count(ports); i++)
-        if (plugin_text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp") &&
+        if (text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp") &&
             find_route(settings, json_get(json_at(ports, i), "published")))
             return true;
     return false;

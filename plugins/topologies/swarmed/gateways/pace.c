@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
@@ -60,7 +60,7 @@ bool pace_is_on(json_object *listed)
 int64_t pace_patience_ms(const struct swarm *swarm, json_object *service)
 {
     int64_t part_ms = json_get_int(json_get(swarm->spec, "load_balancer"), "hold_s", 0) * 1000 / HOLD_DIVISOR;
-    if (server_is_planned(swarm->spec) && plugin_text_equals(json_get_string(service, "name"), SERVER_API))
+    if (server_is_planned(swarm->spec) && text_equals(json_get_string(service, "name"), SERVER_API))
         return NOTES_MS;
     return part_ms > PATIENCE_MIN_MS ? part_ms : PATIENCE_MIN_MS;
 }

@@ -1,9 +1,9 @@
 /* base_image.c - the user's image below a model's file, which the nodes pull before memories builds on it */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -14,11 +14,11 @@
 static const char *reference_of(struct swarm *swarm, json_object *service)
 {
     const char *image = json_get_string(service, "image"), *slash = strrchr(image, '/');
-    struct plugin_text text = PLUGIN_TEXT(swarm->call);
-    plugin_text_append_encoded(&text, image, strlen(image), "/:@");
+    struct buffer text = plugin_buffer(swarm->call);
+    buffer_add_encoded(&text, image, strlen(image), "/:@");
     if (!strchr(slash ? slash : image, ':'))
-        plugin_text_append(&text, ":latest");
-    return plugin_text_take(&text);
+        buffer_add(&text, ":latest");
+    return buffer_text(&text);
 }
 
 static const char *path_of(struct swarm *swarm, json_object *service, const char *before, const char *after)

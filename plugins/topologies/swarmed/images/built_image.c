@@ -11,9 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 
@@ -128,7 +128,7 @@ struct archive {
     struct tar_stream stream;
     json_object *configuration, *manifest; /* owned */
     json_object *digests, *files;          /* of the layers; borrowed from these two */
-    struct plugin_text label;
+    struct buffer label;
 };
 
 static void archive_close(struct archive *archive)
@@ -143,7 +143,7 @@ static const char *name_layer(struct archive *archive, const char *digest)
 {
     const char *file = plugin_format(archive->stream.call, "%zu.tar", json_count(archive->files));
     archive->stream.failed |= json_add_string(archive->digests, digest) || json_add_string(archive->files, file);
-    plugin_text_printf(&archive->label, "%s ", digest ? digest : "");
+    buffer_printf(&archive->label, "%s ", digest ? digest : "");
     return file;
 }
 
@@ -159,7 +159,7 @@ static void add_document(struct archive *archive, const char *name, json_object 
 static const char *architecture_of(const struct swarm_node *node)
 {
     const char *machine = json_get_string(node->info, "Architecture");
-    return plugin_text_equals(machine, "x86_64") ? "amd64" : plugin_text_equals(machine, "aarch64") ? "arm64" : machine;
+    return text_equals(machine, "x86_64") ? "amd64" : text_equals(machine, "aarch64") ? "arm64" : machine;
 }
 
 /* Of the image below, only what starts its program is kept: its health check would ask another port. */
@@ -188,19 +188,19 @@ static struct tar_stream make_archive(const struct build *build, const struct sw
                                       json_object *base)
 {
     struct memories_call *call = build->swarm->call;
-    AUTO_ARCHIVE struct archive archive = { .stream = TAR_STREAM(call), .label = PLUGIN_TEXT(call) };
+    AUTO_ARCHIVE struct archive archive = { .stream = TAR_STREAM(call), .label = plugin_buffer(call) };
     json_object *below = json_get_array(json_get(base, "RootFS"), "Layers");
     archive.stream.failed = begin_documents(&archive, build->name, node, base);
     for (size_t i = 0; i < json_count(below); i++)
-        name_layer(&archive, json_object_get_string(json_at(below, i)));
+        name_layer(&archive, json_string_at(below, i));
     for (size_t i = 0; i < build->layer_count; i++) {
         const char *file = name_layer(&archive, plugin_format(call, "sha256:%s", build->digests[i]));
         const struct tar_entry entry = { .name = file, .kind = TAR_FILE, .mode = 0644, .stream = &build->layers[i] };
-        if (!archive.label.failed && !has_layers(images, archive.label.bytes))
+        if (!archive.label.failed && !has_layers(images, archive.label.data))
             tar_stream_add(&archive.stream, &entry);
     }
     json_object *labels = json_set_new_object(json_get(archive.configuration, "config"), "Labels");
-    archive.stream.failed |= archive.label.failed || json_set_string(labels, LABEL_LAYERS, archive.label.bytes);
+    archive.stream.failed |= archive.label.failed || json_set_string(labels, LABEL_LAYERS, archive.label.data);
     add_document(&archive, "image.json", archive.configuration);
     add_document(&archive, "manifest.json", archive.manifest);
     tar_stream_end(&archive.stream);

@@ -8,10 +8,10 @@
  * Without "architecture" it is the one for this machine. An image for another processor has no HAProxy: the nodes
  * install their distribution's, and the containers get the node's /usr, read-only.
  */
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/product/architecture.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 
 /* server/image.sh sets it. */
@@ -57,7 +57,7 @@ int builtin_pin_haproxy(json_object *request, json_object *service, json_object 
 {
     json_object *kept = pinned_in(request, service), *labels = json_get(json_get(configuration, "config"), "Labels");
     const char *whose = kept ? json_get_string(kept, "haproxy") : json_get_string(labels, LABEL_HAPROXY);
-    if (!plugin_text_equals(whose, "node"))
+    if (!text_equals(whose, "node"))
         return 0;
     json_object *package = json_add_new_object(json_set_new_array(result, "packages"));
     return pin_text(result, service, "haproxy", whose) || json_set_string(package, "name", "haproxy") ||

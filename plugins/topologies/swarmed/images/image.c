@@ -17,12 +17,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/product/names.h"
-#include "plugins/common/cleanup.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/tar.h"
-#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
@@ -212,7 +212,7 @@ static int32_t read_archive(struct swarm *swarm, json_object *service, const cha
 static bool may_run(json_object *service, const struct swarm_node *node)
 {
     const char *role = json_get_string(json_get_object(service, "placement"), "role");
-    return !image_is_built(service) || plugin_text_equals(role, node->role);
+    return !image_is_built(service) || text_equals(role, node->role);
 }
 
 /* The nodes that need the service's image, and have none of this id or name. */
@@ -304,7 +304,7 @@ static int32_t choose_builtin(struct swarm *swarm, json_object *service, const c
     const char *kept = pinned_id(swarm->spec, service), *why, *present = find_id(swarm->call, service, path, &why);
     const struct swarm_node *holder = NULL;
     int32_t code = kept || !server_is_outdated(swarm->spec) ? MEMORIES_OK : find_running(swarm, &kept);
-    if (!code && kept && !plugin_text_equals(kept, present))
+    if (!code && kept && !text_equals(kept, present))
         code = find_holder(swarm, kept, &holder);
     swarm->builtin_image = holder ? kept : present;
     return code || swarm->builtin_image ? code : fail_on_archive(swarm, service, path, why);

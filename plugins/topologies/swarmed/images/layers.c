@@ -12,9 +12,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/names.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/images/images.h"
 
 #define FILE_MODE 0644
@@ -115,7 +115,7 @@ int32_t layer_of_programs(struct memories_call *call, json_object *request, json
 
 static const char *field(json_object *entry, size_t index)
 {
-    const char *text = json_object_get_string(json_at(entry, index));
+    const char *text = json_string_at(entry, index);
     return text ? text : "";
 }
 
@@ -198,7 +198,7 @@ int32_t layers_of_bundles(struct swarm *swarm, json_object *bundles, struct tar_
     for (size_t i = 0; !code && i < json_count(bundles); i++) {
         if (*count < BUNDLE_LAYERS_MAX)
             layers[(*count)++] = TAR_STREAM(swarm->call);
-        code = add_or_fail(swarm, &layers[*count - 1], json_object_get_string(json_at(bundles, i)));
+        code = add_or_fail(swarm, &layers[*count - 1], json_string_at(bundles, i));
     }
     for (size_t i = 0; i < *count; i++)
         tar_stream_end(&layers[i]);

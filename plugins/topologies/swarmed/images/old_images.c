@@ -10,10 +10,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
@@ -176,7 +176,7 @@ static json_object *read_ledger(const struct swarm *swarm)
 static int32_t write_ledger(struct swarm *swarm, json_object *ledger)
 {
     const char *text = json_object_to_json_string_ext(ledger, JSON_C_TO_STRING_PLAIN), *problem;
-    if (plugin_text_equals(text, json_get_string(labels_of(swarm), LABEL_IMAGES)))
+    if (text_equals(text, json_get_string(labels_of(swarm), LABEL_IMAGES)))
         return MEMORIES_OK;
     if (!text || json_set_string(labels_of(swarm), LABEL_IMAGES, text))
         return plugin_no_memory(swarm->call);

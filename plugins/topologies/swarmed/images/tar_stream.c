@@ -10,8 +10,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/hex.h"
-#include "plugins/common/cleanup.h"
 #include "plugins/common/text.h"
 
 #define READ_BYTES (64u << 10)
@@ -87,18 +87,18 @@ static void add_member(struct tar_stream *stream, const struct tar_entry *entry,
 }
 
 /* "LENGTH KEY=VALUE\n", where the length counts its own digits. */
-static void add_record(struct plugin_text *records, const char *key, const char *value)
+static void add_record(struct buffer *records, const char *key, const char *value)
 {
     size_t rest = strlen(" =\n") + strlen(key) + strlen(value), length = rest;
     while (length != rest + (size_t)snprintf(NULL, 0, "%zu", length))
         length++;
-    plugin_text_printf(records, "%zu %s=%s\n", length, key, value);
+    buffer_printf(records, "%zu %s=%s\n", length, key, value);
 }
 
 static void add_extension(struct tar_stream *stream, const struct tar_entry *entry, uint64_t bytes)
 {
     const size_t room = sizeof((struct header){ 0 }.name);
-    struct plugin_text records = PLUGIN_TEXT(stream->call);
+    struct buffer records = plugin_buffer(stream->call);
     char size[sizeof "18446744073709551615"];
     snprintf(size, sizeof size, "%" PRIu64, bytes);
     if (strlen(entry->name) > room)
@@ -110,7 +110,7 @@ static void add_extension(struct tar_stream *stream, const struct tar_entry *ent
     stream->failed |= records.failed;
     if (records.length)
         add_member(stream, &(struct tar_entry){ .name = "PaxHeader", .kind = (enum tar_kind)EXTENDED_KIND },
-                   (struct tar_piece){ .bytes = records.bytes, .count = records.length });
+                   (struct tar_piece){ .bytes = records.data, .count = records.length });
 }
 
 void tar_stream_add(struct tar_stream *stream, const struct tar_entry *entry)

@@ -6,8 +6,8 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
 
 int32_t credentials_rotate_tokens(struct swarm *swarm, bool *rotated)

@@ -7,9 +7,9 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
 #include "plugins/topologies/swarmed/server/server.h"
@@ -57,7 +57,7 @@ static int32_t open_release(struct release *release, struct memories_call *call,
         return plugin_no_memory(call);
     json_object *names = json_get_array(swarm->request, "leaving");
     for (size_t i = 0; i < json_count(names); i++) {
-        struct swarm_node *node = swarm_find(swarm, json_object_get_string(json_at(names, i)));
+        struct swarm_node *node = swarm_find(swarm, json_string_at(names, i));
         if (node)
             release->leaving[node - swarm->nodes] = true;
     }

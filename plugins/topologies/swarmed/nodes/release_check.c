@@ -1,8 +1,8 @@
 /* release_check.c - `release` with "check": whether the swarm can do without some nodes, and what is lost with them */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"

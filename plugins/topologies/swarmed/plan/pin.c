@@ -5,10 +5,10 @@
  */
 #include <string.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"

@@ -1,8 +1,8 @@
 /* plan_engine.c - the service of a node's bootstrap that runs dockerd */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 
 /* dockerd gives its part of the swarm 15 s to end, and then its containers as much. */

@@ -1,8 +1,8 @@
 /* plan_files.c - `files` and `secrets` of a service in the configuration to those of the spec */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"

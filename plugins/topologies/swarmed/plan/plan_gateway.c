@@ -6,9 +6,9 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 
@@ -20,7 +20,7 @@
 
 bool plan_port_is_balanced(const struct spec *spec, json_object *port)
 {
-    return !plugin_text_equals(json_get_string(port, "protocol"), "udp") &&
+    return !text_equals(json_get_string(port, "protocol"), "udp") &&
            balancer_takes(spec, (int)json_get_int(port, "published", 0));
 }
 
@@ -43,7 +43,7 @@ static int32_t list_offers(struct spec *spec, json_object *services, struct bala
     for (size_t i = 0; offers && i < json_count(services); i++) {
         json_object *ports = json_get_array(json_at(services, i), "ports");
         for (size_t k = 0; k < json_count(ports); k++)
-            if (plugin_text_equals(json_get_string(json_at(ports, k), "protocol"), "tcp"))
+            if (text_equals(json_get_string(json_at(ports, k), "protocol"), "tcp"))
                 offers[wish->offer_count++] = offer_of(spec, json_at(services, i), json_at(ports, k));
     }
     wish->offers = offers;
@@ -71,7 +71,7 @@ static int32_t check_service(struct spec *spec, json_object *service, size_t ind
                            "the name " GATEWAY_SERVICE " belongs to the gateways of config.network.load_balancer");
     for (size_t i = 0; i < json_count(ports); i++)
         if (json_get_int(json_at(ports, i), "published", 0) == GATEWAY_CHECK_PORT &&
-            plugin_text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp"))
+            text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp"))
             return plugin_fail(spec->call, MEMORIES_INVALID,
                                plugin_format(spec->call, "config.services[%zu].ports", index), "publish another port",
                                "port %d/tcp is where the load balancer checks the nodes", GATEWAY_CHECK_PORT);

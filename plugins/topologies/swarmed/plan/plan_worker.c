@@ -7,8 +7,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 
 #define PORT MEMORIES_STRINGIFY(SERVER_PORT)

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"

@@ -1,8 +1,8 @@
 /* server_secrets.c - the values that the core has put into the secrets of the Memories Server's services */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
@@ -15,7 +15,7 @@ static json_object *find_secret(json_object *service, const char *path)
 {
     json_object *secrets = json_get_array(service, "secrets");
     for (size_t i = 0; i < json_count(secrets); i++)
-        if (plugin_text_equals(json_get_string(json_at(secrets, i), "path"), path))
+        if (text_equals(json_get_string(json_at(secrets, i), "path"), path))
             return json_at(secrets, i);
     return NULL;
 }
@@ -59,13 +59,13 @@ static int narrow_digests(struct swarm *swarm, json_object *service)
 {
     json_object *digests = find_secret(service, SERVER_DIGESTS_PATH);
     const char *tokens = json_get_string(find_secret(service, SERVER_TOKENS_PATH), "content");
-    struct plugin_text own = PLUGIN_TEXT(swarm->call);
+    struct buffer own = plugin_buffer(swarm->call);
     for (const char *line = json_get_string(digests, "content"); *line; line = next_line(line)) {
         size_t length = strcspn(line, "\n");
         if (length > NAME_COLUMN && names_token(tokens, line + NAME_COLUMN, length - NAME_COLUMN))
-            plugin_text_printf(&own, "%.*s\n", (int)length, line);
+            buffer_printf(&own, "%.*s\n", (int)length, line);
     }
-    const char *content = plugin_text_take(&own);
+    const char *content = buffer_text(&own);
     return !content || json_set_string(digests, "content", content);
 }
 

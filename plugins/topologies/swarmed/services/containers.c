@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
@@ -109,18 +109,18 @@ static void take_id(const struct execution *execution, size_t i, const struct me
 /* The first line of what the frames of one of the two outputs have. */
 static const char *first_line(struct swarm *swarm, const struct memories_http_response *response, bool of_errors)
 {
-    struct plugin_text text = PLUGIN_TEXT(swarm->call);
+    struct buffer text = plugin_buffer(swarm->call);
     const unsigned char *at = (const unsigned char *)response->body;
     for (size_t left = response->body_bytes; left >= FRAME_HEAD_BYTES;) {
         size_t length = (size_t)at[4] << 24 | (size_t)at[5] << 16 | (size_t)at[6] << 8 | at[7];
         if (length > left - FRAME_HEAD_BYTES)
             break;
         if ((at[0] == STANDARD_ERROR) == of_errors)
-            plugin_text_printf(&text, "%.*s", (int)length, (const char *)at + FRAME_HEAD_BYTES);
+            buffer_printf(&text, "%.*s", (int)length, (const char *)at + FRAME_HEAD_BYTES);
         at += FRAME_HEAD_BYTES + length;
         left -= FRAME_HEAD_BYTES + length;
     }
-    const char *all = swarm_keep(swarm, plugin_text_take(&text));
+    const char *all = swarm_keep(swarm, buffer_text(&text));
     return swarm_keep(swarm, plugin_format(swarm->call, "%.*s", (int)strcspn(all, "\r\n"), all));
 }
 

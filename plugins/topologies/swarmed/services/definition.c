@@ -1,8 +1,8 @@
 /* definition.c - a service of the spec in Docker's words */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/quote.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
@@ -18,10 +18,10 @@ static int add_environment(struct swarm *swarm, json_object *container, json_obj
     if (!asked)
         return failed;
     json_object_object_foreach(asked, name, value) {
-        struct plugin_text line = PLUGIN_TEXT(swarm->call);
-        plugin_text_printf(&line, "%s=", name);
+        struct buffer line = plugin_buffer(swarm->call);
+        buffer_printf(&line, "%s=", name);
         quote_go_template(&line, json_object_get_string(value));
-        failed |= json_add_string(list, plugin_text_take(&line));
+        failed |= json_add_string(list, buffer_text(&line));
     }
     return failed;
 }
@@ -33,9 +33,9 @@ static int add_mounts(struct swarm *swarm, json_object *container, json_object *
     int failed = 0;
     for (size_t i = 0; i < json_count(volumes); i++) {
         json_object *mount = json_add_new_object(list);
-        struct plugin_text path = PLUGIN_TEXT(swarm->call);
+        struct buffer path = plugin_buffer(swarm->call);
         quote_go_template(&path, json_get_string(json_at(volumes, i), "path"));
-        const char *target = plugin_text_take(&path);
+        const char *target = buffer_text(&path);
         failed |= json_set_string(mount, "Type", "volume");
         failed |= json_set_string(mount, "Source", json_get_string(json_at(volumes, i), "name"));
         failed |= target ? json_set_string(mount, "Target", target) : MEMORIES_NO_MEMORY;

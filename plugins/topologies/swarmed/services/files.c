@@ -13,9 +13,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
@@ -175,7 +175,7 @@ static int32_t list_objects(struct swarm *swarm, const struct kind *kind, json_o
 static const char *find_id(json_object *objects, const char *name)
 {
     for (size_t i = 0; i < json_count(objects); i++)
-        if (plugin_text_equals(json_get_string(json_get_object(json_at(objects, i), "Spec"), "Name"), name))
+        if (text_equals(json_get_string(json_get_object(json_at(objects, i), "Spec"), "Name"), name))
             return json_get_string(json_at(objects, i), "ID");
     return NULL;
 }
@@ -190,7 +190,7 @@ static int32_t read_data(struct swarm *swarm, const char *service, json_object *
         code = files_check_size(swarm->call, service, json_get_string(file, "path"), bytes);
     if (code)
         return code;
-    *data = encode_base64(swarm->call, content, bytes);
+    *data = plugin_base64(swarm->call, content, bytes, 0);
     return *data ? MEMORIES_OK : plugin_no_memory(swarm->call);
 }
 
@@ -261,7 +261,7 @@ static bool is_used(const struct swarm *swarm, const struct kind *kind, const ch
         json_object *container = service_container(service_listed_spec(json_at(swarm->services_listed, i)));
         json_object *references = json_get_array(container, kind->list);
         for (size_t k = 0; k < json_count(references); k++)
-            if (plugin_text_equals(json_get_string(json_at(references, k), kind->id), id))
+            if (text_equals(json_get_string(json_at(references, k), kind->id), id))
                 return true;
     }
     return false;

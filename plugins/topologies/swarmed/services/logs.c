@@ -10,9 +10,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
 #define TIMEOUT_MS 10000

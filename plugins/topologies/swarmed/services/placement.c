@@ -3,8 +3,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
 #define SPACES " \t\r\n"
@@ -129,7 +129,7 @@ static enum placing judge(json_object *service, json_object *node, json_object *
     enum placing placing = PLACING_ALLOWED;
     for (size_t i = 0; i < json_count(constraints); i++) {
         struct constraint constraint;
-        bool is_read = parse(json_object_get_string(json_at(constraints, i)), &constraint);
+        bool is_read = parse(json_string_at(constraints, i), &constraint);
         const char *attribute = is_read ? attribute_of(&constraint, node, listed) : NULL;
         if (!attribute)
             placing = PLACING_UNKNOWN;

@@ -8,9 +8,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -98,9 +98,7 @@ static const char *fingerprint_of(json_object *definition)
 void registry_add_login(struct swarm *swarm, json_object *service, struct memories_http_request *request)
 {
     const char *text = login_text(swarm, service);
-    char *encoded = text ? encode_base64(swarm->call, text, strlen(text)) : NULL;
-    for (char *at = encoded; at && *at; at++) /* the alphabet for URLs, with padding */
-        *at = *at == '+' ? '-' : *at == '/' ? '_' : *at;
+    const char *encoded = text ? plugin_base64(swarm->call, text, strlen(text), BASE64_URL) : NULL;
     const char **headers = plugin_allocate(swarm->call, 3 * sizeof *headers);
     const char *header = encoded ? plugin_format(swarm->call, "X-Registry-Auth: %s", encoded) : NULL;
     if (!headers || !header) {
@@ -132,8 +130,8 @@ static bool is_refusal(const struct memories_http_response *response, const char
 int32_t registry_try_login(struct swarm *swarm, json_object *listed, json_object *definition)
 {
     const char *name = json_get_string(definition, "Name"), *fingerprint = fingerprint_of(definition);
-    bool is_asked_for = plugin_text_equals(swarm->reason, "deploy") || plugin_text_equals(swarm->reason, "update");
-    if (!is_asked_for || !fingerprint || plugin_text_equals(fingerprint, fingerprint_of(service_listed_spec(listed))))
+    bool is_asked_for = text_equals(swarm->reason, "deploy") || text_equals(swarm->reason, "update");
+    if (!is_asked_for || !fingerprint || text_equals(fingerprint, fingerprint_of(service_listed_spec(listed))))
         return MEMORIES_OK;
     json_object *service = service_of_spec(swarm, name), *login = json_get_object(service, "registry");
     const char *text = login_text(swarm, service);

@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -62,7 +62,7 @@ bool service_has_volumes(json_object *spec)
 {
     json_object *mounts = json_get_array(service_container(spec), "Mounts");
     for (size_t i = 0; i < json_count(mounts); i++)
-        if (!plugin_text_equals(json_get_string(json_at(mounts, i), "Type"), "bind"))
+        if (!text_equals(json_get_string(json_at(mounts, i), "Type"), "bind"))
             return true;
     return false;
 }
@@ -350,7 +350,7 @@ static int32_t make_changes(struct swarm *swarm, const struct change *changes, s
 static struct change *find_change(struct change *changes, size_t count, const char *name)
 {
     for (size_t i = 0; i < count; i++)
-        if (plugin_text_equals(json_get_string(changes[i].spec, "Name"), name))
+        if (text_equals(json_get_string(changes[i].spec, "Name"), name))
             return &changes[i];
     return NULL;
 }
@@ -442,7 +442,7 @@ static const char *former_network(const struct swarm *swarm)
     for (size_t i = 0; i < json_count(swarm->networks_listed); i++) {
         json_object *network = json_at(swarm->networks_listed, i);
         const char *name = json_get_string(network, "Name"), *owner = label_of(network, LABEL_DEPLOYMENT);
-        if (name && plugin_text_equals(owner, swarm->deployment) && !is_network_wanted(swarm, name))
+        if (name && text_equals(owner, swarm->deployment) && !is_network_wanted(swarm, name))
             return json_get_string(network, "Id");
     }
     return NULL;

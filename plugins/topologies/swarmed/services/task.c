@@ -2,9 +2,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
 const char *task_state(json_object *task)
@@ -49,7 +49,7 @@ const char *task_problem(json_object *task)
 bool task_is_ending(json_object *task)
 {
     return !task_has_ended(task) && !task_is_wanted(task) &&
-           !plugin_text_equals(json_get_string(task, "DesiredState"), "ready");
+           !text_equals(json_get_string(task, "DesiredState"), "ready");
 }
 
 bool task_is_lost(const struct swarm *swarm, json_object *task)

@@ -1,8 +1,8 @@
 /* tasks.c - what the tasks of the services do, and waiting until they run */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"

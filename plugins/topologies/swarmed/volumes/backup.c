@@ -7,10 +7,10 @@
  */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
-#include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -185,7 +185,7 @@ static int32_t save_notes(struct swarm *swarm, int64_t *notes)
 /* The core has the swarm converge for this reason after each backup, also after one that has failed. */
 int32_t backup_sweep(struct swarm *swarm)
 {
-    if (!server_is_planned(swarm->spec) || !plugin_text_equals(swarm->reason, "resume"))
+    if (!server_is_planned(swarm->spec) || !text_equals(swarm->reason, "resume"))
         return MEMORIES_OK;
     int32_t code = volume_access_sweep(swarm);
     return code || swarm->waiting ? code : notes_drop_snapshot(swarm);

@@ -10,9 +10,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 
 /* For how long an engine may take nothing while it writes. */

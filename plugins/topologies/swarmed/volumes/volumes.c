@@ -1,9 +1,9 @@
 /* volumes.c - on which nodes the services have their volumes, and how the services are made to release them */
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/http.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -114,11 +114,11 @@ static const char *containers_path(struct swarm *swarm, json_object *places)
         failed |= json_add_string(volumes, volume);
     }
     const char *text = failed ? NULL : json_object_to_json_string_ext(filters, JSON_C_TO_STRING_PLAIN);
-    struct plugin_text path = PLUGIN_TEXT(swarm->call);
-    plugin_text_append(&path, "/containers/json?all=1&filters=");
+    struct buffer path = plugin_buffer(swarm->call);
+    buffer_add(&path, "/containers/json?all=1&filters=");
     if (text)
-        plugin_text_append_encoded(&path, text, strlen(text), "");
-    return text ? plugin_text_take(&path) : NULL;
+        buffer_add_encoded(&path, text, strlen(text), "");
+    return text ? buffer_text(&path) : NULL;
 }
 
 /* Whether one of the listed containers still runs for a service that the swarm no longer has. */

@@ -11,7 +11,7 @@
 #include "agent/backups/replica.h"
 #include "agent/backups/slots.h"
 #include "agent/backups/thinning.h"
-#include "agent/base/files.h"
+#include "common/base/fs.h"
 
 #define TEST_TIMEOUT_S 120
 #define FILES_MAX 16
@@ -29,7 +29,7 @@ static void set_up(void)
 
 static void tear_down(void)
 {
-    directory_remove(directory);
+    fs_remove_tree(directory, NULL);
 }
 
 /* json-c takes single quotes too. */

@@ -5,13 +5,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/base/files.h"
 #include "agent/notices/incidents.h"
 #include "agent/notices/ledger.h"
 #include "agent/notices/notice.h"
 #include "agent/notices/outbox.h"
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
 #include "common/base/json.h"
+#include "common/base/utf8.h"
 
 static char directory[32];
 static struct settings settings;
@@ -39,7 +40,7 @@ static void tear_down(void)
     json_object_put(one.care);
     json_object_put(other.record);
     json_object_put(other.care);
-    ck_assert_int_eq(directory_remove(directory), 0);
+    ck_assert_int_eq(fs_remove_tree(directory, NULL), 0);
 }
 
 static void restart(void)

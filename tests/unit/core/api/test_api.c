@@ -11,15 +11,15 @@
 
 #include <memories/memories.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 static char state_dir[] = "/tmp/memories-api.XXXXXX";
 static char *plugin_path;
 static memories_context *context;
-static struct text events;
+static struct buffer events;
 
 /* What is done; what an update is going to change is told before ("change"), and test_differences looks at that. */
 static void on_event(const struct memories_event *event, void *user_data)
@@ -28,7 +28,7 @@ static void on_event(const struct memories_event *event, void *user_data)
     if (event->operation && !strcmp(event->operation, "change"))
         return;
     if (event->kind == MEMORIES_EVENT_PHASE || event->kind == MEMORIES_EVENT_DONE)
-        text_printf(&events, "%s %s\n", event->operation, event->key ? event->key : "");
+        buffer_printf(&events, "%s %s\n", event->operation, event->key ? event->key : "");
     AUTO_JSON json_object *json = json_parse(event->json, "event", NULL);
     ck_assert_ptr_nonnull(json);
 }
@@ -54,7 +54,7 @@ static void set_up(void)
 static void tear_down(void)
 {
     memories_context_free(context);
-    text_clear(&events);
+    buffer_clear(&events);
     ck_assert_int_eq(directory_remove(state_dir, NULL), 0);
 }
 
@@ -176,7 +176,7 @@ START_TEST(a_failed_deploy_is_rolled_back)
     ck_assert_int_eq(memories_error_code(error), MEMORIES_QUOTA);
     ck_assert_str_eq(memories_error_where(error), "node/node2");
     ck_assert_ptr_null(memories_error_deployment_id(error));
-    ck_assert_ptr_nonnull(strstr(events.bytes, "roll back"));
+    ck_assert_ptr_nonnull(strstr(events.data, "roll back"));
     memories_deployment_list *list = memories_list(context, NULL);
     ck_assert_uint_eq(memories_deployment_list_count(list), 0);
     memories_deployment_list_free(list);
@@ -238,14 +238,15 @@ END_TEST
 START_TEST(update_changes_in_place)
 {
     memories_deployment_free(deploy("one", "{fake_nodes: 3, fake_max_unavailable: 1}", 0, NULL));
-    text_clear(&events);
+    buffer_clear(&events);
     memories_config *config = make_config(NULL, "{fake_nodes: 3, fake_max_unavailable: 1, fake_content: new}");
     memories_deployment *updated = memories_update(context, "one", config, 0, NULL);
     memories_config_free(config);
     ck_assert_ptr_nonnull(updated);
     memories_deployment_free(updated);
     /* one node after the other, and the whole must work in between */
-    ck_assert_str_eq(events.bytes, "update node/node1\nconverge \nupdate node/node2\nconverge \nupdate node/node3\nconverge \n");
+    ck_assert_str_eq(events.data,
+                     "update node/node1\nconverge \nupdate node/node2\nconverge \nupdate node/node3\nconverge \n");
 }
 END_TEST
 
@@ -257,12 +258,12 @@ START_TEST(update_makes_no_node_anew_that_must_keep_its_data)
     memories_deployment_free(deployed);
     AUTO_ERROR memories_error *error = NULL;
     memories_config *config = make_config(NULL, "{fake_replace: false, fake_content: new, fake_machine: big}");
-    text_clear(&events);
+    buffer_clear(&events);
     ck_assert_ptr_null(memories_update(context, "one", config, 0, &error));
     ck_assert_int_eq(memories_error_code(error), MEMORIES_UNSUPPORTED);
     ck_assert_str_eq(memories_error_message(error), message);
     ck_assert_str_eq(memories_error_cause(error), "machine changed");
-    ck_assert_ptr_null(events.bytes);
+    ck_assert_ptr_null(events.data);
     expect_status("one", "running");
     memories_config_free(config);
     /* What stays is changed in place; and where it need not keep anything, it is made anew. */
@@ -273,8 +274,8 @@ START_TEST(update_makes_no_node_anew_that_must_keep_its_data)
         config = make_config(NULL, bodies[i]);
         memories_deployment_free(memories_update(context, "one", config, 0, NULL));
         memories_config_free(config);
-        ck_assert_str_eq(events.bytes, operations[i]);
-        text_clear(&events);
+        ck_assert_str_eq(events.data, operations[i]);
+        buffer_clear(&events);
     }
 }
 END_TEST
@@ -447,12 +448,12 @@ END_TEST
 static void keep_logs(const struct memories_event *event, void *user_data)
 {
     if (event->kind == MEMORIES_EVENT_LOG)
-        text_printf(user_data, "%s\n", event->text);
+        buffer_printf(user_data, "%s\n", event->text);
 }
 
 START_TEST(what_a_topology_logs_while_it_plans_is_told)
 {
-    struct text told = TEXT_INIT;
+    struct buffer told = { 0 };
     struct memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
     options.state_dir = state_dir;
     options.plugin_path = plugin_path;
@@ -461,12 +462,12 @@ START_TEST(what_a_topology_logs_while_it_plans_is_told)
     memories_context *listening = memories_context_new(&options, NULL);
     memories_config *config = make_config("one", "{fake_log: three would be better than two}");
     ck_assert_int_eq(memories_validate(listening, config, NULL, NULL), 0);
-    ck_assert_str_eq(told.bytes, "three would be better than two\n");
-    text_clear(&told);
+    ck_assert_str_eq(told.data, "three would be better than two\n");
+    buffer_clear(&told);
     memories_deployment *made = memories_deploy(listening, config, 0, NULL);
     ck_assert_ptr_nonnull(made);
-    ck_assert_str_eq(told.bytes, "three would be better than two\n");
-    text_clear(&told);
+    ck_assert_str_eq(told.data, "three would be better than two\n");
+    buffer_clear(&told);
     memories_deployment_free(made);
     memories_config_free(config);
     memories_context_free(listening);

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/store.h"
 #include "tests/unit/support/api_fixture.h"
 

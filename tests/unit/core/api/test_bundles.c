@@ -5,11 +5,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bundle/intake.h"
 #include "core/config/config.h"
 #include "core/store/store.h"
@@ -242,7 +242,7 @@ static json_object *first_change(json_object *plan)
 
 static void note_text(const struct memories_event *event, void *said)
 {
-    text_printf(said, "%s\n", event->text ? event->text : "");
+    buffer_printf(said, "%s\n", event->text ? event->text : "");
 }
 
 START_TEST(a_new_version_is_told_by_its_files)
@@ -275,11 +275,11 @@ START_TEST(a_new_version_is_told_by_its_files)
     }
     AUTO_JSON json_object *large = plan_of(config);
     ck_assert_uint_eq(json_count(json_get(json_get(first_change(large), "files"), "first")), 30);
-    struct text said = TEXT_INIT;
+    struct buffer said = { 0 };
     memories_context_free(context);
     context = api_context(note_text, &said);
     update_with(config);
-    AUTO_FREE char *events = text_take(&said);
+    AUTO_FREE char *events = buffer_take(&said);
     ck_assert_ptr_nonnull(strstr(events, "; files: 53 added, 2 changed, 1 removed\n"));
     ck_assert_ptr_nonnull(strstr(events, "fake_directory: removed old.py\n"));
 }
@@ -352,12 +352,12 @@ START_TEST(links_that_need_this_machine_are_named)
     ck_assert(!mkdir("project/app/lib", 0700) && !symlink("./../main.py", "project/app/lib/inside") &&
               !symlink("/usr/bin/python3", "project/app/lib/python") && !symlink(own, "project/app/own") &&
               !symlink("x/../../..", "project/app/lib/outside"));
-    struct text said = TEXT_INIT;
+    struct buffer said = { 0 };
     memories_context_free(context);
     context = api_context(note_text, &said);
     AUTO_CONFIG memories_config *config = load("fake_directory: app");
     ck_assert_int_eq(memories_validate(context, config, NULL, NULL), 0);
-    AUTO_FREE char *events = text_take(&said);
+    AUTO_FREE char *events = buffer_take(&said);
     ck_assert_ptr_nonnull(strstr(events, "links are kept as they are, and 2 in "));
     ck_assert_ptr_nonnull(strstr(events, "such as lib/outside -> x/../../..\n"));
 }

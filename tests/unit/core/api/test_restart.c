@@ -4,9 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 #include "tests/unit/support/api_fixture.h"
 
 static void restart(const char *const *nodes)

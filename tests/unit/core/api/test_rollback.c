@@ -2,10 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/database.h"
 #include "tests/unit/support/api_fixture.h"
 
@@ -108,15 +108,15 @@ static void expect_releases(const char *expected)
 {
     AUTO_JSON json_object *answer = read_releases();
     json_object *releases = json_get_array(answer, "releases");
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (size_t i = 0; i < json_count(releases); i++) {
         json_object *release = json_object_array_get_idx(releases, i);
         const char *reason = json_get_string(release, "reason");
-        text_printf(&text, "%s%d %s%s", i ? ", " : "", (int)json_get_int(release, "number", 0), reason ? reason : "-",
-                    json_get_bool(release, "current", false) ? "*" : "");
+        buffer_printf(&text, "%s%d %s%s", i ? ", " : "", (int)json_get_int(release, "number", 0), reason ? reason : "-",
+                      json_get_bool(release, "current", false) ? "*" : "");
     }
-    text_append(&text, json_get(answer, "untried") ? ", untried" : "");
-    AUTO_FREE char *listed = text_take(&text);
+    buffer_add(&text, json_get(answer, "untried") ? ", untried" : "");
+    AUTO_FREE char *listed = buffer_take(&text);
     ck_assert_str_eq(listed, expected);
 }
 

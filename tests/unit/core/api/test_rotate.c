@@ -4,10 +4,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "tests/unit/support/api_fixture.h"
 
 #define THREE "fake_nodes: 3, fake_certificates: true, fake_max_unavailable: 1"

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/archive/sealing.h"
 #include "core/archive/source.h"
 #include "core/archive/target.h"
@@ -17,7 +18,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define FILE_BYTES_MAX (1u << 20)
 #define SEED 20261223u

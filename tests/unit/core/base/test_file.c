@@ -1,13 +1,14 @@
-/* test_file.c - directories that are made belong to whom they should */
+/* test_file.c - directories that are made belong to whom they should, and errors name the file */
 #include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 
 #define SOMEBODY 65534
 
@@ -39,11 +40,20 @@ START_TEST(root_leaves_homes_to_their_users)
 }
 END_TEST
 
+START_TEST(an_error_is_utf8_whatever_the_name_is)
+{
+    AUTO_ERROR memories_error *error = NULL;
+    ck_assert_ptr_null(file_read("/missing/caf\xE9", 1, NULL, &error));
+    ck_assert_str_eq(memories_error_message(error), "can't open /missing/caf" UTF8_REPLACEMENT);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("file");
     TCase *tests = tcase_create("directories");
     tcase_add_test(tests, root_leaves_homes_to_their_users);
+    tcase_add_test(tests, an_error_is_utf8_whatever_the_name_is);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

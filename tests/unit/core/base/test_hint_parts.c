@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 static const struct {
     const char *hint;
@@ -54,10 +54,10 @@ START_TEST(the_parts_are_the_whole_wherever_it_ends)
         AUTO_FREE char *hint = strndup(hints[_i].hint, length);
         AUTO_FREE char *document = memories_hint_parts(hint);
         AUTO_JSON json_object *parts = json_tokener_parse(document);
-        struct text text = TEXT_INIT;
+        struct buffer text = { 0 };
         for (size_t i = 0; i < json_count(parts); i++)
-            text_append(&text, json_get_string(json_object_array_get_idx(parts, i), "text"));
-        AUTO_FREE char *whole = text_take(&text);
+            buffer_add(&text, json_get_string(json_object_array_get_idx(parts, i), "text"));
+        AUTO_FREE char *whole = buffer_take(&text);
         ck_assert_str_eq(whole, hint);
     }
 }

@@ -7,12 +7,13 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#include "common/base/buffer.h"
+#include "common/base/utf8.h"
 #include "core/archive/bundles.h"
 #include "core/archive/glance.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bundle/ignore.h"
 #include "core/bundle/pack.h"
 
@@ -287,12 +288,12 @@ END_TEST
 
 static char *random_text(const char *first, const char *const *pieces, size_t count, const char *last)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, first);
+    struct buffer text = { 0 };
+    buffer_add(&text, first);
     for (int i = rand() % 6; i > 0; i--)
-        text_append(&text, pieces[(size_t)rand() % count]);
-    text_append(&text, last);
-    return text_take(&text);
+        buffer_add(&text, pieces[(size_t)rand() % count]);
+    buffer_add(&text, last);
+    return buffer_take(&text);
 }
 
 /* Without two stars, a rule that begins with a slash means what it does to fnmatch. Any other must do no harm. */

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 
 /* The whole file tests/data/NAME; json_object_put it. */
@@ -31,11 +31,11 @@ static inline json_object *cases_load(const char *name)
 /* The lines of `expect`, joined. */
 static inline char *cases_expected(json_object *one)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     json_object *lines = json_get_array(one, "expect");
     for (size_t i = 0; i < json_count(lines); i++)
-        text_printf(&text, "%s%s", i ? "\n" : "", json_object_get_string(json_object_array_get_idx(lines, i)));
-    return text_take(&text);
+        buffer_printf(&text, "%s%s", i ? "\n" : "", json_object_get_string(json_object_array_get_idx(lines, i)));
+    return buffer_take(&text);
 }
 
 /* Prints both texts when they differ; so that one run shows all that is wrong. 1 when they differ. */

@@ -20,14 +20,14 @@ static char *plugin_path(void)
     static const char *const directories[] = { "topologies/standalone", "topologies/consensus", "topologies/swarmed",
                                                "providers/local" };
     const char *builddir = getenv("builddir");
-    struct text path = TEXT_INIT;
+    struct buffer path = { 0 };
     for (size_t i = 0; i < ARRAY_COUNT(directories); i++) {
         AUTO_FREE char *relative = text_format("%s/plugins/%s/.libs", builddir ? builddir : ".", directories[i]);
         AUTO_FREE char *absolute = realpath(relative, NULL);
         if (absolute)
-            text_printf(&path, "%s%s", path.length ? ":" : "", absolute);
+            buffer_printf(&path, "%s%s", path.length ? ":" : "", absolute);
     }
-    return text_take(&path);
+    return buffer_take(&path);
 }
 
 static void set_up(void)
@@ -260,11 +260,11 @@ END_TEST
 
 START_TEST(a_thousand_nodes)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "nodes:\n");
+    struct buffer text = { 0 };
+    buffer_add(&text, "nodes:\n");
     for (int i = 0; i < 1000; i++)
-        text_printf(&text, "  - {id: node%d, machine_type: n2-standard-2, zone: us-west1-a}\n", i);
-    AUTO_FREE char *bytes = text_take(&text);
+        buffer_printf(&text, "  - {id: node%d, machine_type: n2-standard-2, zone: us-west1-a}\n", i);
+    AUTO_FREE char *bytes = buffer_take(&text);
     AUTO_FREE char *found = combine(
         TOPOLOGY("\"properties\": {\"nodes\": {\"uniqueItems\": true, \"items\": {\"$ref\": \"#/$defs/machine\","
                  " \"properties\": {\"id\": {\"type\": \"string\"}}, \"unevaluatedProperties\": false}}}"),

@@ -124,15 +124,15 @@ END_TEST
 /* Nine levels of ten aliases each: a thousand million values from ten lines. */
 START_TEST(billion_laughs)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "a0: &a0 lol\n");
+    struct buffer text = { 0 };
+    buffer_add(&text, "a0: &a0 lol\n");
     for (int i = 1; i < 10; i++) {
-        text_printf(&text, "a%d: &a%d [", i, i);
+        buffer_printf(&text, "a%d: &a%d [", i, i);
         for (int j = 0; j < 10; j++)
-            text_printf(&text, "%s*a%d", j ? ", " : "", i - 1);
-        text_append(&text, "]\n");
+            buffer_printf(&text, "%s*a%d", j ? ", " : "", i - 1);
+        buffer_add(&text, "]\n");
     }
-    AUTO_FREE char *bytes = text_take(&text);
+    AUTO_FREE char *bytes = buffer_take(&text);
     AUTO_FREE char *found = parse(bytes, strlen(bytes));
     ck_assert_str_eq(found,
                      "file:6:45: there are more than 100000 values (aliases count with all that they stand for)");
@@ -141,12 +141,12 @@ END_TEST
 
 static char *repeat(const char *first, const char *again, unsigned count, const char *last)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, first);
+    struct buffer text = { 0 };
+    buffer_add(&text, first);
     for (unsigned i = 0; i < count; i++)
-        text_append(&text, again);
-    text_append(&text, last);
-    return text_take(&text);
+        buffer_add(&text, again);
+    buffer_add(&text, last);
+    return buffer_take(&text);
 }
 
 /* 100 KB of text and 1,000 aliases of it */
@@ -195,11 +195,11 @@ END_TEST
 
 START_TEST(too_deep_by_aliases)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "a0: &a0 1\n");
+    struct buffer text = { 0 };
+    buffer_add(&text, "a0: &a0 1\n");
     for (int i = 1; i < 70; i++)
-        text_printf(&text, "a%d: &a%d [*a%d]\n", i, i, i - 1);
-    AUTO_FREE char *bytes = text_take(&text);
+        buffer_printf(&text, "a%d: &a%d [*a%d]\n", i, i, i - 1);
+    AUTO_FREE char *bytes = buffer_take(&text);
     AUTO_FREE char *found = parse(bytes, strlen(bytes));
     ck_assert_str_eq(found, "file:64:12: values are nested more than 64 deep");
 }
@@ -393,11 +393,11 @@ END_TEST
 
 START_TEST(a_thousand_nodes)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "node_specs:\n");
+    struct buffer text = { 0 };
+    buffer_add(&text, "node_specs:\n");
     for (int i = 0; i < 1000; i++)
-        text_printf(&text, "  - id: node%d\n    machine_type: n2-standard-2\n    zone: us-west1-a\n", i);
-    AUTO_FREE char *bytes = text_take(&text);
+        buffer_printf(&text, "  - id: node%d\n    machine_type: n2-standard-2\n    zone: us-west1-a\n", i);
+    AUTO_FREE char *bytes = buffer_take(&text);
     AUTO_FREE char *found = parse(bytes, strlen(bytes));
     ck_assert_int_eq(found[0], '{');
 }

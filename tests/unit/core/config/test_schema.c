@@ -13,16 +13,16 @@
 
 static void add_line(const struct schema_problem *problem, void *user_data)
 {
-    struct text *out = user_data;
-    text_printf(out, "%s%s: %s", out->length ? "\n" : "", problem->path, problem->message);
+    struct buffer *out = user_data;
+    buffer_printf(out, "%s%s: %s", out->length ? "\n" : "", problem->path, problem->message);
     if (problem->hint)
-        text_printf(out, "\n  %s", problem->hint);
+        buffer_printf(out, "\n  %s", problem->hint);
 }
 
 /* What a schema says about a value, or what is wrong with the schema itself. */
 static char *say(json_object *document, json_object *value)
 {
-    struct text out = TEXT_INIT;
+    struct buffer out = { 0 };
     AUTO_ERROR memories_error *error = NULL;
     struct schema *schema = schema_compile(document, "the schema", &error);
     if (!schema) {
@@ -32,7 +32,7 @@ static char *say(json_object *document, json_object *value)
     unsigned count = schema_check(schema, value, "v", add_line, &out);
     ck_assert_int_eq(count == 0, out.length == 0);
     schema_free(schema);
-    return text_take(&out);
+    return buffer_take(&out);
 }
 
 static void run_cases(const char *list, size_t at_least)
@@ -67,10 +67,10 @@ START_TEST(at_most_a_hundred_problems)
     AUTO_JSON json_object *value = json_object_new_array();
     for (int i = 0; i < 1000; i++)
         json_add(value, json_object_new_int(i));
-    struct text out = TEXT_INIT;
+    struct buffer out = { 0 };
     struct schema *schema = schema_compile(document, "the schema", NULL);
     ck_assert_uint_eq(schema_check(schema, value, "v", add_line, &out), 100);
-    text_clear(&out);
+    buffer_clear(&out);
     schema_free(schema);
 }
 END_TEST
@@ -94,13 +94,13 @@ END_TEST
 /* Alternatives that multiply with each level would take for ever; the check gives up instead, and never says "fits". */
 START_TEST(endless_work_is_given_up)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "{\"$ref\": \"#/$defs/d0\", \"$defs\": {");
+    struct buffer text = { 0 };
+    buffer_add(&text, "{\"$ref\": \"#/$defs/d0\", \"$defs\": {");
     for (int i = 0; i < 40; i++)
-        text_printf(&text, "\"d%d\": {\"allOf\": [{\"$ref\": \"#/$defs/d%d\"}, {\"$ref\": \"#/$defs/d%d\"}]},", i,
-                    i + 1, i + 1);
-    text_append(&text, "\"d40\": {\"type\": \"string\"}}}");
-    AUTO_FREE char *bytes = text_take(&text);
+        buffer_printf(&text, "\"d%d\": {\"allOf\": [{\"$ref\": \"#/$defs/d%d\"}, {\"$ref\": \"#/$defs/d%d\"}]},", i,
+                      i + 1, i + 1);
+    buffer_add(&text, "\"d40\": {\"type\": \"string\"}}}");
+    AUTO_FREE char *bytes = buffer_take(&text);
     AUTO_JSON json_object *document = json_tokener_parse(bytes);
     AUTO_JSON json_object *value = json_object_new_string("x");
     AUTO_FREE char *found = say(document, value);
@@ -110,13 +110,13 @@ END_TEST
 
 START_TEST(multiplying_alternatives_are_given_up)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "{\"$ref\": \"#/$defs/d0\", \"$defs\": {");
+    struct buffer text = { 0 };
+    buffer_add(&text, "{\"$ref\": \"#/$defs/d0\", \"$defs\": {");
     for (int i = 0; i < 28; i++)
-        text_printf(&text, "\"d%d\": {\"allOf\": [{\"$ref\": \"#/$defs/d%d\"}, {\"$ref\": \"#/$defs/d%d\"}]},", i,
-                    i + 1, i + 1);
-    text_append(&text, "\"d28\": {\"type\": \"string\"}}}");
-    AUTO_FREE char *bytes = text_take(&text);
+        buffer_printf(&text, "\"d%d\": {\"allOf\": [{\"$ref\": \"#/$defs/d%d\"}, {\"$ref\": \"#/$defs/d%d\"}]},", i,
+                      i + 1, i + 1);
+    buffer_add(&text, "\"d28\": {\"type\": \"string\"}}}");
+    AUTO_FREE char *bytes = buffer_take(&text);
     AUTO_JSON json_object *document = json_tokener_parse(bytes);
     AUTO_JSON json_object *value = json_object_new_string("x");
     AUTO_FREE char *found = say(document, value);

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 
 /* ---- Trees ------------------------------------------------------------------------------------------------------- */
@@ -135,10 +135,10 @@ static uint32_t any(uint32_t limit)
 /* A word, or several in a row: what is harmless alone may not be so behind another one. */
 static char *any_text(void)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (uint32_t count = any(4) ? 1 : 1 + any(4); count; count--)
-        text_append(&text, words[any(ARRAY_COUNT(words))]);
-    char *whole = text_take(&text);
+        buffer_add(&text, words[any(ARRAY_COUNT(words))]);
+    char *whole = buffer_take(&text);
     ck_assert_ptr_nonnull(whole);
     return whole;
 }

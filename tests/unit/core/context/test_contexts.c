@@ -9,7 +9,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "tests/unit/support/api_fixture.h"
 
 static memories_deployment *deploy(memories_context *with, const char *body, memories_error **error)

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <sys/wait.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/text.h"
 #include "tests/unit/support/api_fixture.h"
 
 static void expect_children(bool expected)

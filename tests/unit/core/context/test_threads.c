@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/text.h"
 #include "tests/unit/support/api_fixture.h"
 
 #define THREADS 4

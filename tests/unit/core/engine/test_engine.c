@@ -12,13 +12,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/engine/engine.h"
 #include "tests/unit/core/engine/fake_cloud.h"
 
@@ -134,19 +134,19 @@ struct wish {
 
 static json_object *wanted(struct wish wish)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "[");
+    struct buffer text = { 0 };
+    buffer_add(&text, "[");
     for (int i = 0; i < wish.nodes; i++)
-        text_printf(&text,
-                    "{\"key\":\"node/%d\",\"type\":\"t.node\",\"node\":\"node%d\",\"depends_on\":[\"fw\"],"
-                    "\"inputs\":{\"network\":{\"$output\":[\"net\",\"id\"]},\"size\":%d}},",
-                    i, i, wish.size);
-    text_printf(&text,
-                "{\"key\":\"fw\",\"type\":\"t.fw\",\"inputs\":{\"network\":{\"$output\":[\"net\",\"id\"]},"
-                "\"revision\":{\"$output\":[\"net\",\"revision\"]},\"nothing\":{\"$output\":[\"net\",\"nothing\"]}}},"
-                "{\"key\":\"net\",\"type\":\"t.net\",\"inputs\":{\"cidr\":\"%s\",\"label\":\"%s\"}}]",
-                wish.cidr, wish.label);
-    AUTO_FREE char *json = text_take(&text);
+        buffer_printf(&text,
+                      "{\"key\":\"node/%d\",\"type\":\"t.node\",\"node\":\"node%d\",\"depends_on\":[\"fw\"],"
+                      "\"inputs\":{\"network\":{\"$output\":[\"net\",\"id\"]},\"size\":%d}},",
+                      i, i, wish.size);
+    buffer_printf(&text,
+                  "{\"key\":\"fw\",\"type\":\"t.fw\",\"inputs\":{\"network\":{\"$output\":[\"net\",\"id\"]},"
+                  "\"revision\":{\"$output\":[\"net\",\"revision\"]},\"nothing\":{\"$output\":[\"net\",\"nothing\"]}}},"
+                  "{\"key\":\"net\",\"type\":\"t.net\",\"inputs\":{\"cidr\":\"%s\",\"label\":\"%s\"}}]",
+                  wish.cidr, wish.label);
+    AUTO_FREE char *json = buffer_take(&text);
     return json_parse(json, "wish", NULL);
 }
 

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/engine/plan.h"
 
 static const char types_text[] =
@@ -27,18 +27,18 @@ static json_object *parse(const char *text)
 /* "create net, delete node/1 <- net": operations in an order that can be executed, with what each waits for. */
 static char *summary(const struct plan *plan)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     AUTO_JSON json_object *list = plan_json(plan);
     for (size_t i = 0; i < json_count(list); i++) {
         json_object *operation = json_object_array_get_idx(list, i);
         json_object *waits_for = json_get_array(operation, "depends_on");
-        text_printf(&text, "%s%s %s", i ? "; " : "", json_get_string(operation, "operation"),
-                    json_get_string(operation, "key"));
+        buffer_printf(&text, "%s%s %s", i ? "; " : "", json_get_string(operation, "operation"),
+                      json_get_string(operation, "key"));
         for (size_t k = 0; k < json_count(waits_for); k++)
-            text_printf(&text, "%s%s", k ? "," : " <- ",
-                        json_object_get_string(json_object_array_get_idx(waits_for, k)));
+            buffer_printf(&text, "%s%s", k ? "," : " <- ",
+                          json_object_get_string(json_object_array_get_idx(waits_for, k)));
     }
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 static struct plan *make(const char *desired, const char *recorded, bool stopped, bool can_update,
@@ -302,15 +302,16 @@ END_TEST
 
 static char *many_nodes(size_t count)
 {
-    struct text text = TEXT_INIT;
-    text_append(&text, "[");
+    struct buffer text = { 0 };
+    buffer_add(&text, "[");
     for (size_t i = 0; i < count; i++)
-        text_printf(&text,
-                    "{\"key\":\"node/%zu\",\"type\":\"t.node\",\"inputs\":{\"network\":{\"$output\":[\"net\",\"id\"]}},"
-                    "\"depends_on\":[\"net\"]},",
-                    i);
-    text_append(&text, NET("x") "]");
-    return text_take(&text);
+        buffer_printf(
+            &text,
+            "{\"key\":\"node/%zu\",\"type\":\"t.node\",\"inputs\":{\"network\":{\"$output\":[\"net\",\"id\"]}},"
+            "\"depends_on\":[\"net\"]},",
+            i);
+    buffer_add(&text, NET("x") "]");
+    return buffer_take(&text);
 }
 
 START_TEST(a_start_after_an_update_has_the_new_inputs)

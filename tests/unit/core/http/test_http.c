@@ -9,10 +9,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
+#include "core/base/true_clock.h"
 #include "core/http/date.h"
 #include "core/http/http.h"
 #include "core/pki/pki.h"

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/call.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
@@ -387,29 +387,29 @@ static int32_t speaks(struct memories_call *call, const char *request)
 
 static void keep_log(const char *name, int32_t level, const char *text, void *user_data)
 {
-    text_printf(user_data, "%s %d %s\n", name, level, text);
+    buffer_printf(user_data, "%s %d %s\n", name, level, text);
 }
 
 static int keep_stream(const char *node, const char *bytes, size_t count, void *user_data)
 {
-    text_printf(user_data, "%s %.*s\n", node, (int)count, bytes);
+    buffer_printf(user_data, "%s %.*s\n", node, (int)count, bytes);
     return !strncmp(bytes, "stop", count);
 }
 
 static void keep_progress(size_t index, const char *text, void *user_data)
 {
-    text_printf(user_data, "%zu %s\n", index, text);
+    buffer_printf(user_data, "%zu %s\n", index, text);
 }
 
 START_TEST(services)
 {
     AUTO_ERROR memories_error *error = NULL;
-    struct text heard = TEXT_INIT;
+    struct buffer heard = { 0 };
     struct call_environment environment = { .on_log = keep_log, .on_stream = keep_stream, .user_data = &heard };
     ck_assert_int_eq(run_plan(NULL, uses_memory, NULL, &error), 0);
     ck_assert_int_eq(run_plan(NULL, works_in_rounds, NULL, &error), 0);
     ck_assert_msg(!run_plan(&environment, speaks, NULL, &error), "%s", memories_error_message(error));
-    AUTO_FREE char *text = text_take(&heard);
+    AUTO_FREE char *text = buffer_take(&heard);
     ck_assert_str_eq(text, "test 4 hello\nnode1 abc\nnode1 stop\n");
 }
 END_TEST
@@ -535,7 +535,7 @@ START_TEST(batch_answers)
     static const struct memories_operation c = { .size = sizeof c, .key = "node/c", .type = "test.node" };
     const struct memories_operation *operations[] = { &a, &b, &c };
     struct operation_answer answers[3];
-    struct text heard = TEXT_INIT;
+    struct buffer heard = { 0 };
     struct call_environment environment = { .on_log = keep_log, .on_progress = keep_progress, .user_data = &heard };
     ck_assert_int_eq(call_batch(&plugin, &environment, "create", batches[_i].slot, NULL, operations, 3, answers, NULL),
                      0);
@@ -548,7 +548,7 @@ START_TEST(batch_answers)
             ck_assert_uint_eq(answers[i].state, batches[_i].answers[i].state);
         operation_answer_clear(&answers[i]);
     }
-    AUTO_FREE char *text = text_take(&heard);
+    AUTO_FREE char *text = buffer_take(&heard);
     ck_assert_str_eq(text, batches[_i].heard);
 }
 END_TEST

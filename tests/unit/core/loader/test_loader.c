@@ -13,12 +13,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/decorator.h"
 #include "core/loader/loader.h"
 #include "core/loader/open.h"
@@ -77,13 +77,13 @@ static void teardown(void)
 PRINTF_LIKE(1, 2)
 static char *below(const char *format, ...)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     va_list arguments;
-    text_printf(&text, "%s/", root);
+    buffer_printf(&text, "%s/", root);
     va_start(arguments, format);
-    text_vprintf(&text, format, arguments);
+    buffer_vprintf(&text, format, arguments);
     va_end(arguments);
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 static void write_file(const char *path, const void *content, size_t bytes)
@@ -381,13 +381,13 @@ END_TEST
 static void refuse_untrusted(const char *path, const char *format, ...) PRINTF_LIKE(2, 3);
 static void refuse_untrusted(const char *path, const char *format, ...)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     va_list arguments;
-    text_append(&text, "it is not safe to load: ");
+    buffer_add(&text, "it is not safe to load: ");
     va_start(arguments, format);
-    text_vprintf(&text, format, arguments);
+    buffer_vprintf(&text, format, arguments);
     va_end(arguments);
-    AUTO_FREE char *message = text_take(&text);
+    AUTO_FREE char *message = buffer_take(&text);
     refuse_file(path, LOAD_UNTRUSTED_PATH, message);
     ck_assert_ptr_null(getenv("MEMORIES_TEST_CODE_RAN"));
 }

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/http/http.h"
 #include "core/loader/call.h"
 #include "core/loader/open.h"
@@ -92,12 +92,12 @@ const struct builtin_plugin builtin_plugins[] = {
 
 static char *read_back(FILE *file)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     char chunk[4096];
     rewind(file);
     for (size_t got; (got = fread(chunk, 1, sizeof chunk, file)) > 0;)
-        text_append_bytes(&text, chunk, got);
-    return text_take(&text);
+        buffer_add_bytes(&text, chunk, got);
+    return buffer_take(&text);
 }
 
 START_TEST(calls_without_secrets)

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/loader/call.h"
 #include "core/logs/log_names.h"
 #include "core/logs/service_logs.h"
@@ -12,17 +12,17 @@
 
 static int collect(const struct memories_log_line *line, void *user_data)
 {
-    text_printf(user_data, "%s %s/%s %s\n", line->timestamp + strlen("1970-01-01T00:"), line->node, line->log,
-                line->text);
+    buffer_printf(user_data, "%s %s/%s %s\n", line->timestamp + strlen("1970-01-01T00:"), line->node, line->log,
+                  line->text);
     return 0;
 }
 
 static char *lines_of(const struct memories_log_options *options)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_int_eq(memories_log_lines(context, "one", options, collect, &text, &error), 0);
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 START_TEST(lines_of_all_nodes_are_in_order)
@@ -50,7 +50,7 @@ START_TEST(one_service_of_one_node_within_a_time)
     ck_assert_str_eq(one, "16:40.022Z node2/db ==> line 2 <==\n");
     options.service = "d"; /* a part of a name is none */
     AUTO_ERROR memories_error *error = NULL;
-    struct text none = TEXT_INIT;
+    struct buffer none = { 0 };
     ck_assert_int_eq(memories_log_lines(context, "one", &options, collect, &none, &error), MEMORIES_NOT_FOUND);
     ck_assert_uint_eq(none.length, 0);
 }

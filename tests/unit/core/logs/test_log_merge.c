@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/text.h"
 #include "core/logs/log_merge.h"
 
 static char directory[] = "/tmp/memories-merge.XXXXXX";
@@ -37,16 +37,16 @@ static int collect(const struct memories_log_line *line, void *user_data)
     ck_assert_str_eq(line->node, "node");
     ck_assert_str_eq(line->log, "log");
     ck_assert_uint_eq(strlen(line->text), line->length);
-    text_printf(user_data, "%s ", line->text);
+    buffer_printf(user_data, "%s ", line->text);
     return 0;
 }
 
 static void expect(int64_t until_ms, const char *expected)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     int stopped;
     ck_assert_int_eq(log_merge_emit(merge, until_ms, collect, &text, &stopped, NULL), 0);
-    AUTO_FREE char *found = text_take(&text);
+    AUTO_FREE char *found = buffer_take(&text);
     ck_assert_str_eq(found, expected);
 }
 

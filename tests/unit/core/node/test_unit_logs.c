@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/node/unit_logs.h"
 
 #define SEEDS 2000
@@ -13,14 +13,14 @@
 static int collect(const char *node, const char *bytes, size_t count, void *text)
 {
     ck_assert_str_eq(node, "node1");
-    text_append_bytes(text, bytes, count);
+    buffer_add_bytes(text, bytes, count);
     return 0;
 }
 
 /* The stream, and behind it the sizes. seed: chooses the lengths of the pieces; 0: there is one piece. */
 static char *parse(const char *output, unsigned seed)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     const struct call_environment environment = { .on_stream = collect, .user_data = &text };
     AUTO_JSON json_object *sizes = json_object_new_object();
     struct unit_logs_parser parser = { .environment = &environment, .node = "node1", .sizes = sizes };
@@ -29,8 +29,8 @@ static char *parse(const char *output, unsigned seed)
         ck_assert_int_eq(unit_logs_parse(output, length, &parser), 0);
         output += length;
     }
-    text_append(&text, json_object_to_json_string_ext(sizes, JSON_C_TO_STRING_PLAIN));
-    return text_take(&text);
+    buffer_add(&text, json_object_to_json_string_ext(sizes, JSON_C_TO_STRING_PLAIN));
+    return buffer_take(&text);
 }
 
 START_TEST(logs_with_lines_get_a_header)
@@ -50,10 +50,10 @@ START_TEST(pieces_may_end_anywhere)
                                   "\xc3",        long_name };
     size_t headers = 0;
     for (unsigned seed = 1; seed <= SEEDS; seed++) {
-        struct text text = TEXT_INIT;
+        struct buffer text = { 0 };
         for (unsigned i = 0, state = seed; i < 20; i++)
-            text_append(&text, parts[(size_t)rand_r(&state) % ARRAY_COUNT(parts)]);
-        AUTO_FREE char *output = text_take(&text);
+            buffer_add(&text, parts[(size_t)rand_r(&state) % ARRAY_COUNT(parts)]);
+        AUTO_FREE char *output = buffer_take(&text);
         AUTO_FREE char *whole = parse(output, 0), *cut = parse(output, seed);
         ck_assert_msg(!strcmp(whole, cut), "seed %u", seed);
         headers += strstr(whole, "==> ") != NULL;
@@ -64,10 +64,10 @@ END_TEST
 
 START_TEST(a_node_can_name_only_so_many_logs)
 {
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     for (int i = 1; i <= 1000; i++)
-        text_printf(&text, "=1 log%d\n|line\n", i);
-    AUTO_FREE char *output = text_take(&text);
+        buffer_printf(&text, "=1 log%d\n|line\n", i);
+    AUTO_FREE char *output = buffer_take(&text);
     AUTO_FREE char *stream = parse(output, 0);
     ck_assert_ptr_nonnull(strstr(stream, "==> log256 <=="));
     ck_assert_ptr_null(strstr(stream, "log257"));

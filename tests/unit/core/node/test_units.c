@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/node/units.h"
 #include "core/status/due_restarts.h"
 
@@ -66,10 +66,10 @@ START_TEST(any_output_gives_valid_json)
     };
     size_t found = 0;
     for (unsigned seed = 0; seed < SEEDS; seed++) {
-        struct text text = TEXT_INIT;
+        struct buffer text = { 0 };
         for (unsigned i = 0, state = seed; i < 30; i++)
-            text_append(&text, parts[(size_t)rand_r(&state) % ARRAY_COUNT(parts)]);
-        AUTO_FREE char *output = text_take(&text);
+            buffer_add(&text, parts[(size_t)rand_r(&state) % ARRAY_COUNT(parts)]);
+        AUTO_FREE char *output = buffer_take(&text);
         AUTO_JSON json_object *programs = json_object_new_array();
         ck_assert_int_eq(units_parse(output, "node1", programs), 0);
         AUTO_FREE char *written = json_text(programs);

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/preview/differences.h"
 
 /* The texts of all lines, one below the other. shown_…: NULL: all of it may be seen. */
@@ -16,18 +16,19 @@ static char *lines_of(const char *before, const char *shown_before, const char *
     AUTO_JSON json_object *old_shown = json_tokener_parse(shown_before ? shown_before : before);
     AUTO_JSON json_object *new_shown = json_tokener_parse(shown_after ? shown_after : after);
     AUTO_JSON json_object *lines = json_object_new_array();
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     ck_assert_int_eq(
         differences_add(lines, "", (struct version){ old_real, old_shown }, (struct version){ new_real, new_shown }),
         0);
     for (size_t i = 0; i < json_count(lines); i++) {
         json_object *line = json_object_array_get_idx(lines, i);
         ck_assert_ptr_nonnull(json_get_string(line, "input"));
-        text_printf(&text, "%s%s", json_get_string(line, "text"), json_get_bool(line, "secret", false) ? " !\n" : "\n");
+        buffer_printf(&text, "%s%s", json_get_string(line, "text"),
+                      json_get_bool(line, "secret", false) ? " !\n" : "\n");
     }
     /* Whoever reads the fields sees no more than whoever reads the text. */
     ck_assert_ptr_null(strstr(json_object_to_json_string(lines), "hunter"));
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 START_TEST(values)

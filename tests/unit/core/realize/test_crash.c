@@ -18,10 +18,10 @@
 #include <memories/memories.h>
 
 #include "common/base/spawn.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 
 #define NODES 3
 #define POINTS_MAX 2000

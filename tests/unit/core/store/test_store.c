@@ -16,11 +16,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/store/store.h"
 
 #define ID "consensus-local-20260225-123456"
@@ -543,14 +543,14 @@ END_TEST
 static void expect_doubts(const char *expected)
 {
     AUTO_JSON json_object *doubts = store_doubt_list(store, ID, NULL);
-    struct text text = TEXT_INIT;
-    text_printf(&text, "%s", "");
+    struct buffer text = { 0 };
+    buffer_printf(&text, "%s", "");
     for (size_t i = 0; i < json_count(doubts); i++) {
         json_object *doubt = json_object_array_get_idx(doubts, i);
-        text_printf(&text, "%s %s; ", json_get_string(doubt, "key"), json_get_string(doubt, "token"));
+        buffer_printf(&text, "%s %s; ", json_get_string(doubt, "key"), json_get_string(doubt, "token"));
         ck_assert_int_gt(json_get_int(doubt, "at_ms", 0), 0);
     }
-    AUTO_FREE char *found = text_take(&text);
+    AUTO_FREE char *found = buffer_take(&text);
     ck_assert_str_eq(found, expected);
 }
 

@@ -2,8 +2,8 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "plugins/common/block.h"
-#include "plugins/common/cleanup.h"
 
 static struct block block(const char *text)
 {

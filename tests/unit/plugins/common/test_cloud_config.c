@@ -5,9 +5,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
-#include "plugins/common/json.h"
 #include "tests/unit/support/fake_host.h"
 
 static struct memories_call *call;

@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/quote.h"
 #include "tests/unit/support/fake_host.h"
 
@@ -38,13 +38,13 @@ static const char *random_text(uint32_t seed)
         "\u00fc",     "\xc2\x85",   "\u2028", "\ufeff", "\ufffe",  "~",  "\ufdd0", "-",  "\\x41",
         "\U0001F600", "\U0001FFFE", ": ",     "@",
     };
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     uint32_t state = seed * 2654435761U + 1;
     for (uint32_t count = seed % 13; count; count--) {
         state = state * 1664525U + 1013904223U;
-        plugin_text_append(&text, pieces[(state >> 16) % ARRAY_COUNT(pieces)]);
+        buffer_add(&text, pieces[(state >> 16) % ARRAY_COUNT(pieces)]);
     }
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 /* Writes `script`, runs `command` on it, and holds what it prints, each with a NUL behind it, against the texts. */
@@ -71,25 +71,25 @@ static void expect_all(const char *command, const char *script)
 
 START_TEST(a_shell_reads_every_text)
 {
-    struct plugin_text script = PLUGIN_TEXT(call);
-    plugin_text_append(&script, "printf '%s\\0'");
+    struct buffer script = plugin_buffer(call);
+    buffer_add(&script, "printf '%s\\0'");
     for (uint32_t seed = 0; seed < SEEDS; seed++) {
-        plugin_text_append(&script, " ");
+        buffer_add(&script, " ");
         quote_shell(&script, random_text(seed));
     }
-    expect_all("sh", plugin_text_take(&script));
+    expect_all("sh", buffer_text(&script));
 }
 END_TEST
 
 START_TEST(json_and_yaml_read_every_text)
 {
-    struct plugin_text list = PLUGIN_TEXT(call);
+    struct buffer list = plugin_buffer(call);
     for (uint32_t seed = 0; seed < SEEDS; seed++) {
-        plugin_text_append(&list, seed ? ", " : "[");
+        buffer_add(&list, seed ? ", " : "[");
         quote_json(&list, random_text(seed));
     }
-    plugin_text_append(&list, "]\n");
-    AUTO_JSON json_object *read = json_tokener_parse(plugin_text_take(&list));
+    buffer_add(&list, "]\n");
+    AUTO_JSON json_object *read = json_tokener_parse(buffer_text(&list));
     ck_assert_uint_eq(json_count(read), SEEDS);
     for (uint32_t seed = 0; seed < SEEDS; seed++)
         ck_assert_str_eq(json_object_get_string(json_at(read, seed)), random_text(seed));
@@ -98,7 +98,7 @@ START_TEST(json_and_yaml_read_every_text)
         expect_all(
             "python3 -c 'import sys, yaml\n"
             "for text in yaml.safe_load(open(sys.argv[1], \"rb\")): sys.stdout.buffer.write(text.encode() + b\"\\0\")'",
-            plugin_text_take(&list));
+            buffer_text(&list));
 }
 END_TEST
 
@@ -107,17 +107,17 @@ START_TEST(go_expands_templates_to_every_text)
 {
     static const char braces[] = "{{\"{{\"}}";
     for (uint32_t seed = 0; seed < SEEDS; seed++) {
-        struct plugin_text template = PLUGIN_TEXT(call), read = PLUGIN_TEXT(call);
+        struct buffer template = plugin_buffer(call), read = plugin_buffer(call);
         const char *expected = plugin_format(call, "%s{%s", random_text(seed), random_text(seed + 1));
         quote_go_template(&template, expected);
-        const char *at = plugin_text_take(&template);
+        const char *at = buffer_text(&template);
         for (const char *action; (action = strstr(at, "{{")); at = action + strlen(braces)) {
             ck_assert_msg(!strncmp(action, braces, strlen(braces)), "%s", action);
-            plugin_text_append_bytes(&read, at, (size_t)(action - at));
-            plugin_text_append(&read, "{{");
+            buffer_add_bytes(&read, at, (size_t)(action - at));
+            buffer_add(&read, "{{");
         }
-        plugin_text_append(&read, at);
-        ck_assert_str_eq(plugin_text_take(&read), expected);
+        buffer_add(&read, at);
+        ck_assert_str_eq(buffer_text(&read), expected);
     }
 }
 END_TEST
@@ -128,7 +128,7 @@ END_TEST
  * plain here; NULL at the end. */
 static const char *next_word(const char **at, bool of_command)
 {
-    struct plugin_text word = PLUGIN_TEXT(call);
+    struct buffer word = plugin_buffer(call);
     const char *from = *at + strspn(*at, " ");
     bool is_quoted = *from == '"';
     if (!*from || *from == '\n')
@@ -151,10 +151,10 @@ static const char *next_word(const char **at, bool of_command)
             ck_assert_msg(from[1] == byte, "%c is not doubled", byte);
             from++;
         }
-        plugin_text_append_bytes(&word, &byte, 1);
+        buffer_add_bytes(&word, &byte, 1);
     }
     *at = from + is_quoted;
-    return plugin_text_take(&word);
+    return buffer_text(&word);
 }
 
 /* What the service is given: {"environment": {name: text}, "command": [text, …]} */
@@ -198,12 +198,12 @@ START_TEST(systemd_gives_every_text_to_the_program)
         json_add_string(command, "program");
         json_add_string(command, random_text(seed + 3));
         json_add_string(command, random_text(seed + 4));
-        struct plugin_text text = PLUGIN_TEXT(call);
+        struct buffer text = plugin_buffer(call);
         quote_unit_service(&text, environment, command);
-        AUTO_JSON json_object *read = read_service(plugin_text_take(&text));
+        AUTO_JSON json_object *read = read_service(buffer_text(&text));
         ck_assert_msg(json_object_equal(json_get_object(read, "environment"), environment) &&
                           json_object_equal(json_get_array(read, "command"), command),
-                      "seed %u: %s\nread as %s", seed, text.bytes, json_object_to_json_string(read));
+                      "seed %u: %s\nread as %s", seed, text.data, json_object_to_json_string(read));
     }
 }
 END_TEST
@@ -212,7 +212,7 @@ END_TEST
 static const char *next_dumped_word(const char **at)
 {
     static const char escapes[] = "a\ab\bf\fn\nr\rt\tv\v";
-    struct plugin_text word = PLUGIN_TEXT(call);
+    struct buffer word = plugin_buffer(call);
     const char *from = *at + strspn(*at, " ");
     bool is_quoted = *from == '"';
     if (!*from || *from == '\n')
@@ -232,10 +232,10 @@ static const char *next_dumped_word(const char **at)
         }
         if (byte == '$') /* doubled still: that is for whoever runs it */
             from += from[1] == '$' ? 1 : 2;
-        plugin_text_append_bytes(&word, &byte, 1);
+        buffer_add_bytes(&word, &byte, 1);
     }
     *at = from + is_quoted;
-    return plugin_text_take(&word);
+    return buffer_text(&word);
 }
 
 /* Starts nothing: `systemd --test` prints what it has read. It refuses to do that for root. */
@@ -276,10 +276,10 @@ START_TEST(systemd_itself_reads_every_text)
         json_set_string(environment, plugin_format(call, "V%u", seed), random_text(seed));
         json_add_string(command, random_text(seed));
     }
-    struct plugin_text unit = PLUGIN_TEXT(call);
-    plugin_text_append(&unit, unit_head);
+    struct buffer unit = plugin_buffer(call);
+    buffer_add(&unit, unit_head);
     quote_unit_service(&unit, environment, command);
-    const char *dump = dump_unit(plugin_text_take(&unit));
+    const char *dump = dump_unit(buffer_text(&unit));
     const char *line = dump ? strstr(dump, "Command Line: ") : NULL;
     ck_assert_msg(line, "systemd does not take the unit");
     line += strlen("Command Line: ");
@@ -301,20 +301,20 @@ END_TEST
 START_TEST(a_command_gets_the_variables_of_a_unit)
 {
     AUTO_JSON json_object *environment = json_object_new_object(), *command = json_tokener_parse("[\"a\"]");
-    struct plugin_text unit = PLUGIN_TEXT(call);
+    struct buffer unit = plugin_buffer(call);
     for (uint32_t seed = 0; seed < SEEDS; seed++)
         json_set_string(environment, plugin_format(call, "V%u", seed), random_text(seed));
     quote_unit_service(&unit, environment, command);
-    const char *lines = plugin_text_take(&unit);
+    const char *lines = buffer_text(&unit);
     char path[] = "/tmp/memories-quote.XXXXXX";
     FILE *file = fdopen(mkstemp(path), "w");
     ck_assert(file && fputs(lines, file) >= 0 && !fclose(file));
 
-    struct plugin_text line = PLUGIN_TEXT(call);
-    plugin_text_append(&line, "bash -c ");
+    struct buffer line = plugin_buffer(call);
+    buffer_add(&line, "bash -c ");
     quote_shell(&line, quote_unit_variables);
-    plugin_text_printf(&line, " %s env -0", path);
-    FILE *output = popen(plugin_text_take(&line), "r");
+    buffer_printf(&line, " %s env -0", path);
+    FILE *output = popen(buffer_text(&line), "r");
     AUTO_JSON json_object *given = json_object_new_object();
     AUTO_FREE char *pair = NULL;
     for (size_t capacity = 0; getdelim(&pair, &capacity, '\0', output) > 0;)
@@ -395,9 +395,9 @@ START_TEST(units_read_as_people_write_them)
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         AUTO_JSON json_object *environment = cases[i].environment ? json_tokener_parse(cases[i].environment) : NULL;
         AUTO_JSON json_object *command = json_tokener_parse(cases[i].command);
-        struct plugin_text text = PLUGIN_TEXT(call);
+        struct buffer text = plugin_buffer(call);
         quote_unit_service(&text, environment, command);
-        ck_assert_str_eq(plugin_text_take(&text), cases[i].lines);
+        ck_assert_str_eq(buffer_text(&text), cases[i].lines);
     }
 }
 END_TEST

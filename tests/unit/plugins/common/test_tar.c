@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/common/tar.h"
 #include "tests/unit/support/tar_archive.h"
 

@@ -11,13 +11,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 #include "core/config/schema.h"
-#include "tests/unit/support/fake_host.h"
 #include "tests/unit/plugins/topologies/topology.h"
+#include "tests/unit/support/fake_host.h"
 
 #define DEPLOYMENT "test-local-20260225-123456"
 

@@ -6,10 +6,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/config/config.h"
 
 static char directory[] = "/tmp/memories-import.XXXXXX";
@@ -169,13 +169,13 @@ START_TEST(keys_are_carried_over_or_named)
     ck_assert_int_eq(config_parse_value(cases[_i].services, "the case", &wanted, NULL), 0);
     json_object *services = json_get(json_get(json_get(answer, "configuration"), "config"), "services");
     ck_assert_msg(json_equal(services, wanted), "found %s", json_object_to_json_string(services));
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     json_object *notes = json_get(answer, "notes");
     for (size_t i = 0; i < json_count(notes); i++) {
         const char *key = json_get_string(json_object_array_get_idx(notes, i), "key");
-        text_printf(&text, "%s%s", i ? " " : "", key + (strncmp(key, "services.web.", 13) ? 0 : 13));
+        buffer_printf(&text, "%s%s", i ? " " : "", key + (strncmp(key, "services.web.", 13) ? 0 : 13));
     }
-    AUTO_FREE char *keys = text_take(&text);
+    AUTO_FREE char *keys = buffer_take(&text);
     ck_assert_str_eq(keys, cases[_i].notes);
     ck_assert_ptr_null(strstr(json_object_to_json_string(answer), "s3cr3t"));
     expect_valid(answer, cases[_i].compose);

@@ -77,7 +77,7 @@ static void finish(void)
 
 static struct call call_of(bool is_repeatable)
 {
-    return (struct call){ "/", .deadline_ms = monotonic_ms() + PATIENCE_MS, .reply_bytes_max = 16,
+    return (struct call){ "/", .deadline_ms = clock_monotonic_ms() + PATIENCE_MS, .reply_bytes_max = 16,
                           .is_repeatable = is_repeatable };
 }
 
@@ -145,7 +145,7 @@ START_TEST(a_stream_gives_whole_lines)
     ck_assert(length == 1 && !memcmp(line, "a", 1));
     ck_assert_int_eq(client_read_line(client, &call, call.deadline_ms, &line, &length, &problem), 0);
     ck_assert(length == 2 && !memcmp(line, "bc", 2));
-    ck_assert_int_eq(client_read_line(client, &call, monotonic_ms() + 1, &line, &length, &problem), 0);
+    ck_assert_int_eq(client_read_line(client, &call, clock_monotonic_ms() + 1, &line, &length, &problem), 0);
     ck_assert_ptr_null(line);
     call_clear(&call);
     finish();

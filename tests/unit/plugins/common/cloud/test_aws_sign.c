@@ -11,10 +11,10 @@
 #include <string.h>
 #include <time.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "tests/unit/support/fake_host.h"
 #include "tests/unit/support/shared.h"
@@ -76,12 +76,12 @@ static char *read_part(const char *directory, const char *name)
     snprintf(path, sizeof path, "%s/%s", directory, name);
     FILE *file = fopen(path, "re");
     ck_assert_msg(file != NULL, "%s can't be read", path);
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     char bytes[4096];
     for (size_t count; (count = fread(bytes, 1, sizeof bytes, file)) > 0;)
-        plugin_text_append_bytes(&text, bytes, count);
+        buffer_add_bytes(&text, bytes, count);
     fclose(file);
-    return plugin_text_take(&text);
+    return buffer_text(&text);
 }
 
 static void add_header(struct vector *vector, const char *line)
@@ -186,21 +186,20 @@ static void check_query(const char *directory)
     struct vector vector;
     load(&vector, directory);
     const char *names = NULL;
-    struct plugin_text query = PLUGIN_TEXT(call);
+    struct buffer query = plugin_buffer(call);
     ck_assert_ptr_nonnull(sign_canonical_request(call, &vector.request, &names));
     const char *credential = sign_credential(call, &vector.scope, "AKIDEXAMPLE");
-    plugin_text_printf(&query,
-                       "%s%sX-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Date=%s&X-Amz-Expires=%lld&X-Amz-Credential=",
-                       vector.request.query, *vector.request.query ? "&" : "", vector.scope.timestamp,
-                       (long long)json_get_int(vector.context, "expiration_in_seconds", 0));
-    plugin_text_append_encoded(&query, credential, strlen(credential), "");
-    plugin_text_append(&query, "&X-Amz-SignedHeaders=");
-    plugin_text_append_encoded(&query, names, strlen(names), "");
+    buffer_printf(&query, "%s%sX-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Date=%s&X-Amz-Expires=%lld&X-Amz-Credential=",
+                  vector.request.query, *vector.request.query ? "&" : "", vector.scope.timestamp,
+                  (long long)json_get_int(vector.context, "expiration_in_seconds", 0));
+    buffer_add_encoded(&query, credential, strlen(credential), "");
+    buffer_add(&query, "&X-Amz-SignedHeaders=");
+    buffer_add_encoded(&query, names, strlen(names), "");
     if (vector.token && !json_get_bool(vector.context, "omit_session_token", false)) {
-        plugin_text_append(&query, "&X-Amz-Security-Token=");
-        plugin_text_append_encoded(&query, vector.token, strlen(vector.token), "");
+        buffer_add(&query, "&X-Amz-Security-Token=");
+        buffer_add_encoded(&query, vector.token, strlen(vector.token), "");
     }
-    vector.request.query = plugin_text_take(&query);
+    vector.request.query = buffer_text(&query);
     expect(&vector, "query", sign_canonical_request(call, &vector.request, &names));
     json_object_put(vector.context);
 }

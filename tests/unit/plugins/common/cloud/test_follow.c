@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/common/json.h"
 #include "tests/unit/support/fake_host.h"
 
 #define NOW_MS 1800000000000

@@ -5,11 +5,11 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/prepare/logins.h"
-#include "plugins/common/json.h"
 #include "tests/unit/support/fake_host.h"
 
 /* Of ssh-keygen. */

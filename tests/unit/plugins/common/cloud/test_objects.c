@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/json.h"
 #include "plugins/common/cloud/objects/objects.h"
-#include "plugins/common/json.h"
 #include "tests/unit/support/fake_host.h"
 
 #define NOW_MS 1800000000000

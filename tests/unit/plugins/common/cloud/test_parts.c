@@ -5,12 +5,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/credentials/command.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/common/json.h"
 #include "tests/unit/support/fake_host.h"
 
 static struct memories_call *call;
@@ -167,7 +166,7 @@ START_TEST(secrets_are_read_back)
         size_t count;
         ck_assert_int_eq(fit(inputs, most, true, &data, &count), MEMORIES_OK);
         ck_assert_int_eq(memcmp(data, "\x1f\x8b", 2) == 0, packed);
-        ck_assert_int_eq(user_data_secrets(call, digest_base64(call, data, count), inputs, secrets), 0);
+        ck_assert_int_eq(user_data_secrets(call, plugin_base64(call, data, count, 0), inputs, secrets), 0);
         ck_assert_str_eq(json_get_string(secrets, "secret:a/key"), "fake secret:a/key");
         most = count - 1;
     }

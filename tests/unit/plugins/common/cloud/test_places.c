@@ -5,14 +5,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/lower/resources.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/common/json.h"
 #include "tests/unit/support/fake_host.h"
 
 static struct memories_call *call;

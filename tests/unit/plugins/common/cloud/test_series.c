@@ -2,9 +2,9 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/inspect/series.h"
-#include "plugins/common/json.h"
 #include "tests/unit/support/fake_host.h"
 
 static struct memories_call *call;

@@ -2,7 +2,7 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/common/cloud/credentials/token.h"
 #include "tests/unit/support/fake_host.h"
 

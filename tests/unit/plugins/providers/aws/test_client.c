@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/aws/api/client.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/api/query.h"

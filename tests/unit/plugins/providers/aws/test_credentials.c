@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/providers/aws/credentials/credentials.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 

@@ -8,9 +8,9 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/ini.h"
-#include "plugins/common/json.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 
 static const char *const files[] = {

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/aws/lower/firewall.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/ini.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/aws/api/service.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "tests/unit/plugins/providers/azure/azure_fixture.h"
 
 #define GROUP AZURE_S "/resourceGroups/g?api-version=2022-09-01"

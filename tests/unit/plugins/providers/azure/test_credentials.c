@@ -8,10 +8,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/jwt.h"
-#include "plugins/common/json.h"
 #include "plugins/providers/azure/credentials/sources.h"
 #include "tests/unit/plugins/providers/azure/azure_fixture.h"
 
@@ -198,11 +197,11 @@ static json_object *claims_of(const char *jwt)
     unsigned char digest[32];
     unsigned length;
     X509_digest(certificate, EVP_sha256(), digest, &length);
-    ck_assert_str_eq((const char *)digest_base64url_decode(scratch, jwt, first, &count),
+    ck_assert_str_eq((const char *)plugin_base64_decode(scratch, jwt, first, BASE64_JOSE, &count),
                      plugin_format(scratch, "{\"alg\":\"PS256\",\"typ\":\"JWT\",\"x5t#S256\":\"%s\"}",
-                                   digest_base64url(scratch, digest, length)));
+                                   plugin_base64(scratch, digest, length, BASE64_JOSE)));
     const unsigned char *signature =
-        digest_base64url_decode(scratch, jwt + second + 1, strlen(jwt + second + 1), &count);
+        plugin_base64_decode(scratch, jwt + second + 1, strlen(jwt + second + 1), BASE64_JOSE, &count);
     EVP_MD_CTX *context = EVP_MD_CTX_new();
     EVP_PKEY_CTX *padding;
     ck_assert_int_eq(EVP_DigestVerifyInit(context, &padding, EVP_sha256(), NULL, key), 1);

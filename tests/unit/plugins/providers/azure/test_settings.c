@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "tests/unit/plugins/providers/azure/azure_fixture.h"
 
 static struct azure_settings settings;

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 #include "tests/unit/plugins/providers/azure/azure_fixture.h"
@@ -120,14 +120,14 @@ START_TEST(many_nodes_are_asked_for_in_parts)
           "{}",
           { 0 } },
     };
-    struct plugin_text resources = PLUGIN_TEXT(call);
+    struct buffer resources = plugin_buffer(call);
     for (int i = 0; i < 52; i++)
-        plugin_text_printf(&resources,
-                           "%s{\"node\": \"n%d\", \"outputs\": {\"id\": \"/n%d\", \"home\": {\"subscription\": \"s1\", "
-                           "\"region\": \"westeurope\"}}}",
-                           i ? ", " : "", i, i);
+        buffer_printf(&resources,
+                      "%s{\"node\": \"n%d\", \"outputs\": {\"id\": \"/n%d\", \"home\": {\"subscription\": \"s1\", "
+                      "\"region\": \"westeurope\"}}}",
+                      i ? ", " : "", i, i);
     cloud_script(steps, 2);
-    ck_assert_int_eq(measure("cpu_utilization", 60, plugin_text_take(&resources)), 0);
+    ck_assert_int_eq(measure("cpu_utilization", 60, buffer_text(&resources)), 0);
     cloud_script_done();
     ck_assert_uint_eq(fake_host_http_batches(), 1);
 }

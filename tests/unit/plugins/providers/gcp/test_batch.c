@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/providers/gcp/api/client.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"

@@ -8,9 +8,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/gcp/credentials/credentials.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 
@@ -124,15 +123,16 @@ static json_object *claims_of(const char *jwt)
 {
     size_t count, first = strcspn(jwt, "."), second = first + 1 + strcspn(jwt + first + 1, ".");
     size_t end = second + 1 + strcspn(jwt + second + 1, "&");
-    const unsigned char *header = digest_base64url_decode(scratch, jwt, first, &count);
+    const unsigned char *header = plugin_base64_decode(scratch, jwt, first, BASE64_JOSE, &count);
     ck_assert_str_eq((const char *)header, "{\"alg\":\"RS256\",\"typ\":\"JWT\",\"kid\":\"k1\"}");
-    const unsigned char *signature = digest_base64url_decode(scratch, jwt + second + 1, end - second - 1, &count);
+    const unsigned char *signature =
+        plugin_base64_decode(scratch, jwt + second + 1, end - second - 1, BASE64_JOSE, &count);
     EVP_MD_CTX *context = EVP_MD_CTX_new();
     ck_assert_int_eq(EVP_DigestVerifyInit(context, NULL, EVP_sha256(), NULL, key), 1);
     ck_assert_int_eq(EVP_DigestVerify(context, signature, count, (const unsigned char *)jwt, second), 1);
     EVP_MD_CTX_free(context);
     return json_tokener_parse(
-        (const char *)digest_base64url_decode(scratch, jwt + first + 1, second - first - 1, &count));
+        (const char *)plugin_base64_decode(scratch, jwt + first + 1, second - first - 1, BASE64_JOSE, &count));
 }
 
 /* Google's token endpoint, whose clock is `ahead_ms` ahead. */

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"

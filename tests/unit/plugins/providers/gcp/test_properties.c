@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/ini.h"
-#include "plugins/common/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/credentials/sources.h"
@@ -47,10 +47,10 @@ static void begin(uint32_t seed)
 
 static const char *any_word(const char *characters, uint32_t longest)
 {
-    struct plugin_text text = PLUGIN_TEXT(call);
+    struct buffer text = plugin_buffer(call);
     for (uint32_t left = any(longest + 1); left; left--)
-        plugin_text_append_bytes(&text, &characters[any((uint32_t)strlen(characters))], 1);
-    return plugin_text_take(&text);
+        buffer_add_bytes(&text, &characters[any((uint32_t)strlen(characters))], 1);
+    return buffer_text(&text);
 }
 
 /* Right as often as not, else near to it. */
@@ -114,7 +114,7 @@ START_TEST(queries_come_back_as_they_were)
         const char *value = any_word(characters, 12), *path = url_query(call, "projects/p?a=b", "name", value, NULL);
         const char *place = strstr(path, "&name=");
         ck_assert_ptr_nonnull(place);
-        struct plugin_text found = PLUGIN_TEXT(call);
+        struct buffer found = plugin_buffer(call);
         for (const char *at = place + strlen("&name="); *at; at++) {
             char byte = *at;
             if (byte == '%') {
@@ -123,9 +123,9 @@ START_TEST(queries_come_back_as_they_were)
             } else {
                 ck_assert_msg(!strchr("&=?#+ \n", byte), "text %u: %s", seed, path);
             }
-            plugin_text_append_bytes(&found, &byte, 1);
+            buffer_add_bytes(&found, &byte, 1);
         }
-        ck_assert_str_eq(plugin_text_take(&found), value);
+        ck_assert_str_eq(buffer_text(&found), value);
     }
 }
 END_TEST
@@ -233,7 +233,7 @@ START_TEST(a_configuration_is_read_as_it_was_written)
     static const char characters[] = "abcXYZ019 =:#;[]/\\\"'%$.\xc3\xa4";
     for (uint32_t seed = 0; seed < SEEDS; seed++) {
         AUTO_JSON json_object *written = json_object_new_object();
-        struct plugin_text text = PLUGIN_TEXT(call);
+        struct buffer text = plugin_buffer(call);
         size_t line;
         begin(seed);
         const char *indent = any(2) ? "" : "  "; /* a line further in would go on with the value above it */
@@ -241,15 +241,15 @@ START_TEST(a_configuration_is_read_as_it_was_written)
             const char *name = any_name();
             json_object *section = json_get_object(written, name);
             section = section ? section : json_set_new_object(written, name);
-            plugin_text_printf(&text, "%s[%s]%s", indent, name, ANY_OF(ends));
+            buffer_printf(&text, "%s[%s]%s", indent, name, ANY_OF(ends));
             for (uint32_t keys = any(4); keys; keys--) {
                 const char *key = any_name(), *value = plugin_format(call, "v%s.", any_word(characters, 9));
-                plugin_text_printf(&text, "%s%s%s%s%s%s", ANY_OF(comments), indent, key, ANY_OF(delimiters), value,
-                                   ANY_OF(ends));
+                buffer_printf(&text, "%s%s%s%s%s%s", ANY_OF(comments), indent, key, ANY_OF(delimiters), value,
+                              ANY_OF(ends));
                 json_set_string(section, key, value);
             }
         }
-        const char *file = plugin_text_take(&text);
+        const char *file = buffer_text(&text);
         AUTO_JSON json_object *found = ini_parse(file, &line);
         ck_assert_msg(json_object_equal(found, written), "configuration %u, line %zu:\n%s\nis read as %s", seed, line,
                       file, json_object_to_json_string(found));

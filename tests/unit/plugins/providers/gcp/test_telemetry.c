@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
@@ -119,14 +119,14 @@ START_TEST(many_nodes_are_asked_for_in_parts)
         { SERIES, "%22100079%22%29", "%22100080%22", 200, "{}", { 0 } },
         { SERIES, "one_of%28%22100080%22%2C%22100081%22%29", NULL, 200, "{}", { 0 } },
     };
-    struct plugin_text resources = PLUGIN_TEXT(call);
+    struct buffer resources = plugin_buffer(call);
     for (int i = 0; i < 82; i++)
-        plugin_text_printf(&resources,
-                           "%s{\"node\": \"n%d\", \"outputs\": {\"instance_id\": \"%d\", \"home\": {\"project\": "
-                           "\"p1\"}}}",
-                           i ? ", " : "", i, 100000 + i);
+        buffer_printf(&resources,
+                      "%s{\"node\": \"n%d\", \"outputs\": {\"instance_id\": \"%d\", \"home\": {\"project\": "
+                      "\"p1\"}}}",
+                      i ? ", " : "", i, 100000 + i);
     cloud_script(steps, 2);
-    ck_assert_int_eq(measure("cpu_utilization", plugin_text_take(&resources)), 0);
+    ck_assert_int_eq(measure("cpu_utilization", buffer_text(&resources)), 0);
     cloud_script_done();
     ck_assert_uint_eq(fake_host_http_batches(), 1);
 }

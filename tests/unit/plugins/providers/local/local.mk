@@ -21,7 +21,7 @@ check_PROGRAMS += %D%/test_balancer %D%/test_line_times %D%/test_namespaces %D%/
 check_LTLIBRARIES += %D%/node/libfixture.la
 %C%_node_libfixture_la_SOURCES = %D%/node/node_fixture.c %D%/node/node_fixture.h $(local_node_client_sources)
 %C%_node_libfixture_la_CFLAGS = $(unit_cflags)
-node_test_libs = %D%/node/libfixture.la $(CHECK_LIBS) $(JSON_C_LIBS) -lpthread
+node_test_libs = %D%/node/libfixture.la common/base/libbase.la $(CHECK_LIBS) $(JSON_C_LIBS) -lpthread
 
 check_PROGRAMS += %D%/node/test_isolation %D%/node/test_log_expiry %D%/node/test_metrics %D%/node/test_node
 %C%_node_test_isolation_LDADD = $(node_test_libs)

@@ -14,9 +14,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/bootstrap.h"
 
 #define CONNECT_TIMEOUT_MS 700
@@ -186,12 +186,12 @@ char *read_whole(const char *path)
     FILE *file = fopen(path, "re");
     if (!file)
         return NULL;
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     char chunk[4096];
     for (size_t got; (got = fread(chunk, 1, sizeof chunk, file)) > 0;)
-        text_append_bytes(&text, chunk, got);
+        buffer_add_bytes(&text, chunk, got);
     fclose(file);
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 bool file_exists(const char *path)
@@ -492,25 +492,26 @@ json_object *deployed_call(struct deployed *deployed, instance_slot *slot, const
 
 char *spec_of(size_t count, const char *ports, const char *network)
 {
-    struct text text = TEXT_INIT, arguments = TEXT_INIT;
+    struct buffer text = { 0 }, arguments = { 0 };
     for (const char *at = ports; *at; at += strspn(at, ", ")) {
         size_t length = strcspn(at, ", ");
-        text_printf(&arguments, ", '%.*s'", (int)length, at);
+        buffer_printf(&arguments, ", '%.*s'", (int)length, at);
         at += length;
     }
-    text_printf(&text, "{'version': 1, 'topology': 'test', 'network': %s, 'nodes': [", network ? network : "null");
+    buffer_printf(&text, "{'version': 1, 'topology': 'test', 'network': %s, 'nodes': [", network ? network : "null");
     for (size_t i = 1; i <= count; i++) {
-        text_printf(&text,
-                    "%s{'name': 'node%zu', 'role': 'server', 'public_ip': %s, 'machine': {'zone': 'z-a'}, "
-                    "'subnet': %s, 'bootstrap': {'files': ["
-                    "{'path': '%%c/tls/key.pem', 'secret': 'secret:node/node%zu/key', 'mode': '0600'}, "
-                    "{'path': '%%c/who', 'content': '100%%%% %%n\\n', 'mode': '0644'}], "
-                    "'services': [{'name': 'server', 'command': ['%s', 'serve', '%%n', '%%a'%s], "
-                    "'stop_timeout_ms': 1000}], 'ports': [%s]}}",
-                    i > 1 ? ", " : "", i, i == 1 ? "true" : "false", network && strstr(network, "'one'") ? (i % 2 ? "'one'" : "'two'") : "null",
-                    i, local_program, arguments.bytes ? arguments.bytes : "", ports);
+        buffer_printf(&text,
+                      "%s{'name': 'node%zu', 'role': 'server', 'public_ip': %s, 'machine': {'zone': 'z-a'}, "
+                      "'subnet': %s, 'bootstrap': {'files': ["
+                      "{'path': '%%c/tls/key.pem', 'secret': 'secret:node/node%zu/key', 'mode': '0600'}, "
+                      "{'path': '%%c/who', 'content': '100%%%% %%n\\n', 'mode': '0644'}], "
+                      "'services': [{'name': 'server', 'command': ['%s', 'serve', '%%n', '%%a'%s], "
+                      "'stop_timeout_ms': 1000}], 'ports': [%s]}}",
+                      i > 1 ? ", " : "", i, i == 1 ? "true" : "false",
+                      network && strstr(network, "'one'") ? (i % 2 ? "'one'" : "'two'") : "null", i, local_program,
+                      arguments.data ? arguments.data : "", ports);
     }
-    text_append(&text, "]}");
-    text_clear(&arguments);
-    return text_take(&text);
+    buffer_add(&text, "]}");
+    buffer_clear(&arguments);
+    return buffer_take(&text);
 }

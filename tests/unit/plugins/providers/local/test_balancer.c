@@ -17,9 +17,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/balancer/control.h"
 #include "plugins/providers/local/fabric.h"
@@ -42,17 +42,17 @@ static char address[BLOCK_TEXT_BYTES];
 /* Two nodes, whose firewall lets nobody in. */
 static char *spec_with(const char *members, const char *ports)
 {
-    struct text text = TEXT_INIT;
-    text_printf(&text,
-                "{'version': 1, 'topology': 'test', 'network': {'firewall': {'rules': []}}, 'load_balancer': "
-                "{'nodes': [%s], 'ports': [%s], 'check_port': %d, 'check_path': '/healthz'}, 'nodes': [",
-                members, ports, MEMBER_CHECK_PORT);
+    struct buffer text = { 0 };
+    buffer_printf(&text,
+                  "{'version': 1, 'topology': 'test', 'network': {'firewall': {'rules': []}}, 'load_balancer': "
+                  "{'nodes': [%s], 'ports': [%s], 'check_port': %d, 'check_path': '/healthz'}, 'nodes': [",
+                  members, ports, MEMBER_CHECK_PORT);
     for (int i = 1; i <= 2; i++)
-        text_printf(&text,
-                    "{'name': 'node%d', 'bootstrap': {'services': [{'name': 'member', "
-                    "'command': ['%s', 'member', '%%n', '%%a']}]}}%s",
-                    i, local_program, i == 1 ? ", " : "]}");
-    return text_take(&text);
+        buffer_printf(&text,
+                      "{'name': 'node%d', 'bootstrap': {'services': [{'name': 'member', "
+                      "'command': ['%s', 'member', '%%n', '%%a']}]}}%s",
+                      i, local_program, i == 1 ? ", " : "]}");
+    return buffer_take(&text);
 }
 
 static void plan(const char *members, const char *ports)

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
+#include "common/base/cleanup.h"
 #include "plugins/providers/local/line_times.h"
 
 static char directory[] = "/tmp/memories-times.XXXXXX";

@@ -10,9 +10,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "plugins/providers/local/fabric.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"
 
@@ -46,12 +46,12 @@ static char *traces(const struct deployed *deployed)
              "find /sys/fs/cgroup -path '*memories*'; cat /proc/net/unix; } 2>/dev/null | grep -e %s -e %s -e %s",
              names.space, names.link, local_state_dir);
     FILE *output = popen(command, "re");
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     char chunk[4096];
     for (size_t got; (got = fread(chunk, 1, sizeof chunk, output)) > 0;)
-        text_append_bytes(&text, chunk, got);
+        buffer_add_bytes(&text, chunk, got);
     pclose(output);
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 static void check_nothing_left(const struct deployed *deployed)
@@ -436,12 +436,12 @@ static char *fabric_state(const struct place *place)
                                           "ip -o link show type veth | cut -d: -f2'",
                                           4 + FABRIC_ID_DIGITS, place->space);
     FILE *output = popen(command, "re");
-    struct text text = TEXT_INIT;
+    struct buffer text = { 0 };
     char chunk[1024];
     for (size_t got; (got = fread(chunk, 1, sizeof chunk, output)) > 0;)
-        text_append_bytes(&text, chunk, got);
+        buffer_add_bytes(&text, chunk, got);
     ck_assert_int_eq(pclose(output), 0);
-    return text_take(&text);
+    return buffer_take(&text);
 }
 
 static bool fabric_knows(const struct place *where, const struct place *node)

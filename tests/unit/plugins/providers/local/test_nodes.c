@@ -12,9 +12,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"
 

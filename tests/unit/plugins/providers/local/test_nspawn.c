@@ -8,9 +8,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/nspawn.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"

@@ -11,9 +11,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/bootstrap/gateway.h"
 #include "core/bootstrap/server.h"
@@ -344,10 +344,10 @@ START_TEST(notes_depend_on_the_isolation)
     AUTO_JSON json_object *notes = json_object_new_array();
     const struct machine machine = { .processors = 2, .architecture = "x86_64", .has_namespaces = _i == 1 };
     ck_assert_int_eq(notes_of_config(notes, config, &machine), 0);
-    struct text places = TEXT_INIT;
+    struct buffer places = { 0 };
     for (size_t i = 0; i < json_count(notes); i++)
-        text_printf(&places, "%s%s", i ? " " : "", json_get_string(json_object_array_get_idx(notes, i), "where"));
-    AUTO_FREE char *found = text_take(&places);
+        buffer_printf(&places, "%s%s", i ? " " : "", json_get_string(json_object_array_get_idx(notes, i), "where"));
+    AUTO_FREE char *found = buffer_take(&places);
     ck_assert_str_eq(found, expected[_i]);
 }
 END_TEST

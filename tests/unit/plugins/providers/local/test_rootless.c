@@ -19,9 +19,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/relay.h"
 #include "plugins/providers/local/rootless/subid.h"

@@ -19,12 +19,12 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
 #include "core/base/cleanup.h"
-#include "core/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/base/text.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/http/http.h"
 #include "core/loader/call.h"
@@ -115,14 +115,14 @@ static json_object *node_bootstrap(size_t index)
 /* %c and %d in a string of a bootstrap; new string. */
 static char *with_directories(const char *text, size_t index)
 {
-    struct text result = TEXT_INIT;
+    struct buffer result = { 0 };
     for (; *text; text++) {
         if (text[0] == '%' && (text[1] == 'c' || text[1] == 'd'))
-            text_printf(&result, "%s/%s/%s", cluster.directory, names[index], *++text == 'c' ? "config" : "data");
+            buffer_printf(&result, "%s/%s/%s", cluster.directory, names[index], *++text == 'c' ? "config" : "data");
         else
-            text_append_bytes(&result, text, 1);
+            buffer_add_bytes(&result, text, 1);
     }
-    return text_take(&result);
+    return buffer_take(&result);
 }
 
 static void write_files(size_t index)

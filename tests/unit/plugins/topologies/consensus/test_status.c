@@ -7,10 +7,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
-#include "tests/unit/support/fake_host.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "tests/unit/plugins/topologies/topology.h"
+#include "tests/unit/support/fake_host.h"
 
 #define NODES 3
 #define ID1 "457698568038022572"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 
 struct fake_gateway fake_gateway;
@@ -15,9 +15,9 @@ size_t fake_gateway_working(void)
     for (size_t i = 0; i < json_count(fake_swarm.tasks); i++) {
         json_object *task = json_at(fake_swarm.tasks, i);
         const char *image = json_get_string(json_get(json_get(task, "Spec"), "ContainerSpec"), "Image");
-        working += !strncmp(image, "web:", strlen("web:")) && !plugin_text_equals(image, fake_gateway.broken_image) &&
-                   plugin_text_equals(json_get_string(task, "DesiredState"), "running") &&
-                   plugin_text_equals(json_get_string(json_get(task, "Status"), "State"), "running");
+        working += !strncmp(image, "web:", strlen("web:")) && !text_equals(image, fake_gateway.broken_image) &&
+                   text_equals(json_get_string(task, "DesiredState"), "running") &&
+                   text_equals(json_get_string(json_get(task, "Status"), "State"), "running");
     }
     return working;
 }

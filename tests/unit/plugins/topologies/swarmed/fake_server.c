@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "plugins/common/json.h"
+#include "common/base/json.h"
 
 #define FRAME_HEAD_BYTES 8
 

@@ -10,8 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/tar.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_gateway.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_server.h"

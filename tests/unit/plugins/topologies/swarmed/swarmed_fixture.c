@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "tests/unit/plugins/topologies/topology.h"
 
 #define DEPLOYMENT "swarmed-local-20260225-123456"

@@ -2,9 +2,10 @@
 #include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "plugins/common/text.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_gateway.h"
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"

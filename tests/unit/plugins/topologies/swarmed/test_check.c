@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"
 
 #define SERVICES(list) "'services':[" list "]"

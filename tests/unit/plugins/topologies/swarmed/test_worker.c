@@ -5,8 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/common/cleanup.h"
-#include "plugins/common/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"
 
 #define MAP(name, file) "{'name':'" name "','kind':'vector','path':'bundle:" file "'}"

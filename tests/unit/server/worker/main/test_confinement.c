@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
 #include "common/service/program/scratch.h"
 #include "server/worker/main/confinement.h"
 
@@ -35,7 +36,7 @@ START_TEST(it_writes_only_below_its_directories)
     ck_assert(!chdir(top.path) && !mkdir("cache", 0700) && !mkdir("scratch", 0700) && can_write("notes"));
     ck_assert(!confine_writing("cache", "scratch", &has_landlock, &problem));
     ck_assert(can_write("cache/a") && !rename("cache/a", "cache/b") && can_write("scratch/a"));
-    ck_assert(remove_tree("scratch"));
+    ck_assert(!fs_remove_tree("scratch", NULL));
     if (!has_landlock) {
         puts("skipped: this kernel has no Landlock");
         return;

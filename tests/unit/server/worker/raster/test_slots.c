@@ -16,7 +16,7 @@ static void *take_often(void *unused)
 {
     struct problem problem;
     for (int round = 0; round < 50; round++) {
-        mistakes += slots_take(&slots, monotonic_ms() + PATIENCE_MS, &problem) || ++holders > 2;
+        mistakes += slots_take(&slots, clock_monotonic_ms() + PATIENCE_MS, &problem) || ++holders > 2;
         sched_yield();
         holders--;
         slots_give_back(&slots);
@@ -28,7 +28,7 @@ START_TEST(slots_are_neither_lost_nor_gained)
 {
     struct problem problem;
     ck_assert(!slots_take(&slots, 0, &problem) && !slots_take(&slots, 0, &problem));
-    ck_assert_int_eq(slots_take(&slots, monotonic_ms() + 20, &problem), 503);
+    ck_assert_int_eq(slots_take(&slots, clock_monotonic_ms() + 20, &problem), 503);
     slots_give_back(&slots);
     slots_give_back(&slots);
 

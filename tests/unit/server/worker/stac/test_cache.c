@@ -46,7 +46,7 @@ END_TEST
 START_TEST(an_entry_ends_at_its_time)
 {
     struct cache *cache = cache_create(32 * KIB);
-    keep(cache, 1, 1, monotonic_ms());
+    keep(cache, 1, 1, clock_monotonic_ms());
     ck_assert(!find(cache, 1));
     cache_destroy(cache);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/io.h"
 #include "plugins/providers/local/log_times.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/log_expiry.h"

@@ -3,12 +3,12 @@
 #include <iconv.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/encoding.h"
+#include "common/base/json.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
-#include "core/base/error.h"
-#include "core/base/json.h"
 
 #define ROUNDS 2000
 #define BAD UTF8_REPLACEMENT
@@ -94,15 +94,12 @@ START_TEST(a_text_is_the_same_however_it_was_saved)
 }
 END_TEST
 
-START_TEST(documents_and_errors_are_utf8)
+START_TEST(documents_are_utf8)
 {
     AUTO_JSON json_object *document = json_object_new_object();
     ck_assert_int_eq(json_set_string(document, "caf\xE9", "\xE2\x82\""), 0);
     AUTO_FREE char *text = json_text(document);
     ck_assert_str_eq(text, "{\"caf" BAD "\":\"" BAD "\\\"\"}");
-    AUTO_ERROR memories_error *error = NULL;
-    error_set(&error, MEMORIES_FAILED, "can't open %s", "caf\xE9");
-    ck_assert_str_eq(memories_error_message(error), "can't open caf" BAD);
 }
 END_TEST
 
@@ -115,7 +112,7 @@ int main(void)
     tcase_add_test(test_case, only_damaged_text_is_changed);
     tcase_add_test(test_case, a_stream_is_cut_between_characters);
     tcase_add_test(test_case, a_text_is_the_same_however_it_was_saved);
-    tcase_add_test(test_case, documents_and_errors_are_utf8);
+    tcase_add_test(test_case, documents_are_utf8);
     suite_add_tcase(suite, test_case);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

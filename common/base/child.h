@@ -1,13 +1,11 @@
 /* child.h - runs another program, reads its output, and waits for its end */
-#ifndef CORE_BASE_CHILD_H
-#define CORE_BASE_CHILD_H
+#ifndef COMMON_BASE_CHILD_H
+#define COMMON_BASE_CHILD_H
 
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-#include <memories/memories.h>
 
 #define CHILD_WORDS_BYTES 4096
 
@@ -38,9 +36,9 @@ struct child_result {
 };
 
 /* Runs the program in a process group of its own, because Ctrl-C is meant for this process, and with default signal
- * handlers. If it has to be ended, everything that it has started is ended too. The only error is that it could not be
- * started. */
-int child_run(const struct child *child, struct child_result *result, memories_error **error);
+ * handlers. If it has to be ended, everything that it has started is ended too. Returns 0, or an errno value if it
+ * could not be started. */
+int child_run(const struct child *child, struct child_result *result);
 
 /* Whether this program can be found and run. */
 bool child_is_found(const char *program);

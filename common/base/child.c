@@ -1,5 +1,5 @@
 /* child.c - runs another program, see child.h */
-#include "core/base/child.h"
+#include "common/base/child.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,16 +8,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+#include "common/base/io.h"
 #include "common/base/spawn.h"
-#include "core/base/cleanup.h"
-#include "core/base/clock.h"
-#include "core/base/error.h"
-#include "core/base/text.h"
+#include "common/base/text.h"
 
 #define CHUNK_BYTES (1u << 16)
 #define LOOK_MS 100
@@ -37,12 +36,12 @@ static void run_close(struct run *run)
 }
 #define AUTO_RUN __attribute__((cleanup(run_close)))
 
-static int start(const struct child *child, struct run *run, memories_error **error)
+static int start(const struct child *child, struct run *run)
 {
     int ends[2];
-    run->messages = memfd_create("memories-child", MFD_CLOEXEC);
+    run->messages = memory_file_new("");
     if (run->messages < 0 || pipe2(ends, O_CLOEXEC))
-        return error_set_errno(error, errno, "can't run %s", child->arguments[0]);
+        return errno;
     run->output = ends[0];
     struct spawn_environment own;
     const struct spawn spawn = {
@@ -56,7 +55,7 @@ static int start(const struct child *child, struct run *run, memories_error **er
     };
     int number = spawn_start(&spawn, &run->pid);
     close(ends[1]);
-    return number ? error_set_errno(error, number, "can't run %s", child->arguments[0]) : 0;
+    return number;
 }
 
 /* Whether the program has ended; then *status is set. If this process ignores SIGCHLD, the status is unknown and counts
@@ -112,19 +111,19 @@ static void keep_words(int messages, struct child_result *result)
     off_t at = !fstat(messages, &info) && info.st_size > CHILD_WORDS_BYTES ? info.st_size - CHILD_WORDS_BYTES : 0;
     ssize_t got = pread(messages, result->words, CHILD_WORDS_BYTES, at);
     result->words[got > 0 ? got : 0] = '\0';
-    char *whole =
-        at ? strchr(result->words, '\n') : NULL; /* the text begins in the middle of a line, which is dropped */
+    /* If the text begins in the middle of a line, that is dropped. */
+    char *whole = at ? strchr(result->words, '\n') : NULL;
     if (whole && whole[1])
         memmove(result->words, whole + 1, strlen(whole));
 }
 
-int child_run(const struct child *child, struct child_result *result, memories_error **error)
+int child_run(const struct child *child, struct child_result *result)
 {
     AUTO_RUN struct run run = { 0, -1, -1 };
     AUTO_FREE char *chunk = malloc(CHUNK_BYTES);
     int status = -1;
     *result = (struct child_result){ .end = CHILD_FAILED };
-    int failed = chunk ? start(child, &run, error) : error_no_memory(error);
+    int failed = chunk ? start(child, &run) : ENOMEM;
     if (failed)
         return failed;
     result->end = accompany(child, &run, chunk, &status);

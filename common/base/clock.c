@@ -1,87 +1,55 @@
-/* clock.c - time and its text form */
-#include "core/base/clock.h"
+/* clock.c - this machine's clocks, and times as text, see clock.h */
+#include "common/base/clock.h"
 
 #include <ctype.h>
-#include <pthread.h>
-#include <stdatomic.h>
-#include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-static int64_t read_clock(clockid_t id)
+#define CANCEL_LOOK_MS 50
+
+static int64_t read_us(clockid_t id)
 {
     struct timespec now;
     clock_gettime(id, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
 int64_t clock_now_ms(void)
 {
-    return read_clock(CLOCK_REALTIME);
+    return read_us(CLOCK_REALTIME) / 1000;
 }
 
 int64_t clock_monotonic_ms(void)
 {
-    return read_clock(CLOCK_MONOTONIC);
+    return read_us(CLOCK_MONOTONIC) / 1000;
 }
 
-/* ---- The clock of others ---- */
-
-/* Services tell whole seconds, and their answers take some time, so smaller differences mean nothing. */
-#define OFFSET_LEAST_MS 5000
-/* If the difference were larger, this machine would have refused the service's certificate. So the answer is wrong, and
- * not the clock. */
-#define OFFSET_MOST_MS (INT64_C(30) * 24 * 3600 * 1000)
-
-static _Atomic int64_t offset_ms;
-static atomic_bool is_fixed, has_refused;
-static pthread_once_t once = PTHREAD_ONCE_INIT;
-
-static void read_environment(void)
+int64_t clock_monotonic_us(void)
 {
-    const char *seconds = secure_getenv("MEMORIES_CLOCK_OFFSET_S");
-    if (seconds && *seconds)
-        clock_set_offset_ms(strtoll(seconds, NULL, 10) * 1000);
+    return read_us(CLOCK_MONOTONIC);
 }
 
-void clock_set_offset_ms(int64_t ms)
+void clock_wait(int64_t ms, const atomic_int *cancel)
 {
-    atomic_store(&offset_ms, ms);
-    atomic_store(&is_fixed, true);
-}
-
-int64_t clock_true_ms(void)
-{
-    pthread_once(&once, read_environment);
-    return clock_now_ms() + atomic_load(&offset_ms);
-}
-
-enum clock_lesson clock_learn(int64_t service_ms)
-{
-    pthread_once(&once, read_environment);
-    int64_t found_ms = service_ms - clock_now_ms(), known_ms = atomic_load(&offset_ms);
-    if (atomic_load(&is_fixed) || llabs(found_ms - known_ms) < OFFSET_LEAST_MS)
-        return CLOCK_AGREES;
-    if (llabs(found_ms) > OFFSET_MOST_MS)
-        return atomic_exchange(&has_refused, true) ? CLOCK_AGREES : CLOCK_REFUSED;
-    bool is_right = llabs(found_ms) < OFFSET_LEAST_MS; /* this machine's clock was corrected in the meantime */
-    atomic_store(&offset_ms, is_right ? 0 : found_ms);
-    return is_right ? CLOCK_AGREES : CLOCK_LEARNT;
+    int64_t until = clock_monotonic_ms() + ms;
+    for (int64_t left = ms; left > 0 && !(cancel && atomic_load(cancel)); left = until - clock_monotonic_ms()) {
+        int64_t step = left < CANCEL_LOOK_MS ? left : CANCEL_LOOK_MS;
+        nanosleep(&(struct timespec){ .tv_sec = step / 1000, .tv_nsec = step % 1000 * 1000000 }, NULL);
+    }
 }
 
 /* ---- Text ---- */
 
-void clock_format(int64_t now_ms, int with_ms, char text[CLOCK_TEXT_BYTES])
+void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES])
 {
-    int64_t ms = now_ms % 1000;
-    time_t seconds = (time_t)(now_ms / 1000);
+    int64_t ms = time_ms % 1000;
+    time_t seconds = (time_t)(time_ms / 1000);
     if (ms < 0) {
         ms += 1000;
         seconds--;
     }
-    struct tm parts;
+    struct tm parts = { 0 };
     gmtime_r(&seconds, &parts);
     size_t length = strftime(text, CLOCK_TEXT_BYTES, "%Y-%m-%dT%H:%M:%S", &parts);
     if (with_ms)

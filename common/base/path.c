@@ -1,0 +1,45 @@
+/* path.c - tells the name of a file from a secret that was given in its place, see path.h */
+#include "common/base/path.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+bool path_is_content(const char *text)
+{
+    if (!access(text, F_OK))
+        return false;
+    for (const char *part = text; *part; part += strspn(part, "/")) {
+        size_t length = strcspn(part, "/");
+        if (length > NAME_MAX)
+            return true;
+        part += length;
+    }
+    return strpbrk(text, "\n\"") || strstr(text, "-----") || *text == '{' || *text == '[';
+}
+
+static bool has_known_extension(const char *text)
+{
+    static const char *const known[] = { ".json", ".pem", ".key", ".crt", ".pfx", ".p12", ".txt", ".ini", ".conf" };
+    const char *extension = strrchr(text, '.');
+    for (size_t i = 0; extension && i < sizeof known / sizeof *known; i++)
+        if (!strcasecmp(extension, known[i]))
+            return true;
+    return false;
+}
+
+/* The root does not count: a slash is one of the characters of base64. */
+static bool begins_in_directory(const char *text)
+{
+    char first[PATH_MAX];
+    size_t root = strspn(text, "/"), length = root + strcspn(text + root, "/");
+    return text[length] && length < sizeof first && snprintf(first, sizeof first, "%.*s/", (int)length, text) > 0 &&
+           !access(first, F_OK);
+}
+
+bool path_may_be_shown(const char *text)
+{
+    return !access(text, F_OK) || (!path_is_content(text) && (begins_in_directory(text) || has_known_extension(text)));
+}

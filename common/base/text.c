@@ -1,0 +1,69 @@
+/* text.c - strings: formats, compares, keeps and wipes them, see text.h */
+#include "common/base/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+char *text_vformat(const char *format, va_list arguments)
+{
+    va_list measured;
+    va_copy(measured, arguments);
+    int length = vsnprintf(NULL, 0, format, measured);
+    va_end(measured);
+    char *text = length < 0 ? NULL : malloc((size_t)length + 1);
+    if (text)
+        vsnprintf(text, (size_t)length + 1, format, arguments);
+    return text;
+}
+
+char *text_format(const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *text = text_vformat(format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+bool text_equals(const char *one, const char *other)
+{
+    return one && other && !strcmp(one, other);
+}
+
+bool text_begins_with(const char *text, const char *beginning)
+{
+    return text && beginning && !strncmp(text, beginning, strlen(beginning));
+}
+
+int text_compare_elements(const void *one, const void *other)
+{
+    return strcmp(*(const char *const *)one, *(const char *const *)other);
+}
+
+bool text_keep(char **kept, const char *text)
+{
+    *kept = text ? strdup(text) : NULL;
+    return !text || *kept;
+}
+
+void text_wipe(char **kept)
+{
+    if (*kept)
+        explicit_bzero(*kept, strlen(*kept));
+    free(*kept);
+    *kept = NULL;
+}
+
+void text_free_list(char **list)
+{
+    for (char **item = list; item && *item; item++)
+        free(*item);
+    free(list);
+}
+
+const char *text_of_variable(const char *name)
+{
+    const char *value = secure_getenv(name);
+    return value && *value ? value : NULL;
+}

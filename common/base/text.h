@@ -1,0 +1,30 @@
+/* text.h - strings: formats, compares, keeps and wipes them */
+#ifndef COMMON_BASE_TEXT_H
+#define COMMON_BASE_TEXT_H
+
+#include <stdarg.h>
+#include <stdbool.h>
+
+#define PRINTF_LIKE(format_at, first_at) __attribute__((format(printf, format_at, first_at)))
+
+/* The caller frees the string; NULL without memory. No other copy is left on the heap, so a secret can be wiped. */
+char *text_format(const char *format, ...) PRINTF_LIKE(1, 2);
+char *text_vformat(const char *format, va_list arguments) PRINTF_LIKE(1, 0);
+
+/* Never true if one of them is NULL. */
+bool text_equals(const char *one, const char *other);
+bool text_begins_with(const char *text, const char *beginning);
+/* For qsort and bsearch on an array of strings. */
+int text_compare_elements(const void *one, const void *other);
+
+/* Stores a copy in *kept, which must be empty; NULL stays NULL. false: no memory. */
+bool text_keep(char **kept, const char *text);
+/* Overwrites and frees a string that may be secret, or NULL, and sets *kept to NULL. */
+void text_wipe(char **kept);
+/* Frees the strings of a list that ends with NULL, and the list, which may be NULL. */
+void text_free_list(char **list);
+
+/* A variable of the environment, borrowed. NULL if it is empty too, and in a set-id program, whose caller sets them. */
+const char *text_of_variable(const char *name);
+
+#endif

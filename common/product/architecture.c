@@ -1,0 +1,39 @@
+/* architecture.c - which of the installation's programs are for which processor (docs/install.md) */
+#include "common/product/architecture.h"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/text.h"
+#include "common/product/installation.h"
+
+bool architecture_has(const char *architecture, const char *name)
+{
+    char path[PATH_MAX];
+    return architecture &&
+           snprintf(path, sizeof path, "%s/%s/%s", installed_images().path, architecture, name) < PATH_MAX &&
+           !access(path, F_OK);
+}
+
+char *architecture_path(const char *architecture, const char *name)
+{
+    return architecture_has(architecture, name) ? text_format("%s/%s/%s", installed_images().path, architecture, name)
+                                                : text_format("%s/%s", installed_images().path, name);
+}
+
+const char *architecture_of_program(const char *path)
+{
+    unsigned char header[sizeof(Elf64_Ehdr)];
+    AUTO_FD int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0 || read(file, header, sizeof header) != sizeof header || memcmp(header, ELFMAG, SELFMAG))
+        return NULL;
+    const unsigned char *field = header + offsetof(Elf64_Ehdr, e_machine);
+    int machine = field[0] | field[1] << 8;
+    return machine == EM_X86_64 ? "x86_64" : machine == EM_AARCH64 ? "arm64" : NULL;
+}
