@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 
 #include "common/base/buffer.h"
+#include "common/base/suggest.h"
 #include "core/archive/source.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
@@ -21,7 +22,6 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/config/schema_problem.h"
-#include "core/config/suggest.h"
 
 #define DEFAULT_PROVIDER "local"
 

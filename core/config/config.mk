@@ -21,7 +21,6 @@ core_sources += \
 	core/config/scalar.c core/config/scalar.h \
 	core/config/secrets.c \
 	core/config/surrogates.c core/config/surrogates.h \
-	core/config/suggest.c core/config/suggest.h \
 	core/config/write.c
 core_schemas += \
 	core/schemas/choices.json \

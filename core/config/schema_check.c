@@ -10,12 +10,12 @@
 #include <strings.h>
 
 #include "common/base/buffer.h"
+#include "common/base/suggest.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/config/schema.h"
 #include "core/config/schema_checker.h"
-#include "core/config/suggest.h"
 
 /* ---- Types, constants -------------------------------------------------------------------------------------------- */
 

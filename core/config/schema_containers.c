@@ -4,10 +4,10 @@
 
 #include "common/base/buffer.h"
 #include "common/base/fnv.h"
+#include "common/base/suggest.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/schema_checker.h"
-#include "core/config/suggest.h"
 
 /* ---- Mappings ---------------------------------------------------------------------------------------------------- */
 

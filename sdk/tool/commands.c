@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/suggest.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
-#include "core/config/suggest.h"
 #include "sdk/tool/tool.h"
 
 const struct tool_option tool_options[TOOL_OPTION_COUNT] = {

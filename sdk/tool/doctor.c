@@ -12,12 +12,12 @@
 #include <string.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/suggest.h"
 #include "common/base/text.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/suggest.h"
 #include "core/loader/loader.h"
 #include "core/loader/open.h"
 #include "core/loader/refuse.h"

@@ -1,5 +1,5 @@
 /* suggest.c - finds the known name that was probably meant, by the optimal string alignment distance */
-#include "core/config/suggest.h"
+#include "common/base/suggest.h"
 
 #include <ctype.h>
 #include <string.h>

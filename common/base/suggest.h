@@ -1,6 +1,6 @@
 /* suggest.h - finds the known name that was probably meant */
-#ifndef CORE_CONFIG_SUGGEST_H
-#define CORE_CONFIG_SUGGEST_H
+#ifndef COMMON_BASE_SUGGEST_H
+#define COMMON_BASE_SUGGEST_H
 
 #include <stddef.h>
 
