@@ -19,8 +19,7 @@ struct listener {
 
 static int64_t member_int(json_object *decision, const char *key)
 {
-    json_object *value;
-    return json_object_object_get_ex(decision, key, &value) ? json_object_get_int64(value) : 0;
+    return json_object_get_int64(json_get(decision, key));
 }
 
 static void print_percent(FILE *out, json_object *decision, const char *key)

@@ -111,8 +111,7 @@ struct branches {
 
 static bool is_true(json_object *json, const char *key)
 {
-    json_object *value;
-    return json_object_object_get_ex(json, key, &value) && json_object_get_boolean(value);
+    return json_object_get_boolean(json_get(json, key));
 }
 
 /* Prints the files of a new version of a directory, as far as the plan names them. */

@@ -51,12 +51,7 @@ static json_object *follow_path(json_object *root, const char *path)
 
 static bool allows_type(json_object *schema, const char *name)
 {
-    const char *type = json_get_string(schema, "type");
-    json_object *types = json_get_array(schema, "type");
-    for (size_t i = 0; i < json_count(types); i++)
-        if (!strcmp(json_string_at(types, i), name))
-            return true;
-    return type && !strcmp(type, name);
+    return json_has_string(json_get_array(schema, "type"), name) || text_equals(json_get_string(schema, "type"), name);
 }
 
 static void add_word(struct search *search, const char *word, const char *end, const char *description)

@@ -75,12 +75,7 @@ static json_object *read_whole(struct store *store, const struct backup_file *fi
 static bool may_have(const struct backup_file *file, const char *name)
 {
     json_object *names = json_get_array(file->header, "secret_names");
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *listed = json_string_at(names, i);
-        if (listed && !strcmp(listed, name))
-            return true;
-    }
-    return !names;
+    return !names || json_has_string(names, name);
 }
 
 /* "a, b, c". New string. */

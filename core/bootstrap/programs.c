@@ -18,11 +18,7 @@
 
 static bool is_brought(json_object *description)
 {
-    json_object *own = json_get_array(description, "own_packages");
-    for (size_t i = 0; i < json_count(own); i++)
-        if (!strcmp(json_string_at(own, i), SERVER_NAME))
-            return true;
-    return false;
+    return json_has_string(json_get_array(description, "own_packages"), SERVER_NAME);
 }
 
 /* The package that the script needs in place of memories-server. */

@@ -12,14 +12,6 @@
 static const struct public_key_fault no_user = { "does not begin with a user's name and a colon",
                                                  "write USER:KEY, with lower-case letters, digits, - and _ in USER" };
 
-static bool has_item(json_object *list, const char *text)
-{
-    for (size_t i = 0; i < json_count(list); i++)
-        if (text_equals(json_string_at(list, i), text))
-            return true;
-    return false;
-}
-
 /* Whether the nodes may have the item already, exactly as it is written. Then it stays so, even if it is of no use:
  * another key can mean another machine. Choices without a list are from before keys were read, or were recovered; then
  * each line was passed on that began like a key. */
@@ -27,7 +19,7 @@ static bool may_be_in_use(const struct preparation *preparation, const char *ite
 {
     json_object *earlier = json_get_array(preparation->earlier, "ssh_keys");
     if (earlier || !preparation->earlier)
-        return has_item(earlier, item);
+        return json_has_string(earlier, item);
     return strspn(item, USER_CHARACTERS) && !strchr(item, '\n') && !strstr(item, ENCODING_MARK) &&
            (strstr(item, "ssh-") || strstr(item, "ecdsa-"));
 }
@@ -71,7 +63,7 @@ int32_t logins_choose(struct preparation *preparation, const struct login_rules 
             return plugin_fail(call, MEMORIES_INVALID, where, read.fault->hint, "the key %s", read.fault->words);
         if (read.fault)
             preparation_note(preparation, where, "nobody can log in with this key: it %s", read.fault->words);
-        if (stays || !has_item(chosen, read.line))
+        if (stays || !json_has_string(chosen, read.line))
             preparation->failed |= json_add_string(chosen, stays ? item : read.line);
     }
     return chosen ? MEMORIES_OK : plugin_no_memory(call);

@@ -264,8 +264,7 @@ struct choice {
 
 static bool says(json_object *object, const char *key, const char *text)
 {
-    const char *found = json_get_string(object, key);
-    return found && text && !strcmp(found, text);
+    return text_equals(json_get_string(object, key), text);
 }
 
 /* The service's newest container; with `like`, the newest of that one's image that has ended.
