@@ -34,7 +34,7 @@ char *fs_read(int directory, const char *path, size_t bytes_max, size_t *count);
 
 /* Writes a draft beside the file and renames it, so that every process sees the old file or the whole new one.
  * mode: set regardless of the umask; or FS_OWNER_ONLY, for 0600 without a chmod, which some file systems refuse. */
-#define FS_OWNER_ONLY 0
+#define FS_OWNER_ONLY ((mode_t)-1)
 int fs_replace(const char *path, const void *bytes, size_t count, mode_t mode, unsigned flags, struct fs_fault *fault);
 
 /* Waits until the entry of `path` in its directory is on disk. */

@@ -84,6 +84,8 @@ START_TEST(a_file_is_replaced_and_no_draft_is_left)
     ck_assert_int_eq(fs_replace("file", "new", 3, FS_OWNER_ONLY, flags, NULL), 0);
     ck_assert_uint_eq(mode_of("file"), 0600);
     assert_read(reader, "former", 6);
+    ck_assert_int_eq(fs_replace("file", "closed", 6, 0, flags, NULL), 0);
+    ck_assert_uint_eq(mode_of("file"), 0);
     ck_assert(fs_replace("missing/file", "", 0, 0600, flags, &fault) == ENOENT && fault.step == FS_CREATING);
     ck_assert(!mkdir("directory", 0700));
     ck_assert(fs_replace("directory", "", 0, 0600, flags, &fault) == EISDIR && fault.step == FS_WRITING);
