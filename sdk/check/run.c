@@ -330,7 +330,7 @@ static int remove_leavings(struct run *run, json_object *left, json_object *find
     struct child_end end;
     if (!json_object_object_length(left))
         return 0;
-    int failed = child_run(remove_left, &removal, run->options->timeout_ms, &end, run->error);
+    int failed = child_fork(remove_left, &removal, run->options->timeout_ms, &end, run->error);
     if (failed)
         return failed;
     strike_removed(left, end.report);
@@ -373,7 +373,7 @@ static int run_child(struct run *run, const char *name, const char *title, child
                      json_object **plugin)
 {
     struct child_end end;
-    int failed = child_run(work, data, run->options->timeout_ms, &end, run->error);
+    int failed = child_fork(work, data, run->options->timeout_ms, &end, run->error);
     if (failed)
         return failed;
     struct outcome outcome = outcome_read(end.report);
@@ -501,7 +501,7 @@ static int plan_spec(struct run *run, const memories_config *config)
 {
     struct planning planning = { run, config };
     struct child_end end;
-    int failed = child_run(plan_in_child, &planning, run->options->timeout_ms, &end, run->error);
+    int failed = child_fork(plan_in_child, &planning, run->options->timeout_ms, &end, run->error);
     if (failed)
         return failed;
     if (end.exit_code)

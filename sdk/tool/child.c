@@ -161,7 +161,7 @@ static int collect(struct child *child, struct child_end *end, memories_error **
     return end->report && end->output && end->printed ? 0 : error_no_memory(error);
 }
 
-int child_run(child_work *work, void *data, uint32_t timeout_ms, struct child_end *end, memories_error **error)
+int child_fork(child_work *work, void *data, uint32_t timeout_ms, struct child_end *end, memories_error **error)
 {
     *end = (struct child_end){ 0 };
     int report[2] = { -1, -1 }, output[2] = { -1, -1 }, printed[2] = { -1, -1 };

@@ -26,7 +26,7 @@ typedef int child_work(int report, void *data);
 
 /* Runs work(report, data) in a child. The child's exit code is what `work` returns. Kills the child after `timeout_ms`.
  * Returns 0, or the code of an error if there could be no child. */
-int child_run(child_work *work, void *data, uint32_t timeout_ms, struct child_end *end, memories_error **error);
+int child_fork(child_work *work, void *data, uint32_t timeout_ms, struct child_end *end, memories_error **error);
 void child_end_clear(struct child_end *end);
 
 /* How a child has ended that did not end normally: "it was killed by signal 11 (Segmentation fault)". New string. */

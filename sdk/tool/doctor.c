@@ -153,7 +153,7 @@ static void examine_linking(struct diagnosis *diagnosis, const struct elf *elf)
     struct child_end end;
     memories_error *error = NULL;
     struct linking linking = { diagnosis, elf };
-    if (child_run(link_in_child, &linking, LOAD_TIMEOUT_MS, &end, &error)) {
+    if (child_fork(link_in_child, &linking, LOAD_TIMEOUT_MS, &end, &error)) {
         add_refusal(diagnosis, LOAD_LINK, error);
         return;
     }
@@ -208,7 +208,7 @@ static void examine_load(struct diagnosis *diagnosis)
 {
     struct child_end end;
     memories_error *error = NULL;
-    if (child_run(load_in_child, diagnosis, LOAD_TIMEOUT_MS, &end, &error)) {
+    if (child_fork(load_in_child, diagnosis, LOAD_TIMEOUT_MS, &end, &error)) {
         add_refusal(diagnosis, LOAD_LINK, error);
         return;
     }
