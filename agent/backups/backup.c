@@ -16,6 +16,7 @@
 #include "agent/backups/thinning.h"
 #include "agent/visit/act.h"
 #include "common/base/fs.h"
+#include "common/base/json.h"
 
 /* How long a backup waits for a deployment that is not well: starting and healing go first. */
 #define GRACE_MS (10 * MINUTE_MS)
@@ -39,7 +40,7 @@ struct draft {
 
 static bool is_same_directory(json_object *wish, json_object *done)
 {
-    return document_says(done, "directory", json_get_string(wish, "to"));
+    return json_says(done, "directory", json_get_string(wish, "to"));
 }
 
 int64_t backup_due_in_ms(json_object *wish, json_object *done, int64_t now_ms)
@@ -182,8 +183,8 @@ static bool was_disturbed(const struct visit *visit)
     AUTO_JSON json_object *records = document_take(memories_records(visit->context, NULL));
     for (size_t i = 0; i < json_count(records); i++) {
         json_object *record = json_object_array_get_idx(records, i);
-        if (document_says(record, "id", visit->id))
-            return json_get(record, "holder") || !document_says(record, "goal", "running");
+        if (json_says(record, "id", visit->id))
+            return json_get(record, "holder") || !json_says(record, "goal", "running");
     }
     return records != NULL;
 }

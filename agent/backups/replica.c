@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/visit/visit.h"
+#include "common/base/json.h"
 
 #define PROVIDER "local"
 /* More would crowd this machine, on which deployments of the user's may run. */
@@ -30,7 +31,7 @@ const char *replica_isolation(json_object *original)
     json_object *config = json_get(original, "config");
     if (!json_get(config, "workload"))
         return NULL;
-    bool shares_files = document_says(original, "provider", PROVIDER) && !document_says(config, "isolation", "machine");
+    bool shares_files = json_says(original, "provider", PROVIDER) && !json_says(config, "isolation", "machine");
     return shares_files ? "namespace" : "machine";
 }
 

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "agent/backups/backups.h"
+#include "common/base/json.h"
 
 #define REMOVAL_INCIDENT BACKUP_DUTY "/removal"
 #define EMPTY_INCIDENT BACKUP_DUTY "/empty"
@@ -33,7 +34,7 @@ static bool is_own_backup(const struct visit *visit, const char *path)
     memories_backup_file *file = memories_backup_file_open(visit->context, path, NULL);
     const char *text = memories_backup_file_json(file);
     AUTO_JSON json_object *header = text ? json_tokener_parse(text) : NULL;
-    bool is_own = text ? document_says(header, "deployment_id", visit->id) : file != NULL;
+    bool is_own = text ? json_says(header, "deployment_id", visit->id) : file != NULL;
     memories_backup_file_free(file);
     return is_own;
 }

@@ -8,6 +8,7 @@
 
 #include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
+#include "common/base/json.h"
 
 #define KEY_PREFIX "alerts/"
 /* Metrics come late and with gaps. Nodes that raise alerts themselves have waited already before they end one. */
@@ -39,17 +40,8 @@ static json_object *group_by_key(json_object *alerts)
 /* A node that hangs or is lost reports no alert, which does not mean that it has none. */
 static bool is_silent(json_object *status, const char *node)
 {
-    json_object *silent = json_get_array(status, "silent_nodes"), *members = json_get_array(status, "members");
-    for (size_t i = 0; node && i < json_count(silent); i++)
-        if (strcmp(json_string_at(silent, i), node) == 0)
-            return true;
-    for (size_t i = 0; node && i < json_count(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
-        const char *name = json_get_string(member, "name");
-        if (name && strcmp(name, node) == 0)
-            return !json_get_bool(member, "healthy", true);
-    }
-    return false;
+    json_object *member = json_find(json_get(status, "members"), "name", node);
+    return json_has_string(json_get(status, "silent_nodes"), node) || !json_get_bool(member, "healthy", true);
 }
 
 /* rules: those with this key, which differ only in who is told. */

@@ -12,6 +12,7 @@
 #include "agent/duties/duties.h"
 #include "agent/healing/words.h"
 #include "agent/visit/act.h"
+#include "common/base/json.h"
 
 /* How often a replacement that has failed is resumed although all members are well, or the node seems past help. */
 #define REPLACEMENT_RESUMES 3
@@ -100,7 +101,7 @@ static void switch_nodes(struct visit *visit, const struct triage *triage, const
     if (!begin_remedies(visit, triage))
         return;
     /* Resuming what has failed is another duty's decision. */
-    if (!document_says(visit->record, "status", "failed")) {
+    if (!json_says(visit->record, "status", "failed")) {
         json_set_int(visit->state, "resumes_left", 1);
         visit_save(visit);
     }
@@ -181,7 +182,7 @@ static bool start_others(struct visit *visit, const struct triage *triage, int64
 {
     const struct condition off = { OTHERS_OFF, after_ms, 0 };
     json_object *keys = triage->count ? NULL : json_get_array(visit->status, "stopped_resources");
-    bool is_off = json_count(keys) && !triage->census.is_untried && !document_says(visit->record, "status", "failed");
+    bool is_off = json_count(keys) && !triage->census.is_untried && !json_says(visit->record, "status", "failed");
     if (condition_judge(&off, visit->state, is_off, visit->now_ms) != VERDICT_TROUBLE ||
         !act_begin(visit, "starting %s, which has been off for %s", json_string_at(keys, 0),
                    clock_duration_text(visit->now_ms - condition_since_ms(&off, visit->state)).text))
@@ -205,7 +206,7 @@ static bool can_resume(const struct visit *visit, const struct triage *triage)
 /* Somebody may have finished the replacement, or have begun something else that has failed. */
 static bool is_left_to_healing(const struct visit *visit, bool is_replacing)
 {
-    bool has_failed = document_says(visit->record, "status", "failed");
+    bool has_failed = json_says(visit->record, "status", "failed");
     return is_replacing ? has_failed && visit_follows_own_work(visit) : !has_failed;
 }
 
@@ -235,7 +236,7 @@ static void rest(struct visit *visit, const struct triage *triage)
 {
     if (visit->has_acted || json_get(visit->state, "is_replacing"))
         return;
-    if (!triage->count && !document_says(visit->record, "status", "failed"))
+    if (!triage->count && !json_says(visit->record, "status", "failed"))
         incident_end(visit_subject(visit), visit->duty);
     if (!count_told(visit, NULL))
         act_forget(visit);
@@ -259,9 +260,8 @@ static bool can_judge(const struct visit *visit)
 {
     if (json_get_bool(visit->care, "is_cheap", false) && visit_lacks_room(visit))
         return false;
-    return visit->status && !document_says(visit->status, "status", "stopped") &&
-           !document_says(visit->record, "status", "interrupted") &&
-           !document_says(visit->record, "status", "starting");
+    return visit->status && !json_says(visit->status, "status", "stopped") &&
+           !json_says(visit->record, "status", "interrupted") && !json_says(visit->record, "status", "starting");
 }
 
 void healing_run(struct visit *visit)

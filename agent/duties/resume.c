@@ -13,6 +13,7 @@
 #include "agent/duties/duties.h"
 #include "agent/duties/resume_rules.h"
 #include "agent/visit/act.h"
+#include "common/base/json.h"
 
 /* So many of the last events are searched for the failure: remarks and backups may have followed it. */
 #define EVENTS_SEARCHED 200
@@ -26,7 +27,7 @@ static bool find_end(json_object *record, enum work_end *end)
         [WORK_FAILED] = "failed",
     };
     for (*end = 0; *end < ARRAY_COUNT(statuses); (*end)++)
-        if (document_says(record, "status", statuses[*end]))
+        if (json_says(record, "status", statuses[*end]))
             return true;
     return false;
 }
@@ -53,7 +54,7 @@ static bool note_failure(struct visit *visit)
         document_take(memories_audit_last(visit->context, visit->id, EVENTS_SEARCHED, NULL));
     json_object *error = NULL;
     for (size_t i = 0; i < json_count(events); i++)
-        if (document_says(json_object_array_get_idx(events, i), "event", "failed"))
+        if (json_says(json_object_array_get_idx(events, i), "event", "failed"))
             error = json_get(json_object_array_get_idx(events, i), "detail");
     const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
     AUTO_FREE char *text =

@@ -14,6 +14,7 @@
 
 #include "agent/duties/duties.h"
 #include "agent/visit/act.h"
+#include "common/base/json.h"
 
 /* Nodes that go off again sooner are started with growing pauses. */
 #define STEADY_MS (15 * MINUTE_MS)
@@ -33,15 +34,15 @@ static bool is_off(const struct visit *visit)
 {
     if (visit_follows_reboot(visit))
         return !has_healthy_member(visit->status);
-    return document_says(visit->status, "status", "stopped") &&
-           (!document_says(visit->record, "status", "failed") || visit_follows_own_work(visit));
+    return json_says(visit->status, "status", "stopped") &&
+           (!json_says(visit->record, "status", "failed") || visit_follows_own_work(visit));
 }
 
 static void rest(struct visit *visit)
 {
     json_object_object_del(visit->state, "off_since_ms");
     json_object_object_del(visit->state, "reboot_revision");
-    if (document_says(visit->record, "status", "failed"))
+    if (json_says(visit->record, "status", "failed"))
         return;
     incident_end(visit_subject(visit), visit->duty);
     if (act_attempts(visit) && !visit_has_lasted(visit, "on_since_ms", STEADY_MS))
@@ -53,7 +54,7 @@ static void rest(struct visit *visit)
 static bool is_off_since_reboot(const struct visit *visit)
 {
     return visit_follows_reboot(visit) ||
-           (json_get(visit->state, "reboot_revision") && document_says(visit->record, "status", "failed"));
+           (json_get(visit->state, "reboot_revision") && json_says(visit->record, "status", "failed"));
 }
 
 static bool begin_after_reboot(struct visit *visit)

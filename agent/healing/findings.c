@@ -84,12 +84,6 @@ size_t census_spare(const struct census *census)
 
 /* ---- One node ---- */
 
-static bool has(json_object *member, const char *key, const char *text)
-{
-    const char *value = json_get_string(member, key);
-    return value && strcmp(value, text) == 0;
-}
-
 /* Of a node whose programs seem to run. That it does not answer says as much of this machine as of the node, so it
  * takes a witness: the node itself, or its peers. */
 static enum finding find_in_silence(json_object *member, const struct census *census)
@@ -111,26 +105,26 @@ static enum finding find_in_running(json_object *member, const struct census *ce
 {
     if (is_healthy(member))
         return FOUND_WELL;
-    if (has(member, "program", "halted"))
+    if (json_says(member, "program", "halted"))
         return FOUND_HALTED;
     if (census->is_untried)
         return FOUND_UNTRIED;
-    if (has(member, "program", "ended"))
+    if (json_says(member, "program", "ended"))
         return FOUND_ENDED;
-    return has(member, "program", "crashing") ? FOUND_CRASHING : find_in_silence(member, census);
+    return json_says(member, "program", "crashing") ? FOUND_CRASHING : find_in_silence(member, census);
 }
 
 enum finding finding_of(json_object *member, const struct census *census)
 {
-    if (has(member, "state", "ready"))
+    if (json_says(member, "state", "ready"))
         return find_in_running(member, census);
-    if (has(member, "state", "stopped"))
+    if (json_says(member, "state", "stopped"))
         return FOUND_OFF;
-    if (has(member, "state", "lost"))
+    if (json_says(member, "state", "lost"))
         return FOUND_LOST;
-    if (has(member, "state", "broken"))
+    if (json_says(member, "state", "broken"))
         return FOUND_BROKEN;
-    if (has(member, "state", "planned"))
+    if (json_says(member, "state", "planned"))
         return FOUND_UNMADE;
     return is_healthy(member) ? FOUND_WELL : FOUND_UNCLEAR;
 }

@@ -20,7 +20,7 @@ static bool is_last_notice(memories_context *context, const char *id, const char
     for (size_t i = json_count(events); i--;) {
         json_object *detail = json_get(json_object_array_get_idx(events, i), "detail");
         const char *text = json_get_string(detail, "text");
-        if (document_says(detail, "program", AGENT_PROGRAM) && text && notice_is_line(text))
+        if (json_says(detail, "program", AGENT_PROGRAM) && text && notice_is_line(text))
             return strcmp(text, line) == 0;
     }
     return false;

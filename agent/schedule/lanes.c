@@ -5,6 +5,7 @@
 
 #include "agent/backups/backups.h"
 #include "agent/duties/duties.h"
+#include "common/base/json.h"
 
 /* Between two visits that ask for the status: if that costs nothing, and at least if it costs something. */
 #define CHEAP_PAUSE_MS (30 * SECOND_MS)
@@ -134,7 +135,7 @@ static void show_incidents(const struct visit *visit)
     size_t count = 0;
     for (size_t i = 0; i < json_count(incidents) && count < MEMORIES_WARNINGS_MAX; i++) {
         json_object *incident = json_object_array_get_idx(incidents, i);
-        if (json_get(incident, "deployment_id") && !document_says(incident, "deployment_id", visit->id))
+        if (json_get(incident, "deployment_id") && !json_says(incident, "deployment_id", visit->id))
             continue;
         texts[count] =
             text_format("incident since %s: %s", json_get_string(incident, "since"), json_get_string(incident, "text"));

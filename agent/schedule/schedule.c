@@ -14,6 +14,7 @@
 #include "agent/schedule/board.h"
 #include "agent/schedule/jobs.h"
 #include "common/base/clock.h"
+#include "common/base/json.h"
 
 /* Between two rounds, unless a visit is wanted sooner. */
 #define ROUND_MS (5 * SECOND_MS)
@@ -91,7 +92,7 @@ static json_object *index_records(const char *text)
 static void call_off_outdated(struct deployment *deployment, json_object *record)
 {
     const char *goal = record ? json_get_string(record, "goal") : "deleted";
-    if (!goal || strcmp(goal, "running") == 0 || document_says(deployment->record, "goal", goal))
+    if (!goal || strcmp(goal, "running") == 0 || json_says(deployment->record, "goal", goal))
         return;
     for (size_t lane = 0; lane < LANE_COUNT; lane++)
         job_call_off(&deployment->jobs[lane],

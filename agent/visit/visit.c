@@ -3,6 +3,8 @@
 
 #include <sys/statvfs.h>
 
+#include "common/base/json.h"
+
 /* With less room a disk counts as full: etcd takes so much at once for its log. */
 #define ROOM_LEAST_BYTES (UINT64_C(64) << 20)
 
@@ -34,12 +36,12 @@ void visit_remark(const struct visit *visit, const char *format, ...)
 
 bool visit_has_goal(const struct visit *visit, const char *goal)
 {
-    return document_says(visit->record, "goal", goal);
+    return json_says(visit->record, "goal", goal);
 }
 
 bool visit_is_settled(const struct visit *visit)
 {
-    return document_says(visit->record, "status", "running");
+    return json_says(visit->record, "status", "running");
 }
 
 bool visit_lacks_room(const struct visit *visit)
@@ -60,7 +62,7 @@ bool visit_is_undisturbed(const struct visit *visit)
 
 bool visit_follows_own_work(const struct visit *visit)
 {
-    return document_says(json_get(visit->record, "last_work"), "program", AGENT_PROGRAM);
+    return json_says(json_get(visit->record, "last_work"), "program", AGENT_PROGRAM);
 }
 
 bool visit_follows_reboot(const struct visit *visit)

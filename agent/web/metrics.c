@@ -76,7 +76,7 @@ static int64_t count_incidents(json_object *incidents, const char *id)
     int64_t count = 0;
     for (size_t i = 0; i < json_count(incidents); i++) {
         json_object *incident = json_object_array_get_idx(incidents, i);
-        count += id ? document_says(incident, "deployment_id", id) : !json_get(incident, "deployment_id");
+        count += id ? json_says(incident, "deployment_id", id) : !json_get(incident, "deployment_id");
     }
     return count;
 }
@@ -98,7 +98,7 @@ static void add_status(const struct family *family, struct buffer *text, json_ob
 
 static void add_up(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
-    bool is_up = document_says(json_get(entry, "seen"), "status", "running");
+    bool is_up = json_says(json_get(entry, "seen"), "status", "running");
     bool is_known = json_get(entry, "seen") || json_get(entry, "error");
     add_sample(family, text, entry, is_known ? is_up : -1);
 }

@@ -7,6 +7,7 @@
 #include "agent/schedule/board.h"
 #include "agent/web/access.h"
 #include "agent/web/routes.h"
+#include "common/base/json.h"
 
 static int count_members(json_object *entry, json_object *members)
 {
@@ -19,7 +20,7 @@ static int count_members(json_object *entry, json_object *members)
 
 int overview_judge(json_object *entry)
 {
-    if (!document_says(entry, "goal", "running")) {
+    if (!json_says(entry, "goal", "running")) {
         json_object_object_del(entry, "seen");
         json_object_object_del(entry, "error");
     }
@@ -27,8 +28,7 @@ int overview_judge(json_object *entry)
     if (members && count_members(entry, members))
         return MEMORIES_NO_MEMORY;
     /* Work that goes on or has not ended well says more than the nodes do. */
-    if (json_get(entry, "holder") || document_says(entry, "status", "interrupted") ||
-        document_says(entry, "status", "failed"))
+    if (json_get(entry, "holder") || json_says(entry, "status", "interrupted") || json_says(entry, "status", "failed"))
         return 0;
     const char *status = json_get(entry, "error") ? "unknown" : json_get_string(seen, "status");
     return status ? json_set_string(entry, "status", status) : 0;

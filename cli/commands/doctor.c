@@ -11,8 +11,7 @@
 
 static bool is_well(json_object *report)
 {
-    json_object *well;
-    return json_object_object_get_ex(report, "well", &well) && json_object_get_boolean(well);
+    return json_get_bool(report, "well", false);
 }
 
 /* "Name: text", and the hint on the next line. */

@@ -241,8 +241,7 @@ static void print_keys(json_object *plan)
 
 static bool has_items(json_object *plan, const char *member)
 {
-    json_object *items = json_get_array(plan, member);
-    return items && json_object_array_length(items);
+    return json_count(json_get(plan, member));
 }
 
 /* Operations are those on resources. A change of services or keys needs none, and "0 operations" would deny it. */

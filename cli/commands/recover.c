@@ -33,8 +33,7 @@ static char *nodes_text(json_object *resources)
 
 static bool is_recorded(json_object *entry)
 {
-    json_object *recorded;
-    return json_object_object_get_ex(entry, "recorded", &recorded) && json_object_get_boolean(recorded);
+    return json_get_bool(entry, "recorded", false);
 }
 
 static int print_found(struct program *program, json_object *list)

@@ -19,7 +19,7 @@ json_object *json_get(json_object *object, const char *key)
     return value;
 }
 
-json_object *json_get_of_type(json_object *object, const char *key, enum json_type type)
+static json_object *json_get_of_type(json_object *object, const char *key, enum json_type type)
 {
     json_object *value = json_get(object, key);
     return value && json_object_is_type(value, type) ? value : NULL;
@@ -55,6 +55,11 @@ bool json_get_bool(json_object *object, const char *key, bool otherwise)
     return value ? json_object_get_boolean(value) : otherwise;
 }
 
+bool json_says(json_object *object, const char *key, const char *text)
+{
+    return text_equals(json_get_string(object, key), text);
+}
+
 size_t json_count(json_object *array)
 {
     return array && json_object_is_type(array, json_type_array) ? json_object_array_length(array) : 0;
@@ -68,6 +73,14 @@ json_object *json_at(json_object *array, size_t index)
 const char *json_string_at(json_object *array, size_t index)
 {
     return json_object_get_string(json_at(array, index));
+}
+
+json_object *json_find(json_object *array, const char *key, const char *text)
+{
+    for (size_t i = 0; i < json_count(array); i++)
+        if (json_says(json_at(array, i), key, text))
+            return json_at(array, i);
+    return NULL;
 }
 
 bool json_has(json_object *array, json_object *value)

@@ -16,12 +16,13 @@
 
 /* A member of an object; NULL (or `otherwise`) if there is no such member, or it has another type. */
 json_object *json_get(json_object *object, const char *key);
-json_object *json_get_of_type(json_object *object, const char *key, enum json_type type);
 json_object *json_get_object(json_object *object, const char *key);
 json_object *json_get_array(json_object *object, const char *key);
 const char *json_get_string(json_object *object, const char *key);
 int64_t json_get_int(json_object *object, const char *key, int64_t otherwise);
 bool json_get_bool(json_object *object, const char *key, bool otherwise);
+/* Whether the member is this string. Never if `text` is NULL. */
+bool json_says(json_object *object, const char *key, const char *text);
 
 /* 0 for anything that is not an array. */
 size_t json_count(json_object *array);
@@ -29,6 +30,8 @@ size_t json_count(json_object *array);
 json_object *json_at(json_object *array, size_t index);
 /* The element as text, whatever its type; NULL for null too. */
 const char *json_string_at(json_object *array, size_t index);
+/* The first element of which json_says this; NULL if there is none. */
+json_object *json_find(json_object *array, const char *key, const char *text);
 /* Whether an element equals the value, as by json_equal. */
 bool json_has(json_object *array, json_object *value);
 /* Whether an array of strings has this one, or all of another array. */

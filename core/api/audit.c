@@ -191,10 +191,7 @@ static int tell(struct listening *listening, json_object *trail, memories_error 
 /* The trail of a deployment ends with "deleted", even if another deployment has taken over its name. */
 static bool is_deleted(json_object *trail)
 {
-    for (size_t i = 0; i < json_count(trail); i++)
-        if (!strcmp(json_get_string(json_object_array_get_idx(trail, i), "event"), "deleted"))
-            return true;
-    return false;
+    return json_find(trail, "event", "deleted");
 }
 
 /* The audit trail comes before the journal, so that each operation comes after its reason. */

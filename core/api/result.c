@@ -72,15 +72,13 @@ static const char *text_of(const void *result)
 
 static const char *element_string(json_object *object, const char *key, size_t index)
 {
-    json_object *array = json_get_array(object, key);
-    json_object *value = index < json_count(array) ? json_object_array_get_idx(array, index) : NULL;
-    return value && json_object_is_type(value, json_type_string) ? json_object_get_string(value) : NULL;
+    json_object *value = json_at(json_get(object, key), index);
+    return json_object_is_type(value, json_type_string) ? json_object_get_string(value) : NULL;
 }
 
 static json_object *element_object(json_object *object, const char *key, size_t index)
 {
-    json_object *array = json_get_array(object, key);
-    return index < json_count(array) ? json_object_array_get_idx(array, index) : NULL;
+    return json_at(json_get(object, key), index);
 }
 
 /* ---- Deployment ---- */
@@ -334,7 +332,7 @@ size_t memories_services_count(const memories_services *services)
 
 static json_object *service_at(const memories_services *services, size_t index)
 {
-    return index < memories_services_count(services) ? json_object_array_get_idx(json_of(services), index) : NULL;
+    return json_at(json_of(services), index);
 }
 
 #define SERVICE_STRING(name)                                                               \

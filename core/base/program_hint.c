@@ -62,11 +62,7 @@ static const struct option {
 
 static bool has_option(json_object *part, const char *name)
 {
-    json_object *given = json_get(part, "options");
-    for (size_t i = 0; i < json_count(given); i++)
-        if (!strcmp(json_get_string(json_object_array_get_idx(given, i), "name"), name))
-            return true;
-    return false;
+    return json_find(json_get(part, "options"), "name", name);
 }
 
 static struct function function_of(json_object *part, const char *verb)

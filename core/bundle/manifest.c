@@ -158,7 +158,7 @@ const struct entry *manifest_find(const struct manifest *manifest, const char *p
 
 static char *string_at(json_object *array, size_t index)
 {
-    json_object *value = index < json_count(array) ? json_object_array_get_idx(array, index) : NULL;
+    json_object *value = json_at(array, index);
     return json_object_is_type(value, json_type_string) ? (char *)json_object_get_string(value) : NULL;
 }
 

@@ -72,14 +72,6 @@ static int add_definitions(const struct contributor *contributor, json_object *i
     return 0;
 }
 
-static int add_all(json_object *into, json_object *from)
-{
-    for (size_t i = 0; i < json_count(from); i++)
-        if (json_add(into, json_ref(json_object_array_get_idx(from, i))))
-            return MEMORIES_NO_MEMORY;
-    return 0;
-}
-
 /* The keywords that are not merged, such as conditions and alternatives. They are applied beside the combined schema.
  */
 static json_object *remaining_keywords(json_object *schema)
@@ -107,7 +99,7 @@ static int add_schema(const struct contributor *contributor, json_object *combin
     if (failed)
         return failed;
     if ((properties && add_properties(json_get(combined, "properties"), properties)) ||
-        add_all(json_get(combined, "required"), json_get_array(schema, "required")))
+        json_add_all(json_get(combined, "required"), json_get_array(schema, "required")))
         return error_no_memory(error);
     AUTO_JSON json_object *rest = remaining_keywords(schema);
     if (!rest)

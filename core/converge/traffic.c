@@ -116,7 +116,7 @@ static int end_drains(struct session *session, json_object *entries, memories_er
     int failed = 0;
     for (size_t i = 0; !failed && receiver_port(session) && i < json_count(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
-        if (gateway_has(entry, "gateway", "draining") || gateway_has(entry, "gateway", "drained"))
+        if (json_says(entry, "gateway", "draining") || json_says(entry, "gateway", "drained"))
             failed = tell_gateway(session, entry, "serve", NULL, error);
     }
     return failed;
@@ -130,7 +130,7 @@ static bool has_just_joined(const struct session *session, json_object *resource
     for (size_t i = 0; i < json_count(resources); i++) {
         json_object *resource = json_object_array_get_idx(resources, i);
         if (session_type_is(session, resource, "is_member") &&
-            gateway_has(json_get(resource, "inputs"), "node", json_get_string(entry, "node")))
+            json_says(json_get(resource, "inputs"), "node", json_get_string(entry, "node")))
             return clock_now_ms() - json_get_int(json_get(resource, "outputs"), "created_ms", 0) < drain_ms(session);
     }
     return false;
@@ -139,14 +139,14 @@ static bool has_just_joined(const struct session *session, json_object *resource
 /* Without a word of the balancer, a gateway is taken to be in use when the balancer has had the time to notice it. */
 static bool gets_requests(const struct session *session, json_object *resources, json_object *entry)
 {
-    bool is_serving = gateway_has(entry, "gateway", "serving");
+    bool is_serving = json_says(entry, "gateway", "serving");
     if (!balancer_is_provided(session))
         return is_serving;
-    if (gateway_has(entry, "health", "unknown"))
+    if (json_says(entry, "health", "unknown"))
         return is_serving && json_get_int(entry, "since_ms", 0) >= drain_ms(session) &&
                !has_just_joined(session, resources, entry);
     /* The balancer may reach a gateway that this machine does not. */
-    return gateway_has(entry, "health", "healthy") && (is_serving || gateway_has(entry, "gateway", "down"));
+    return json_says(entry, "health", "healthy") && (is_serving || json_says(entry, "gateway", "down"));
 }
 
 static int await_member(json_object **answer, void *user_data, memories_error **error)
@@ -163,7 +163,7 @@ static int await_member(json_object **answer, void *user_data, memories_error **
         json_object *entry = json_object_array_get_idx(entries, i);
         if (gets_requests(session, resources, entry))
             return answer_with(answer, NULL, 0, error);
-        if (gateway_has(entry, "health", "initial") && gateway_has(entry, "gateway", "serving"))
+        if (json_says(entry, "health", "initial") && json_says(entry, "gateway", "serving"))
             patience_ms = INITIAL_MS;
     }
     bool is_cheap = json_get_bool(session->provider->description, "cheap_read", false);
@@ -187,7 +187,7 @@ static int await_drained(json_object **answer, void *user_data, memories_error *
         return MEMORIES_FAILED;
     for (size_t i = 0; i < json_count(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
-        bool is_done = gateway_has(entry, "gateway", "down");
+        bool is_done = json_says(entry, "gateway", "down");
         int failed = is_done ? 0 : tell_gateway(wait->session, entry, "drain", &is_done, error);
         if (failed)
             return failed;
@@ -220,10 +220,10 @@ static json_object *find_gateways(struct session *session, json_object *nodes, m
     for (size_t i = 0; i < json_count(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
         const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
-        bool answers = !gateway_has(entry, "gateway", "down");
+        bool answers = !json_says(entry, "gateway", "down");
         if (answers && json_add_string(found, node))
             return error_null(error);
-        if (!answers && message && gateway_has(entry, "health", "healthy"))
+        if (!answers && message && json_says(entry, "health", "healthy"))
             session_printf(session, MEMORIES_EVENT_WARNING, "balance",
                            "the gateway of %s does not answer, so the requests that it has may fail: %s", node,
                            message);

@@ -13,13 +13,7 @@
 
 json_object *names_find(json_object *array, const char *name)
 {
-    for (size_t i = 0; i < json_count(array); i++) {
-        json_object *element = json_object_array_get_idx(array, i);
-        const char *found = json_get_string(element, "name");
-        if (found && !strcmp(found, name))
-            return element;
-    }
-    return NULL;
+    return json_find(array, "name", name);
 }
 
 int names_add(json_object *names, json_object *services)

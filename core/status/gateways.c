@@ -14,18 +14,12 @@
 #define ANSWER_MS 3000
 #define ANSWER_BYTES_MAX 16384
 
-bool gateway_has(json_object *entry, const char *member, const char *text)
-{
-    const char *own = json_get_string(entry, member);
-    return own && !strcmp(own, text);
-}
-
 /* ---- What the resources say ---- */
 
 static int take_resource(const struct session *session, json_object *entries, json_object *resource)
 {
     json_object *outputs = json_get(resource, "outputs");
-    bool is_node = session_type_is(session, resource, "is_node"), is_ready = gateway_has(resource, "state", "ready");
+    bool is_node = session_type_is(session, resource, "is_node"), is_ready = json_says(resource, "state", "ready");
     const char *node = json_get_string(is_node ? resource : json_get(resource, "inputs"), "node");
     json_object *entry = node ? json_get(entries, node) : NULL;
     if (entry && is_node && is_ready)
@@ -134,7 +128,7 @@ char *gateway_fault(json_object *entry)
 {
     const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
     json_object *routes = json_get_array(entry, "routes");
-    if (message && !gateway_has(entry, "gateway", "down"))
+    if (message && !json_says(entry, "gateway", "down"))
         return text_format("the gateway of %s says: %s", node, message);
     for (size_t i = 0; i < json_count(routes); i++) {
         json_object *route = json_object_array_get_idx(routes, i);
@@ -165,8 +159,8 @@ static int add_ports(json_object *report, json_object *ports, const char *addres
 
 static bool takes_requests(const struct session *session, json_object *entry)
 {
-    bool is_told = balancer_is_provided(session) && !gateway_has(entry, "health", "unknown");
-    return is_told ? gateway_has(entry, "health", "healthy") : gateway_has(entry, "gateway", "serving");
+    bool is_told = balancer_is_provided(session) && !json_says(entry, "health", "unknown");
+    return is_told ? json_says(entry, "health", "healthy") : json_says(entry, "gateway", "serving");
 }
 
 /* A new string; NULL if the address works. */
@@ -199,7 +193,7 @@ int gateways_report(struct session *session, json_object *resources, json_object
         json_set_bool(report, "internal", json_get_bool(balancer, "internal", false)) ||
         add_ports(report, json_get(balancer, "ports"), address))
         return error_no_memory(error);
-    AUTO_FREE char *trouble = gateway_has(status, "status", "running") ? find_trouble(session, report) : NULL;
+    AUTO_FREE char *trouble = json_says(status, "status", "running") ? find_trouble(session, report) : NULL;
     return trouble && (json_set_string(status, "status", "degraded") || json_set_string(status, "message", trouble))
                ? error_no_memory(error)
                : 0;

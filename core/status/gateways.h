@@ -15,9 +15,6 @@
  */
 json_object *gateways_ask(struct session *session, json_object *names, json_object *resources, memories_error **error);
 
-/* Whether a member of an entry of that answer has this text. */
-bool gateway_has(json_object *entry, const char *member, const char *text);
-
 /* Why a gateway that answers can't serve all of its ports: a new string; NULL if it can. */
 char *gateway_fault(json_object *entry);
 

@@ -11,12 +11,6 @@
 /* A program that does not answer so soon after its start may yet do so. */
 #define STARTING_MS 20000
 
-static bool has(json_object *object, const char *key, const char *text)
-{
-    const char *own = json_get_string(object, key);
-    return own && !strcmp(own, text);
-}
-
 static bool is_unhealthy(json_object *member)
 {
     return !json_get_bool(member, "healthy", true);
@@ -30,8 +24,8 @@ static const char *trouble_of(json_object *programs)
     size_t halted = 0, failed = 0, troubled = 0, finished = 0;
     for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_object_array_get_idx(programs, i);
-        halted += has(program, "state", "halted");
-        failed += has(program, "state", "failed");
+        halted += json_says(program, "state", "halted");
+        failed += json_says(program, "state", "failed");
         troubled += program_is_in_trouble(program);
         finished += program_is_finished(program);
     }
@@ -103,7 +97,7 @@ static int tell_missing(const struct session *session, json_object *status, cons
                                : NULL;
     if (!text || json_set_string(status, "message", text))
         return MEMORIES_NO_MEMORY;
-    return has(status, "status", "running") ? json_set_string(status, "status", "degraded") : 0;
+    return json_says(status, "status", "running") ? json_set_string(status, "status", "degraded") : 0;
 }
 
 /* The names of the nodes that have a machine, or are members all the same, as keys. New reference. */
@@ -149,8 +143,9 @@ static int add_state(const struct session *session, json_object *member, json_ob
     bool is_here = json_get_bool(session->provider->description, "cheap_read", false);
     if (json_set_string(member, "state", state))
         return MEMORIES_NO_MEMORY;
-    return is_here && is_unhealthy(member) && has(member, "state", "ready") ? json_set_bool(member, "reached", true)
-                                                                            : 0;
+    return is_here && is_unhealthy(member) && json_says(member, "state", "ready")
+               ? json_set_bool(member, "reached", true)
+               : 0;
 }
 
 /* A balancer checks the gateway alone. So it can confirm that a node is dead, but not that it works. */
@@ -158,9 +153,9 @@ static int add_gateway(json_object *member, json_object *gateway)
 {
     if (!is_unhealthy(member))
         return 0;
-    if (!has(gateway, "gateway", "down"))
+    if (!json_says(gateway, "gateway", "down"))
         return json_set_bool(member, "reached", true);
-    bool confirms = has(gateway, "health", "unhealthy") && !json_get(member, "seen_by_peers");
+    bool confirms = json_says(gateway, "health", "unhealthy") && !json_get(member, "seen_by_peers");
     return confirms ? json_set_bool(member, "seen_by_peers", false) : 0;
 }
 
@@ -175,7 +170,7 @@ int members_add_states(const struct session *session, json_object *resources, js
         json_object *member = name && session_type_is(session, resource, "is_node") ? json_get(by_name, name) : NULL;
         if (member)
             failed = add_state(session, member, resource);
-        else if (!name && has(resource, "state", "stopped"))
+        else if (!name && json_says(resource, "state", "stopped"))
             failed = json_add_string(json_ensure_array(status, "stopped_resources"), json_get_string(resource, "key"));
     }
     for (size_t i = 0; !failed && i < json_count(gateways); i++) {

@@ -148,19 +148,11 @@ static void admit_operators(struct spec *spec, json_object *rule, json_object *a
         spec->failed |= json_add_string(json_set_new_array(rule, "source_ranges"), SPEC_ANYWHERE);
 }
 
-static bool has_rule(json_object *rules, const char *name)
-{
-    for (size_t i = 0; i < json_count(rules); i++)
-        if (!strcmp(json_get_string(json_at(rules, i), "name"), name))
-            return true;
-    return false;
-}
-
 /* A name that no rule of the user's has: some clouds take each once. NULL: no memory. */
 static const char *free_name(struct spec *spec, json_object *rules, const char *name)
 {
     const char *free = name;
-    for (unsigned number = 2; free && has_rule(rules, free); number++)
+    for (unsigned number = 2; free && json_find(rules, "name", free); number++)
         free = plugin_format(spec->call, "%s-%u", name, number);
     return free;
 }

@@ -251,10 +251,7 @@ static int add_printed(struct outcome *outcome, const struct child_end *end)
 
 static bool has_failure(json_object *findings)
 {
-    for (size_t i = 0; i < json_count(findings); i++)
-        if (!strcmp(json_get_string(json_object_array_get_idx(findings, i), "severity"), "failure"))
-            return true;
-    return false;
+    return json_find(findings, "severity", "failure");
 }
 
 /* ---- What a child leaves ----------------------------------------------------------------------------------------- */

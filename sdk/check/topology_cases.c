@@ -11,13 +11,7 @@
 
 static bool has_subnet(json_object *spec, const char *name)
 {
-    json_object *subnets = json_get_array(json_get_object(spec, "network"), "subnets");
-    for (size_t i = 0; i < json_count(subnets); i++) {
-        const char *known = json_get_string(json_object_array_get_idx(subnets, i), "name");
-        if (known && !strcmp(known, name))
-            return true;
-    }
-    return false;
+    return json_find(json_get(json_get(spec, "network"), "subnets"), "name", name);
 }
 
 static void check_nodes(struct check *check, json_object *spec)
@@ -124,16 +118,6 @@ static bool is_planned(struct scene *scene, const char *name)
     return false;
 }
 
-static bool is_member(json_object *members, const char *name)
-{
-    for (size_t i = 0; i < json_count(members); i++) {
-        const char *member = json_get_string(json_object_array_get_idx(members, i), "name");
-        if (member && !strcmp(member, name))
-            return true;
-    }
-    return false;
-}
-
 static void judge_status(struct check *check, struct scene *scene, json_object *answer, const char *state)
 {
     const char *status = json_get_string(answer, "status");
@@ -151,7 +135,7 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
     json_object *nodes = json_get_array(scene->spec, "nodes");
     for (size_t i = 0; members && i < json_count(nodes); i++) {
         const char *name = json_get_string(json_object_array_get_idx(nodes, i), "name");
-        if (!is_member(members, name))
+        if (!json_find(members, "name", name))
             check_fail(check, "status", "one for each node: {\"name\", \"role\", \"healthy\", …}",
                        "with nodes that are %s, it doesn't tell of node %s", state, name);
     }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/json.h"
 #include "core/base/secret.h"
 #include "sdk/compose/compose.h"
 
@@ -123,10 +124,7 @@ static bool holds_password(struct import *import, const char *text)
 
 static bool is_taken(struct import *import, const char *name)
 {
-    for (size_t i = 0; i < json_count(import->secrets); i++)
-        if (!strcmp(json_get_string(json_object_array_get_idx(import->secrets, i), "name"), name))
-            return true;
-    return false;
+    return json_find(import->secrets, "name", name);
 }
 
 struct secret {

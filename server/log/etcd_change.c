@@ -175,15 +175,10 @@ static void write_request(const struct transaction *transaction, struct buffer *
 
 /* ---- The reply ---- */
 
-static json_object *item(json_object *array, size_t index)
-{
-    return index < json_count(array) ? json_object_array_get_idx(array, index) : NULL;
-}
-
 /* Of the first key of a range; 0 if there is none. */
 static int64_t revision_in(json_object *range)
 {
-    return etcd_get_number(item(json_get_array(range, "kvs"), 0), "mod_revision");
+    return etcd_get_number(json_at(json_get_array(range, "kvs"), 0), "mod_revision");
 }
 
 static int check_range(const struct change *change, json_object *range, struct problem *problem)
@@ -195,7 +190,7 @@ static int explain_refusal(const struct change *changes, size_t count, json_obje
 {
     for (size_t i = 0, asked = 0; i < count; i++)
         if (has_condition(&changes[i]) &&
-            check_range(&changes[i], json_get_object(item(responses, asked++), "response_range"), problem))
+            check_range(&changes[i], json_get_object(json_at(responses, asked++), "response_range"), problem))
             return problem->status;
     return problem_set(problem, 503, "unavailable", "etcd has refused the change, though its conditions hold");
 }
@@ -219,7 +214,7 @@ static int recall_existence(struct etcd *etcd, struct etcd_receipt *receipt, str
 static int take_refusal(struct etcd *etcd, struct etcd_receipt *receipt, json_object *responses, struct change *changes,
                         size_t count, int64_t *revision, struct problem *problem)
 {
-    json_object *last = json_get_object(item(responses, json_count(responses) - 1), "response_range");
+    json_object *last = json_get_object(json_at(responses, json_count(responses) - 1), "response_range");
     if (!receipt || revision_in(last) <= receipt->after_revision)
         return explain_refusal(changes, count, responses, problem);
     int status = etcd_find_receipt(etcd, receipt, revision_in(last), revision, problem);
@@ -242,7 +237,7 @@ static int commit(struct etcd *etcd, struct transaction *transaction, struct cha
     if (!json_get_bool(reply, "succeeded", false))
         return take_refusal(etcd, receipt, responses, changes, count, revision, problem);
     for (size_t i = 0; i < count; i++) {
-        json_object *put = json_get_object(item(responses, i + 1), "response_put");
+        json_object *put = json_get_object(json_at(responses, i + 1), "response_put");
         changes[i].existed =
             has_condition(&changes[i]) ? changes[i].expected != EXPECT_ABSENT : json_get_object(put, "prev_kv") != NULL;
     }

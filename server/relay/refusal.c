@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define CODES_MAX 128
 #define CODE_BYTES 48
@@ -27,12 +28,6 @@ static const char *lasting_code(const char *code)
     return i < CODES_MAX ? codes[i] : OTHER_CODE;
 }
 
-static const char *text_of(json_object *error, const char *name)
-{
-    json_object *member = json_object_object_get(error, name);
-    return json_object_is_type(member, json_type_string) ? json_object_get_string(member) : NULL;
-}
-
 int refusal_of_token(const struct reply *reply, struct problem *problem)
 {
     if (!reply->is_challenge)
@@ -46,13 +41,13 @@ int refusal_read(const struct reply *reply, struct problem *problem)
 {
     AUTO_JSON json_object *body = reply->body.length ? json_tokener_parse(reply->body.data) : NULL;
     json_object *error = json_object_object_get(body, "error");
-    const char *message = text_of(error, "message"), *where = text_of(error, "param");
+    const char *message = json_get_string(error, "message"), *where = json_get_string(error, "param");
     if (!message || reply->status < 400)
         return problem_set(problem, 502, OTHER_CODE,
                            "the worker has answered with the status %d and no reason; see that it is a "
                            "memories-worker of the server's version",
                            reply->status);
     problem_invalid(problem, where, "%s", message);
-    problem->code = lasting_code(text_of(error, "code"));
+    problem->code = lasting_code(json_get_string(error, "code"));
     return problem->status = reply->status;
 }

@@ -136,14 +136,6 @@ static bool is_closed_configuration(const char *path, json_object *file)
            !strstr(path, "/../");
 }
 
-static json_object *find_service(json_object *services, const char *name)
-{
-    for (size_t i = 0; i < json_count(services); i++)
-        if (text_equals(json_get_string(json_at(services, i), "name"), name))
-            return json_at(services, i);
-    return NULL;
-}
-
 static void append_file(struct buffer *script, const char *path, json_object *file, json_object *services)
 {
     char account[CLOUD_ACCOUNT_BYTES];
@@ -152,7 +144,7 @@ static void append_file(struct buffer *script, const char *path, json_object *fi
         buffer_add(script, "own ");
     else
         buffer_printf(script, "chown %s ",
-                      cloud_account_of(find_service(services, service), account) ? account : "root");
+                      cloud_account_of(json_find(services, "name", service), account) ? account : "root");
     quote_shell(script, path);
     buffer_add(script, "\n");
 }

@@ -59,16 +59,6 @@ static int32_t bad_cidr(struct chooser *chooser, const char *what, const char *t
     return chooser->preparation->problem.code;
 }
 
-static json_object *find_subnet(json_object *subnets, const char *name)
-{
-    for (size_t i = 0; i < json_count(subnets); i++) {
-        const char *candidate = json_get_string(json_at(subnets, i), "name");
-        if (candidate && !strcmp(candidate, name))
-            return json_at(subnets, i);
-    }
-    return NULL;
-}
-
 static bool overlaps_chosen(json_object *subnets, struct block block)
 {
     for (size_t i = 0; i < json_count(subnets); i++) {
@@ -133,7 +123,7 @@ static int32_t choose_subnets(struct chooser *chooser, json_object *subnets)
             const char *cidr = json_get_string(json_at(wanted, i), "cidr");
             struct block block;
             if (!cidr)
-                cidr = json_get_string(find_subnet(earlier, name), "cidr");
+                cidr = json_get_string(json_find(earlier, "name", name), "cidr");
             if ((cidr != NULL) != (pass == 0))
                 continue;
             if (cidr && !block_parse(cidr, &block))
@@ -375,7 +365,7 @@ static int32_t read_earlier_blocks(struct chooser *chooser)
     json_object *blocks = json_get_array(chooser->preparation->earlier, "blocks");
     for (size_t i = 0; i < json_count(blocks); i++) {
         struct block block;
-        if (block_parse(json_object_get_string(json_at(blocks, i)), &block) && !append_block(chooser, block))
+        if (block_parse(json_string_at(blocks, i), &block) && !append_block(chooser, block))
             return problem_no_memory(&chooser->preparation->problem);
     }
     return 0;

@@ -17,14 +17,6 @@
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "                       \
     "setpriv --pdeathsig HUP sh -c 'cd /var/lib/memories && exec \"$@\"' sh \"$@\""
 
-static int add_all(json_object *words, json_object *more)
-{
-    int failed = 0;
-    for (size_t i = 0; i < json_count(more); i++)
-        failed |= json_add(words, json_ref(json_at(more, i)));
-    return failed;
-}
-
 /* A machine's services are its systemd's. */
 static int add_machine_words(struct memories_call *call, json_object *words, const char *directory,
                              json_object *request)
@@ -41,7 +33,7 @@ static int add_words(json_object *words, const char *directory, json_object *req
         return json_add_string(words, "--restart") || json_add_string(words, directory) ||
                json_add_string(words, restarted);
     return json_add_string(words, service ? "--enter-service" : "--enter") || json_add_string(words, directory) ||
-           (service && json_add_string(words, service)) || add_all(words, json_get_array(request, "command"));
+           (service && json_add_string(words, service)) || json_add_all(words, json_get_array(request, "command"));
 }
 
 int32_t local_enter(void *instance, struct memories_call *call, const char *request)

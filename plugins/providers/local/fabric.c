@@ -304,7 +304,7 @@ static void bridge_name(struct block subnet, char name[BLOCK_TEXT_BYTES])
 static bool host_ends(json_object *network, char here[BLOCK_TEXT_BYTES], char there[BLOCK_TEXT_BYTES])
 {
     struct block block;
-    if (!block_parse(json_object_get_string(json_at(json_get_array(network, "blocks"), 0)), &block))
+    if (!block_parse(json_string_at(json_get_array(network, "blocks"), 0), &block))
         return false;
     block_address_format(block.address + 1, here);
     block_address_format(block.address + 2, there);
@@ -331,8 +331,8 @@ static void write_host_side(FILE *out, const struct fabric *fabric, json_object 
     /* When the network is created, another program's route to these addresses must not be replaced. */
     json_object *blocks = json_get_array(network, "blocks");
     for (size_t i = 0; i < json_count(blocks); i++)
-        fprintf(out, "route %s %s via %s dev %s\n", whole ? "replace" : "add",
-                json_object_get_string(json_at(blocks, i)), there, names->link);
+        fprintf(out, "route %s %s via %s dev %s\n", whole ? "replace" : "add", json_string_at(blocks, i), there,
+                names->link);
 }
 
 /* The existing links by name: {"n11": {"master": "b0a000100-24", "up": true}}. */
@@ -353,7 +353,7 @@ static json_object *list_links(const struct fabric *fabric, struct problem *prob
         json_object *flags = json_get_array(link, "flags");
         bool is_up = false;
         for (size_t f = 0; f < json_count(flags); f++)
-            is_up |= !strcmp(json_object_get_string(json_at(flags, f)), "UP");
+            is_up |= !strcmp(json_string_at(flags, f), "UP");
         failed |= json_set_string(known, "master", json_get_string(link, "master"));
         failed |= json_set_bool(known, "up", is_up);
     }

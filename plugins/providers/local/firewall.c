@@ -107,8 +107,7 @@ static int32_t write_source(FILE *out, json_object *rule, const char *source, st
     }
     for (size_t i = 0; i < json_count(ports); i++) {
         char match[80];
-        int32_t failed = port_match(protocol ? protocol : "all", json_object_get_string(json_at(ports, i)), match,
-                                    problem);
+        int32_t failed = port_match(protocol ? protocol : "all", json_string_at(ports, i), match, problem);
         if (failed)
             return failed;
         write_one(out, source, match, name);
@@ -123,7 +122,7 @@ static int32_t write_rule(FILE *out, json_object *rule, const char *network_cidr
         return write_source(out, rule, "", problem);
     for (size_t i = 0; i < json_count(sources); i++) {
         char match[80];
-        int32_t failed = source_match(json_object_get_string(json_at(sources, i)), network_cidr, match, problem);
+        int32_t failed = source_match(json_string_at(sources, i), network_cidr, match, problem);
         if (!failed)
             failed = write_source(out, rule, match, problem);
         if (failed)

@@ -95,14 +95,6 @@ static int32_t refuse(struct preparation *preparation, const char *hint, const c
     return preparation->problem.code;
 }
 
-static json_object *find_by_name(json_object *array, const char *name)
-{
-    for (size_t i = 0; i < json_count(array); i++)
-        if (!strcmp(json_get_string(json_at(array, i), "name"), name))
-            return json_at(array, i);
-    return NULL;
-}
-
 static bool any_overlaps(json_object *blocks, struct block network)
 {
     struct block block;
@@ -151,8 +143,8 @@ static int32_t check_joined(struct preparation *preparation, json_object *known,
 
 static int32_t choose_one(struct preparation *preparation, const char *name, json_object *chosen)
 {
-    json_object *known = find_by_name(preparation->local->joined, name);
-    json_object *earlier = find_by_name(json_get_array(preparation->earlier, "joins"), name);
+    json_object *known = json_find(preparation->local->joined, "name", name);
+    json_object *earlier = json_find(json_get_array(preparation->earlier, "joins"), "name", name);
     /* A joined deployment that was deleted must not prevent changes of this one. */
     if (!known && earlier) {
         int failed =

@@ -23,16 +23,6 @@ static json_object *choice_of(const struct lowering *lowering, const char *node)
     return json_get_object(json_get_object(lowering->choices, "nodes"), node);
 }
 
-static json_object *find_by_name(json_object *array, const char *name)
-{
-    for (size_t i = 0; i < json_count(array); i++) {
-        const char *candidate = json_get_string(json_at(array, i), "name");
-        if (candidate && !strcmp(candidate, name))
-            return json_at(array, i);
-    }
-    return NULL;
-}
-
 /* {"cidr", "gateway"}: the gateway is the first address. The subnet's name is left out, so that nodes are not replaced
  * when it changes. */
 static json_object *subnet_input(json_object *subnet)
@@ -134,7 +124,7 @@ static int add_connection(const struct lowering *lowering, json_object *node, js
     const char *access_address = json_get_string(choice, "access_address");
     json_object *subnets = json_get_array(json_get_object(lowering->choices, "network"), "subnets");
     const char *wanted = json_get_string(choice, "subnet");
-    int failed = json_set_new(inputs, "subnet", subnet_input(find_by_name(subnets, wanted ? wanted : "")));
+    int failed = json_set_new(inputs, "subnet", subnet_input(json_find(subnets, "name", wanted ? wanted : "")));
     failed |= json_set_string(inputs, "access_address", access_address);
     failed |= json_set_int(inputs, "port", port_number(lowering, access_address));
     return failed;

@@ -166,7 +166,7 @@ static int32_t read_request(struct memories_call *call, json_object *document, s
         return plugin_fail(call, MEMORIES_INVALID, "period_s", NULL,
                            "metrics need a period above 0 and an end after the start");
     for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_at(names, i));
+        const char *name = json_string_at(names, i);
         bool is_known = false;
         for (size_t k = 0; k < METRIC_COUNT; k++)
             is_known |= !strcmp(name, metric_names[k]);

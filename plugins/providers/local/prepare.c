@@ -177,7 +177,7 @@ static void check_packages(struct missing *missing, json_object *bootstrap)
         const char *name = json_get_string(json_at(packages, i), "name");
         bool is_missing = false;
         for (size_t c = 0; c < json_count(commands); c++) {
-            const char *program = json_object_get_string(json_at(commands, c));
+            const char *program = json_string_at(commands, c);
             bool is_news = !json_get(missing->checked, program);
             is_missing |= !is_installed(missing, program) && is_news;
         }

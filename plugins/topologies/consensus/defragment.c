@@ -76,11 +76,7 @@ static int32_t compact(struct cluster *cluster, struct defragmentation *state)
 
 static bool has_had_turn(const struct defragmentation *state, const struct member *member)
 {
-    json_object *done = json_get_array(state->progress, "members");
-    for (size_t i = 0; i < json_count(done); i++)
-        if (!strcmp(json_get_string(json_at(done, i), "name"), member->name))
-            return true;
-    return false;
+    return json_find(json_get(state->progress, "members"), "name", member->name);
 }
 
 static const struct member *find_next(const struct cluster *cluster, const struct defragmentation *state)

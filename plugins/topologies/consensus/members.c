@@ -100,7 +100,7 @@ static void take_status(struct cluster *cluster, struct member *member, const st
 static const char *find_complaint(const struct member *member)
 {
     for (size_t i = 0; i < json_count(member->errors); i++) {
-        const char *text = json_object_get_string(json_at(member->errors, i));
+        const char *text = json_string_at(member->errors, i);
         if (text && !strstr(text, "alarm:"))
             return text;
     }
@@ -292,7 +292,7 @@ const char *cluster_way_out(struct cluster *cluster)
 static bool is_peer(const struct cluster *cluster, json_object *entry)
 {
     json_object *urls = json_get_array(entry, "peerURLs");
-    const char *url = json_count(urls) ? json_object_get_string(json_at(urls, 0)) : "";
+    const char *url = json_count(urls) ? json_string_at(urls, 0) : "";
     for (size_t i = 0; i < cluster->count; i++)
         if (cluster->members[i].peer_url && !strcmp(cluster->members[i].peer_url, url))
             return true;
@@ -317,7 +317,7 @@ json_object *cluster_find_listed(json_object *list, const struct member *member)
     for (size_t i = 0; i < json_count(list); i++) {
         json_object *entry = json_at(list, i), *urls = json_get_array(entry, "peerURLs");
         const char *name = json_get_string(entry, "name");
-        const char *url = json_count(urls) ? json_object_get_string(json_at(urls, 0)) : "";
+        const char *url = json_count(urls) ? json_string_at(urls, 0) : "";
         if (name && *name ? !strcmp(name, member->name) : member->peer_url && !strcmp(url, member->peer_url))
             return entry;
     }

@@ -263,14 +263,6 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     return MEMORIES_OK;
 }
 
-static bool is_in(json_object *names, const char *name)
-{
-    for (size_t i = 0; i < json_count(names); i++)
-        if (!strcmp(json_object_get_string(json_at(names, i)), name))
-            return true;
-    return false;
-}
-
 /* "node1=https://%{node1}:2380,…", where the core replaces the specifiers by addresses. etcd reads this option only
  * when a member starts for the first time. So it names the members of that time: it does not change when others are
  * added, and no member has to be restarted. */
@@ -280,7 +272,7 @@ static const char *make_initial_cluster(const struct wish *wish, int index)
     json_object *present = joined ? joined : wish->founders;
     const char *cluster = "";
     for (int i = 0; cluster && i < wish->count; i++) {
-        if (present && !is_in(present, wish->names[i]))
+        if (present && !json_has_string(present, wish->names[i]))
             continue;
         cluster = plugin_format(wish->spec->call, "%s%s%s=https://%%{%s}:%d", cluster, *cluster ? "," : "",
                                 wish->names[i], wish->names[i], wish->peer_port);

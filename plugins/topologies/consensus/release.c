@@ -30,22 +30,10 @@ static void release_close(struct release *release)
 }
 #define AUTO_RELEASE __attribute__((cleanup(release_close)))
 
-static bool is_leaving(const struct release *release, const char *name)
-{
-    for (size_t i = 0; i < json_count(release->leaving); i++)
-        if (!strcmp(json_object_get_string(json_at(release->leaving, i)), name))
-            return true;
-    return false;
-}
-
 /* The spec has the nodes of the deployment after the change: a leaving node that is in it is replaced. */
 static bool is_in_spec(const struct release *release, const char *name)
 {
-    json_object *nodes = json_get_array(json_get_object(release->cluster.request, "spec"), "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (!strcmp(json_get_string(json_at(nodes, i), "name"), name))
-            return true;
-    return false;
+    return json_find(json_get(json_get(release->cluster.request, "spec"), "nodes"), "name", name);
 }
 
 /* For some seconds after the leader has ended, no member is healthy. Then those that answer count: they will elect
@@ -61,7 +49,7 @@ static size_t deciding(const struct release *release, bool only_staying)
     size_t count = 0;
     for (size_t i = 0; i < cluster->count; i++)
         count += can_decide(cluster, &cluster->members[i]) &&
-                 !(only_staying && is_leaving(release, cluster->members[i].name));
+                 !(only_staying && json_has_string(release->leaving, cluster->members[i].name));
     return count;
 }
 
@@ -69,7 +57,7 @@ static size_t staying(const struct release *release)
 {
     size_t count = 0;
     for (size_t i = 0; i < release->cluster.count; i++)
-        count += !is_leaving(release, release->cluster.members[i].name);
+        count += !json_has_string(release->leaving, release->cluster.members[i].name);
     return count;
 }
 
@@ -80,7 +68,7 @@ static const char *first_problem(const struct release *release)
     const struct cluster *cluster = &release->cluster;
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
-        if (!can_decide(cluster, member) && !is_leaving(release, member->name) && member->problem)
+        if (!can_decide(cluster, member) && !json_has_string(release->leaving, member->name) && member->problem)
             return plugin_format(cluster->call, "; %s: %s", member->name, member->problem);
     }
     return "";
@@ -194,7 +182,7 @@ static int32_t take_step(struct release *release)
         return MEMORIES_OK;
     }
     for (size_t i = 0; !code && !release->waiting && i < cluster->count; i++)
-        if (is_leaving(release, cluster->members[i].name))
+        if (json_has_string(release->leaving, cluster->members[i].name))
             code = remove_member(release, &cluster->members[i], list);
     return code;
 }
@@ -204,7 +192,7 @@ static int32_t hand_over(struct release *release)
     struct cluster *cluster = &release->cluster;
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
-        if (!member->healthy || member->learner || is_leaving(release, member->name))
+        if (!member->healthy || member->learner || json_has_string(release->leaving, member->name))
             continue;
         const struct memories_http_response *response;
         release->waiting = cluster_keep(cluster, plugin_format(cluster->call, "%s hands over to %s",
@@ -242,7 +230,7 @@ int32_t consensus_release(struct memories_call *call, const char *request)
         code = check(&release);
     else if (!release.cluster.spokesman)
         release.waiting = "waiting for a leader";
-    else if (release.cluster.leader && is_leaving(&release, release.cluster.leader->name))
+    else if (release.cluster.leader && json_has_string(release.leaving, release.cluster.leader->name))
         code = hand_over(&release);
     else
         code = take_step(&release);

@@ -8,6 +8,8 @@ check_PROGRAMS += %D%/base/test_clock
 %C%_base_test_clock_LDADD = $(base_test_libs)
 check_PROGRAMS += %D%/base/test_fs
 %C%_base_test_fs_LDADD = $(base_test_libs)
+check_PROGRAMS += %D%/base/test_search
+%C%_base_test_search_LDADD = $(base_test_libs)
 check_PROGRAMS += %D%/base/test_utf8
 %C%_base_test_utf8_LDADD = $(base_test_libs)
 

@@ -27,10 +27,7 @@ static struct lowering begin(struct memories_call *call, const char *deployment,
 
 static json_object *chosen_subnet(const struct lowering *lowering, const char *key)
 {
-    for (size_t i = 0; i < json_count(lowering->subnets); i++)
-        if (text_equals(json_get_string(json_at(lowering->subnets, i), "key"), key))
-            return json_at(lowering->subnets, i);
-    return NULL;
+    return json_find(lowering->subnets, "key", key);
 }
 
 static int32_t place_nodes(struct lowering *lowering)

@@ -21,19 +21,9 @@ static const char *subnet_key(struct preparation *preparation, const char *name,
     return plugin_format(preparation->call, "subnet/%s%s", name, pool ? "/pool" : "");
 }
 
-static json_object *find_subnet(json_object *subnets, const char *member, const char *text)
-{
-    for (size_t i = 0; text && i < json_count(subnets); i++) {
-        const char *known = json_get_string(json_at(subnets, i), member);
-        if (known && !strcmp(known, text))
-            return json_at(subnets, i);
-    }
-    return NULL;
-}
-
 json_object *subnets_find(json_object *subnets, const char *key)
 {
-    return find_subnet(subnets, "key", key);
+    return json_find(subnets, "key", key);
 }
 
 static bool is_in(const struct demand *demand, const struct range *range)
@@ -50,7 +40,7 @@ static size_t count_nodes(const struct preparation *preparation, const struct ra
         const struct demand *demand = &preparation->demands[i];
         const char *earlier = json_get_string(demand->earlier, "subnet");
         count += is_in(demand, range) && demand->has_address != pool &&
-                 !find_subnet(chosen_subnets(preparation), "key", earlier);
+                 !json_find(chosen_subnets(preparation), "key", earlier);
     }
     return count;
 }
@@ -99,7 +89,7 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
     size_t nodes = count_nodes(preparation, range, pool);
     char text[BLOCK_TEXT_BYTES];
     struct block block;
-    if (find_subnet(chosen_subnets(preparation), "key", key))
+    if (json_find(chosen_subnets(preparation), "key", key))
         return MEMORIES_OK;
     bool found = find_part(preparation, range->block, prefix, nodes, &block);
     if (!found)
@@ -108,7 +98,7 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
         return plugin_fail(preparation->call, MEMORIES_INVALID,
                            range->is_fixed ? "config.network.subnets" : "config.network.cidr", "give it a larger block",
                            "the block of the subnet %s has too few addresses for %zu nodes", range->name, nodes);
-    if (find_subnet(chosen_subnets(preparation), "name", name))
+    if (json_find(chosen_subnets(preparation), "name", name))
         name = plugin_format(preparation->call, "%.55s-%s", range->name, pool ? "pool" : "fixed");
     block_format(block, text);
     json_object *subnet = json_add_new_object(chosen_subnets(preparation));
@@ -159,12 +149,12 @@ int32_t subnets_choose(struct preparation *preparation)
 static json_object *subnet_of(struct preparation *preparation, const struct demand *demand)
 {
     json_object *subnets = chosen_subnets(preparation);
-    json_object *subnet = find_subnet(subnets, "key", json_get_string(demand->earlier, "subnet"));
+    json_object *subnet = json_find(subnets, "key", json_get_string(demand->earlier, "subnet"));
     if (!subnet && json_get(json_at(subnets, 0), "id"))
         subnet = json_at(subnets, 0);
     return subnet ? subnet
-                  : find_subnet(subnets, "key",
-                                subnet_key(preparation, json_get_string(demand->node, "subnet"), !demand->has_address));
+                  : json_find(subnets, "key",
+                              subnet_key(preparation, json_get_string(demand->node, "subnet"), !demand->has_address));
 }
 
 int32_t subnets_place_node(struct preparation *preparation, const struct demand *demand, json_object *taken,

@@ -271,13 +271,7 @@ static int main_table_fill(const struct objects *objects, const struct object *o
 
 static bool is_main(json_object *table)
 {
-    json_object *associations = json_get_array(table, "associationSet");
-    for (size_t i = 0; i < json_count(associations); i++) {
-        const char *main_table = json_get_string(json_at(associations, i), "main");
-        if (main_table && !strcmp(main_table, "true"))
-            return true;
-    }
-    return false;
+    return json_find(json_get(table, "associationSet"), "main", "true");
 }
 
 /* NULL: it is not among them. */

@@ -26,14 +26,6 @@ static bool is_internal(const struct preparation *preparation)
     return json_get_bool(balancers_asked(preparation), "internal", false);
 }
 
-static json_object *find_subnet(json_object *subnets, const char *member, const char *text)
-{
-    for (size_t i = 0; text && i < json_count(subnets); i++)
-        if (text_equals(json_get_string(json_at(subnets, i), member), text))
-            return json_at(subnets, i);
-    return NULL;
-}
-
 /* ---- In the deployment's own VPC ---- */
 
 static bool is_free(json_object *subnets, struct block block)
@@ -86,7 +78,7 @@ static int32_t choose_own(struct preparation *preparation, json_object *chosen)
     }
     for (size_t i = 0; i < count; i++) {
         const char *zone = json_get_string(json_at(subnets, i), "zone");
-        if (find_subnet(chosen, "zone", zone))
+        if (json_find(chosen, "zone", zone))
             continue;
         if (!find_block(subnets, network, &block))
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr",
@@ -122,11 +114,11 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
 {
     const char *vpc = json_get_string(json_get_object(preparation->choices, "network"), "vpc");
     const char *id = json_get_string(seen, "subnetId"), *zone = json_get_string(seen, "availabilityZone");
-    const char *before = json_get_string(find_subnet(earlier_subnets(preparation), "zone", zone), "id");
+    const char *before = json_get_string(json_find(earlier_subnets(preparation), "zone", zone), "id");
     if (!text_equals(json_get_string(seen, "vpcId"), vpc))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "choose subnets of that VPC",
                            "%s is not in %s, which subnet_ids are in", id, vpc);
-    if (find_subnet(chosen, "zone", zone))
+    if (json_find(chosen, "zone", zone))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "name one subnet for each zone",
                            "two of the subnets are in %s", zone);
     bool was_internal = json_get_bool(balancers_earlier(preparation), "internal", false);
@@ -150,7 +142,7 @@ static int32_t choose_named(struct preparation *preparation, json_object *chosen
         code = add_named(preparation, chosen, json_at(seen, i));
     for (size_t i = 0; !code && !preparation->failed && i < json_count(subnets); i++) {
         const char *zone = json_get_string(json_at(subnets, i), "zone");
-        if (!find_subnet(chosen, "zone", zone))
+        if (!json_find(chosen, "zone", zone))
             code = plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "add a subnet in that zone",
                                "nodes may be in %s, where the load balancer would not reach them", zone);
     }
@@ -168,8 +160,8 @@ static int32_t choose_among_nodes(struct preparation *preparation, json_object *
                            "a public load balancer needs public subnets, and subnet_ids are for private nodes");
     preparation->failed |= json_add_all(chosen, earlier_subnets(preparation));
     for (size_t i = 0; i < json_count(ids); i++) {
-        json_object *subnet = find_subnet(subnets, "id", json_string_at(ids, i));
-        if (subnet && !find_subnet(chosen, "zone", json_get_string(subnet, "zone")))
+        json_object *subnet = json_find(subnets, "id", json_string_at(ids, i));
+        if (subnet && !json_find(chosen, "zone", json_get_string(subnet, "zone")))
             preparation->failed |= json_add(chosen, json_ref(subnet));
     }
     return MEMORIES_OK;

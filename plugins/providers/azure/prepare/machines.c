@@ -27,13 +27,7 @@
 
 const char *size_capability(json_object *size, const char *name)
 {
-    json_object *list = json_get_array(size, "capabilities");
-    for (size_t i = 0; i < json_count(list); i++) {
-        const char *known = json_get_string(json_at(list, i), "name");
-        if (known && !strcmp(known, name))
-            return json_get_string(json_at(list, i), "value");
-    }
-    return NULL;
+    return json_get_string(json_find(json_get(size, "capabilities"), "name", name), "value");
 }
 
 double size_number(json_object *size, const char *name)

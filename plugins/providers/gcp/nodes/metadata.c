@@ -6,22 +6,14 @@
 #include "common/base/text.h"
 #include "plugins/common/plugin.h"
 
-static json_object *item_of(json_object *items, const char *key)
-{
-    for (size_t i = 0; i < json_count(items); i++)
-        if (text_equals(json_get_string(json_at(items, i), "key"), key))
-            return json_at(items, i);
-    return NULL;
-}
-
 const char *metadata_get(json_object *items, const char *key)
 {
-    return json_get_string(item_of(items, key), "value");
+    return json_get_string(json_find(items, "key", key), "value");
 }
 
 int metadata_set(json_object *items, const char *key, const char *value)
 {
-    json_object *item = item_of(items, key);
+    json_object *item = json_find(items, "key", key);
     if (!value)
         return MEMORIES_NO_MEMORY;
     if (item)

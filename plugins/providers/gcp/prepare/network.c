@@ -216,11 +216,7 @@ static void ask_for_free_block(struct preparation *preparation)
 
 static bool is_earlier(const struct preparation *preparation, const char *key)
 {
-    json_object *earlier = json_get_array(preparation->earlier, "subnets");
-    for (size_t i = 0; i < json_count(earlier); i++)
-        if (text_equals(json_get_string(json_at(earlier, i), "key"), key))
-            return true;
-    return false;
+    return json_find(json_get(preparation->earlier, "subnets"), "key", key);
 }
 
 static int32_t check_subnets_free(struct preparation *preparation)

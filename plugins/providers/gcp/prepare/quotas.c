@@ -154,11 +154,7 @@ static void add_all(struct preparation *preparation, const struct needs *needs)
 
 static json_object *find_quota(json_object *owner, const char *metric)
 {
-    json_object *quotas = json_get_array(owner, "quotas");
-    for (size_t i = 0; i < json_count(quotas); i++)
-        if (text_equals(json_get_string(json_at(quotas, i), "metric"), metric))
-            return json_at(quotas, i);
-    return NULL;
+    return json_find(json_get(owner, "quotas"), "metric", metric);
 }
 
 static const char *remedy_for(const char *metric)

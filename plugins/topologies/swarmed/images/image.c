@@ -91,7 +91,7 @@ bool image_is_among(const char *image, json_object *tags)
 {
     size_t length = strlen(image);
     for (size_t i = 0; i < json_count(tags); i++) {
-        const char *tag = json_object_get_string(json_at(tags, i));
+        const char *tag = json_string_at(tags, i);
         if (tag && !strncmp(tag, image, length) && (!tag[length] || !strcmp(tag + length, ":latest")))
             return true;
     }

@@ -65,7 +65,7 @@ static int32_t check_constraints(struct services *services, json_object *asked, 
 {
     json_object *constraints = json_get_array(json_get_object(asked, "placement"), "constraints");
     for (size_t i = 0; i < json_count(constraints); i++) {
-        const char *text = json_object_get_string(json_at(constraints, i));
+        const char *text = json_string_at(constraints, i);
         if (!placement_is_constraint(text))
             return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "placement.constraints"),
                                "write KEY==VALUE or KEY!=VALUE, without quotes; the keys are node.id, node.hostname, "

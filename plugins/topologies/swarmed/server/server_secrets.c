@@ -13,11 +13,7 @@
 
 static json_object *find_secret(json_object *service, const char *path)
 {
-    json_object *secrets = json_get_array(service, "secrets");
-    for (size_t i = 0; i < json_count(secrets); i++)
-        if (text_equals(json_get_string(json_at(secrets, i), "path"), path))
-            return json_at(secrets, i);
-    return NULL;
+    return json_find(json_get(service, "secrets"), "path", path);
 }
 
 /* The core leaves a reference as it is if this machine lacks its value. */

@@ -262,11 +262,6 @@ struct choice {
     size_t node;
 };
 
-static bool says(json_object *object, const char *key, const char *text)
-{
-    return text_equals(json_get_string(object, key), text);
-}
-
 /* The service's newest container; with `like`, the newest of that one's image that has ended.
  * lists: the containers of each node. */
 static struct choice find_newest(const struct reading *reading, json_object *lists, json_object *like)
@@ -275,8 +270,9 @@ static struct choice find_newest(const struct reading *reading, json_object *lis
     for (size_t node = 0; node < json_count(lists); node++) {
         for (size_t i = 0; i < json_count(json_at(lists, node)); i++) {
             json_object *one = json_at(json_at(lists, node), i);
-            if (!says(json_get_object(one, "Labels"), SERVICE_LABEL, reading->service) ||
-                (like && !(says(one, "State", "exited") && says(one, "ImageID", json_get_string(like, "ImageID")))))
+            if (!json_says(json_get_object(one, "Labels"), SERVICE_LABEL, reading->service) ||
+                (like &&
+                 !(json_says(one, "State", "exited") && json_says(one, "ImageID", json_get_string(like, "ImageID")))))
                 continue;
             if (!newest.container || json_get_int(one, "Created", 0) > json_get_int(newest.container, "Created", 0))
                 newest = (struct choice){ one, node };

@@ -180,11 +180,7 @@ static int64_t wanted_tasks(const struct swarm *swarm, const struct tally *tally
 
 json_object *service_of_spec(const struct swarm *swarm, const char *name)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
-    for (size_t i = 0; i < json_count(services); i++)
-        if (!strcmp(json_get_string(json_at(services, i), "name"), name))
-            return json_at(services, i);
-    return NULL;
+    return json_find(json_get(swarm->spec, "services"), "name", name);
 }
 
 static void tallies_free(struct tally *tallies, size_t count)
