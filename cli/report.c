@@ -12,6 +12,7 @@
 
 #include "cli/interrupt.h"
 #include "cli/terminal/screen.h"
+#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "common/product/wrap.h"
 
@@ -236,13 +237,6 @@ void print_count(const char *label, uint64_t value)
     printf("%s: %" PRIu64 "\n", label, value);
 }
 
-static bool is_among(const char *const *names, const char *name)
-{
-    while (*names && strcmp(*names, name) != 0)
-        names++;
-    return *names;
-}
-
 /* Prints "Primary Node" for primary_node. */
 static void print_label(FILE *out, const char *name)
 {
@@ -268,7 +262,7 @@ void print_other_fields(json_object *json, const char *const *known)
     json_object_object_foreach(json, name, value) {
         bool is_list = json_object_is_type(value, json_type_array);
         size_t count = is_list ? json_object_array_length(value) : 1;
-        if (!value || !count || is_among(known, name))
+        if (!value || !count || text_is_listed(name, known))
             continue;
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);

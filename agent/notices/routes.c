@@ -5,24 +5,20 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 #define OWN_WEBHOOK "webhook"
 #define WEBHOOK_PREFIX "webhook "
 #define MAIL_PREFIX "mail "
 
-static const char *behind(const char *prefix, const char *route)
-{
-    return strncmp(route, prefix, strlen(prefix)) == 0 ? route + strlen(prefix) : NULL;
-}
-
 const char *route_address(const char *route)
 {
-    return behind(MAIL_PREFIX, route);
+    return text_after(route, MAIL_PREFIX);
 }
 
 char *route_describe(const char *route)
 {
-    const char *id = behind(WEBHOOK_PREFIX, route), *address = route_address(route);
+    const char *id = text_after(route, WEBHOOK_PREFIX), *address = route_address(route);
     if (id)
         return text_format("the webhook of %s", id);
     return strdup(address ? address : strcmp(route, OWN_WEBHOOK) == 0 ? "the agent's webhook" : "the events");
@@ -61,7 +57,7 @@ void routes_forget_deleted(struct routes *routes, json_object *existing, json_ob
 {
     json_object_object_foreach(used, route, unused) {
         (void)unused;
-        const char *id = behind(WEBHOOK_PREFIX, route);
+        const char *id = text_after(route, WEBHOOK_PREFIX);
         if (id && !json_get(existing, id))
             json_set_bool(entry_of(routes, id), "is_deleted", true);
     }
@@ -79,7 +75,7 @@ void routes_forget_deleted(struct routes *routes, json_object *existing, json_ob
 
 bool routes_find_url(const struct routes *routes, const char *route, const char **url)
 {
-    const char *id = behind(WEBHOOK_PREFIX, route);
+    const char *id = text_after(route, WEBHOOK_PREFIX);
     json_object *entry = id ? json_get(routes->deployments, id) : NULL;
     *url = strcmp(route, OWN_WEBHOOK) == 0 ? routes->settings->webhook
                                            : json_get_string(json_get(entry, "notify"), "webhook");

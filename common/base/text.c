@@ -36,6 +36,26 @@ bool text_begins_with(const char *text, const char *beginning)
     return text && beginning && !strncmp(text, beginning, strlen(beginning));
 }
 
+const char *text_after(const char *text, const char *beginning)
+{
+    return text_begins_with(text, beginning) ? text + strlen(beginning) : NULL;
+}
+
+bool text_is_among(const char *text, const char *const *texts, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (text_equals(text, texts[i]))
+            return true;
+    return false;
+}
+
+bool text_is_listed(const char *text, const char *const *list)
+{
+    while (list && *list && !text_equals(text, *list))
+        list++;
+    return list && *list;
+}
+
 int text_compare_elements(const void *one, const void *other)
 {
     return strcmp(*(const char *const *)one, *(const char *const *)other);

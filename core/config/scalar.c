@@ -12,15 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/json.h"
-
-static bool is_one_of(const char *text, const char *const *words)
-{
-    for (; *words; words++)
-        if (!strcmp(text, *words))
-            return true;
-    return false;
-}
 
 static size_t count_digits(const char *text)
 {
@@ -64,7 +57,7 @@ static bool is_float(const char *text)
 static bool is_infinite_or_nan(const char *text)
 {
     static const char *const words[] = { ".inf", ".Inf", ".INF", ".nan", ".NaN", ".NAN", NULL };
-    return is_one_of(text + (*text == '-' || *text == '+'), words);
+    return text_is_listed(text + (*text == '-' || *text == '+'), words);
 }
 
 /* Like strtod in the C locale, whatever locale the host program has set. */
@@ -103,7 +96,7 @@ enum scalar_fault scalar_read(const char *text, json_object **value)
     static const char *const yes[] = { "true", "True", "TRUE", NULL };
     static const char *const no[] = { "false", "False", "FALSE", NULL };
     *value = NULL;
-    if (is_one_of(text, nulls))
+    if (text_is_listed(text, nulls))
         return SCALAR_OK;
     int base = integer_base(text);
     if (base)
@@ -112,7 +105,7 @@ enum scalar_fault scalar_read(const char *text, json_object **value)
         return read_float(text, value);
     if (is_infinite_or_nan(text))
         return SCALAR_NOT_FINITE;
-    bool is_yes = is_one_of(text, yes);
-    *value = is_yes || is_one_of(text, no) ? json_object_new_boolean(is_yes) : json_object_new_string(text);
+    bool is_yes = text_is_listed(text, yes);
+    *value = is_yes || text_is_listed(text, no) ? json_object_new_boolean(is_yes) : json_object_new_string(text);
     return *value ? SCALAR_OK : SCALAR_NO_MEMORY;
 }

@@ -3,19 +3,12 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
 
 #define HIDDEN "(secret)"
-
-static bool is_among(const char *name, const char *const *names, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(name, names[i]))
-            return true;
-    return false;
-}
 
 /* Whether a key of a configuration has no secrets below it. */
 static bool is_harmless_key(const char *name)
@@ -27,14 +20,14 @@ static bool is_harmless_key(const char *name)
         "monitoring",    "consensus",    "node_specs",     "swarm",      "profile",
         "image",         "key_name",     "vpc_id",         "subnet_ids", "security_group_ids",
     };
-    return is_among(name, keys, ARRAY_COUNT(keys));
+    return text_is_among(name, keys, ARRAY_COUNT(keys));
 }
 
 /* The same for a member of a workload or service. */
 static bool is_harmless_member(const char *name)
 {
     static const char *const members[] = { "name", "image", "restart", "role", "mode", "protocol" };
-    return is_among(name, members, ARRAY_COUNT(members));
+    return text_is_among(name, members, ARRAY_COUNT(members));
 }
 
 static void hide_texts(json_object *value)

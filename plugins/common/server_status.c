@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/header.h"
 #include "plugins/common/http.h"
 #include "plugins/common/server.h"
@@ -10,12 +11,6 @@
 bool server_is_planned(json_object *spec)
 {
     return json_get(spec, "memories_server");
-}
-
-/* What follows the prefix; NULL if the text does not begin with it. */
-static const char *after(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) ? NULL : text + strlen(prefix);
 }
 
 struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response)
@@ -26,11 +21,11 @@ struct server_health server_judge(struct memories_call *call, const struct memor
     const char *reason;
     if (!notes || !strcmp(notes, "missing: " SERVER_WITHOUT_TOKEN))
         return (struct server_health){ .state = SERVER_STAND_IN, .reason = "the server has not arrived" };
-    if ((reason = after(notes, "missing: ")))
+    if ((reason = text_after(notes, "missing: ")))
         return (struct server_health){ .state = SERVER_MISSING, .reason = reason };
-    if ((reason = after(notes, "waiting: ")))
+    if ((reason = text_after(notes, "waiting: ")))
         return (struct server_health){ .state = SERVER_WAITING, .reason = reason };
-    return (struct server_health){ .state = SERVER_READY, .worker = worker ? after(worker, "waiting: ") : NULL };
+    return (struct server_health){ .state = SERVER_READY, .worker = worker ? text_after(worker, "waiting: ") : NULL };
 }
 
 static const char *describe_lack(struct memories_call *call, json_object *request, const char *node,

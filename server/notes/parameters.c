@@ -4,16 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "server/notes/members.h"
 
 #define TAG_PREFIX "tag."
-
-static bool is_among(const char *name, const char *const *names)
-{
-    while (names && *names && strcmp(name, *names))
-        names++;
-    return names && *names;
-}
 
 static bool is_of_filter(const char *name)
 {
@@ -37,7 +31,7 @@ static int check_parameters(struct request *request, bool with_filter, const cha
 {
     for (size_t i = 0; i < request->parameter_count; i++) {
         const char *name = request->parameters[i].name;
-        if (!is_among(name, others) && !(with_filter && is_of_filter(name)))
+        if (!text_is_listed(name, others) && !(with_filter && is_of_filter(name)))
             return unknown_parameter(request, name, with_filter, others);
         for (size_t earlier = 0; earlier < i; earlier++)
             if (!strcmp(name, request->parameters[earlier].name))

@@ -3,16 +3,9 @@
 #include <string.h>
 
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/preparation.h"
-
-static bool is_among(const char *const *zones, size_t count, const char *zone)
-{
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(zones[i], zone))
-            return true;
-    return false;
-}
 
 size_t preparation_zones_in_use(const struct preparation *preparation, const char *zones[ZONES_USED])
 {
@@ -20,14 +13,14 @@ size_t preparation_zones_in_use(const struct preparation *preparation, const cha
     bool any_lost = place_any_is_refused(preparation->cloud);
     for (size_t i = 0; !any_lost && i < preparation->count; i++) {
         const char *zone = json_get_string(preparation->demands[i].earlier, "zone");
-        if (!zone || is_among(zones, count, zone))
+        if (!zone || text_is_among(zone, zones, count))
             continue;
         if (count == ZONES_USED)
             return 0;
         zones[count++] = zone;
     }
     for (size_t i = 0; i < preparation->count; i++)
-        if (preparation->demands[i].zone && !is_among(zones, count, preparation->demands[i].zone))
+        if (preparation->demands[i].zone && !text_is_among(preparation->demands[i].zone, zones, count))
             return 0;
     return count == ZONES_USED ? count : 0;
 }
@@ -46,7 +39,7 @@ static const char *role_of(const struct demand *demand)
 
 static bool is_available(const struct placing *placing, const char *zone)
 {
-    return is_among(placing->available, placing->available_count, zone);
+    return text_is_among(zone, placing->available, placing->available_count);
 }
 
 static bool can_have(struct placing *placing, const struct demand *demand, const char *zone)

@@ -2,16 +2,9 @@
 #include <string.h>
 
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/prepare/prepare.h"
-
-static bool has_zone(const char *const *zones, size_t count, const char *zone)
-{
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(zones[i], zone))
-            return true;
-    return false;
-}
 
 /* Chooses the zones: those that the deployment is in, those of the region, or those of the configured subnets. */
 int32_t zones_choose(struct preparation *preparation)
@@ -32,7 +25,7 @@ int32_t zones_choose(struct preparation *preparation)
         return plugin_no_memory(preparation->call);
     for (size_t i = 0; i < json_count(items); i++) {
         const char *zone = json_get_string(json_at(items, i), existing ? "availabilityZone" : "zoneName");
-        if (zone && !has_zone(zones, count, zone))
+        if (zone && !text_is_among(zone, zones, count))
             zones[count++] = zone;
     }
     return preparation_choose_zones(preparation, zones, count);
