@@ -13,6 +13,7 @@
 
 #include "cli/interrupt.h"
 #include "cli/report.h"
+#include "common/base/clock.h"
 #include "common/base/json.h"
 
 enum { ARGUMENTS_MAX = 9, LOOK_AGAIN_MS = 20 };
@@ -89,7 +90,7 @@ static void await(struct program *program, const char *id, size_t resumes_before
             *ended = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
             return;
         }
-        nanosleep(&(struct timespec){ .tv_nsec = LOOK_AGAIN_MS * 1000000L }, NULL);
+        clock_wait(LOOK_AGAIN_MS, NULL);
     }
 }
 

@@ -9,15 +9,14 @@
 
 #include "cli/passphrase.h"
 #include "cli/report.h"
+#include "common/base/cleanup.h"
 #include "common/base/path.h"
+#include "common/base/text.h"
 
 static int set_region(memories_config *config, const char *region, memories_error **error)
 {
-    char *assignment = NULL;
-    int failed = asprintf(&assignment, "region=%s", region) < 0 ? MEMORIES_NO_MEMORY
-                                                                : memories_config_set(config, assignment, error);
-    free(assignment);
-    return failed;
+    AUTO_FREE char *assignment = text_format("region=%s", region);
+    return assignment ? memories_config_set(config, assignment, error) : MEMORIES_NO_MEMORY;
 }
 
 static int apply_options(const struct settings *settings, memories_config *config, memories_error **error)

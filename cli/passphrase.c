@@ -14,6 +14,7 @@
 #include "cli/report.h"
 #include "common/base/encoding.h"
 #include "common/base/path.h"
+#include "common/base/text.h"
 
 #define VARIABLE "MEMORIES_PASSPHRASE"
 #define HOW_TO_GIVE "give it with --passphrase-file FILE, or in " VARIABLE
@@ -29,13 +30,6 @@ void passphrase_setup(void)
     inherited = value ? strdup(value) : NULL;
     if (inherited)
         unsetenv(VARIABLE);
-}
-
-void passphrase_free(char *passphrase)
-{
-    if (passphrase)
-        explicit_bzero(passphrase, strlen(passphrase));
-    free(passphrase);
 }
 
 /* Reads one line and no more, without the line end and the mark that editors add. Returns why that has failed, or
@@ -105,7 +99,7 @@ static int ask_twice(struct program *program, char **passphrase)
         code = ask(program, "the same again", &again);
     if (again && strcmp(*passphrase, again) != 0)
         code = report_problem(program, EXIT_FAILED, NULL, "the two passphrases differ; no backup was written");
-    passphrase_free(again);
+    text_wipe(&again);
     return code;
 }
 
@@ -178,7 +172,7 @@ static int unseal_by_asking(struct program *program, memories_backup_file *file)
         memories_error *error = NULL;
         int code = ask(program, tries == 1 ? "passphrase of the backup" : "that was wrong; once more", &passphrase);
         int failed = code == EXIT_OK ? memories_backup_file_unseal(program->context, file, passphrase, &error) : 0;
-        passphrase_free(passphrase);
+        text_wipe(&passphrase);
         if (failed != MEMORIES_DENIED || tries == TRIES)
             return failed ? report_error(program, error) : code;
         memories_error_free(error);
@@ -198,7 +192,7 @@ static int unseal(struct program *program, const char *path, memories_backup_fil
         return report_problem(program, EXIT_FAILED, HOW_TO_GIVE, "%s is encrypted with a passphrase",
                               strcmp(path, "-") ? path : "the backup");
     int failed = memories_backup_file_unseal(program->context, file, passphrase, &error);
-    passphrase_free(passphrase);
+    text_wipe(&passphrase);
     return failed ? report_error(program, error) : EXIT_OK;
 }
 

@@ -8,9 +8,9 @@
  * other program inherits it. */
 void passphrase_setup(void);
 
-/* For a new backup. *passphrase: NULL if it is not to be sealed. Returns the exit code; errors have been printed. */
+/* For a new backup. *passphrase: for text_wipe; NULL if the backup is not to be sealed. Returns the exit code; errors
+ * have been printed. */
 int passphrase_for_writing(struct program *program, char **passphrase);
-void passphrase_free(char *passphrase);
 
 /* Opens a backup, and unseals it if it is sealed. The caller gets *file. Returns the exit code; errors have been
  * printed. */

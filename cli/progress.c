@@ -13,6 +13,7 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
+#include "common/base/utf8.h"
 #include "common/product/wrap.h"
 
 enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2 };
@@ -21,11 +22,8 @@ enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2 };
 static void copy_text(char *to, const char *from)
 {
     size_t count = strlen(from ? from : "");
-    if (count >= PROGRESS_TEXT_MAX) {
-        count = PROGRESS_TEXT_MAX - 1;
-        while (count && ((unsigned char)from[count] & 0xc0) == 0x80)
-            count--;
-    }
+    if (count >= PROGRESS_TEXT_MAX)
+        count = utf8_uncut_bytes(from, PROGRESS_TEXT_MAX - 1);
     if (count)
         memcpy(to, from, count);
     to[count] = '\0';

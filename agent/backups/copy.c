@@ -14,6 +14,7 @@
 #include "agent/backups/slots.h"
 #include "agent/visit/act.h"
 #include "common/base/clock.h"
+#include "common/base/text.h"
 
 static struct slots slots = SLOTS_INIT;
 
@@ -41,9 +42,7 @@ char *copy_expand(const char *word, const char *path)
 
 static void cleanup_words(char ***words)
 {
-    for (char **word = *words; word && *word; word++)
-        free(*word);
-    free(*words);
+    text_free_list(*words);
 }
 #define AUTO_WORDS __attribute__((cleanup(cleanup_words)))
 

@@ -10,6 +10,7 @@
 
 #include "agent/courier/courier.h"
 #include "common/base/cleanup.h"
+#include "common/base/text.h"
 
 static size_t ignore_body(char *bytes, size_t size, size_t count, void *unused)
 {
@@ -32,11 +33,8 @@ static bool is_on_this_machine(const char *url)
 /* NULL: no memory. The key is a quoted string (draft-ietf-httpapi-idempotency-key-header). */
 static struct curl_slist *headers_new(const char *key)
 {
-    char *line;
-    if (asprintf(&line, "Idempotency-Key: \"%s\"", key) < 0)
-        return NULL;
-    struct curl_slist *headers = curl_slist_append(NULL, line);
-    free(line);
+    AUTO_FREE char *line = text_format("Idempotency-Key: \"%s\"", key);
+    struct curl_slist *headers = line ? curl_slist_append(NULL, line) : NULL;
     if (headers && curl_slist_append(headers, "Content-Type: application/json") &&
         curl_slist_append(headers, "Expect:"))
         return headers;

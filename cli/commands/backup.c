@@ -12,6 +12,7 @@
 #include "cli/terminal/when.h"
 #include "cli/work.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/product/wrap.h"
 
 static void print_kept(json_object *kept)
@@ -92,6 +93,6 @@ int run_backup(struct program *program)
     int code = program_open(program) ? passphrase_for_writing(program, &passphrase) : EXIT_FAILED;
     if (code == EXIT_OK)
         code = back_up(program, passphrase);
-    passphrase_free(passphrase);
+    text_wipe(&passphrase);
     return code;
 }

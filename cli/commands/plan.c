@@ -10,7 +10,9 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/product/wrap.h"
 
 /* Prints the notes of a document to standard error. */
@@ -158,12 +160,11 @@ static void tree_print_below(const struct tree *tree, size_t first, const char *
         printf("%s%s%s %s%s%s (%s)\n", indent, last ? branches->last : branches->middle,
                node->operation ? node->operation : "-", screen_colour(stdout, COLOUR_BOLD), node->key ? node->key : "-",
                screen_colour(stdout, COLOUR_NONE), node->type ? node->type : "-");
-        char *deeper = NULL;
-        if (asprintf(&deeper, "%s%s", indent, last ? branches->space : branches->bar) < 0)
+        AUTO_FREE char *deeper = text_format("%s%s", indent, last ? branches->space : branches->bar);
+        if (!deeper)
             return;
         print_changes(node->changes, deeper, node->first_child == NONE ? branches->space : branches->bar);
         tree_print_below(tree, node->first_child, deeper, branches);
-        free(deeper);
     }
 }
 

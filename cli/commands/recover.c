@@ -9,6 +9,7 @@
 #include "cli/terminal/table.h"
 #include "cli/work.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 /* ---- What is there ---- */
 
@@ -22,8 +23,9 @@ static char *nodes_text(json_object *resources)
         const char *key = json_get_string(resource, "key");
         if (!node && key && strncmp(key, "node/", strlen("node/")) == 0)
             node = key + strlen("node/");
-        char *longer = NULL;
-        if (!node || asprintf(&longer, "%s%s%s %s", text ? text : "", text ? ", " : "", node, state ? state : "-") < 0)
+        char *longer =
+            node ? text_format("%s%s%s %s", text ? text : "", text ? ", " : "", node, state ? state : "-") : NULL;
+        if (!longer)
             continue;
         free(text);
         text = longer;

@@ -9,6 +9,7 @@
 #include "cli/terminal/screen.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 /* A schema whose references lead in a circle ends after so many. */
 enum { REFERENCES_MAX = 16 };
@@ -56,8 +57,8 @@ static bool allows_type(json_object *schema, const char *name)
 
 static void add_word(struct search *search, const char *word, const char *end, const char *description)
 {
-    AUTO_FREE char *whole = NULL;
-    if (word && !strncmp(word, search->begun, strlen(search->begun)) && asprintf(&whole, "%s%s", word, end) >= 0)
+    AUTO_FREE char *whole = text_begins_with(word, search->begun) ? text_format("%s%s", word, end) : NULL;
+    if (whole)
         json_set_string(search->offered, whole, description ? description : "");
 }
 

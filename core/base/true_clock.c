@@ -5,6 +5,8 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
+#include "common/base/text.h"
+
 /* Services tell whole seconds, and their answers take some time, so smaller differences mean nothing. */
 #define OFFSET_LEAST_MS 5000
 /* If the difference were larger, this machine would have refused the service's certificate. So the answer is wrong, and
@@ -17,8 +19,8 @@ static pthread_once_t once = PTHREAD_ONCE_INIT;
 
 static void read_environment(void)
 {
-    const char *seconds = secure_getenv("MEMORIES_CLOCK_OFFSET_S");
-    if (seconds && *seconds)
+    const char *seconds = text_of_variable("MEMORIES_CLOCK_OFFSET_S");
+    if (seconds)
         clock_set_offset_ms(strtoll(seconds, NULL, 10) * 1000);
 }
 

@@ -15,6 +15,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/suggest.h"
+#include "common/base/text.h"
 #include "core/archive/source.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
@@ -311,8 +312,7 @@ memories_config *memories_config_recorded(memories_error **error)
 
 const char *config_provider_for_all(void)
 {
-    const char *provider = secure_getenv("MEMORIES_PROVIDER");
-    return provider && *provider ? provider : NULL;
+    return text_of_variable("MEMORIES_PROVIDER");
 }
 
 memories_config *config_copy_to_deploy(const memories_config *config, memories_error **error)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/schema_node.h"
@@ -60,11 +61,7 @@ void problem_clear(struct problem_list *list)
 static size_t cut(const char *text, size_t max)
 {
     size_t length = strlen(text);
-    if (length <= max)
-        return length;
-    while (max && ((unsigned char)text[max] & 0xC0) == 0x80)
-        max--;
-    return max;
+    return length <= max ? length : utf8_uncut_bytes(text, max);
 }
 
 /* Writes the value as JSON, cut if it is long. */

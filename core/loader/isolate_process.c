@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
@@ -100,12 +101,11 @@ void plugin_process_bury(struct plugin_process *process)
 
 void plugin_process_end(struct plugin_process *process)
 {
-    const struct timespec pause = { 0, END_LOOK_MS * 1000000 };
     close(process->control);
     for (int waited_ms = 0; waitpid(process->pid, NULL, WNOHANG) == 0; waited_ms += END_LOOK_MS) {
         if (waited_ms >= END_MS)
             kill(process->pid, SIGKILL);
-        nanosleep(&pause, NULL);
+        clock_wait(END_LOOK_MS, NULL);
     }
     process->pid = 0;
 }

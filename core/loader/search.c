@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 
 #include "common/base/buffer.h"
+#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -41,8 +42,8 @@ const char *search_path_or_default(const char *search_path)
 {
     if (search_path)
         return search_path;
-    const char *from_environment = secure_getenv("MEMORIES_PLUGIN_PATH");
-    return from_environment && *from_environment ? from_environment : plugin_directory();
+    const char *from_environment = text_of_variable("MEMORIES_PLUGIN_PATH");
+    return from_environment ? from_environment : plugin_directory();
 }
 
 char *search_path_next(const char **at)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/text.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/bundle/bundle.h"
@@ -20,12 +21,9 @@
 /* At most this many bytes of a text, without half a character at the end. */
 static char *cut(const char *text, size_t bytes_max)
 {
-    size_t length = strlen(text);
-    if (length <= bytes_max)
-        return text_format("%s", text);
-    for (length = bytes_max; length && ((unsigned char)text[length] & 0xC0) == 0x80;)
-        length--;
-    return text_format("%.*s...", (int)length, text);
+    if (strlen(text) <= bytes_max)
+        return strdup(text);
+    return text_format("%.*s...", (int)utf8_uncut_bytes(text, bytes_max), text);
 }
 
 /* A value as people may see it. New reference; NULL: there is none. */

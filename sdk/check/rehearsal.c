@@ -292,11 +292,6 @@ static void record(struct object *object, const struct operation_answer *answer)
     object->outputs = json_ref(answer->outputs);
 }
 
-static void sleep_ms(uint32_t ms)
-{
-    nanosleep(&(struct timespec){ .tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000L }, NULL);
-}
-
 static int64_t timeout_ms(struct rehearsal *rehearsal, const char *type)
 {
     json_object *types = json_get_object(rehearsal->check->plugin->description, "resource_types");
@@ -403,7 +398,7 @@ static bool insist(struct rehearsal *rehearsal, const struct batch_request *requ
             return judge_answers(rehearsal, request, left, count, answers, false);
         if (!set_aside(rehearsal, request, left, &count, answers, tries, &wait_ms))
             return false;
-        sleep_ms(count ? wait_ms : 0);
+        clock_wait(count ? wait_ms : 0, NULL);
     }
     return true;
 }
@@ -481,7 +476,7 @@ bool rehearsal_wait(struct rehearsal *rehearsal)
             return false;
         }
         guard_await(objects[0]->key);
-        sleep_ms(wait_ms);
+        clock_wait(wait_ms, NULL);
         struct batch_request request = { .slot = "read", .known = true, .under_way = true, .record = true };
         bool good = rehearsal_batch(rehearsal, &request, objects, count, NULL);
         guard_await(NULL);

@@ -11,6 +11,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
@@ -247,8 +248,8 @@ static int recover_with(struct trial *trial, memories_context *context, char **t
 
 static int recover(struct trial *trial, char **text, memories_error **error)
 {
-    const char *temporary = secure_getenv("TMPDIR");
-    AUTO_FREE char *directory = text_format("%s/memories-trial.XXXXXX", temporary && *temporary ? temporary : "/tmp");
+    const char *temporary = text_of_variable("TMPDIR");
+    AUTO_FREE char *directory = text_format("%s/memories-trial.XXXXXX", temporary ? temporary : "/tmp");
     if (!directory)
         return error_no_memory(error);
     if (!mkdtemp(directory))

@@ -2,6 +2,7 @@
 #include "server/main/credentials.h"
 
 #include "common/base/cleanup.h"
+#include "common/base/text.h"
 #include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
 
@@ -16,6 +17,6 @@ int credentials_read_tokens(const struct options *options, struct tokens *tokens
         return FAIL(problem, "--digests %s: %s", options->digests, problem->message);
     if (options->tokens && tokens_check(tokens, problem))
         return FAIL(problem, "--tokens %s: %s", options->tokens, problem->message);
-    const char *secret = secure_getenv("MEMORIES_SERVER_TOKEN");
-    return secret && *secret ? tokens_add_secret(tokens, "MEMORIES_SERVER_TOKEN", secret, problem) : 0;
+    const char *secret = text_of_variable("MEMORIES_SERVER_TOKEN");
+    return secret ? tokens_add_secret(tokens, "MEMORIES_SERVER_TOKEN", secret, problem) : 0;
 }

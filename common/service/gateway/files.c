@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
 #include "common/service/gateway/configuration.h"
 #include "common/service/support/failure.h"
 
@@ -63,17 +64,8 @@ static int link_files(int directory, const struct gateway_settings *settings, st
     return 0;
 }
 
-static void read_hosts(struct buffer *hosts)
-{
-    char piece[4096];
-    AUTO_FD int fd = open("/etc/hosts", O_RDONLY | O_CLOEXEC);
-    for (ssize_t count; fd >= 0 && (count = read(fd, piece, sizeof piece)) > 0;)
-        buffer_add_bytes(hosts, piece, (size_t)count);
-}
-
 int files_prepare(const struct gateway_settings *settings, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer hosts = { 0 };
     AUTO_BUFFER struct buffer configuration = { 0 };
     AUTO_BUFFER struct buffer tokens = { 0 };
     AUTO_FD int directory = open(settings->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -82,11 +74,11 @@ int files_prepare(const struct gateway_settings *settings, struct problem *probl
         return FAIL(problem, "can't prepare %s for the gateway: %m", settings->directory);
     if (open_files.rlim_max < OPEN_FILES_MIN)
         return FAIL(problem, "the gateway needs %d open files: raise the limit (ulimit -Hn)", OPEN_FILES_MIN);
-    read_hosts(&hosts);
+    AUTO_FREE char *hosts = fs_read(AT_FDCWD, "/etc/hosts", SIZE_MAX, NULL);
     const struct circumstances circumstances = {
         .threads = haproxy_count_threads(),
         .open_files = open_files.rlim_max,
-        .hosts = hosts.data ? hosts.data : "",
+        .hosts = hosts ? hosts : "",
     };
     configuration_write(&configuration, settings, &circumstances);
     policy_write_tokens(&tokens, settings->tokens);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/io.h"
 #include "common/service/http/bulk_format.h"
 #include "common/service/http/exchange.h"
 
@@ -92,10 +93,7 @@ static int spool(struct exchange *exchange, const char *bytes, size_t count)
     struct problem *problem = &exchange->request.problem;
     if (hold(&exchange->service->spooled_bytes, ALL_SPOOLED_BYTES_MAX, &exchange->held_spooled_bytes, count, problem))
         return problem->status;
-    for (ssize_t written; count; bytes += written, count -= (size_t)written)
-        if ((written = write(exchange->request.body_fd, bytes, count)) < 0)
-            return fail_to_spool(problem);
-    return 0;
+    return write_all(exchange->request.body_fd, bytes, count) ? fail_to_spool(problem) : 0;
 }
 
 static int move_to_file(struct exchange *exchange)

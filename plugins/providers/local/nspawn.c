@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud_init/cloud_config.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/definition.h"
@@ -31,8 +32,7 @@
 
 static const char *wanted_root(void)
 {
-    const char *directory = secure_getenv("MEMORIES_MACHINE_ROOT");
-    return directory && *directory ? directory : NULL;
+    return text_of_variable("MEMORIES_MACHINE_ROOT");
 }
 
 void nspawn_hint(struct problem *problem, const char *options)

@@ -8,6 +8,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 #define LINES_DEFAULT 100
 #define HOUR_MS (3600 * 1000LL)
@@ -106,7 +107,7 @@ static void send_line(struct reading *reading, const struct follow_line *line, c
     if (line->id && (json_get(reading->seen, line->id) || json_get(reading->seen_before, line->id)))
         return;
     note_seen(reading, line);
-    char *text = NULL, header[LOG_BYTES] = "", time[32] = "";
+    char header[LOG_BYTES] = "", time[32] = "";
     if (strcmp(reading->last, log) != 0)
         snprintf(header, sizeof header, "%s==> %s <==\n", *reading->last && !reading->has_times ? "\n" : "", line->log);
     if (reading->has_times && *header) {
@@ -116,11 +117,11 @@ static void send_line(struct reading *reading, const struct follow_line *line, c
     if (reading->has_times)
         snprintf(time, sizeof time, "%lld ", (long long)line->time_ms);
     snprintf(reading->last, sizeof reading->last, "%s", log);
-    if (asprintf(&text, "%s%s%s\n", header, time, line->text) < 0)
+    AUTO_FREE char *text = text_format("%s%s%s\n", header, time, line->text);
+    if (!text)
         reading->failed = true;
     else if (!reading->stopped && plugin_host->stream(reading->call, line->node, text, strlen(text)))
         reading->stopped = true;
-    free(text);
 }
 
 static void send_events(struct reading *reading, json_object *events)

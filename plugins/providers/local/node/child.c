@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 
 #include "common/base/io.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/search_path.h"
 
@@ -79,8 +80,8 @@ char *child_find_program(const char *search_path, const char *name, const char *
     }
     int reason = ENOENT;
     for (const char *at = search_path; *at; at += strcspn(at, ":"), at += *at == ':') {
-        char *file;
-        if (asprintf(&file, "%.*s/%s", (int)strcspn(at, ":"), at, name) < 0) {
+        char *file = text_format("%.*s/%s", (int)strcspn(at, ":"), at, name);
+        if (!file) {
             reason = ENOMEM;
             break;
         }

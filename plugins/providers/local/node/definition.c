@@ -12,6 +12,7 @@
 
 #include "common/base/fs.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 
@@ -138,7 +139,7 @@ static char **read_environment(struct reader *reader, json_object *from, const c
     json_object_object_foreach (variables, name, value) {
         if (!*name || strchr(name, '=') || !json_object_is_type(value, json_type_string))
             wrong(reader, where, "environment", "an object of variables and their texts");
-        else if (asprintf(&environment[count], "%s=%s", name, json_object_get_string(value)) >= 0)
+        else if ((environment[count] = text_format("%s=%s", name, json_object_get_string(value))))
             count++;
         else
             no_memory(reader);

@@ -12,8 +12,10 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/child.h"
 #include "plugins/providers/local/node/definition.h"
@@ -90,9 +92,9 @@ static char **environment_of(const struct child_setup *setup, const char *search
     size_t count = 0;
     while (own && own[count])
         count++;
-    AUTO_FREE char *term = NULL;
+    AUTO_FREE char *term = text_format("TERM=%s", terminal ? terminal : "dumb");
     AUTO_FREE char **all = calloc(count + 2, sizeof *all);
-    if (!all || asprintf(&term, "TERM=%s", terminal ? terminal : "dumb") < 0)
+    if (!all || !term)
         return NULL;
     all[0] = term;
     for (size_t i = 0; i < count; i++)

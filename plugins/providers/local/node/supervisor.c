@@ -13,6 +13,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/child.h"
 #include "plugins/providers/local/node/commands.h"
@@ -394,11 +395,11 @@ static char *restart(struct supervisor *supervisor, const char *name)
         struct service *service = &supervisor->services[i];
         if (strcmp(service->definition->name, name) != 0)
             continue;
-        char *text;
         if (!service->started_before)
             return strdup("{\"restarts\": null}");
-        if (asprintf(&text, "{\"restarts\": %u, \"stop_timeout_ms\": %u}", service->restarts,
-                     service->definition->stop_timeout_ms) < 0)
+        char *text = text_format("{\"restarts\": %u, \"stop_timeout_ms\": %u}", service->restarts,
+                                 service->definition->stop_timeout_ms);
+        if (!text)
             return NULL;
         log_file_printf(&supervisor->log, "restarting service %s", name);
         service_restart(service);
