@@ -63,13 +63,6 @@ void relay_close(struct relay *relay)
     free(relay);
 }
 
-int relay_absent(struct problem *problem)
-{
-    return problem_set(problem, 501, "no_worker",
-                       "this server has no sources and no models: name them in server.sources and server.models of "
-                       "the deployment, or give the server --worker");
-}
-
 int relay_check_worker(struct relay *relay, struct problem *problem)
 {
     return lookout_glance(relay->lookout, problem);

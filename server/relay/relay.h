@@ -40,9 +40,6 @@ int relay_pass(struct relay *relay, const struct errand *errand, struct request 
 /* Adds the request's path and query for an errand, without `space`. */
 void relay_add_target(struct buffer *path, const struct request *request);
 
-/* For a route that needs the worker of a server that has none: 501. */
-int relay_absent(struct problem *problem);
-
 /* For /healthz: 0 if the worker is there now. It may wait for it a moment. */
 int relay_check_worker(struct relay *relay, struct problem *problem);
 

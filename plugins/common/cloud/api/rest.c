@@ -196,11 +196,3 @@ bool rest_reply_may_have_effect(const struct rest_reply *reply)
         return reply->status >= 500 && reply->error.code == MEMORIES_TRANSIENT;
     return reply->was_sent;
 }
-
-struct memories_error_detail rest_reply_error(struct memories_call *call, const struct rest_reply *reply,
-                                              const char *where)
-{
-    struct memories_error_detail error = reply->error;
-    error.where = plugin_copy(call, where);
-    return error;
-}

@@ -90,8 +90,4 @@ struct memories_error_detail rest_out_of_memory(void);
 /* Whether the request may have done what it asks for: it has, or nobody knows. */
 bool rest_reply_may_have_effect(const struct rest_reply *reply);
 
-/* The error of a reply, with the place where it happened (a resource key, a config path). */
-struct memories_error_detail rest_reply_error(struct memories_call *call, const struct rest_reply *reply,
-                                              const char *where);
-
 #endif

@@ -70,7 +70,6 @@ struct contents {
 };
 bool contents_open(struct contents *contents);
 void contents_close(struct contents *contents);
-#define AUTO_CONTENTS __attribute__((cleanup(contents_close)))
 /* The next member. Non-zero: it can't be in a backup. */
 int contents_add(struct contents *contents, const struct tar_member *member);
 /* All of a file from `offset` on. */

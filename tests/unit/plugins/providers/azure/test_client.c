@@ -110,7 +110,6 @@ START_TEST(the_time_that_azure_names_is_waited)
     cloud_script(&step, 1);
     struct rest_reply reply = send_one(&get);
     ck_assert_uint_eq(reply.error.retry_after_ms, 7000);
-    ck_assert_str_eq(rest_reply_error(call, &reply, "config.region").where, "config.region");
     cloud_script(&dated, 1);
     ck_assert_uint_eq(send_one(&get).error.retry_after_ms, 5000);
 }

@@ -124,7 +124,6 @@ START_TEST(the_time_that_google_names_is_waited)
     cloud_script(&step, 1);
     struct rest_reply reply = send_one(&get);
     ck_assert_uint_eq(reply.error.retry_after_ms, 7000);
-    ck_assert_str_eq(rest_reply_error(call, &reply, "config.region").where, "config.region");
 }
 END_TEST
 
