@@ -4,7 +4,6 @@
  * Each alert of the configuration is one incident, on however many nodes it is raised. Its state has, under the
  * incident's key, the condition (condition.h) with the "node" on which it was seen last.
  */
-#include <string.h>
 
 #include "agent/duties/condition.h"
 #include "agent/duties/duties.h"

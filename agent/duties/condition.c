@@ -1,7 +1,6 @@
 /* condition.c - tells a trouble that lasts from one that passes by itself, see condition.h */
 #include "agent/duties/condition.h"
 
-#include "agent/base/clock.h"
 #include "common/base/json.h"
 
 #define LOOKS_LEAST 3

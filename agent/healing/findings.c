@@ -1,8 +1,6 @@
 /* findings.c - what one status says of each node, see findings.h */
 #include "agent/healing/findings.h"
 
-#include <string.h>
-
 #include "common/base/json.h"
 
 static const struct {

@@ -4,7 +4,6 @@
 #include <stdio.h>
 
 #include "agent/base/clock.h"
-#include "agent/base/text.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 

@@ -1,6 +1,5 @@
 /* agent.c - `memories agent`: lets the program memories-agent take over, with the same options */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

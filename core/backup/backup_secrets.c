@@ -2,7 +2,6 @@
 #include "core/backup/backup_secrets.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/base/buffer.h"
 #include "core/archive/source.h"

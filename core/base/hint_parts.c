@@ -6,7 +6,6 @@
 
 #include "common/product/names.h"
 #include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 
 #define LOWER "abcdefghijklmnopqrstuvwxyz"

@@ -7,7 +7,6 @@
 #include "common/product/state.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/engine/executor.h"
 
 bool task_may_repeat(const struct task *task, const memories_error *error)

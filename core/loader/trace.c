@@ -5,11 +5,8 @@
 #include "common/base/text.h"
 #include "common/product/state.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -23,7 +23,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "core/pki/certificate.h"
 #include "core/pki/revocation.h"

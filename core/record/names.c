@@ -1,8 +1,6 @@
 /* names.c - names of services, see names.h */
 #include "core/record/names.h"
 
-#include <string.h>
-
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"

@@ -1,8 +1,6 @@
 /* members.c - what the core adds to the members of a status, see members.h */
 #include "core/status/members.h"
 
-#include <string.h>
-
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"

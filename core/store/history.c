@@ -2,7 +2,6 @@
 #include "core/store/history.h"
 
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 
 /* An audit trail is trimmed when it has this many entries too many, so that most entries cost one transaction. */
 #define AUDIT_SLACK 50

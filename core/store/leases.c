@@ -12,7 +12,6 @@
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
 #include "core/store/history.h"

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/probe.h"
 #include "sdk/check/scene.h"

@@ -1,6 +1,5 @@
 /* etcd_change.c - changes notes by a transaction of etcd, see etcd.h */
 #include <inttypes.h>
-#include <string.h>
 
 #include "common/base/clock.h"
 #include "common/base/json.h"

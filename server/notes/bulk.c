@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/encoding.h"
 #include "server/notes/feature.h"
 #include "server/notes/geometry.h"

@@ -1,5 +1,4 @@
 /* lower.c - turns a spec and its choices into the network, the nodes and the balancer; pure */
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

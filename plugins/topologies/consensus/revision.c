@@ -18,7 +18,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/base/cleanup.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
 

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <math.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/service/support/failure.h"

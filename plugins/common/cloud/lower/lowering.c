@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "plugins/common/cloud/prepare/operators.h"
 
 /* From here on the firewall's rules in the spec let in those who were chosen for them (prepare/operators.h). */

@@ -1,8 +1,6 @@
 /* places.c - zones without capacity and images that were withdrawn, see places.h */
 #include "plugins/common/cloud/objects/places.h"
 
-#include <stdio.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"

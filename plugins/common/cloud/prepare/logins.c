@@ -5,7 +5,6 @@
 
 #include "common/base/encoding.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 
 #define USER_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_-"
 

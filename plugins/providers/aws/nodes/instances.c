@@ -1,7 +1,6 @@
 /* instances.c - nodes that are there: switched on and off, told to run something else, removed; see instance.h */
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"

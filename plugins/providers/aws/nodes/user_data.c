@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"

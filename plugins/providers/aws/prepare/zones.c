@@ -1,5 +1,4 @@
 /* zones.c - the zones that nodes may be in */
-#include <string.h>
 
 #include "common/base/json.h"
 #include "common/base/text.h"

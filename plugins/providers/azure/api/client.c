@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/text.h"

@@ -1,7 +1,6 @@
 /* doctor.c - checks settings, endpoints and credentials, see doctor.h */
 #include "plugins/providers/azure/inspect/doctor.h"
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 
 static void check_region(struct doctor *doctor, const struct azure_settings *settings, json_object *config)

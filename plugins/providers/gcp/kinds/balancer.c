@@ -4,7 +4,6 @@
  * A forwarding rule for each port leads from the address to the one backend service. That has a health check, and
  * groups of network endpoints, which hold the members (members.c).
  */
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/gcp/kinds/kinds.h"

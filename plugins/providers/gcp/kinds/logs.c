@@ -1,7 +1,6 @@
 /* logs.c - where the nodes' logs are kept: a bucket of Cloud Logging, and a sink that leads there */
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"

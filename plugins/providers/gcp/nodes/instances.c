@@ -1,7 +1,6 @@
 /* instances.c - the kind of nodes, and what an instance tells of itself, see instance.h */
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"

@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "plugins/common/block.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/ranges.h"

@@ -6,7 +6,6 @@
  */
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
 
