@@ -93,9 +93,11 @@ static json_object *recorded_origin(struct store *store, json_object *record, me
     return origin ? origin : error_null(error);
 }
 
-static json_object *or_empty(json_object *member)
+/* A member that the record lacks is empty in the release. */
+static int keep(json_object *release, int set(json_object *, json_object *), json_object *member)
 {
-    return member ? json_ref(member) : json_object_new_object();
+    json_object *value = member ? json_ref(member) : json_object_new_object();
+    return value ? set(release, value) : MEMORIES_NO_MEMORY;
 }
 
 json_object *releases_recorded(struct store *store, json_object *record, memories_error **error)
@@ -105,10 +107,10 @@ json_object *releases_recorded(struct store *store, json_object *record, memorie
     if (!origin)
         return NULL;
     /* The spec is kept so that the services run under the same accounts as when they worked. */
-    if (json_set(release, "origin", origin) || record_set_spec(release, or_empty(record_spec(record))) ||
-        record_set_config(release, or_empty(record_config(record))) ||
-        record_set_secrets(release, or_empty(record_secrets(record))) ||
-        record_set_choices(release, or_empty(record_choices(record))))
+    if (json_set(release, "origin", origin) || keep(release, record_set_spec, record_spec(record)) ||
+        keep(release, record_set_config, record_config(record)) ||
+        keep(release, record_set_secrets, record_secrets(record)) ||
+        keep(release, record_set_choices, record_choices(record)))
         return error_null(error);
     return STEAL(release);
 }
