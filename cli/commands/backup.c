@@ -43,7 +43,7 @@ static int print_backup(struct program *program, const char *text)
     if (json_object_object_get_ex(backup, "bytes", &bytes))
         print_field("Bytes", json_object_get_string(bytes));
     if (json_object_get_boolean(json_object_object_get(backup, "sealed")))
-        print_field("Encrypted", "yes; it can't be restored without its passphrase");
+        print_field("Sealed", "yes; it can't be restored without its passphrase");
     print_other_fields(backup, known);
     print_kept(json_get_array(backup, "keep"));
     json_object_put(backup);
