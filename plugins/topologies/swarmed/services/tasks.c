@@ -380,6 +380,14 @@ static int64_t patience_ms(const struct swarm *swarm, const struct tally *tally)
     return tally->running || swarm_comes_back(swarm) || lost_its_engine(tally) ? STUCK_MS : FAILING_MS;
 }
 
+/* A task is missing for a moment while an update replaces it. What an older task has said is no reason for that. */
+static bool is_problem_outdated(struct swarm *swarm, const struct tally *tally)
+{
+    return !tally->is_pending && tally->problem_ms && was_updated_now(swarm, tally) &&
+           tally->problem_ms < swarm_time_ms(json_get_string(tally->listed, "UpdatedAt")) &&
+           unchanged_for_ms(swarm, tally) <= FAILING_MS;
+}
+
 /* An update that starts a task before it stops the former one would wait for ever if no node can take the new one. */
 static int32_t check_room(struct swarm *swarm, const struct tally *tally)
 {
@@ -404,7 +412,7 @@ static int32_t await_service(struct swarm *swarm, const struct tally *tally)
         code = nudge(swarm, tally);
     if (code)
         return code;
-    const char *problem = failure_of(tally);
+    const char *problem = is_problem_outdated(swarm, tally) ? NULL : failure_of(tally);
     if (problem && complete_for_ms(swarm) > patience_ms(swarm, tally))
         return plugin_fail(swarm->call, MEMORIES_FAILED, name,
                            advice(swarm, tally, "look at its image, command and placement"),

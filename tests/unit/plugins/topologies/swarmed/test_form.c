@@ -1205,6 +1205,30 @@ START_TEST(an_engine_that_was_restarted_may_miss_containers)
 }
 END_TEST
 
+/* As after `start` on a cloud, when the last task of a rolling update is replaced minutes after the engines came back.
+ */
+START_TEST(what_failed_before_an_update_does_not_fail_it)
+{
+    swarmed_open_formed(1, 2, NO_SERVICES);
+    fake_swarm.failing = "web";
+    fake_swarm.failure = "No such container: web.1";
+    swarmed_plan(1, 2, ONE_SERVICE);
+    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("0 of 2 tasks of service web run", "");
+    expect_step("0 of 2 tasks of service web run: No such container: web.1", "");
+    for (size_t i = 0; i < json_count(fake_swarm.tasks); i++)
+        ck_assert(
+            !json_set_string(json_get(json_at(fake_swarm.tasks, i), "Status"), "Timestamp", "2026-02-25T12:33:00Z"));
+    ck_assert(!json_set_string(fake_service("web"), "UpdatedAt", STARTED));
+    swarmed_elapsed_ms = 200000;
+    fake_host_set_now(STARTED_MS + 30000);
+    expect_step("0 of 2 tasks of service web run", "");
+    fake_host_set_now(STARTED_MS + 30001);
+    expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: No such container: web.1",
+                 "look at its image, command and placement");
+}
+END_TEST
+
 /* Nodes that a cloud starts take their time; that something is noted of a node is no news. */
 START_TEST(the_time_that_nodes_took_to_come_is_not_the_services)
 {
@@ -1466,6 +1490,7 @@ int main(void)
     tcase_add_test(test_case, a_network_that_is_stuck_is_named_with_its_node);
     tcase_add_test(test_case, nodes_that_come_back_bring_failed_tasks);
     tcase_add_loop_test(test_case, an_engine_that_was_restarted_may_miss_containers, 0, 2);
+    tcase_add_test(test_case, what_failed_before_an_update_does_not_fail_it);
     tcase_add_test(test_case, the_time_that_nodes_took_to_come_is_not_the_services);
     tcase_add_test(test_case, a_service_without_room_is_an_error_in_the_end);
     tcase_add_test(test_case, a_task_that_docker_overlooked_is_scheduled_anew);
