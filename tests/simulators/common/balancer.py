@@ -116,6 +116,9 @@ class Balancers:
                     threading.Thread(target=self._watch, args=(balancer["id"], name, member), daemon=True).start()
             if not self.forwarding:
                 self._report(member, "healthy" if given["running"] else "unhealthy")
+            elif not given["running"] and member.health == "healthy":
+                # A real machine takes longer to stop and start than its balancer to notice it; ours do not.
+                member.health, member.coming = "unhealthy", []
 
     # ---- With machines ----
 
@@ -134,9 +137,10 @@ class Balancers:
             with self.lock:
                 if member.is_removed or self.members.get(identity, {}).get(name) is not member:
                     return
-                if len(results) == CHECKS_IN_A_ROW and len(set(results)) == 1:
-                    self._report(member, "healthy" if results[0] else "unhealthy")
                 balancer = self.described[identity]
+                if len(results) == CHECKS_IN_A_ROW and len(set(results)) == 1:
+                    is_healthy = results[0] and balancer["members"][name]["running"]
+                    self._report(member, "healthy" if is_healthy else "unhealthy")
             time.sleep(self.world.settings["balancer_check_ms"] / 1000)
             results = [*results, self._check(balancer, member)][-CHECKS_IN_A_ROW:]
 

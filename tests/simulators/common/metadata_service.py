@@ -2,7 +2,9 @@
 by where that comes from."""
 
 import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
+
+from server import Server
 
 ADDRESS = "169.254.169.254"
 
@@ -22,11 +24,6 @@ class Handler(BaseHTTPRequestHandler):
             self.send_header(name, value)
         self.end_headers()
         self.wfile.write(data)
-
-
-class Server(ThreadingHTTPServer):
-    daemon_threads = True
-    request_queue_size = 256
 
 
 def serve(handler, world, address=ADDRESS):
