@@ -13,7 +13,7 @@
 test_packages='check g++ python3 curl docker.io etcd-client iptables uidmap clang abigail-tools doxygen openssl xz-utils systemd-container
     chromium chromium-driver chromium-headless-shell golang-go jq python3-yaml wrk postgresql redis-server gdal-bin python3-owslib
     python3-gdal python3-numpy rclone'
-lint_packages='clang-format shellcheck flake8 mypy'
+lint_packages='clang-format shellcheck shfmt flake8 mypy'
 
 plain=$build/test sanitized=$build/asan system=
 for option; do

@@ -8,6 +8,7 @@
 # clouds  what one look takes on each simulated cloud (CLOUDS), for a person's `status` and for the agent
 # month   the agent's memory, threads, descriptors, zombies, files and store, over 30 days of a clock that is SPEED (8640) times as
 #         fast: 9 standalone deployments and a cluster that is backed up each hour, and a node is killed on every fifth day
+may_fail=yes
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
 cloud_alone "$@"

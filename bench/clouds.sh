@@ -5,6 +5,7 @@
 # answer of another, down to the first look at the instances. A cloud that goes on with a change after its answer is asked once when it
 # has ended. What runs on the nodes is not waited for. The simulators answer each call LATENCY ms late, and share this machine's
 # processors. CLOUDS and RUNS say which clouds, and how many runs each of which the fastest counts.
+may_fail=yes
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
 cloud_alone

@@ -4,6 +4,7 @@
 # Both begin with nothing and end when every member is healthy and a write has been answered: what deploy waits for. By hand:
 # certificates made beforehand (openssl would cost more than etcd), starts 75 ms apart, as docs/topologies/consensus.md
 # explains. A group that only just has its majority takes writes before its last members are there: that is shown too.
+may_fail=yes
 . "${srcdir:-.}/tests/env.sh"
 command -v etcd >/dev/null || skip "etcd is not installed"
 command -v curl >/dev/null || skip "curl is not installed"

@@ -5,6 +5,7 @@
 #
 # It prints requests a second, and the processor time of the proxy for each request. It needs wrk.
 srcdir=${srcdir:-$(dirname "$0")/..}
+may_fail=yes
 . "$srcdir/tests/env.sh"
 PATH=$PATH:/usr/sbin:/sbin
 for program in haproxy wrk; do command -v $program >/dev/null || skip "$program is not installed"; done

@@ -6,6 +6,7 @@
 # The fake provider answers at once from a file, so what is seen is the core: configuration, plan, certificates, store,
 # engine. Growth: 1 when ten times the nodes take ten times the time (the start of the program, 2 ms, makes it less).
 srcdir=${srcdir:-$(dirname "$0")/..}
+may_fail=yes
 . "$srcdir/tests/env.sh"
 runs=${RUNS:-3}
 memories plugins | grep -q fake || skip "the tests' plugins are not built: make check TESTS="

@@ -3,6 +3,7 @@
 #
 #     cd build && ../bench/plan.sh
 srcdir=${srcdir:-$(dirname "$0")/..}
+may_fail=yes
 . "$srcdir/tests/env.sh"
 make -s -C "$builddir" bench/plan
 "$builddir/bench/plan"

@@ -5,5 +5,6 @@
 #
 # PostgreSQL's programs are taken from PATH, or from $POSTGRES_BIN.
 srcdir=${srcdir:-$(dirname "$0")/..}
+may_fail=yes
 . "$srcdir/tests/env.sh"
 PATH=${POSTGRES_BIN:+$POSTGRES_BIN:}$PATH python3 -B "$srcdir/bench/server/compare.py" "$MEMORIES_SERVER_PROGRAM" "$@"

@@ -3,6 +3,7 @@
 #
 # PLACE is local (default) or aws: a machine with a systemd of its own that the simulator boots, which needs root and a root file
 # system (HACKING.md). The best of RUNS counts. MEGABYTES is the size of the large version, 0 for none.
+may_fail=yes
 . "${srcdir:-.}/tests/env.sh"
 place=${PLACE:-local} runs=${RUNS:-3} megabytes=${MEGABYTES:-1000}
 for program in curl openssl; do command -v $program >/dev/null || skip "$program is not installed"; done

@@ -3,6 +3,7 @@
 #
 #     cd build && ../bench/startup.sh [RUNS]
 srcdir=${srcdir:-$(dirname "$0")/..}
+may_fail=yes
 . "$srcdir/tests/env.sh"
 runs=${1:-200}
 make -s -C "$builddir" bench/measure

@@ -3,6 +3,7 @@
 #
 #     cd build && ../bench/window.sh [--rounds 5]
 srcdir=${srcdir:-$(dirname "$0")/..}
+may_fail=yes
 . "$srcdir/tests/env.sh"
 [ "${MEMORIES_HAVE_GDAL:-yes}" = yes ] && command -v gdal_translate >/dev/null || {
     echo "not measured: this needs GDAL (apt-get install libgdal-dev gdal-bin)"

@@ -1,7 +1,10 @@
 #!/bin/sh
-# lint.sh - what linters and type checkers find in the sources, tests among them; run-tests.sh calls it
+# lint.sh [--changed] - what linters and type checkers find in the sources, tests among them; run-tests.sh calls it
+#
+# All files take minutes. --changed takes those of the last commit, of those not pushed, and of the work tree; without git, none.
 #
 # C is held to .clang-format, scripts to shellcheck, Python to flake8, and Python outside of tests to mypy --strict.
+# lint_tests.py refuses assertions that can't fail.
 # scripts/lint-later.list names the files that are older than this check and don't pass it, each behind the tool that is not
 # run on it. A file may leave that list; a new one does not get into it.
 set -eu
@@ -13,6 +16,13 @@ failed=0
 find . -name build -prune -o -name build-aux -prune -o -name autom4te.cache -prune -o -name .git -prune -o \
     -name node_modules -prune -o -type f ! -name 'configure*' -print | sed 's,^\./,,' | LC_ALL=C sort >"$work/all"
 
+if [ "${1:-}" = --changed ]; then
+    for since in 'HEAD~' '@{upstream}...HEAD'; do git diff --name-only --relative "$since" -- 2>/dev/null || :; done >"$work/wanted"
+    git ls-files --others --exclude-standard >>"$work/wanted" 2>/dev/null || :
+else
+    cp "$work/all" "$work/wanted"
+fi
+
 # lint TOOL COMMAND… - runs the command with the files on standard input that the tool has to pass; fails when one does not
 lint() {
     tool=$1
@@ -20,9 +30,10 @@ lint() {
     command -v "$tool" >/dev/null || { echo "$tool is not installed"; return 1; }
     sed -n "s/^$tool //p" scripts/lint-later.list >"$work/later"
     grep -Fvx -f "$work/later" >"$work/files" || return 0
+    grep -Fx -f "$work/wanted" "$work/files" >"$work/taken" || return 0
     # mypy looks at all files as one program; the others take some at a time, on each processor.
-    if [ "$tool" = mypy ]; then set -- -- "$@"; else set -- -P "$(nproc)" -n 24 -- "$@"; fi
-    xargs -d '\n' "$@" <"$work/files" || { echo "FAILED: $tool"; return 1; }
+    if [ "$tool" = mypy ]; then set -- -a "$work/files" -- "$@"; else set -- -a "$work/taken" -P "$(nproc)" -n 24 -- "$@"; fi
+    xargs -d '\n' "$@" || { echo "FAILED: $tool"; return 1; }
 }
 
 # Headers and plugins of earlier releases never change; *.json.c and *.py.c are generated.
@@ -31,6 +42,8 @@ grep '\.[ch]$' "$work/all" | grep -v -e '^tests/abi/[0-9]' -e '\.json\.c$' -e '\
 # Allowed: NAME= with other words behind it, and -nt, which every Debian shell knows.
 xargs -d '\n' awk 'FNR == 1 && /^#!\/bin\/(ba)?sh/ { print FILENAME } { nextfile }' <"$work/all" |
     lint shellcheck shellcheck -x -S warning -e SC1007,SC3013 || failed=1
+grep '^tests/.*\.sh$' "$work/all" | grep -v -x -e tests/assert.sh -e tests/style.sh |
+    lint shfmt /usr/bin/python3 -B scripts/lint_tests.py || failed=1
 grep '\.py$' "$work/all" | lint flake8 flake8 --max-line-length 120 || failed=1
 grep '\.py$' "$work/all" | grep -v '^tests/' | lint mypy mypy --strict --no-error-summary || failed=1
 exit $failed

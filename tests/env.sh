@@ -13,41 +13,10 @@ if [ -z "${srcdir:-}" ]; then
     srcdir=$(dirname "${BASH_SOURCE:-$builddir/../tests/env.sh}")/..
 fi
 srcdir=$(cd "$srcdir" && pwd)
+. "$srcdir/tests/assert.sh"
 
-skip() { echo "skipped: $*"; exit 77; }
-fail() { echo "FAILED: $*" >&2; exit 1; }
-
-# is_exhaustive: whether to repeat, on a further cloud or variant, what another test shows
+# is_exhaustive: whether to widen a sample, or repeat on a further cloud or variant what another test shows
 is_exhaustive() { [ -n "${MEMORIES_TEST_EXHAUSTIVE:-}" ]; }
-
-# only_if_exhaustive: for a test that CI has no time for
-only_if_exhaustive() { is_exhaustive || skip "it takes minutes, and runs with MEMORIES_TEST_EXHAUSTIVE=1"; }
-
-# expect EXIT_CODE COMMAND…: runs it with its output in $out and $err, and fails the test unless it exits so.
-expect() {
-    expected=$1
-    shift
-    code=0
-    "$@" >"$test_dir/out" 2>"$test_dir/err" </dev/null || code=$?
-    out= err=
-    [ ! -s "$test_dir/out" ] || out=$(cat "$test_dir/out")
-    [ ! -s "$test_dir/err" ] || err=$(cat "$test_dir/err")
-    [ "$code" = "$expected" ] || fail "$* exited with $code, not $expected
---- standard output
-$out
---- standard error
-$err"
-}
-
-# contains TEXT PART: fails the test unless PART stands somewhere in TEXT.
-contains() {
-    case $1 in
-    *"$2"*) ;;
-    *) fail "not found: $2
---- in
-$1" ;;
-    esac
-}
 
 # expect_timeout PART COMMAND…: runs it with a --timeout, which has to end it where it says PART. A busy machine may not get that
 # far within a second: the command is repeated with longer limits then. The last one is in $limit_s.
@@ -73,27 +42,8 @@ with_loopback_only() {
     "$@"
 }
 
-# equal ACTUAL EXPECTED
-equal() {
-    [ "$1" = "$2" ] || fail "expected:
-$2
---- found:
-$1"
-}
-
-# wait_until SECONDS COMMAND…: runs it again and again until it succeeds; fails the test when the time is over. The time is
-# that of an idle machine, and there to end what hangs: a busy one has five times as much. The pauses grow from
-# 0.05 to 1 s: a command that is repeated without rest takes the processor from what it waits for.
-wait_until() {
-    deadline=$(($(date +%s) + $1 * ${CK_TIMEOUT_MULTIPLIER:-5}))
-    shift
-    pause_ms=50
-    until "$@"; do
-        [ "$(date +%s)" -lt "$deadline" ] || fail "still not true: $*"
-        sleep "${pause_ms}e-3"
-        pause_ms=$((pause_ms < 800 ? pause_ms * 5 / 4 : 1000))
-    done
-}
+# shared_directory VENDOR - prints MEMORIES_SHARED_DIR if it has specs/VENDOR, and else nothing
+shared_directory() { [ ! -d "${MEMORIES_SHARED_DIR:-/nonexistent}/specs/$1" ] || echo "$MEMORIES_SHARED_DIR"; }
 
 # machine_root - finds what memories-machine-root has made, for tests that boot machines; skips where there is nothing, or an old one
 machine_root() {
@@ -110,7 +60,8 @@ machine_root() {
 # Several tests may do this at the same moment: a link is made once and then left alone.
 link_program() {
     [ "$1" -ef "$2" ] || [ "$(readlink "$2")" = "$1" ] && return
-    ln -s "$1" "$2.$$" && mv -fT "$2.$$" "$2"
+    ln -s "$1" "$2.$$"
+    mv -fT "$2.$$" "$2"
 }
 
 libexec=$builddir/tests/libexec
@@ -128,21 +79,20 @@ link_program "$srcdir/plugins/providers/local/machine/memories-machine-root" "$l
 
 # Every directory that holds a plugin that `make` or `make check` has built, our own before those of the tests.
 plugin_directories() {
-    find "$builddir/plugins" "$builddir/tests/plugins" -path '*/.libs/*' \
-        \( -name 'provider-*.so' -o -name 'topology-*.so' \) -printf '%h\n' 2>/dev/null | LC_ALL=C sort -u
+    { find "$builddir/plugins" "$builddir/tests/plugins" -path '*/.libs/*' \
+        \( -name 'provider-*.so' -o -name 'topology-*.so' \) -printf '%h\n' 2>/dev/null || :; } | LC_ALL=C sort -u
 }
 
 MEMORIES_PLUGIN_PATH=$(plugin_directories | paste -sd: -)
 MEMORIES_LIBEXEC_DIR=$libexec
 MEMORIES_IMAGE_DIR=$builddir/server/image
-test_dir=$(mktemp -d "${TMPDIR:-/tmp}/memories.XXXXXX")
 MEMORIES_STATE_DIR=$test_dir/state
 # What a simulator writes here fails the test, even if all commands have ended as they should.
-export MEMORIES_TEST_COMPLAINTS="$test_dir/complaints"
+export MEMORIES_TEST_COMPLAINTS="$failures"
 PATH=$builddir/cli:$builddir/sdk:$PATH
 # pyenv and its like put a script before a Python that is built without optimization: the system's starts in a third of the
 # time. A test that needs packages which the user has installed calls use_own_python.
-export MEMORIES_TEST_OWN_PYTHON="${MEMORIES_TEST_OWN_PYTHON:-$(command -v python3)}"
+export MEMORIES_TEST_OWN_PYTHON="${MEMORIES_TEST_OWN_PYTHON:-$(command -v python3 || :)}"
 if [ -x /usr/bin/python3 ] && [ "$(head -c 2 "$MEMORIES_TEST_OWN_PYTHON" 2>/dev/null)" = '#!' ]; then
     mkdir -p "$builddir/tests/bin"
     link_program /usr/bin/python3 "$builddir/tests/bin/python3"
@@ -184,22 +134,14 @@ status_has() {
     case $out in *"$wanted"*) ;; *) return 1 ;; esac
 }
 
-# Deletes every deployment of the state directory and says so when one cannot be deleted.
-end_test() {
-    code=$?
-    trap - EXIT
-    if [ -e "$MEMORIES_STATE_DIR/memories.db" ]; then
-        for id in $(memories list --json | grep -o '"id":"[^"]*"' | cut -d '"' -f 4); do
-            memories --quiet delete "$id" >/dev/null || { echo "left behind: $id in $MEMORIES_STATE_DIR" >&2; exit 1; }
-        done
-    fi
-    if [ -s "$test_dir/complaints" ]; then
-        sort -u "$test_dir/complaints" | sed 's/^/FAILED: /' >&2
-        code=1
-    fi
-    rm -rf "$test_dir"
-    exit $code
+# A deployment that can't be deleted fails the test, and keeps its state directory.
+delete_deployments() {
+    [ -e "$MEMORIES_STATE_DIR/memories.db" ] || return 0
+    listed=$(memories list --json) || { fail "can't list what is left in $MEMORIES_STATE_DIR"; keeps_test_dir=yes; }
+    for id in $(printf '%s' "$listed" | grep -o '"id":"[^"]*"' | cut -d '"' -f 4); do
+        memories --quiet delete "$id" >/dev/null && continue
+        echo "left behind: $id in $MEMORIES_STATE_DIR" >&2
+        test_status=1 keeps_test_dir=yes
+    done
 }
-trap end_test EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM HUP
+at_exit delete_deployments

@@ -1,11 +1,10 @@
 #!/bin/sh
 # installed.sh - the installed package works from outside: headers, pkg-config, library, plugins, helpers, program
-set -eu
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. "$srcdir/tests/assert.sh"
+set -u
+work=$test_dir
 unset MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR
 export MEMORIES_STATE_DIR="$work/state" PKG_CONFIG_PATH="$pkgconfigdir${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
-fail() { echo "FAILED: $*" >&2; exit 1; }
 
 for variable in plugindir abi_major abi_minor; do
     value=$(pkg-config --variable=$variable memories-core)
@@ -19,7 +18,7 @@ done
 [ -x "$pkglibexecdir/memories-agent" ] || fail "$pkglibexecdir/memories-agent is not installed"
 [ -f "$imagedir/memories-server.tar" ] || fail "$imagedir/memories-server.tar is not installed"
 "$imagedir/memories-worker/run" --version >/dev/null || fail "$imagedir/memories-worker/run does not start the worker"
-if find "$plugindir" -name '*.la' | grep -q .; then fail ".la files are installed"; fi
+equal "$(find "$plugindir" -name '*.la')" ""
 
 # Pages refer to installed pages only.
 find "$docdir" -name '*.md' | while read -r page; do
@@ -50,4 +49,4 @@ for words in 'Deployment ID: consensus-local-' 'Leader Node: node' 'Follower Nod
     'Committed Index: ' 'Applied Index: ' ': deleted'; do
     grep -q "$words" "$work/out" || fail "not printed: $words"
 done
-[ -z "$("$bindir/memories" list --json | tr -d '[]\n ')" ] || fail "a deployment is left"
+equal "$("$bindir/memories" list --json)" '[]'

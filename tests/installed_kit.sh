@@ -1,13 +1,12 @@
 #!/bin/sh
 # installed_kit.sh - the author's kit of the installed package, from outside: both templates with gcc and with clang, with
 # make alone and with autoconf, the provider as C++; consensus on the template's provider, the template's pair on local
-set -eu
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. "$srcdir/tests/assert.sh"
+set -u
+work=$test_dir
 unset MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_TEMPLATE_DIR MEMORIES_PLUGIN_TOOL MAKEFLAGS MAKELEVEL
 export MEMORIES_STATE_DIR="$work/state" PKG_CONFIG_PATH="$pkgconfigdir${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
 export ACLOCAL_PATH="$aclocaldir${ACLOCAL_PATH:+:$ACLOCAL_PATH}" PATH="$bindir:$PATH"
-fail() { echo "FAILED: $*" >&2; exit 1; }
 quietly() { "$@" >"$work/log" 2>&1 || fail "$*: $(cat "$work/log")"; }
 cd "$work"
 
@@ -36,7 +35,7 @@ autotools() {
         for test in check plan; do grep -q "^PASS: tests/$test.sh" "$work/log" || fail "$build: $test.sh did not pass"; done
         quietly make install
         [ "$(ls installed)" = "$1.so" ] || fail "$build installed: $(ls installed)"
-    ) || exit 1
+    )
     echo "$build"
 }
 
@@ -54,7 +53,7 @@ for compiler in g++ clang++; do
 done
 
 # Consensus on machines in memory. A path without memories' own plugins is told with them.
-cloudlet=$(dirname "$(find "$work" -name provider-cloudlet.so -path '*plain*' | head -n 1)")
+cloudlet=$(dirname "$(find "$work" -name provider-cloudlet.so -path '*plain*' | sed -n 1p)")
 MEMORIES_PLUGIN_PATH=$cloudlet memories plan "$srcdir/examples/consensus.yaml" --provider cloudlet 2>"$work/out" || true
 grep -q "it is in $plugindir, .*: export MEMORIES_PLUGIN_PATH=$cloudlet:$plugindir\$" "$work/out" || fail "$(cat "$work/out")"
 MEMORIES_PLUGIN_PATH=$cloudlet:$plugindir
@@ -66,10 +65,10 @@ ${CC:-cc} -std=gnu17 -Wall -Wextra -Werror "$srcdir/tests/kit/life.c" $(pkg-conf
 "$work/life" "$srcdir/examples/consensus.yaml" cloudlet 3 || fail "consensus on cloudlet"
 
 # The pair on this machine.
-MEMORIES_PLUGIN_PATH=$(dirname "$(find "$work" -name topology-duo.so -path '*plain*' | head -n 1)"):$plugindir
+MEMORIES_PLUGIN_PATH=$(dirname "$(find "$work" -name topology-duo.so -path '*plain*' | sed -n 1p)"):$plugindir
 memories deploy topology-duo/example.yaml --name pair || fail "duo on local"
 memories status pair | tee "$work/out"
 grep -q '^Status: running' "$work/out" || fail "the pair does not run"
 [ "$(grep -c ' yes ' "$work/out")" = 2 ] || fail "not both are healthy"
 memories delete pair
-[ -z "$(memories list --json | tr -d '[]\n ')" ] || fail "a deployment is left"
+equal "$(memories list --json)" '[]'

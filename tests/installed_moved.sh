@@ -1,18 +1,19 @@
 #!/bin/sh
 # installed_moved.sh - an installation works after it was moved, also with nodes that run meanwhile; `make uninstall` removes it
 # shellcheck disable=SC2154 # the directories: of installcheck-local in Makefile.am
-set -eu
+. "$srcdir/tests/assert.sh"
+set -u
 umask 022
 build=$PWD
-work=$(cd "$(mktemp -d)" && pwd -P)
+work=$(cd "$test_dir" && pwd -P)
 unset MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_TEMPLATE_DIR MEMORIES_PLUGIN_TOOL MEMORIES_LIBRARY
 unset MEMORIES_PROVIDER LD_LIBRARY_PATH MAKEFLAGS MAKELEVEL
 export MEMORIES_STATE_DIR="$work/state"
-trap '[ ! -e "$work/deployed" ] || "$work/memories" --quiet delete notes; rm -rf "$work"' EXIT
-fail() { echo "FAILED: $*" >&2; exit 1; }
+delete_notes() { [ ! -e "$work/deployed" ] || "$work/memories" --quiet delete notes; }
+at_exit delete_notes
 quietly() { "$@" >"$work/log" 2>&1 </dev/null || fail "$*: $(cat "$work/log")"; }
 said() { grep -qF -- "$1" "$work/log" || fail "not printed: $1: $(cat "$work/log")"; }
-cd "$work"
+cd "$work" || exit 1
 
 stage=$work/stage
 bin=${bindir#"$prefix"/} lib=${libdir#"$prefix"/} libexec=${pkglibexecdir#"$prefix"/}
@@ -122,7 +123,7 @@ if [ -z "$python_to_libdir" ]; then
     if readelf -d "$stage$bindir/memories" "$stage$pkglibexecdir/memories-agent" | grep -F ORIGIN; then
         fail "programs need no RUNPATH for $libdir"
     fi
-elif printf '%s\n' "$bin" "$lib" "$libexec" "$pkgconfig" "$python" | grep -q '^/'; then
+elif printf '%s\n' "$bin" "$lib" "$libexec" "$pkgconfig" "$python" | finds '^/'; then
     echo "skipped: moving (not all directories are below the prefix)"
 else
     check_moved

@@ -42,7 +42,7 @@ contains "$out" "FAIL tests/killed (exit status: 137)"
 
 # A test that hangs in a command may clean up, and has failed however it ends.
 queue hanging.sh
-(export MEMORIES_TEST_LIMIT_S=5 && expect 0 pool) || exit 1
+(export MEMORIES_TEST_LIMIT_S=5 && expect 0 pool)
 equal "$(results)" "FAIL tests/hanging.sh"
 contains "$(cat "$build/tests/hanging.log")" "it has not ended within 5 s"
 contains "$(cat "$build/tests/hanging.log")" "cleaned up"
@@ -59,10 +59,11 @@ queue $(seq -f held%g 0 "$(nproc)") passing.sh
 expect 0 pool
 
 # chosen NAMES: which tests of this queue run on one processor, in the order of their beginning: at first, once it is idle, and
-# after the first one has ended. Capitals are system tests.
+# after the first one has ended. Capitals are system tests, and X boots machines.
 chosen() {
     PYTHONPATH="$srcdir/scripts" python3 -B -c 'import pool, sys
-queue, running = [pool.Test("system" if name.isupper() else "plain", name, "") for name in sys.argv[1]], []
+names = [name.replace("X", "booted") for name in sys.argv[1]]
+queue, running = [pool.Test("plain" if name in "abcdefgh" else "system", name, "") for name in names], []
 def fill(is_idle):
     while test := pool.choose(queue, running, 1, is_idle):
         queue.remove(test)
@@ -82,7 +83,6 @@ queue endless.sh never.sh
 python3 "$srcdir/scripts/pool.py" --alone "$test_dir/results" <"$test_dir/queue" &
 wait_until 20 test -e "$build/tests/trapped"
 kill $!
-wait $!
-equal $? 143
+expect 143 wait $!
 contains "$(cat "$build/tests/endless.log")" "cleaned up"
 [ ! -e "$build/tests/never.log" ] || fail "a test began after the pool was told to end"

@@ -11,7 +11,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 #   system_tests     take minutes: Docker Engines, booted machines, the vendors' clients, the walks of the clouds. They run
 #                    in the plain build, and run-tests.sh leaves them out without --all.
 sanitized_tests = $(check_PROGRAMS)
-plain_tests = tests/failed_tests.sh tests/lists.sh tests/pool.sh tests/style.sh
+plain_tests = tests/assertions.sh tests/failed_tests.sh tests/lists.sh tests/pool.sh tests/style.sh
 plain_tests += tests/manual.sh tests/packages.sh tests/relocation.sh tests/tarball.sh
 system_tests =
 
@@ -34,7 +34,7 @@ else
 TESTS = $(system_tests) $(plain_tests) $(sanitized_tests)
 endif
 EXTRA_DIST += tests/manual.py
-EXTRA_DIST += tests/durations.txt tests/env.sh $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))
+EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))
 
 # Lines of LIST TEST.
 check_DATA += tests/lists.txt

@@ -4,11 +4,10 @@
 # What was recorded of a release are its headers (tests/abi/1.0/memories). A witness is made of either: a library that has
 # every function of the headers and takes every struct. Today's structs are cut behind the last member that they had then:
 # what was appended may be there, and all else must be the same.
-set -eu
-command -v abidiff >/dev/null || { echo "skipped: abidiff is not installed (apt-get install abigail-tools)"; exit 77; }
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-fail() { echo "FAILED: $*" >&2; exit 1; }
+. "$srcdir/tests/assert.sh"
+set -u
+command -v abidiff >/dev/null || skip "abidiff is not installed (apt-get install abigail-tools)"
+work=$test_dir
 
 # witness OUTPUT DIRECTORY…: from headers in the first DIRECTORY/memories; the others are for what it includes
 witness() {

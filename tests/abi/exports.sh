@@ -2,9 +2,9 @@
 # exports.sh - the library shows what its headers declare and nothing else; a plugin shows its entry point and nothing else
 #
 # symbols.list is the third witness: a name may be added to it, and never taken away.
-set -eu
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. "$srcdir/tests/assert.sh"
+set -u
+work=$test_dir
 failed=0
 differ() {
     echo "$1:"
@@ -26,7 +26,7 @@ exports "$builddir/core/.libs/libmemories-core.so" > "$work/library"
 differ "symbols.list against the headers" "$work/list" "$work/header"
 differ "symbols.list against libmemories-core.so" "$work/list" "$work/library"
 
-readelf -d "$builddir/core/.libs/libmemories-core.so" | grep -q 'FLAGS_1.*NODELETE' ||
+readelf -d "$builddir/core/.libs/libmemories-core.so" | finds 'FLAGS_1.*NODELETE' ||
     { echo "dlclose would unmap libmemories-core under its plugins"; failed=1; }
 
 for plugin in $(find "$builddir/plugins" "$builddir/tests/plugins" -path '*/.libs/*' \

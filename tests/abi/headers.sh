@@ -1,8 +1,8 @@
 #!/bin/sh
 # headers.sh - each installed header compiles alone, twice, as C and as C++, with the strictest warnings
-set -eu
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. "$srcdir/tests/assert.sh"
+set -u
+work=$test_dir
 flags="-Wall -Wextra -Wpedantic -Wshadow -Werror -I$srcdir/include -I$builddir/include"
 
 for header in "$srcdir"/include/memories/*.h "$builddir"/include/memories/*.h; do

@@ -1,6 +1,7 @@
 #!/bin/sh
 # layout.sh - fields and numbers of the public structs are where they were released, for 64 bits and for 32
-set -eu
+. "$srcdir/tests/assert.sh"
+set -u
 check() {
     # Freestanding: the headers need nothing of a C library, and the one for the other word size is rarely installed.
     ${CC:-cc} "$@" -std=c17 -Wall -Wextra -Werror -ffreestanding -fsyntax-only \

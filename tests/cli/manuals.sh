@@ -7,7 +7,7 @@ man=$srcdir/docs/man
 # The text of a page without its markup, as much as matters here.
 page() { sed -e 's/\\-/-/g' -e 's/\\f[A-Z]//g' -e 's/"//g' "$man/$1"; }
 # The options a page describes: those behind .TP.
-described() { page "$1" | grep -A 1 '^\.TP' | grep -o -e '--[a-z][a-z-]*' | sort -u; }
+described() { page "$1" | matching -A 1 '^\.TP' | matching -o -e '--[a-z][a-z-]*' | sort -u; }
 # Those for which it refers to memories(1).
 common() { page "$1" | sed -n '/^\.SH COMMON OPTIONS/,/^\.SH/p' | grep -o -e '--[a-z][a-z-]*'; }
 

@@ -38,7 +38,7 @@ broken() {
     # What is to be ended is ended soon; all else has time, on a busy machine too.
     case $words in *'within 5 seconds'*) limit=5 ;; *) limit=300 ;; esac
     expect 1 memories-plugin check --only "$case" --timeout $limit "$test_dir/wrong/$kind-broken.so"
-    printf '%s\n' "$out" | grep -q "^failed $case: .*$words" || fail "not found by $case: $words
+    printf '%s\n' "$out" | finds "^failed $case: .*$words" || fail "not found by $case: $words
 --- by these changes:
 $*
 --- but this was:

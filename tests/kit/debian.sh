@@ -35,7 +35,7 @@ packaged() {
     dpkg-deb --extract "$deb" root
     [ -f "root/usr/share/man/man7/memories-$1-$2.7.gz" ] || fail "$deb has no manual page"
     expect 0 memories --plugin-path "$test_dir/root$plugindir" plugins
-    printf '%s\n' "$out" | grep -q "^$1  *$2  *0.1.0 .* ok" || fail "memories does not find the $1 $2: $out"
+    printf '%s\n' "$out" | finds "^$1  *$2  *0.1.0 .* ok" || fail "memories does not find the $1 $2: $out"
 }
 packaged provider my_box_ memories-provider-my-box
 [ -z "${MEMORIES_TEST_EXHAUSTIVE:-}" ] || packaged topology duo memories-topology-duo

@@ -60,7 +60,7 @@ expect 0 make -s -C elsewhere -f ../deep/plain.mk CC="${CC:-cc}"
 # The nodes of a topology that is checked are not there: nobody else is asked in their place. In a network namespace of its own
 # the kernel counts what would have left this machine.
 namespaces=-rn
-[ "$(id -u)" = 0 ] && namespaces=-n
+[ "$(id -u)" != 0 ] || namespaces=-n
 if unshare $namespaces true 2>/dev/null; then
     # shellcheck disable=SC2016 # it is the inner shell's
     expect 0 unshare $namespaces sh -c '"$@" && cat /proc/net/snmp' sh memories-plugin check --config deep/example.yaml deep.c/topology-duo.so

@@ -20,9 +20,6 @@ guide() {
 
 # find_guide: its text lies beside the checkout, if at all; skips without it
 find_guide() {
-    for directory in "${MEMORIES_SHARED_DIR:-}" "$srcdir/../shared" "$srcdir/../../shared"; do
-        guide=$directory/seed/deployment-guide.rst
-        [ -n "$directory" ] && [ -r "$guide" ] && return
-    done
-    skip "the deployment guide is not here: set MEMORIES_SHARED_DIR to the directory with seed/deployment-guide.rst"
+    guide=${MEMORIES_SHARED_DIR:-}/seed/deployment-guide.rst
+    [ -r "$guide" ] || skip "the deployment guide is not here: set MEMORIES_SHARED_DIR to the directory with seed/deployment-guide.rst"
 }

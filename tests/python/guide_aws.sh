@@ -10,6 +10,6 @@ start_aws
 # Machines of two deployments can have the same private address, which the simulated internet does not tell apart.
 for number in 1 4; do
     guide $number
-    expect 0 memories delete "$(memories list --json | grep -o 'standalone-aws-[0-9-]*' | head -n 1)"
+    expect 0 memories delete "$(memories list --json | grep -o 'standalone-aws-[0-9-]*' | sed -n 1p)"
 done
 guide 6 7

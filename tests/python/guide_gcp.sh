@@ -13,5 +13,5 @@ export CLOUDSDK_CORE_PROJECT=$SIMULATED_PROJECT
 
 # Machines of two deployments can have the same private address, which the simulated internet does not tell apart.
 guide 2
-expect 0 memories delete "$(memories list --json | grep -o 'consensus-gcp-[0-9-]*' | head -n 1)"
+expect 0 memories delete "$(memories list --json | grep -o 'consensus-gcp-[0-9-]*' | sed -n 1p)"
 guide 5 7

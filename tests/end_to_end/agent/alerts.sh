@@ -6,7 +6,7 @@
 
 echo "$inbox_url/all" >"$test_dir/url"
 has_told() { grep -qF -- "$1" "$inbox/all" 2>/dev/null; }
-id_of() { memories show "$1" --json | grep -o '"id":"[^"]*"' | head -n 1 | cut -d '"' -f 4; }
+id_of() { memories show "$1" --json | grep -o '"id":"[^"]*"' | sed -n 1p | cut -d '"' -f 4; }
 
 cat >"$test_dir/web.yaml" <<END
 topology: standalone

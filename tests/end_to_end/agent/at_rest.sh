@@ -2,7 +2,6 @@
 # at_rest.sh - an agent with nothing to do writes nothing and holds no more and more; `list` then need not ask the members
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/agent.sh"
-set -e
 command -v python3 >/dev/null || skip "python3 is not installed"
 command -v curl >/dev/null || skip "curl is not installed"
 
@@ -40,8 +39,8 @@ checks() { wc -l <"$test_dir/checks"; }
 has_checks() { [ "$(checks)" -ge "$1" ]; }
 await_visits() { wait_until 60 has_checks $(($(checks) + $1)); }
 # All but the nodes' own, and the memory that SQLite's readers share.
-files() { find "$MEMORIES_STATE_DIR" -name local -prune -o -type f ! -name '*-shm' -printf '%p %s %T@\n' | sort; }
-entries() { find "/proc/$agent_pid/$1" -mindepth 1 -maxdepth 1 2>/dev/null | wc -l; }
+files() { find "$MEMORIES_STATE_DIR" -ignore_readdir_race -name local -prune -o -type f ! -name '*-shm' -printf '%p %s %T@\n' | sort; }
+entries() { find "/proc/$agent_pid/$1" -ignore_readdir_race -mindepth 1 -maxdepth 1 | wc -l; }
 
 # list_finds STATUS QUESTIONS: and asks the topology so many times for it
 list_finds() {

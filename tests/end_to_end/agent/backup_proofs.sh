@@ -137,5 +137,5 @@ expect 0 memories deploy "$test_dir/one.yaml" --name cache --set backup=null --s
 deploy_one "exec sh $test_dir/workload" "keep: 1" --set 'network.join=[cache]'
 on_day 0
 await_proof 1
-[ "$(cat "$test_dir/network")" != "$(readlink /proc/self/ns/net)" ] || fail "the replica was in this machine's network"
+different "$(cat "$test_dir/network")" "$(readlink /proc/self/ns/net)" "the replica was in this machine's network"
 agent_stop

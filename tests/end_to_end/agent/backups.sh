@@ -58,7 +58,7 @@ mv "$vault" "$test_dir/disk"
 on_day 5
 await_event "$vault is not there"
 [ ! -e "$vault" ] || fail "the directory was created again"
-shows_incident() { memories status "$id" | grep -q "^Warning: incident since .*: no backup can be made, copied or tested: "; }
+shows_incident() { memories status "$id" | finds "^Warning: incident since .*: no backup can be made, copied or tested: "; }
 wait_until 30 shows_incident
 mv "$test_dir/disk" "$vault"
 wait_until 30 has_numbers "8 9"
@@ -86,7 +86,7 @@ agent_stop
 expect 0 memories stop one
 expect 0 memories deploy "$test_dir/one.yaml" --name two --set backup.every=1m --set 'workload.files=[{path: "%d/a", content: b}]'
 on_day 8
-two_has_three() { find "$vault" -name 'two.*' ! -name '*.00000[12].*' | grep -q .; }
+two_has_three() { find "$vault" -ignore_readdir_race -name 'two.*' ! -name '*.00000[12].*' | finds .; }
 wait_until 30 two_has_three
 expect 0 memories delete two
 equal "$(numbers)" "9 10"

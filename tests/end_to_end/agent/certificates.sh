@@ -22,11 +22,11 @@ deploy() {
     expect 0 aged "$2" memories deploy "$1.yaml" --name "$1" --quiet
 }
 secrets_of() { echo "$MEMORIES_STATE_DIR/secrets/$(memories status "$1" --json | cut -d '"' -f 4)"; }
-has_ended() { memories status "$1" --json | grep -q '"days_left":-1'; }
-is_renewed() { memories status "$1" --json | grep -v '"holder"' | grep -q '"status":"running".*"days_left":82[0-9]'; }
+has_ended() { memories status "$1" --json | finds '"days_left":-1'; }
+is_renewed() { memories status "$1" --json | grep -v '"holder"' | finds '"status":"running".*"days_left":82[0-9]'; }
 # server_lasts DAYS - whether the certificate that the gateway shows does
 server_lasts() {
-    timeout 60 openssl s_client -connect "${MEMORIES_SERVER_URL#https://}" </dev/null 2>/dev/null |
+    { timeout 60 openssl s_client -connect "${MEMORIES_SERVER_URL#https://}" </dev/null 2>/dev/null || :; } |
         openssl x509 -noout -checkend $(($1 * 86400)) >/dev/null
 }
 

@@ -5,7 +5,6 @@
 cloud_alone
 . "$srcdir/tests/end_to_end/lib/agent.sh"
 . "$srcdir/tests/end_to_end/lib/looks.sh"
-set -e
 speed=120
 
 for cloud in aws gcp azure; do

@@ -4,7 +4,6 @@
 # The day has a network and a disk of its own. The seed chooses the faults' order, times and victims, and when the agent
 # is killed. With names of day/faults.py only these happen, one after the other.
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 

@@ -10,7 +10,8 @@ disk=$test_dir/disk
 mkdir "$disk"
 [ -n "${IS_IN_NAMESPACE:-}" ] && mount -t tmpfs -o size=128m tmpfs "$disk" || skip "no small file system can be mounted"
 . "$srcdir/tests/end_to_end/lib/inbox.sh"
-trap 'code=$?; umount --lazy "$disk"; exit_as $code; end_inbox_test' EXIT
+unmount_disk() { umount --lazy "$disk"; }
+at_exit unmount_disk
 MEMORIES_STATE_DIR=$disk/state
 
 echo "{topology: fake, provider: fake, config: {notify: {webhook: '$inbox_url/web'}}}" >"$test_dir/web.yaml"

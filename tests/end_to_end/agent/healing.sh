@@ -64,11 +64,16 @@ served=$(id_of served)
 # It notes each of its starts, and ends at once while there is a file `crash`.
 workload='command: [sh, -c, "echo >>%d/starts; test -e %d/crash || exec sleep infinity; exit 3"]'
 starts() { wc -l <"$(directory "$1" node1)/data/starts"; }
-deploy halted standalone "workload: {$workload}" && halted=$id
-deploy unwanted standalone "workload: {$workload}, healing: false" && unwanted=$id
-deploy crashing standalone "workload: {$workload}" && crashing=$id
-deploy ended standalone "workload: {$workload, restart: never}" && ended=$id
-deploy lost standalone "workload: {$workload}" && lost=$id
+deploy halted standalone "workload: {$workload}"
+halted=$id
+deploy unwanted standalone "workload: {$workload}, healing: false"
+unwanted=$id
+deploy crashing standalone "workload: {$workload}"
+crashing=$id
+deploy ended standalone "workload: {$workload, restart: never}"
+ended=$id
+deploy lost standalone "workload: {$workload}"
+lost=$id
 
 halt "$halted" node1
 halt "$unwanted" node1
@@ -128,7 +133,7 @@ await_remark three "restarting node2, which has been halted for"
 await_remark three "replacing node3, which has been lost for"
 await_done "$id" replacing
 await_healthy 3 three
-[ "$(member_id three node3)" != "$before" ] || fail "node3 is the same member as before"
+different "$(member_id three node3)" "$before" "node3 is the same member as before"
 equal "$(count_events three heal)" 1
 wait_until 30 has_key three
 

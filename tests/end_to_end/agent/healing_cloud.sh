@@ -68,7 +68,7 @@ await_remark three "replacing node2, which has been silent for"
 mend
 await_done "$id" replacing
 await_healthy 3 three
-[ "$(member_id three node2)" != "$before" ] || fail "node2 is the same member as before"
+different "$(member_id three node2)" "$before" "node2 is the same member as before"
 equal "$(acts)" "1 restarts, 1 replacements"
 
 # ---- A machine is gone, and at first the account has no room for another ----
@@ -77,7 +77,7 @@ cloud_steer faults '[{"action": "'$creation'", "kind": "refuse", "why": "quota",
 remove_machine node3
 await_remark three "replacing node3, which has been lost for"
 wait_until 120 agent_has_logged "the next attempt is in"
-is_missed() { memories status three | grep -q "node3 has not been created"; }
+is_missed() { memories status three | finds "node3 has not been created"; }
 wait_until 60 is_missed
 cloud_steer faults '[]'
 await_done "$id" "going on with a replacement"

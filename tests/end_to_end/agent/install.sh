@@ -35,8 +35,8 @@ failing() {
     for verb; do touch "$test_dir/fails/$verb"; done
 }
 agent() { $as_user memories agent "$@"; }
-changes() { grep -E '^systemctl --user [der][^ ]* ?|^systemctl --user stop' "$test_dir/calls" | cut -d ' ' -f 3 | paste -sd ' '; }
-no_unit() { equal "$(find "$XDG_CONFIG_HOME" -type f 2>/dev/null)" ""; }
+changes() { matching -E '^systemctl --user [der][^ ]* ?|^systemctl --user stop' "$test_dir/calls" | cut -d ' ' -f 3 | paste -sd ' '; }
+no_unit() { [ ! -e "$XDG_CONFIG_HOME" ] || prints_nothing find "$XDG_CONFIG_HOME" -type f; }
 cd "$test_dir" || fail "no directory"
 
 # ---- What is refused changes nothing ----

@@ -44,10 +44,9 @@ as() {
 as root 'memories version' || skip "programs of this system do not run in Debian 12"
 
 show_logs() {
-    [ "$1" = 0 ] || as root 'journalctl --boot --lines=40; systemctl list-jobs; systemctl status $unit || :; memories list' || memories logs host --lines 40
-    return "$1"
+    [ "$test_status" = 0 ] || as root 'journalctl --boot --lines=40; systemctl list-jobs; systemctl status $unit || :; memories list' || memories logs host --lines 40
 }
-trap 'show_logs $?; end_test' EXIT
+at_exit show_logs
 
 # The machine has no pam_systemd, which would give the user's manager this variable.
 expect 0 as root 'useradd --create-home ann
@@ -64,7 +63,7 @@ deploy() {
     expect 0 as "$1" "echo '{topology: standalone, provider: local, config: {$3, workload: {$workload}}}' >$2.yaml
         memories deploy $2.yaml --name $2"
 }
-is_listed() { as "$1" 'memories list --json' | grep -v '"holder"' | grep -q "\"name\":\"$2\",[^}]*\"status\":\"$3\""; }
+is_listed() { as "$1" 'memories list --json' | grep -v '"holder"' | finds "\"name\":\"$2\",[^}]*\"status\":\"$3\""; }
 property() { as "$1" "manager show --value --property=$2 \$unit"; }
 supervisors() { as root 'pgrep -x memories-node' | paste -sd ' '; }
 

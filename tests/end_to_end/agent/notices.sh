@@ -11,7 +11,7 @@ raise() { expect 0 memories update web --set "monitoring.alerts=[{type: cpu, thr
 clear_alerts() { expect 0 memories update web --set 'monitoring.alerts=[]'; }
 key() { echo "alerts/cpu/$1/300"; }
 was_asked() { [ "$(grep -c . "$inbox/$1.asked" 2>/dev/null)" -ge "$2" ] 2>/dev/null; }
-remarks() { memories events web | grep -c "$1.*above $2 %" || :; }
+remarks() { memories events web | matching -c "$1.*above $2 %"; }
 
 # Wrong options
 agent 2 --mail 'a@example.com, b@example.com'
@@ -108,4 +108,4 @@ wait_until 20 mails_are ops@example.com "above 5 %" 2
 agent_stop
 
 equal "$(cut -d ' ' -f 1 "$inbox/$all" | sort | uniq -d)" ""
-if grep -rl hunter2 "$agent_log" "$MEMORIES_STATE_DIR/agent"; then fail "a webhook's URL is there"; fi
+if grep -rq hunter2 "$agent_log" "$MEMORIES_STATE_DIR/agent"; then fail "a webhook's URL is there"; fi

@@ -4,8 +4,7 @@
 . "$srcdir/tests/end_to_end/lib/agent.sh"
 . "$srcdir/tests/end_to_end/lib/gated.sh"
 
-is_gone() { ! memories list --json | grep -q "\"name\":\"$1\""; }
-count_events() { memories events "$1" | grep -cF -- "$2" || :; }
+is_gone() { memories list --json | lacks "\"name\":\"$1\""; }
 
 gated gated false
 touch "$gate"
@@ -17,7 +16,7 @@ rm "$gate"
 # Four changes that a person leaves unfinished.
 memories deploy "$test_dir/gated.yaml" --name cut >/dev/null 2>&1 &
 command=$!
-has_node() { memories events cut 2>/dev/null | grep -q node/node1; }
+has_node() { memories events cut 2>/dev/null | finds node/node1; }
 wait_until 20 has_node
 kill $command
 wait $command || :

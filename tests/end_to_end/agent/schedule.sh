@@ -18,7 +18,7 @@ slow=$(id_of slow)
 
 rm "$gate"
 switch_off slow
-is_at_work() { memories list | grep -q 'slow.*starting the nodes'; }
+is_at_work() { memories list | finds 'slow.*starting the nodes'; }
 wait_until 30 is_at_work
 
 switch_off quick
@@ -50,7 +50,7 @@ is_listed slow stopped || fail "a person has stopped it: $(memories list)"
 
 memories start slow >"$test_dir/start" 2>&1 &
 start=$!
-is_held() { memories list --json --name slow | grep -q '"holder"'; }
+is_held() { memories list --json --name slow | finds '"holder"'; }
 wait_until 20 is_held
 python3 -Sc 'import sqlite3, sys
 with sqlite3.connect(sys.argv[1], timeout=30) as store:
@@ -72,6 +72,6 @@ agent_stop
 [ -n "$(ls "$saved")" ] || fail "nothing is saved of the other one"
 expect 0 memories delete quick
 agent_start
-is_empty() { [ -z "$(ls "$saved")" ]; }
+is_empty() { prints_nothing ls "$saved"; }
 wait_until 20 is_empty
 agent_stop

@@ -59,4 +59,4 @@ printf '#!/bin/sh\nprintf "=6 workload\\n|hello\\n"\n' >"$test_dir/no-ssh/ssh"
 follow "$kept"
 wait_until 20 grep -qF '{"node":"node1","log":"workload","text":"hello"}' "$test_dir/lines"
 agent_stop
-wait $follower
+wait $follower || : # its stream is cut off

@@ -32,7 +32,7 @@ printf '[profile dev]\nregion = us-east-1\nendpoint_url = %s\n' "$aws_url" >"$HO
     contains "$out" "region: us-east-1, of the profile"
     contains "$out" "endpoint sts: $aws_url/"
     contains "$out" "credentials: of profile dev of $HOME/.aws/credentials"
-) || exit 1
+)
 expect 0 memories doctor aws --set profile=dev
 contains "$out" "profile: dev, of the configuration"
 expect 1 memories doctor aws --set profile=nobody
@@ -51,7 +51,7 @@ contains "$out" "failed: config.profile: there is no profile \"nobody\""
     expect 1 memories --isolate aws doctor aws
     contains "$out" "profile: default"
     contains "$out" "failed: AWS credentials: no AWS credentials were found"
-) || exit 1
+)
 AWS_SECRET_ACCESS_KEY=wrong
 export AWS_SECRET_ACCESS_KEY
 expect 1 memories doctor aws

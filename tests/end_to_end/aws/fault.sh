@@ -99,7 +99,7 @@ group=$(aws_ask 'next(one["id"] for one in state["securityGroup"] if one["name"]
 aws_config guest "subnet_ids: [$subnet], security_group_ids: [$group]"
 aws_deploy 0 guest
 instance=$(aws_ask 'next(one["id"] for one in state["instance"] if one["tags"]["memories-deployment"] in one["tags"]["Name"] and one["address"].endswith(".5"))')
-on_record() { "$aws_program" show "$1" --audit | grep -q "$2"; }
+on_record() { "$aws_program" show "$1" --audit | finds "$2"; }
 "$aws_program" delete plain >"$test_dir/host.out" 2>&1 &
 host=$!
 wait_until 30 on_record plain "subnet/[a-z0-9/-]*: it is still in use by the network interface eni-[0-9a-f]* of the instance $instance"
@@ -158,7 +158,7 @@ told_at_last() { # told_at_last NAME TEXT…
 }
 lambda="the network interface eni-[0-9a-f]+ of the account amazon-aws: AWS Lambda VPC ENI-stranger"
 told_at_last interface "(subnet/[^ ]*|firewall): it is still in use by $lambda"
-for key in subnet/ firewall; do "$aws_program" show interface --audit | grep -qE "$key.*: it is still in use by $lambda" || fail "no $key"; done
+for key in subnet/ firewall; do "$aws_program" show interface --audit | finds -E "$key.*: it is still in use by $lambda" || fail "no $key"; done
 told_at_last named "firewall: it is still in use by the security group sg-[0-9a-f]+: of somebody else's, named stranger"
 told_at_last inside "network: it is still in use by the security group sg-[0-9a-f]+: of somebody else's, named stranger"
 for name in interface named inside; do expect 0 "$aws_program" delete $name; done

@@ -135,13 +135,13 @@ print(next(r["outputs"]["public_ip"] for r in json.load(sys.stdin)["resources"] 
     lost=$(aws_ask 'state["instance"][0]["id"]')
     aws_steer terminate "[\"$lost\"]"
     # It may have been the leader: the others elect one first, for only a majority lets it go.
-    others_agree() { memories status consensus --json 2>/dev/null | grep -q "4 of 5 members are healthy"; }
+    others_agree() { memories status consensus --json 2>/dev/null | finds "4 of 5 members are healthy"; }
     wait_until 60 others_agree
     expect 0 memories heal consensus --no-wait
     contains "$out" "healing"
     healed() {
-        memories status consensus --json 2>/dev/null | grep -q "5 of 5 members are healthy" &&
-            ! memories show consensus --json | grep -q '"holder"' # nobody works on it any more
+        memories status consensus --json 2>/dev/null | finds "5 of 5 members are healthy" &&
+            memories show consensus --json | lacks '"holder"' # nobody works on it any more
     }
     wait_until 60 healed
     aws_is 'len(state["instance"]), [one["id"] for one in state["instance"] if one["id"] == "'"$lost"'"]' '(5, [])'

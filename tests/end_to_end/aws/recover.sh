@@ -101,7 +101,7 @@ expect 0 "$aws_program" deploy --no-wait "$test_dir/plain.yaml"
 other=$(memories __complete delete '' | cut -f 1 | grep -vx "$id")
 forget_everything
 expect 0 memories recover --provider aws
-for one in "$id" "$other"; do printf '%s\n' "$out" | grep -q "^$one  *standalone  *5  *no  *node1 ready$" || fail "no $one in $out"; done
+for one in "$id" "$other"; do printf '%s\n' "$out" | finds "^$one  *standalone  *5  *no  *node1 ready$" || fail "no $one in $out"; done
 sed 's/us-west-2/eu-central-1/' "$test_dir/plain.yaml" >"$test_dir/elsewhere.yaml"
 expect 4 memories recover "$other" "$test_dir/elsewhere.yaml"
 contains "$err" "provider aws has nothing of $other in eu-central-1 of the account 123456789012"

@@ -1,7 +1,6 @@
 #!/bin/sh
 # recover_swarmed.sh - a swarm on AWS, with real Docker Engines, whose record is lost: alone, and with its secrets
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"

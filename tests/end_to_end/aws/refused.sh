@@ -123,7 +123,7 @@ done
 # The time limit ends a request that is never answered. Its own limit has five digits.
 aws_steer faults '[{"action": "DescribeInstances", "kind": "hold", "count": 0}]'
 expect_timeout "no answer within" "$aws_program" start medium
-echo "$err" | grep -Eq 'no answer within [0-9]{4} ms' || fail "the request had its own limit: $err"
+echo "$err" | finds -E 'no answer within [0-9]{4} ms' || fail "the request had its own limit: $err"
 aws_steer faults '[]'
 expect 0 "$aws_program" start medium
 
@@ -136,7 +136,7 @@ aws_steer faults "[{$always"', "action": "CreateTags", "from": 2}]'
 expect 0 "$aws_program" update medium "$test_dir/other.yaml"
 contains "$err" "the tag memories-runs can't be set"
 aws_is '[(one["state"], one["tags"]["memories-runs"]) for one in state["instance"]]' "[('running', 'unknown')]"
-[ "$(aws_ask 'look("shown")')" != "$shown" ] || fail "the user data are the former ones"
+different "$(aws_ask 'look("shown")')" "$shown" "the user data are the former ones"
 aws_steer faults '[]'
 expect 0 "$aws_program" update medium "$test_dir/medium.yaml"
 aws_is "$node" "$before"
@@ -195,7 +195,7 @@ aws_gone many
 
 # Throttled calls come back at AWS's pace, and a later store finds the alarms that its configuration does not have.
 alert='{type: cpu, threshold: 80, duration: 300}'
-aws_config watched "monitoring: {metrics: [cpu_utilization], alerts: [$(yes "$alert" | head -n 9 | paste -sd, -)]}"
+aws_config watched "monitoring: {metrics: [cpu_utilization], alerts: [$(seq 9 | sed "s/.*/$alert/" | paste -sd, -)]}"
 aws_steer settings '{"alarm_burst": 3}'
 aws_deploy 0 watched
 aws_is 'len(state["alarm"]), calls.count("PutMetricAlarm") <= 2 * 9' '(9, True)'

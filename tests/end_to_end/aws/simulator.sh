@@ -16,7 +16,7 @@ aws_is 'sorted({tuple(one) for one in look("actions")} - {(one["service"], one["
 if command -v aws >/dev/null; then
     expect 0 aws ec2 describe-availability-zones --query 'AvailabilityZones[0].ZoneName' --output text
     equal "$out" us-west-2a
-    contains "$(AWS_SECRET_ACCESS_KEY=wrong aws sts get-caller-identity 2>&1)" SignatureDoesNotMatch
+    contains "$(AWS_SECRET_ACCESS_KEY=wrong aws sts get-caller-identity 2>&1 || :)" SignatureDoesNotMatch
 else
     echo "skipped: aws is not installed"
 fi

@@ -1,7 +1,6 @@
 #!/bin/sh
 # static_ips.sh - etcd on AWS with elastic IP addresses: its own client finds all members, whatever is done to them
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/cloud_static_ips.sh"
 

@@ -91,7 +91,7 @@ equal "$(machine) $(address)" "$first $reserved"
 zone=$(cloud_ask 'int(state["virtualMachines"][0]["zones"][0]) % 3 + 1')
 run update plain "$test_dir/static.yaml" --set "config.zone=\"$zone\"" --allow-data-loss
 run resume plain # without waiting, an update that replaces a node is only recorded
-[ "$(machine)" != "$first" ] || fail "the machine is the same"
+different "$(machine)" "$first" "the machine is the same"
 equal "$(address)" "$reserved"
 has_address plain
 cloud_steer remove "$(cloud_ask 'json.dumps([state["publicIPAddresses"][0]["name"]])')"

@@ -1,7 +1,6 @@
 #!/bin/sh
 # refusals.sh - Azure refuses each call of a life in turn: the deployment comes back, or is deleted whole
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/azure.sh"
 
 cloud_alone "$@"

@@ -48,7 +48,7 @@ former_address=$(address_of node1) staying="$(address_of node2) $(address_of nod
 cloud_steer settings '{"exhausted": ["westeurope-1"]}'
 (expect 0 memories heal later --node node1) || { show_machine_logs; exit 1; }
 cloud_steer settings '{"exhausted": []}'
-[ "$(address_of node1)" != "$former_address" ] || fail "node1 has the address of its former zone"
+different "$(address_of node1)" "$former_address" "node1 has the address of its former zone"
 equal "$(address_of node2) $(address_of node3)" "$staying"
 all_found 3
 static_delete

@@ -34,7 +34,7 @@ if command -v docker >/dev/null; then
         --set config.swarm.manager_nodes=1 --set config.swarm.worker_nodes=1
     expect 0 memories env static
     equal "$err" ""
-    equal "$(eval "$out" && docker node ls --format '{{.Hostname}}' | sort | xargs)" "manager-1 worker-1"
+    equal "$(eval "$out"; docker node ls --format '{{.Hostname}}' | sort | xargs)" "manager-1 worker-1"
     expect 0 memories delete static
     cloud_is state '{}'
     say "docker has reached a static address"

@@ -63,7 +63,7 @@ well() {
     equal "$(ls "$MEMORIES_STATE_DIR/restores")" ""
     for node in node1 node2 node3; do
         equal "$(in_machine $node ls -A /var/lib/memories)" etcd
-        [ "$(in_machine $node stat -c %U /var/lib/memories/etcd/member)" != root ] || fail "etcd's data are root's"
+        different "$(in_machine $node stat -c %U /var/lib/memories/etcd/member)" root "etcd's data are root's"
     done
 }
 
@@ -155,7 +155,7 @@ echo "a first deployment that does not work says why, and keeps its logs"
 memories deploy "$test_dir/disk.yaml" >"$test_dir/deployed" 2>&1 --set 'workload={command: [sh, -c, "echo no such table; exit 3"]}' &
 deploys=$!
 let_in node1
-if wait $deploys; then fail "it is said to work"; fi
+if wait $deploys; then fail "it is said to work: $(cat "$test_dir/deployed")"; fi
 contains "$(cat "$test_dir/deployed")" "workload on node1 keeps ending (exit 3, started"
 contains "$(cat "$MEMORIES_STATE_DIR"/failed/standalone-gcp-*.log)" "==> workload <==
 no such table"

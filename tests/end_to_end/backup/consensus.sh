@@ -26,7 +26,7 @@ well() {
     equal "$(memories status one --json | read_json 'd["status"], [m["healthy"] for m in d["members"]]')" \
         "running [True, True, True]"
     equal "$(etcd_client endpoint hashkv | cut -d , -f 2 | sort -u | wc -l)" 1
-    equal "$(find "$MEMORIES_STATE_DIR/local" "$MEMORIES_STATE_DIR/restores" -name '*.kept' -o -name '*.restored' \
+    equal "$(find "$MEMORIES_STATE_DIR/local" "$MEMORIES_STATE_DIR/restores" -ignore_readdir_race -name '*.kept' -o -name '*.restored' \
         -o -path '*/restores/*')" ""
 }
 
@@ -38,7 +38,7 @@ etcd_client put large <"$test_dir/large" >/dev/null
 expect 0 memories backup one "$backup" --json
 equal "$(printf '%s' "$out" | read_json 'd["file"], d["bytes"]')" "$backup $(stat -c %s "$backup")"
 equal "$(stat -c %a "$backup")" 600
-equal "$(find "$test_dir" -maxdepth 1 -name 'one.backup*' | wc -l)" 1
+equal "$(find "$test_dir" -ignore_readdir_race -maxdepth 1 -name 'one.backup*' | wc -l)" 1
 expect 0 memories backup one "$backup" # in place of the first
 
 echo "behind the two lines at its beginning it is etcd's own snapshot"
@@ -78,7 +78,7 @@ expect 0 env ETCDCTL_API=2 ETCDCTL_DATA_DIR=/nowhere "$(command -v memories)" re
 contains "$out" "Restored deployment"
 equal "$(value_of colour)" green
 equal "$(value_of large)" "$(cat "$test_dir/large")"
-[ "$(cluster_id)" != "$before" ] || fail "it is the same cluster"
+different "$(cluster_id)" "$before" "it is the same cluster"
 [ "$(revision)" -gt "$seen" ] || fail "the revision was $seen, and is $(revision)"
 etcd_client watch colour --rev "$((seen + 1))" >"$test_dir/out" 2>&1 && fail "a watch from before goes on"
 contains "$(cat "$test_dir/out")" "has been compacted"
@@ -115,7 +115,7 @@ END
 expect 1 env PATH="$test_dir/stand-in:$PATH" memories restore one "$backup"
 contains "$err" "can't create $nodes/node2/data/etcd.restored"
 [ -s "$test_dir/moved/member/snap/db" ] || fail "the data of node1 are not in the directory that was created for them"
-equal "$(find "$test_dir/elsewhere" -type f)" "$test_dir/elsewhere/member/snap/db"
+equal "$(find "$test_dir/elsewhere" -ignore_readdir_race -type f)" "$test_dir/elsewhere/member/snap/db"
 cmp "$test_dir/snapshot" "$test_dir/elsewhere/member/snap/db" || fail "a database elsewhere was changed"
 equal "$(value_of colour)" blue
 well

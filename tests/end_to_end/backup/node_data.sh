@@ -135,7 +135,7 @@ equal "$(cat "$test_dir/outside/file")" mine
 echo "a step that waits for a connection which is gone makes room for the next one"
 begin
 mkfifo "$test_dir/connection"
-step 0 receive <"$test_dir/connection" &
+{ step 0 receive || exit; } <"$test_dir/connection" &
 gone=$!
 exec 8>"$test_dir/connection"
 wait_until 20 test -e "$test_dir/node/.memories-restore/coming"
@@ -150,13 +150,15 @@ echo "an archive that is cut off, or has devices in it, is none"
 begin
 mkdir "$test_dir/large"
 head -c 100000 /dev/urandom >"$test_dir/large/file"
-if archive large | head -c 50000 | step 0 receive; then fail "a part of it was taken"; fi
+archive large >"$test_dir/part"
+truncate -s 50000 "$test_dir/part"
+if step 0 receive <"$test_dir/part"; then fail "a part of it was taken"; fi
 [ ! -e "$test_dir/node/.memories-restore/new" ] || fail "a part of it has come"
 if step 0 put .; then fail "it was put in place"; fi
 contains "$(cat "$test_dir/err")" "are not in"
 printf '#!/bin/sh\necho 0\n' >"$test_dir/bin/stat" # of a full disk, on which tar stops in the same way
 chmod +x "$test_dir/bin/stat"
-if archive large | head -c 50000 | step 0 receive; then fail "a part of it was taken"; fi
+if step 0 receive <"$test_dir/part"; then fail "a part of it was taken"; fi
 contains "$(cat "$test_dir/err")" "the disk is full"
 [ ! -e "$test_dir/node/.memories-restore" ] || fail "a part of it takes up room"
 rm "$test_dir/bin/stat"

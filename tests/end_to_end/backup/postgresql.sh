@@ -18,7 +18,7 @@ deploy() {
 deploy "$srcdir/examples/workloads/postgresql.yaml"
 case $err in *"not honoured"*) fail "$err" ;; esac
 password=wrong
-refuses() { sql 'select 1' 2>&1 | grep -q "password authentication failed"; }
+refuses() { ! sql 'select 1' >"$test_dir/said" 2>&1 && grep -q "password authentication failed" "$test_dir/said"; }
 wait_until 20 refuses
 password=$(memories show db --reveal db-password)
 sql "create table words (word text); insert into words values ('kept')" || fail "nothing can be written"

@@ -1,7 +1,6 @@
 #!/bin/sh
 # swarmed.sh - the notes and the volumes of a swarm in a file, back into it, and into a smaller swarm, with real Docker Engines
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 need_swarm
@@ -214,7 +213,7 @@ echo "stopped on the way, it leaves nothing"
 truncate -s 2G "$data/hole" # which an engine sends in full: it takes a while
 memories backup one "$test_dir/stopped" >"$test_dir/out" 2>&1 &
 saves=$!
-is_reading() { engine worker-2 '/containers/json?all=1' | grep -q /memories-volumes; }
+is_reading() { engine worker-2 '/containers/json?all=1' | finds /memories-volumes; }
 wait_until 60 is_reading
 kill -TERM $saves
 wait $saves && fail "it was not stopped"

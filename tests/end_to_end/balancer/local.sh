@@ -9,7 +9,7 @@ build_shop "$test_dir/shop"
 expect 0 memories doctor local
 contains "$out" "/haproxy"
 
-is_stopped() { memories show shop --json | resources | grep -qx 'balancer stopped'; }
+is_stopped() { memories show shop --json | resources | finds -x 'balancer stopped'; }
 kill_supervisor() { kill -9 "$(cut -d ' ' -f 1 "$MEMORIES_STATE_DIR/local/$id/$1/lock")"; }
 is_seen_stopped() { memories status shop >/dev/null 2>&1 && is_stopped; }
 

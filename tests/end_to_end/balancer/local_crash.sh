@@ -26,7 +26,7 @@ survive() {
     case $1.$exists in deploy.true | delete.false) ;; *) expect 0 "$crashing" "$@" ;; esac
 }
 
-count_supervisors() { grep -lsaE "^memories-node.$MEMORIES_STATE_DIR/local/[^/]*/balancer" /proc/[0-9]*/cmdline | wc -l; }
+count_supervisors() { { grep -lsaE "^memories-node.$MEMORIES_STATE_DIR/local/[^/]*/balancer" /proc/[0-9]*/cmdline || :; } | wc -l; }
 listening() {
     if [ "$isolation" = process ]; then
         ss -Hltn src "$(sed -n 's/^ *bind \(.*\):.*/\1/p' "$balancer/data/haproxy.cfg")"

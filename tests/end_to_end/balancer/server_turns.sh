@@ -1,7 +1,6 @@
 #!/bin/sh
 # server_turns.sh - a cluster grows, shrinks and restarts in turns under load, and no request or note is lost
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
 . "$srcdir/tests/end_to_end/lib/load_notes.sh"
@@ -18,8 +17,8 @@ no_note_lost_by "consensus, scale in" 0 memories update three --set consensus.mi
 no_note_lost_by "consensus, rotate" 0 memories rotate three
 
 # A turn that restarts nothing, or a command that is killed, leaves a gateway drained. Here all but one are.
-for control in $(find "$test_dir" -type s -path '*/gateway/control' | sort | tail -n 2); do
-    equal "$(cd "${control%/*}" && python3 -c 'import socket
+for control in $(find "$test_dir" -ignore_readdir_race -type s -path '*/gateway/control' | sort | tail -n 2); do
+    equal "$(env -C "${control%/*}" python3 -c 'import socket
 gateway = socket.socket(socket.AF_UNIX)
 gateway.connect("control")
 gateway.sendall(b"drain\n")

@@ -29,7 +29,7 @@ no_note_lost_by "consensus, failing update" 1 \
 echo "after the leader's death the failures end"
 expect 0 memories status three --json
 leader=$(printf '%s' "$out" | python3 -c 'import json, sys; print(json.load(sys.stdin)["leader_node"])')
-is_out() { memories status three | grep -q "^$leader  *unhealthy"; }
+is_out() { memories status three | finds "^$leader  *unhealthy"; }
 begin_notes
 kill -9 "$(cut -d ' ' -f 1 "$MEMORIES_STATE_DIR/local/$MEMORIES_DEPLOYMENT/nodes/$leader/lock")"
 wait_until 30 is_out

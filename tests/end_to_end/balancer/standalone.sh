@@ -40,7 +40,7 @@ keeps_address
 
 echo "off, and on again"
 expect 0 memories update shop --set network.load_balancer=false
-[ "$(endpoint 0)" != "$plain" ] || fail "the endpoint is still the balancer's"
+different "$(endpoint 0)" "$plain" "the endpoint is still the balancer's"
 contains "$(curl -sS "$(endpoint 0)")" "- -"
 expect 7 curl -sS "$plain"
 expect 0 memories update shop --set network.load_balancer=true

@@ -45,11 +45,11 @@ done
 
 tasks=$(containers shop)
 site_authority=$test_dir/authorities.crt
-under_load "renewed certificate" "https://$address/" expect 0 memories update swarm --secret site=second.pem || exit 1
+under_load "renewed certificate" "https://$address/" expect 0 memories update swarm --secret site=second.pem
 contains "$(site second.example)" v1
 equal "$(containers shop)" "$tasks"
 
-under_load restart "https://$address/" expect 0 memories restart swarm || exit 1
+under_load restart "https://$address/" expect 0 memories restart swarm
 
 echo "the service gets its port back, and nothing of the gateways is left"
 expect 0 memories update swarm "$test_dir/swarm.yaml"

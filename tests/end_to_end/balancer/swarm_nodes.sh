@@ -1,7 +1,6 @@
 #!/bin/sh
 # swarm_nodes.sh - a swarm grows and shrinks, and its Memories Server is updated, under load; then a node dies
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
@@ -22,10 +21,10 @@ runs_on memories-api worker-2 || fail "the new node has no task to give up"
 nothing_lost_by "scale in" memories scale swarm --worker-nodes 1
 
 echo "after a node's death the failures end"
-is_out() { memories status swarm | grep -q "^worker-1  *unhealthy"; }
+is_out() { memories status swarm | finds "^worker-1  *unhealthy"; }
 begin_load "http://$address/"
 kill -9 "$(supervisor_pid worker-1)"
 wait_until 30 is_out
 wait_until 60 holds '[t["node"] for s in d if s["name"] == "shop" for t in s["tasks"]] == ["manager-1"]' services
 end_load "swarm, a node dies"
-under_load "the node comes back" "http://$address/" expect 0 memories start swarm || exit 1
+under_load "the node comes back" "http://$address/" expect 0 memories start swarm

@@ -1,7 +1,6 @@
 #!/bin/sh
 # swarm_turns.sh - the keys of a swarm are rotated under load, which restarts its nodes in turns, and no request or note is lost
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"

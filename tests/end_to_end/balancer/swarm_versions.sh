@@ -1,7 +1,6 @@
 #!/bin/sh
 # swarm_versions.sh - services of a swarm get a good version and broken ones under load, and no request is lost
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
@@ -38,17 +37,17 @@ serves v1 "$shop"
 gateways=$(containers memories-gateway)
 
 under_load "good version, 3 replicas" "$shop" under_load "good version, 1 replica" "$solo" \
-    expect 0 memories update swarm "$(versions v2 v2)" || exit 1
+    expect 0 memories update swarm "$(versions v2 v2)"
 all_are_well
 
 under_load "version that crashes, 3 replicas" "$shop" under_load "version that crashes, 1 replica" "$solo" \
     fails_with "has stopped at its first failure: task: non-zero exit (1)" \
-    memories update swarm "$(versions crash crash)" || exit 1
+    memories update swarm "$(versions crash crash)"
 all_are_well
 
 under_load "version that answers 500, 3 replicas" "$shop" under_load "deaf version, 1 replica" "$solo" \
     fails_with "after 15 s its new task does not pass the check of port" \
-    memories update swarm "$(versions error deaf)" || exit 1
+    memories update swarm "$(versions error deaf)"
 all_are_well
 
 equal "$(containers memories-gateway)" "$gateways"

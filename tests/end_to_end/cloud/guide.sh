@@ -14,7 +14,8 @@ aws_is state '{}'
 expect 0 memories deploy notes.yaml
 tar -C "$MEMORIES_STATE_DIR" -cf state.tar .
 rm -r "$MEMORIES_STATE_DIR"
-mkdir -m 700 state && tar -C state --no-same-owner -xf state.tar
+mkdir -m 700 state
+tar -C state --no-same-owner -xf state.tar
 MEMORIES_STATE_DIR=$PWD/state
 expect 0 memories plan notes notes.yaml --detailed-exitcode
 expect 0 memories update notes --set 'server.gateway.tokens=[{name: ann}]' --set update.watch_s=0

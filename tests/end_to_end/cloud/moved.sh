@@ -17,7 +17,7 @@ move() {
 cat >"$test_dir/consensus.yaml" <<'END'
 {topology: consensus, provider: aws, config: {region: us-west-2, consensus: {algorithm: raft, min_nodes: 3}}}
 END
-healthy() { memories status "$id" --json 2>/dev/null | grep -q "$1 of 3 members are healthy"; }
+healthy() { memories status "$id" --json 2>/dev/null | finds "$1 of 3 members are healthy"; }
 recovered() {
     rm -f "$MEMORIES_STATE_DIR"/memories.db*
     expect 0 memories recover "$id" "$test_dir/consensus.yaml"

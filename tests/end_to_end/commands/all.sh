@@ -154,7 +154,7 @@ expect 0 memories status one
 contains "$out" "Status: stopped"
 expect 0 memories start one --no-wait --json
 equal "$(json 'd["status"]')" starting
-is_started() { memories show one | grep -q '^Status: running$'; }
+is_started() { memories show one | finds '^Status: running$'; }
 wait_until 60 is_started # the background has waited for it, and is done with it
 expect 0 memories resume one --json
 equal "$(json 'd["status"]')" running
@@ -195,7 +195,7 @@ contains "$err" "a deployment named slow is there already
   it was interrupted: finish it with memories resume slow, or remove it with memories delete slow"
 memories resume slow >"$test_dir/resumed" 2>&1 &
 resumed=$!
-is_resuming() { memories list | grep -q resuming; }
+is_resuming() { memories list | finds resuming; }
 wait_until 60 is_resuming
 expect 5 memories stop slow
 contains "$err" "is being worked on by process $resumed of $(id -un) on $(uname -n) since 20"

@@ -22,7 +22,7 @@ wait_until 20 grep -q '"event":"stopped"' "$test_dir/followed"
 expect 0 memories start one --no-wait
 wait_until 20 sh -c "grep -c '\"event\":\"running\"' $test_dir/followed | grep -qx 2"
 # The event comes a moment before the other process lets the deployment go.
-is_free() { ! memories show one --json | grep -q '"holder": *{'; }
+is_free() { memories show one --json | lacks '"holder": *{'; }
 wait_until 20 is_free
 expect 0 memories delete one
 wait $follower || fail "it ended with $?"

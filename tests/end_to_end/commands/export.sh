@@ -56,7 +56,7 @@ END
 printf '0123456789' >"$test_dir/token"
 shown='yes|hunter2-of-work|0123456789| a: b,2026-02-25,|,'
 # shows NAME TEXT - whether its workload has printed that line last
-shows() { memories logs "$1" --lines 1 | grep -qxF "node1 | $2"; }
+shows() { memories logs "$1" --lines 1 | finds -xF "node1 | $2"; }
 
 expect 0 memories --quiet deploy "$test_dir/workload.yaml" --secret "token=$test_dir/token"
 id=$(memories show work --json | python3 -c 'import json, sys; print(json.load(sys.stdin)["id"])')

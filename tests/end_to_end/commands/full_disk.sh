@@ -16,8 +16,8 @@ provider: local
 config: {isolation: process, workload: {command: [sh, -c, 'echo "it runs"; exec sleep infinity']}}
 YAML
 fill() {
-    dd if=/dev/zero of="$data/dump" bs=64k 2>/dev/null
-    dd if=/dev/zero of="$data/rest" bs=1 2>/dev/null
+    expect 1 dd if=/dev/zero of="$data/dump" bs=64k
+    expect 1 dd if=/dev/zero of="$data/rest" bs=1
     equal "$(stat -f -c %a "$MEMORIES_STATE_DIR")" 0
 }
 
@@ -25,7 +25,7 @@ for name in first second; do
     expect 0 memories --quiet deploy --name "$name" "$test_dir/one.yaml"
 done
 for name in first second; do
-    data=$(find "$MEMORIES_STATE_DIR/local" -type d -path "*/nodes/node1/data" | head -n 1)
+    data=$(find "$MEMORIES_STATE_DIR/local" -ignore_readdir_race -type d -path "*/nodes/node1/data" | sed -n 1p)
     fill
     expect 0 memories list
     contains "$out" "$name"

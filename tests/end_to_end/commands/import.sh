@@ -12,7 +12,7 @@ services:
   worker: {image: worker, depends_on: [db]}
   db: {image: postgres, environment: {POSTGRES_PASSWORD: "${DB_PASSWORD}"}}
 END
-{ echo 'name: shop' && cat shop/plain.yaml; } >shop/named.yaml
+{ echo 'name: shop'; cat shop/plain.yaml; } >shop/named.yaml
 echo 'services: {web: {<<: {image: web}}}' >shop/merged.yaml
 
 for words in 'deploy shop/plain.yaml' 'plan shop/named.yaml' 'validate shop/merged.yaml' \

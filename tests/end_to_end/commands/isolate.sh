@@ -12,7 +12,7 @@ MEMORIES_PLUGIN_PATH=$test_dir/plugins
 # Processes named memories-plugin-host that run plugins of this directory.
 # One process for all: on a busy machine a process for each would take longer than what is looked for.
 hosts() { grep -l -s -a -P "memories-plugin-host\x00$test_dir/plugins/" /proc/[0-9]*/cmdline || :; }
-no_hosts() { [ -z "$(hosts)" ]; }
+no_hosts() { prints_nothing hosts; }
 objects() { python3 -c 'import json, sys; print(" ".join(sorted(o["key"] for o in json.load(open(sys.argv[1]))["objects"].values())))' \
     "$MEMORIES_STATE_DIR"/fake/*.json; }
 
@@ -85,7 +85,7 @@ equal "$(find "$MEMORIES_STATE_DIR/fake" -name '*.json')" ''
 for signal in TERM KILL; do
     memories deploy "$three" --name slow --isolate fake --set fake.delay_ms=4000 >"$test_dir/slow" 2>&1 &
     pid=$!
-    is_creating() { memories show slow --json 2>/dev/null | grep -q deploying && [ "$(hosts | wc -l)" = 2 ]; }
+    is_creating() { memories show slow --json 2>/dev/null | finds deploying && [ "$(hosts | wc -l)" = 2 ]; }
     wait_until 30 is_creating
     kill -$signal "$pid"
     code=0

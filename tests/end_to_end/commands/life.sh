@@ -37,14 +37,14 @@ config:
 END
 expect 0 memories deploy "$test_dir/told.yaml" --name told
 told=$(printf '%s\n' "$out" | sed -n '/^Primary/,$p')
-equal "$(printf '%s\n' "$told" | head -n 4)" "Primary Node: node1
+equal "$(printf '%s\n' "$told" | sed -n 1,4p)" "Primary Node: node1
 Replica Nodes: node2, node3
 Ports: {\"sql\":5432}
 Quota: 7"
 equal "$(printf '%s\n' "$told" | wc -l)" 6
 case $out in *"$(printf '\033')"*) fail "an escape sequence reaches the terminal: $out" ;; esac
 expect 0 memories status told
-contains "$out" "$(printf '%s\n' "$told" | head -n 5)"
+contains "$out" "$(printf '%s\n' "$told" | sed -n 1,5p)"
 expect 0 memories delete told
 
 expect 0 memories show box
@@ -146,7 +146,7 @@ expect 2 memories stop box --timeout soon
 expect 2 memories stop box --timeout 5 --no-wait
 
 # Not waited for: a process in the background has taken it over, keeps others out, and can be interrupted like any other.
-status_is() { memories show box | grep -q "^Status: $1\$"; }
+status_is() { memories show box | finds "^Status: $1\$"; }
 expect 0 memories update box "$three" --set fake_content=newer --set fake_converge_ms=60000 --no-wait
 contains "$out" "Status: starting"
 pid=$(printf '%s\n' "$err" | sed -n 's/^Process \([0-9]*\) goes on in the background.*/\1/p')

@@ -78,7 +78,7 @@ if [ -x "$builddir/server/memories-server" ]; then
     expect 0 memories deploy "$srcdir/examples/standalone.yaml" --provider local --set isolation=process --name real \
         --fault local:create:2:transient:after --trace-plugin local --trace-file "$trace.3"
     contains "$(cat "$trace.3")" 'was made to fail (transient)'
-    equal "$(find "$MEMORIES_STATE_DIR/local" -name node.json | wc -l)" 1
+    equal "$(find "$MEMORIES_STATE_DIR/local" -ignore_readdir_race -name node.json | wc -l)" 1
     expect 0 memories delete real
     grep -q 'PRIVATE KEY' "$trace.3" && fail "a private key is in the trace"
 fi

@@ -137,7 +137,7 @@ expect 0 memories --quiet update work "$test_dir/work.yaml"
 expect 1 memories --quiet update work "$test_dir/broken.yaml" --no-rollback
 expect 0 memories export work --json
 equal "$(pick 'd["config"]["workload"]["restart"]' "$out")" never
-[ "$(memories export work)" != "$before" ] || fail "it went back unasked"
+different "$(memories export work)" "$before" "it went back unasked"
 expect 1 memories status work --exit-code
 expect 1 memories --quiet update work --set workload.environment.PASSWORD=third --rollback
 contains "$err" "is back at the configuration that worked before, and works"

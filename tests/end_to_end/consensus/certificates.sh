@@ -23,7 +23,8 @@ address_of() { of "next(m['address'] for m in s['members'] if m['name'] == '$1')
 # The end of the certificate that a member shows to whoever connects
 served_end() {
     address=$(address_of "$1")
-    timeout 60 openssl s_client -connect "${address#https://}" -cert "$secrets/client.crt" -key "$secrets/client.key" </dev/null 2>/dev/null |
+    { timeout 60 openssl s_client -connect "${address#https://}" -cert "$secrets/client.crt" -key "$secrets/client.key" \
+        </dev/null 2>/dev/null || :; } |
         openssl x509 -noout -enddate
 }
 ask() {

@@ -209,7 +209,7 @@ bare() {
         --set "consensus.min_nodes=$3"
 }
 bare 0 deploy 1
-equal "$(printf '%s\n' "$out" | grep -c 'Follower')" 0
+equal "$(printf '%s\n' "$out" | matching -c 'Follower')" 0
 contains "$out" "Leader Node: node1"
 bare 0 deploy 2
 contains "$err" "an odd number is better"

@@ -36,10 +36,10 @@ ports_open_to() {
     for address in $(printf '%s' "$out" | grep -o '"address":"https://[0-9.]*' | sed 's,.*/,,'); do
         for port in 2379 2380; do
             curl -s --http1.1 -m 60 --cacert "$test_dir/$1/ca.crt" --cert "$test_dir/$1/node.crt" --key "$test_dir/$1/node.key" \
-                "https://$address:$port/version"
+                "https://$address:$port/version" || : # a refusal has many codes
             echo
         done
-    done | grep -c etcdserver
+    done | matching -c etcdserver
 }
 
 config '{id: node1}, {id: node2}, {id: node3}' >"$test_dir/config.yaml"
@@ -58,7 +58,7 @@ contains "$(ask node5 /v3/kv/range '{"key":"Y29sb3Vy"}')" Z3JlZW4=
 
 # one is replaced while another one hangs
 kill -STOP "$(pgrep -f "etcd --name node2 .*$test_dir")"
-has_leader() { memories status members | grep -q "4 of 5 members are healthy"; }
+has_leader() { memories status members | finds "4 of 5 members are healthy"; }
 wait_until 30 has_leader
 expect 0 memories heal members --node node5 --timeout 4m
 contains "$err" "restarting what hangs: node2"
@@ -96,8 +96,8 @@ expect 0 memories show members --json
 secrets=$MEMORIES_STATE_DIR/secrets/$(field '["id"]')
 key_before=$(cat "$secrets/nodes/node3.key")
 expect 0 memories heal members --node node3
-[ "$(id_of node3)" != "$before" ] || fail "node3 is the member that it was"
-[ "$(cat "$secrets/nodes/node3.key")" != "$key_before" ] || fail "node3 has its old key"
+different "$(id_of node3)" "$before" "node3 is the member that it was"
+different "$(cat "$secrets/nodes/node3.key")" "$key_before" "node3 has its old key"
 equal "$(cat "$MEMORIES_STATE_DIR/local/${secrets##*/}/nodes/node3/config/tls/node.key")" "$(cat "$secrets/nodes/node3.key")"
 all=$(pgrep -f "etcd --name node. .*$test_dir")
 expect 0 memories resume members
@@ -131,12 +131,12 @@ equal "$(pgrep -f "etcd --name node[23] .*$test_dir")" "$others"
 # A start that is not to wait leaves the revocation to the background. The fault would end any wait of its own.
 expect 0 memories start members --no-wait --fault consensus:converge:1:failed
 expect 0 memories wait members --timeout 4m
-equal "$(pgrep -f "etcd --name node[23] .*$test_dir" | grep -cxF "$others")" 0
+equal "$(pgrep -f "etcd --name node[23] .*$test_dir" | matching -cxF "$others")" 0
 expect 1 memories heal members --node node4 --fault consensus:converge:1:failed
 # Killed while the first of them restarts, it goes on there.
 first=$(pgrep -f "etcd --name node2 .*$test_dir")
 memories --quiet resume members >"$test_dir/resumed" 2>&1 &
-has_restarted() { pgrep -f "etcd --name node2 .*$test_dir" | grep -qvx "$first"; }
+has_restarted() { pgrep -f "etcd --name node2 .*$test_dir" | finds -vx "$first"; }
 wait_until 60 has_restarted
 kill -9 $!
 wait $! || true

@@ -86,7 +86,7 @@ end_writing
 equal "$(of 's["status"]')" running
 equal "$(grep -c BEGIN "$secrets/ca.crt")" 1
 if cmp -s "$secrets/ca.crt" "$test_dir/second/ca.crt"; then fail "the authority is the old one"; fi
-equal "$(cd "$secrets" && echo *)" "ca.crt ca.key client.crt client.key groups nodes"
+equal "$(ls "$secrets" | paste -s -d ' ')" "ca.crt ca.key client.crt client.key groups nodes"
 for node in node1 node2 node3; do
     cmp "$secrets/ca.crt" "$MEMORIES_STATE_DIR/local/$id/nodes/$node/config/tls/ca.crt"
     openssl verify -CAfile "$secrets/ca.crt" "$secrets/nodes/$node.crt" >/dev/null
@@ -94,8 +94,11 @@ done
 contains "$(ask "$secrets" "$secrets/client.crt" "$secrets/client.key")" '"count":"1"'
 # What the old one signed opens nothing any more: neither the client's key nor a member's.
 for key in client nodes/node3; do
-    case $(ask "$secrets" "$test_dir/second/$key.crt" "$test_dir/second/$key.key") in
-    *'"count"'*) fail "the old key of $key is still accepted" ;;
+    code=0
+    ask "$secrets" "$test_dir/second/$key.crt" "$test_dir/second/$key.key" || code=$?
+    case $code in
+    16 | 35 | 52 | 55 | 56) ;; # hung up on
+    *) fail "the old key of $key is not refused: curl has ended with $code" ;;
     esac
 done
 after=$(pids)

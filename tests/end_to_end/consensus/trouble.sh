@@ -14,7 +14,7 @@ ctl() (
     shift
     exec etcdctl --dial-timeout 60s --command-timeout 60s "$@"
 )
-has_status() { memories status "$1" | grep -q "$2"; }
+has_status() { memories status "$1" | finds "$2"; }
 # write NAME KEY - a quarter of a MiB
 write() { ctl "$1" put "$2" <"$test_dir/value" >"$test_dir/written" 2>&1; }
 # fill NAME - with old revisions of one key, until the alarm is raised. How many pages are free then is up to etcd. So this goes on until the
@@ -148,7 +148,7 @@ wait_until 30 has_status three "4 of 4 members are healthy"
 # ---- Without a majority ----
 
 expect 0 ctl three put colour blue
-knows_blue() { ETCDCTL_ENDPOINTS=$1 ctl survivor get colour --consistency s | grep -q blue; }
+knows_blue() { ETCDCTL_ENDPOINTS=$1 ctl survivor get colour --consistency s | finds blue; }
 survivor=$(sed -n 's/.*ETCDCTL_ENDPOINTS=[^h]*\([^,]*\),.*/\1/p' "$test_dir/three.env")
 grep -v ETCDCTL_ENDPOINTS "$test_dir/three.env" >"$test_dir/survivor.env"
 wait_until 30 knows_blue "$survivor"

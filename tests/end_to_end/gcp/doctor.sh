@@ -52,5 +52,5 @@ printf work >"$test_dir/gcloud/active_config"
     expect 1 memories doctor gcp
     contains "$out" "failed: Google Cloud credentials: no Google Cloud credentials were found"
     contains "$out" "gcloud auth application-default login"
-) || exit 1
+)
 equal "$(cat "$test_dir/gcp.log")" ""

@@ -67,7 +67,7 @@ cloud_gone named
 cloud_deploy 0 plain
 cloud_config guest "subnetwork: $(cloud_ask 'state["subnetworks"][0]["selfLink"].partition("/v1/")[2]')"
 cloud_deploy 0 guest
-on_record() { "$cloud_program" show "$1" --audit | grep -q "$2"; }
+on_record() { "$cloud_program" show "$1" --audit | finds "$2"; }
 "$cloud_program" delete plain >"$test_dir/host.out" 2>&1 &
 host=$!
 wait_until 30 on_record plain "subnet/.* is already being used by .*/instances/"

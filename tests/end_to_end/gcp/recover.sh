@@ -64,7 +64,7 @@ gone "$id"
 
 # ---- A cluster: no key can be read from outside, neither its members' nor its authority's ----
 
-healthy() { memories status "$id" --json 2>/dev/null | grep -q "$1 of $1 members are healthy"; }
+healthy() { memories status "$id" --json 2>/dev/null | finds "$1 of $1 members are healthy"; }
 # ask PATH DOCUMENT - asks node2 as the deployment's client
 ask() {
     secrets=$MEMORIES_STATE_DIR/secrets/$id
@@ -105,7 +105,7 @@ if command -v etcd >/dev/null && command -v curl >/dev/null; then
     healthy 3 || fail "$(memories status "$id")"
     contains "$(ask /v3/kv/range '{"key":"Y29sb3Vy"}')" '"value":"Z3JlZW4="'
     cloud_is "$instances" "$was"
-    equal "$(cd "$MEMORIES_STATE_DIR/secrets/$id" && echo *)" "ca.crt ca.key client.crt client.key groups nodes"
+    equal "$(ls "$MEMORIES_STATE_DIR/secrets/$id" | paste -s -d ' ')" "ca.crt ca.key client.crt client.key groups nodes"
     unchanged "$id" "$test_dir/group.yaml"
     original=$MEMORIES_STATE_DIR
 

@@ -20,7 +20,7 @@ lines = [json.loads(line) for line in sys.stdin if line.startswith("{")]
 print(*(line["key"] for line in lines if line.get("operation") == "update" and line["event"] == "done"))')" \
     "node/node1 node/node2 node/node3"
 cloud_is "$instances" "$was"
-[ "$(cloud_ask "$given")" != "$certificates" ] || fail "the instances are told the old certificates"
+different "$(cloud_ask "$given")" "$certificates" "the instances are told the old certificates"
 cloud_hides "PRIVATE KEY"
 await_healthy 3 members
 expect 0 memories delete members

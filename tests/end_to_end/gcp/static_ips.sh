@@ -1,7 +1,6 @@
 #!/bin/sh
 # static_ips.sh - network.static_ips on Google Cloud: etcd's members are reached at addresses that stay
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/gcp.sh"
 . "$srcdir/tests/end_to_end/lib/cloud_static_ips.sh"
 

@@ -1,7 +1,6 @@
 #!/bin/sh
 # swarmed.sh - a swarm on Google Cloud, with real Docker Engines: its instances are machines that run what they were told
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/gcp.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"

@@ -12,7 +12,7 @@ agent_clock() {
 # agent_clock_ahead SECONDS - for the next agent, the clock is so far ahead of this machine's; it runs twice as fast
 agent_clock_ahead() { export MEMORIES_AGENT_CLOCK=$(($(date +%s) - $1)):2; }
 
-agent_starts() { grep -c 'looking after the deployments' "$agent_log"; }
+agent_starts() { matching -c 'looking after the deployments' "$agent_log"; }
 agent_has_started() {
     [ "$(agent_starts)" -gt "$1" ] && return
     kill -0 "$agent_pid" || fail "the agent has ended"
@@ -22,7 +22,7 @@ agent_has_started() {
 # agent_start [OPTION...] - $agent_env may have an option of env(1) for it
 agent_start() {
     touch "$agent_log"
-    starts=$(agent_starts) || :
+    starts=$(agent_starts)
     env ${agent_env:+"$agent_env"} "$MEMORIES_LIBEXEC_DIR/memories-agent" "$@" >>"$agent_log" 2>&1 </dev/null &
     agent_pid=$!
     wait_until 20 agent_has_started "$starts"
@@ -49,20 +49,14 @@ agent_has_logged() { grep -qF -- "$1" "$agent_log"; }
 id_of() { memories list --json --name "$1" | cut -d '"' -f 4; }
 
 # events_have ID TEXT
-events_have() { memories events "$1" | grep -qF -- "$2"; }
+events_have() { memories events "$1" | finds -F -- "$2"; }
 # count_events ID TEXT
-count_events() { memories events "$1" | grep -cF -- "$2" || :; }
+count_events() { memories events "$1" | matching -cF -- "$2"; }
 # events_say_over ID TEXT - whether an incident with this text has ended
-events_say_over() { memories events "$1" | grep -F -- "$2" | grep -q 'over after'; }
+events_say_over() { memories events "$1" | grep -F -- "$2" | finds 'over after'; }
 
-# Before the deployments are deleted. A test with a trap of its own ends that with `exit_as $code; end_agent_test`.
-exit_as() { return "$1"; }
-end_agent_test() {
-    result=$?
-    set +e
-    [ -z "$agent_pid" ] || { kill "$agent_pid" && wait "$agent_pid"; } 2>/dev/null
-    [ "$result" = 0 ] || [ ! -f "$agent_log" ] || tail -n 60 "$agent_log" | sed 's/^/agent: /' >&2
-    exit_as $result
-    end_test
+end_agent() {
+    [ -z "$agent_pid" ] || { kill "$agent_pid" && wait "$agent_pid"; } 2>/dev/null || :
+    [ "$test_status" = 0 ] || [ ! -f "$agent_log" ] || tail -n 60 "$agent_log" | sed 's/^/agent: /' >&2
 }
-trap end_agent_test EXIT
+at_exit end_agent

@@ -38,7 +38,7 @@ END
 }
 
 # file_of NUMBER
-file_of() { find "$vault" -name "one.$id.$(printf %06d "$1").*Z.backup" -o -name "one.$id.$(printf %06d "$1").*Z.empty.backup"; }
+file_of() { find "$vault" -ignore_readdir_race -name "one.$id.$(printf %06d "$1").*Z.backup" -o -name "one.$id.$(printf %06d "$1").*Z.empty.backup"; }
 
 # numbers [DIRECTORY] - "1 2 5"
 numbers() { ls "${1:-$vault}" | sed -n "s/^one\.$id\.0*\([0-9]*\)\..*backup$/\1/p" | paste -sd ' '; }

@@ -21,21 +21,14 @@
 command -v python3 >/dev/null || skip "python3 is not installed"
 command -v curl >/dev/null || skip "curl is not installed"
 
-# shared_directory CLOUD: the one with the vendor's descriptions, which lie beside the checkout, if at all.
-shared_directory() {
-    for directory in "${MEMORIES_SHARED_DIR:-}" "$srcdir/../shared" "$srcdir/../../shared"; do
-        [ -n "$directory" ] && [ -d "$directory/specs/$1" ] && echo "$directory" && return
-    done
-}
-
 # in_namespaces MADE [ARGUMENT…]: runs the script again in a network of its own that MADE makes; skips where there can be none.
 in_namespaces() {
     if [ "$(id -u)" -eq 0 ]; then namespaces=-nm; else namespaces=-Urnm; fi
     unshare $namespaces sh -c "$1" 2>"$test_dir/err" || skip "no namespaces with a network of their own: $(cat "$test_dir/err")"
     made=$1
     shift
-    unshare $namespaces sh -c "$made"' && exec "$@"' sh /bin/sh "$0" "$@"
-    exit $?
+    unshare $namespaces sh -c "$made"' && exec "$@"' sh /bin/sh "$0" "$@" || exit
+    exit 0
 }
 
 # With private and public addresses. 169.254.169.254 is where clouds have their metadata service, 168.63.129.16 Azure's host.
@@ -120,7 +113,10 @@ cloud_ask() {
 
 cloud_is() { equal "$(cloud_ask "$1")" "$2"; }
 
-cloud_shows() { [ "$(cloud_ask 'any("'"$1"'" in text for text in look("shown"))')" = True ]; }
+cloud_shows() {
+    is_shown=$(cloud_ask 'any("'"$1"'" in text for text in look("shown"))') || fail "the simulator can't tell whether it shows $1"
+    [ "$is_shown" = True ]
+}
 
 cloud_hides() {
     cloud_shows '#cloud-config' || fail "no machine is told anything"

@@ -11,7 +11,8 @@ in_machine() {
     directory=$MEMORIES_TEST_MACHINES/$(machine_of "$1")
     shift
     first=$(pgrep -f "^systemd-nspawn .*--directory=$directory/root ")
-    nsenter --target "$(pgrep -P "$first")" --all "$@"
+    # Until it has become systemd, the child may still have this machine's files.
+    nsenter --target "$(pgrep -P "$first" -x systemd)" --all "$@"
 }
 
 # fenced NODE [AGENT]: the metadata service, which tells the node's keys, answers root there and no other account, but also the agent of

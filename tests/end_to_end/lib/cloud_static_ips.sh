@@ -92,7 +92,7 @@ static_update() {
 static_heal() {
     former_address=$(address_of node2) former_machines=$(machines)
     keeps_addresses heal "$id" --node node2
-    [ "$(machines)" != "$former_machines" ] || fail "node2 has the same machine"
+    different "$(machines)" "$former_machines" "node2 has the same machine"
     equal "$(address_of node2)" "$former_address"
     all_found 3
 }

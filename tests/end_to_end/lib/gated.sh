@@ -20,7 +20,7 @@ END
 }
 
 # is_listed NAME STATUS
-is_listed() { memories list --json | grep -q "\"name\":\"$1\",[^}]*\"status\":\"$2\""; }
+is_listed() { memories list --json | finds "\"name\":\"$1\",[^}]*\"status\":\"$2\""; }
 
 # switch_off NAME - as a shutdown does
 switch_off() { kill "$(cut -d ' ' -f 1 "$MEMORIES_STATE_DIR/local/$(id_of "$1")/nodes/node1/lock")"; }

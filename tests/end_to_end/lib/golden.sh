@@ -16,7 +16,7 @@ golden() {
         if [ -n "${UPDATE_GOLDEN:-}" ]; then
             printf '%s\n' "$made" >"$file"
         elif [ "$made" != "$(cat "$file")" ]; then
-            printf '%s\n' "$made" | diff -u "$file" - | head -n 60
+            printf '%s\n' "$made" | diff -u "$file" - | sed -n 1,60p
             fail "$file differs (UPDATE_GOLDEN=1 writes it again)"
         fi
     done

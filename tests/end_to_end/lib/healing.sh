@@ -10,12 +10,12 @@ await_remark() {
 await_done() { wait_until 120 agent_has_logged "$1: done: $2"; }
 
 # count_events ID EVENT, count_remarks ID PATTERN
-count_events() { memories events "$1" --json | grep -o "\"event\":\"$2\"" | wc -l; }
-count_remarks() { memories events "$1" | grep -c -- "$2"; }
+count_events() { memories events "$1" --json | matching -o "\"event\":\"$2\"" | wc -l; }
+count_remarks() { memories events "$1" | matching -c -- "$2"; }
 
 # await_healed ID - until the last act of the agent is the one that completes a healing, and has succeeded
 await_healed() { wait_until 120 is_healed "$(id_of "$1")"; }
-is_healed() { grep -F "$1: done: " "$agent_log" | tail -n 1 | grep -q "completing the healing"; }
+is_healed() { grep -F "$1: done: " "$agent_log" | tail -n 1 | finds "completing the healing"; }
 
 # await_no_history ID - until healing has forgotten the deployment's nodes
 await_no_history() { wait_until 90 has_no_history "$1"; }
@@ -34,4 +34,4 @@ ask_etcd() (
 )
 # write_key ID, has_key ID
 write_key() { expect 0 ask_etcd "$1" /v3/kv/put '{"key": "a2V5", "value": "a2VwdA=="}'; }
-has_key() { ask_etcd "$1" /v3/kv/range '{"key": "a2V5"}' | grep -q '"value":"a2VwdA=="'; }
+has_key() { ask_etcd "$1" /v3/kv/range '{"key": "a2V5"}' | finds '"value":"a2VwdA=="'; }

@@ -19,14 +19,8 @@ PATH=$inbox/bin:$PATH
 
 python3 "$srcdir/tests/end_to_end/lib/inbox.py" "$inbox" &
 inbox_pid=$!
-end_inbox_test() {
-    inbox_result=$?
-    set +e
-    kill "$inbox_pid"
-    exit_as $inbox_result
-    end_agent_test
-}
-trap end_inbox_test EXIT
+end_inbox() { kill "$inbox_pid"; }
+at_exit end_inbox
 wait_until 20 test -s "$inbox/port"
 inbox_url=http://127.0.0.1:$(cat "$inbox/port")
 

@@ -33,7 +33,7 @@ under_load() (
     shift 2
     test_dir=$(mktemp -d "$test_dir/load.XXXXXX")
     begin_load "$url" ${site_authority:+--authority "$site_authority" --any-name}
-    "$@" || exit 1
+    "$@"
     nothing_lost "swarm, $what"
 )
 
@@ -62,7 +62,7 @@ nothing_lost_by() {
     work=$1
     shift
     begin_notes
-    under_load "$work, shop" "http://$address/" expect 0 "$@" || exit 1
+    under_load "$work, shop" "http://$address/" expect 0 "$@"
     nothing_lost "swarm, $work, server"
     each_note_is_there_once
 }

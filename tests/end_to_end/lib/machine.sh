@@ -34,16 +34,18 @@ for block in network["addresses"]:
 
 # machine_traces FILE - everything on this machine that bears one of the names in FILE, of machine_names: its kind, then what it is
 machine_traces() {
-    for directory in $(grep -lsaE -f "$1" /proc/[0-9]*/cmdline /proc/[0-9]*/environ | sed 's|/[^/]*$||' | sort -u); do
-        echo "process $(tr '\0' ' ' <"$directory/cmdline" 2>/dev/null)"
+    test -s "$1"
+    # Processes, cgroups and files come and go meanwhile.
+    for directory in $({ grep -lsaE -f "$1" /proc/[0-9]*/cmdline /proc/[0-9]*/environ || true; } | sed 's|/[^/]*$||' | sort -u); do
+        echo "process $(tr '\0' ' ' 2>/dev/null <"$directory/cmdline" || true)"
     done
-    grep -E -f "$1" /proc/self/mounts | sed 's/^/mount /'
-    { ls /run/netns 2>/dev/null || true; } | grep -E -f "$1" | sed 's/^/namespace /'
-    { ls /sys/class/net 2>/dev/null || true; } | grep -E -f "$1" | sed 's/^/interface /'
-    { ip route show table all 2>/dev/null || true; } | grep -E -f "$1" | sed 's/^/route /'
-    { find /sys/fs/cgroup -type d 2>/dev/null || true; } | grep -E -f "$1" | sed 's/^/cgroup /'
-    { ss -Hltun 2>/dev/null || true; } | grep -E -f "$1" | sed 's/^/port /'
-    find "$(realpath "$MEMORIES_STATE_DIR")" -mindepth 1 2>/dev/null | grep -E -f "$1" | sed 's/^/file /'
+    matching -E -f "$1" /proc/self/mounts | sed 's/^/mount /'
+    { ls /run/netns 2>/dev/null || true; } | matching -E -f "$1" | sed 's/^/namespace /'
+    { ls /sys/class/net 2>/dev/null || true; } | matching -E -f "$1" | sed 's/^/interface /'
+    { ip route show table all 2>/dev/null || true; } | matching -E -f "$1" | sed 's/^/route /'
+    { find /sys/fs/cgroup -type d 2>/dev/null || true; } | matching -E -f "$1" | sed 's/^/cgroup /'
+    { ss -Hltun 2>/dev/null || true; } | matching -E -f "$1" | sed 's/^/port /'
+    { find "$(realpath "$MEMORIES_STATE_DIR")" -mindepth 1 2>/dev/null || true; } | matching -E -f "$1" | sed 's/^/file /'
 }
 
 # machine_has FILE KIND… - fails the test unless there are traces of each kind: what can be found now can be missed later

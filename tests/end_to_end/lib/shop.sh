@@ -78,7 +78,7 @@ restart_and_renew() {
 }
 
 shows_certificate() {
-    openssl s_client -connect "${secure#https://}" </dev/null 2>/dev/null | grep -q "^subject=CN *= *$1"
+    { openssl s_client -connect "${secure#https://}" </dev/null 2>/dev/null || :; } | finds "^subject=CN *= *$1"
 }
 
 keeps_address() {

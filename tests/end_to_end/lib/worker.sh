@@ -21,7 +21,7 @@ worker_tests() {
     code=$(cat "$test_dir/worker-code")
     # Python 3.12 ends with 5 if no case has run.
     if [ $code = 0 ] || [ $code = 5 ]; then
-        reason=$(sed -n 's/.*skipped ["'\'']\(.*\)["'\'']$/\1/p' "$test_dir/worker-tests" | head -n 1)
+        reason=$(sed -n 's/.*skipped ["'\'']\(.*\)["'\'']$/\1/p' "$test_dir/worker-tests" | sed -n 1p)
         [ -z "$reason" ] || grep -qE '(^|\.\.\. )ok$' "$test_dir/worker-tests" || skip "$reason"
     fi
     [ $code != 77 ] || exit 77

@@ -48,7 +48,8 @@ in_machine systemd-analyze verify --man=no memories-workload.service >"$test_dir
     fail "systemd does not take the unit: $(cat "$test_dir/verified")"
 exposure=$(in_machine systemd-analyze security --no-pager memories-workload.service | sed -n 's/.*exposure level.*: \([0-9]*\)\..*/\1/p')
 [ "${exposure:-10}" -lt 6 ] || fail "systemd finds it exposed: $(in_machine systemd-analyze security memories-workload.service)"
-if in_machine logrotate --debug /etc/logrotate.d/memories 2>&1 | grep error; then fail "the logs are not rotated"; fi
+expect 0 in_machine logrotate --debug /etc/logrotate.d/memories
+case $out$err in *error*) fail "the logs are not rotated: $out$err" ;; esac
 
 # Files are written again at each boot, by root.
 expect 0 memories stop web
@@ -61,7 +62,7 @@ more"
 
 : >"$data/greedy"
 in_machine systemctl restart memories-workload
-tells() { memories logs web --lines 100 | grep -q 'memories: workload runs as memories-workload; if it has to be root, '; }
+tells() { memories logs web --lines 100 | finds 'memories: workload runs as memories-workload; if it has to be root, '; }
 wait_until 60 tells
 expect 1 memories resume web --timeout 10
 contains "$err" "one that has to be needs user: root in its configuration"

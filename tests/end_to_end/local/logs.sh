@@ -19,7 +19,7 @@ config:
           until grep -q three %l/asks.log; do sleep 0.02; done; sleep 0.02; echo four; exec sleep 1000000"]
 END
 expect 0 memories deploy "$test_dir/talk.yaml" --name talk
-log=$(find "$MEMORIES_STATE_DIR" -path '*/node1/log/answers.log')
+log=$(find "$MEMORIES_STATE_DIR" -ignore_readdir_race -path '*/node1/log/answers.log')
 wait_until 30 grep -q four "$log"
 
 # Completion knows the services.

@@ -78,7 +78,7 @@ ask() {
 }
 colour=Y29sb3Vy green=Z3JlZW4= # in base64
 is_well() { holds 'd["status"] == "running" and d["leader"] and d["message"].startswith("3 of 3")' status; }
-keeps_colour() { ask "{\"key\":\"$colour\"}" /v3/kv/range 2>"$test_dir/curl" | grep -q "$green"; }
+keeps_colour() { ask "{\"key\":\"$colour\"}" /v3/kv/range 2>"$test_dir/curl" | finds "$green"; }
 members_are() { pick 'sorted(m["name"] + m["member_id"] for m in d["members"])' "$(status)"; }
 is_well || fail "not well: $(status)"
 contains "$(ask "{\"key\":\"$colour\",\"value\":\"$green\"}" /v3/kv/put)" revision
@@ -151,7 +151,7 @@ say "a bootstrap that fails"
 standalone short 'command: [sh, -c, "echo begun >>%d/begun; exec sleep infinity"], commands: [[sh, -c, "echo once >>%d/commands"]]'
 memories deploy "$test_dir/short.yaml" --name short >"$test_dir/out" 2>"$test_dir/err" &
 deploy=$!
-boots() { find "$MEMORIES_STATE_DIR/local" -path '*/node1/log/console.log' -size +0 2>"$test_dir/find" | grep -q .; }
+boots() { find "$MEMORIES_STATE_DIR/local" -ignore_readdir_race -path '*/node1/log/console.log' -size +0 2>"$test_dir/find" | finds .; }
 wait_until 180 boots
 pgrep -f "memories-node [^ ]*${test_dir}[^ ]*/nodes/node1" >"$test_dir/pid"
 kill -9 $deploy

@@ -13,13 +13,10 @@ for program in etcd dockerd iptables ip nft newuidmap setpriv curl python3; do
 done
 
 user=
-clean_up() {
-    code=$?
-    trap - EXIT
-    (exit "$code") || true
-    (trap - EXIT; (exit "$code"); end_test) || code=$?
+remove_user() {
+    delete_deployments
     [ -z "$user" ] || userdel "$user" 2>/dev/null || echo "left behind: the user $user" >&2
-    exit "$code"
+    MEMORIES_STATE_DIR=$test_dir/state
 }
 
 # What a user who may not read the build tree needs of it.
@@ -40,7 +37,7 @@ copy_programs() {
 become_a_user() {
     user=memories$$
     command -v useradd >/dev/null || skip "root without useradd"
-    trap clean_up EXIT
+    at_exit remove_user
     useradd -M -d "$test_dir/home" -s /bin/sh "$user" || { user=; skip "useradd has made no user"; }
     copy_programs
     chmod 711 "$test_dir"
@@ -81,7 +78,7 @@ delete_all_of() {
     wait_until 30 no_process_of "$test_dir/names"
     machine_is_clean "$test_dir/names"
 }
-no_process_of() { ! machine_traces "$1" | grep -q '^process '; }
+no_process_of() { machine_traces "$1" | lacks '^process '; }
 
 walk_consensus() {
     expect 0 memories deploy "$example" --provider local --set isolation=namespace
@@ -171,7 +168,7 @@ refuse_without_ranges() {
 example=$srcdir/examples/consensus.yaml
 [ "$(id -u)" -ne 0 ] || become_a_user
 memories plan "$example" --provider local --set isolation=namespace >"$test_dir/out" \
-    2>"$test_dir/err" || skip "$(sed -n 's/^memories: //p' "$test_dir/err" | head -n 1)"
+    2>"$test_dir/err" || skip "$(sed -n 's/^memories: //p' "$test_dir/err" | sed -n 1p)"
 walk_consensus
 walk_balancer
 walk_swarm

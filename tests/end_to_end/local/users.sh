@@ -90,11 +90,14 @@ for isolation in process namespace; do
     # Root does not write where a link of the service leads.
     mkdir -p "$test_dir/foreign"
     expect 0 memories stop web
-    mv "$data/given" "$data/aside" && ln -s "$test_dir/foreign" "$data/given"
+    mv "$data/given" "$data/aside"
+    ln -s "$test_dir/foreign" "$data/given"
     memories start web >/dev/null 2>&1 && fail "it has started"
     equal "$(ls "$test_dir/foreign")" ""
-    mv "$data/given" "$data/link" && mv "$data/aside" "$data/given"
-    mkdir "$data/shared" && : >"$data/shared/names"
+    mv "$data/given" "$data/link"
+    mv "$data/aside" "$data/given"
+    mkdir "$data/shared"
+    : >"$data/shared/names"
     expect 0 memories start web
     equal "$(stat -c %U "$test_dir/foreign")" root
 

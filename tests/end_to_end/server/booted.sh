@@ -38,8 +38,11 @@ life() {
     owner_is Ann
     [ "$(memories exec "$1" --node node1 -- sh -c 'ps -o uid= -p $(pgrep -f "[w]orker/settings.json")')" -ne 0 ] ||
         fail "the worker runs as root"
-    equal "$(memories exec "$1" --node node1 -- setpriv --reuid memories-memories-worker --regid memories --clear-groups \
-        grep -rlsI 'PRIVATE KEY' /etc/memories/server /etc/memories/tls /etc/memories/shipping/private)" ""
+    # It may not read some of them, and finds no key in the others.
+    expect 2 memories exec "$1" --node node1 -- setpriv --reuid memories-memories-worker --regid memories --clear-groups \
+        grep -rlI 'PRIVATE KEY' /etc/memories/server /etc/memories/tls /etc/memories/shipping/private
+    equal "$out" ""
+    contains "$err" "Permission denied"
     expect 0 memories delete "$1"
 }
 

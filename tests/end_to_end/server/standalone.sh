@@ -20,7 +20,7 @@ expect 0 memories plan --deployment one --json
 contains "$out" '"operations":[]'
 expect 0 memories status one --json
 case $out in *warnings* | *"$first"*) fail "a warning, or the token: $out" ;; esac
-if grep -rlF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/local"; then fail "these have the token"; fi
+if grep -rqF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/local"; then fail "these have the token"; fi
 
 echo "tokens come and go"
 own=$(printf made-by-myself | sha256sum | cut -d ' ' -f 1)

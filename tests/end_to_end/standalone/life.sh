@@ -69,7 +69,7 @@ expect 0 memories deploy "$test_dir/workload.yaml" --name workload
 address=$(printf '%s\n' "$out" | sed -n 's/^Public IP: //p')
 equal "$(curl -sS --noproxy '*' "http://$address:8123/index.html")" "hello from node1" # it was waited for
 # What is no file among the logs is left out: a FIFO would be waited for.
-mkfifo "$(dirname "$(find "$MEMORIES_STATE_DIR" -path '*/node1/log/web.log')")/fifo.log"
+mkfifo "$(dirname "$(find "$MEMORIES_STATE_DIR" -ignore_readdir_race -path '*/node1/log/web.log')")/fifo.log"
 expect 0 timeout 60 memories logs workload --node node1
 contains "$out" "==> web <==
 serving"
@@ -82,8 +82,8 @@ contains "$out" '{"name":"web","replicas":1,"running":1,"status":"running"'
 contains "$out" '{"name":"once","replicas":0,"running":0,"status":"stopped"'
 
 # A service that dies comes back; until then the deployment is degraded, and status says why.
-is_healthy() { memories status workload --json | grep -q '"status":"running"'; }
-is_degraded() { memories status workload | grep -q '^Status: degraded'; }
+is_healthy() { memories status workload --json | finds '"status":"running"'; }
+is_degraded() { memories status workload | finds '^Status: degraded'; }
 closed=$(echo "$MEMORIES_STATE_DIR"/local/standalone-*/nodes/node1/data)/closed
 : >"$closed"
 kill -9 "$(pgrep -f "http.server --bind $address")"
@@ -153,7 +153,7 @@ expect 1 memories deploy "$test_dir/crash.yaml" --set workload.restart=never
 contains "$err" "workload on node1 has ended for good (exit 3)"
 for _ in 1 2 3 4 5 6 7 8 9 10; do echo old >"$MEMORIES_STATE_DIR/failed/$_.log"; done
 expect 1 memories deploy "$test_dir/crash.yaml" --set workload.restart=never
-equal "$(find "$MEMORIES_STATE_DIR/failed" -type f | wc -l)" 10 # the newest
+equal "$(find "$MEMORIES_STATE_DIR/failed" -ignore_readdir_race -type f | wc -l)" 10 # the newest
 
 # One that begins to do so later is degraded; so is one that a signal has halted.
 expect 0 memories deploy "$test_dir/crash.yaml" --name later \
@@ -162,7 +162,7 @@ expect 0 memories list
 contains "$out" running
 node=$(echo "$MEMORIES_STATE_DIR"/local/standalone-*/nodes/node1 | tr ' ' '\n' | tail -n 1)
 : >"$node/data/end"
-keeps_ending() { memories status later | grep -q "node1 .* no .*workload on node1 keeps ending (exit 4, started"; }
+keeps_ending() { memories status later | finds "node1 .* no .*workload on node1 keeps ending (exit 4, started"; }
 wait_until 20 keeps_ending
 expect 0 memories status later
 contains "$out" "Status: degraded
@@ -228,7 +228,7 @@ made=$(memories show secret --reveal made)
 wait_until 10 has_given "hunter2 100%n \"\$x\"
 $made
 hunter2-input"
-logs_are_utf8() { memories logs secret "$1" | grep -qF "$(printf '"caf\357\277\275 \342\202\254"')"; }
+logs_are_utf8() { memories logs secret "$1" | finds -F "$(printf '"caf\357\277\275 \342\202\254"')"; }
 wait_until 10 logs_are_utf8 --json
 logs_are_utf8 --json-lines || fail "a byte of Latin-1 is not replaced"
 expect 0 memories show secret --audit
@@ -241,7 +241,7 @@ expect 0 memories update secret "$test_dir/secret.yaml" --secret "file=$test_dir
 wait_until 10 has_given "new
 $made
 hunter2-input"
-if grep -l -e hunter2 -e "$made" "$MEMORIES_STATE_DIR"/memories*; then fail "the store holds secrets"; fi
+if grep -q -e hunter2 -e "$made" "$MEMORIES_STATE_DIR"/memories*; then fail "the store holds secrets"; fi
 expect 3 memories update secret "$test_dir/secret.yaml" --secret "other=$test_dir/password"
 contains "$err" "the configuration does not refer to the secret other"
 expect 0 memories plan --deployment secret --set 'workload.environment[a.b]=1.10'
@@ -253,6 +253,6 @@ expect 0 memories delete secret
 # Alerts apply to the running program.
 pid=$(pgrep -f "http.server --bind $address")
 expect 0 memories update hangs --set 'monitoring={metrics: [memory_usage], alerts: [{type: memory, threshold: 0.0001, duration: 1}]}'
-is_alerted() { memories status hangs | grep -q '^Alert: memory of node1 was at .* % over 1 s, above 0.0001 %'; }
+is_alerted() { memories status hangs | finds '^Alert: memory of node1 was at .* % over 1 s, above 0.0001 %'; }
 wait_until 30 is_alerted
 equal "$(pgrep -f "http.server --bind $address")" "$pid"

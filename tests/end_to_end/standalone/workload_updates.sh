@@ -78,7 +78,7 @@ equal "$(stat -c %a "$node/config/a") $(cat "$node/config/a")" "640 two"
 echo more >>"$node/data/c"
 change 'workload.files=[]'
 contains "$err" "workload.files[%c/a]: is deleted, unless a program has changed it"
-equal "$(cd "$node" && find config data/sub data/c -type f)" data/c
+equal "$(env -C "$node" find config data/sub data/c -type f)" data/c
 expect 0 memories update work --rollback
 equal "$(cat "$node/config/a" "$node/data/sub/b")" twoone
 
@@ -125,7 +125,7 @@ memories --quiet backup work "$test_dir/work.backup" &
 saving=$!
 wait_until 20 test -e "$node/data/stopping"
 kill -KILL $saving
-wait $saving
+expect 137 wait $saving
 memories resume work 2>"$test_dir/said" >/dev/null &
 resuming=$!
 wait_until 20 grep -q "waiting for node/node1" "$test_dir/said"

@@ -2,7 +2,6 @@
 # encrypted.sh - services of real Docker Engines in a network that is encrypted between nodes: a kernel that can't do that is
 # named, and turning it on or off moves the services
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 need_swarm

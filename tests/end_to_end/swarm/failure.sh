@@ -1,7 +1,6 @@
 #!/bin/sh
 # failure.sh - a swarm of real Docker Engines that is killed in parts and as a whole, and comes back
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 need_swarm
@@ -25,8 +24,8 @@ notes_work before
 say "3 managers and 2 workers run $id"
 
 # Not even engines that tell everything tell the way into the swarm.
-memories logs swarm --lines all | grep -q level=debug || fail "the engines log no details"
-if grep -rlaF SWMTKN "$MEMORIES_STATE_DIR"; then fail "a join token is on disk"; fi
+memories logs swarm --lines all | finds level=debug || fail "the engines log no details"
+if grep -rqaF SWMTKN "$MEMORIES_STATE_DIR"; then fail "a join token is on disk"; fi
 
 swarm_id() { engine manager-1 /info | python3 -c 'import json, sys; print(json.load(sys.stdin)["Swarm"]["Cluster"]["ID"])'; }
 swarm=$(swarm_id)
@@ -40,7 +39,7 @@ leader=$(pick 'd["leader"]' "$(status)")
 kill -9 "$(engine_pid "$leader")"
 killed=$(date +%s)
 wait_until 20 holds "not $(member_of "$leader")['healthy'] and d['status'] == 'degraded'" status
-pick 'd["message"]' "$document" | grep -q -e "$leader" -e electing || fail "status names nobody: $document"
+pick 'd["message"]' "$document" | finds -e "$leader" -e electing || fail "status names nobody: $document"
 # Its supervisor brings it back, as who it was; meanwhile, or with it, somebody leads.
 wait_until 90 is_whole
 wait_until 60 holds 'd["leader"] is not None' status
@@ -111,7 +110,7 @@ say "scaling was killed, and resumed"
 lose() {
     kill -9 "$(supervisor_pid "$1")"
     wait_until 20 node_is "$1" stopped
-    grep -F "/$id/nodes/$1/" /proc/self/mounts | cut -d' ' -f 2 | sort -r | xargs -r -n 1 umount -l
+    matching -F "/$id/nodes/$1/" /proc/self/mounts | cut -d' ' -f 2 | sort -r | xargs -r -n 1 umount -l
     rm -rf "$MEMORIES_STATE_DIR/local/$id/nodes/$1"
 }
 lose worker-3
@@ -125,7 +124,7 @@ id_of() { members | tr ' ' '\n' | grep "^$1="; }
 before=$(id_of worker-2)
 expect 0 memories heal swarm --node worker-2
 wait_until 60 is_whole
-[ "$(id_of worker-2)" != "$before" ] || fail "worker-2 is the same as before"
+different "$(id_of worker-2)" "$before" "worker-2 is the same as before"
 equal "$(pick '[n["Description"]["Hostname"] for n in d].count("worker-2")' "$(engine manager-1 /nodes)")" 1
 equal "$(id_of manager-1)" "$first"
 say "worker-2 was replaced by name"

@@ -1,7 +1,6 @@
 #!/bin/sh
 # keys.sh - what the keys of a swarm's nodes open, on real Docker Engines
 . "${srcdir:-.}/tests/env.sh"
-only_if_exhaustive
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 need_swarm
@@ -36,7 +35,8 @@ opens() {
 served() {
     address=$(pick "next(r['outputs']['address'] for r in d['resources'] if r.get('node') == 'manager-1')" \
         "$(memories show "$id" --json)")
-    timeout 60 openssl s_client -connect "$address:2376" </dev/null 2>/dev/null | openssl x509
+    # The engine hangs up on a client without a certificate.
+    { timeout 60 openssl s_client -connect "$address:2376" </dev/null 2>/dev/null || :; } | openssl x509
 }
 
 for each in manager-1 worker-1; do
@@ -91,7 +91,7 @@ of_swarm() { pick "$1" "$(engine manager-1 /swarm)"; }
 root=$(of_swarm 'd["TLSInfo"]["TrustRoot"]')
 expect 0 memories rotate "$id" --ca
 # The swarm's own authority is a new one too: each manager has had the old one's key.
-[ "$(of_swarm 'd["TLSInfo"]["TrustRoot"]')" != "$root" ] || fail "the swarm has its old authority"
+different "$(of_swarm 'd["TLSInfo"]["TrustRoot"]')" "$root" "the swarm has its old authority"
 equal "$(of_swarm 'd["Spec"]["CAConfig"]["ForceRotate"], d["RootRotationInProgress"]')" "(1, False)"
 equal "$(served)" "$(cat "$manager.crt")"
 for each in manager-1 worker-1; do

@@ -17,7 +17,8 @@ memories deploy "$example" --provider local --name failing --set swarm.manager_n
     --set swarm.worker_nodes=1 --set 'config.services=[{name: web, image: "localhost:1/there-is-none:1"}]' \
     >"$test_dir/failing.out" 2>"$test_dir/failing.err" &
 failing=$!
-trap 'kill "$failing" 2>/dev/null; wait "$failing"; false; end_test' EXIT
+end_failing() { [ -z "$failing" ] || { kill "$failing" 2>/dev/null; wait "$failing"; }; }
+at_exit end_failing
 has_names() { machine_names failing >"$test_dir/failing.names" 2>"$test_dir/holds" && [ -s "$test_dir/failing.names" ]; }
 wait_until 30 has_names
 
@@ -76,8 +77,9 @@ contains "$(curl -sS --max-time 20 "http://$address/v1/info")" '"role":"api"'
 notes_work hail
 equal "$(curl -sS --max-time 20 -o /dev/null -w '%{http_code}' "http://$address/v1/memories/hail")" 401
 servers=$(containers memories-api memories-db)
-{ echo "$server_token" && cat "$secrets/tokens/replica" && echo && echo "PRIVATE KEY"; } >"$test_dir/hidden"
-if engine manager-1 /services | grep -qF -f "$test_dir/hidden"; then fail "a service's definition has a token or key"; fi
+{ echo "$server_token"; cat "$secrets/tokens/replica"; echo; echo "PRIVATE KEY"; } >"$test_dir/hidden"
+engine manager-1 /services >"$test_dir/services"
+if grep -qF -f "$test_dir/hidden" "$test_dir/services"; then fail "a service's definition has a token or key"; fi
 
 # Only the deployment's own client may talk to an engine: a client without a certificate, with one that the engine's CA
 # did not sign, or with a manager's is hung up on in the handshake or behind it.
@@ -103,10 +105,10 @@ print(*json.load(sys.stdin)["JoinTokens"].values(), sep="\n")' >"$test_dir/token
 contains "$(cat "$test_dir/tokens")" SWMTKN-1-
 memories logs guide --lines all >"$test_dir/logs"
 [ -s "$test_dir/logs" ] || fail "the nodes have no logs"
-if grep -rlaF -f "$test_dir/tokens" "$MEMORIES_STATE_DIR" "$test_dir/logs" "$test_dir/out" "$test_dir/err"; then
+if grep -rqaF -f "$test_dir/tokens" "$MEMORIES_STATE_DIR" "$test_dir/logs" "$test_dir/out" "$test_dir/err"; then
     fail "a join token is on disk"
 fi
-if grep -laF -f "$test_dir/tokens" /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null; then
+if grep -qaF -f "$test_dir/tokens" /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null; then
     fail "a join token is an argument"
 fi
 # What the containers print is among the logs, each under the name of its task.
@@ -133,7 +135,7 @@ say "the firewall follows the configuration"
 
 code=0
 wait "$failing" || code=$?
-trap end_test EXIT
+failing=
 equal "$code" 1
 contains "$(cat "$test_dir/failing.err")" "0 of 1 tasks of service web run: "
 expect 4 memories show failing

@@ -15,7 +15,7 @@ config:
 CONFIG
 # While the deployment waits, status tells the same.
 status_tells() {
-    case $(memories status words 2>&1) in
+    case $(memories status words 2>&1 || :) in
     *"non-zero exit (2)"*"Last failure of web: 2"*"Last lines of web:"*no-such-option*) ;;
     *) return 1 ;;
     esac
@@ -56,6 +56,6 @@ is_up_and_degraded='d["status"] == "degraded" and [s for s in d["services"] if s
     s.get("endings", 0) >= 2 and "no caf" in s.get("last_lines", "")] != []'
 wait_until 40 holds "$is_up_and_degraded" status
 status | iconv -f UTF-8 -t UTF-8 >/dev/null
-has_count() { memories status $id | grep -q "^Last failure of db: .* (its containers have ended at least [2-9] times)"; }
+has_count() { memories status $id | finds "^Last failure of db: .* (its containers have ended at least [2-9] times)"; }
 wait_until 30 has_count
 expect 0 memories delete $id

@@ -57,7 +57,7 @@ owner_is Ann
 equal "$(call GET /v1/sources)" 200
 equal "$(answer_has 'answer["sources"][0]["title"]')" '100 %d "ours"'
 finds_by_vector corn hail
-if grep -lF "$(cat key)" trace "$MEMORIES_STATE_DIR"/memories*; then fail "these have the key"; fi
+if grep -qF "$(cat key)" trace "$MEMORIES_STATE_DIR"/memories*; then fail "these have the key"; fi
 case $(memories env one) in *WORKER*) fail "env prints the worker's token" ;; esac
 expect 0 memories plan --deployment one --json
 contains "$out" '"has_effect":false'
@@ -83,7 +83,7 @@ owner_is Bob
 echo "notes go on while the worker hangs"
 worker=$(pid_of memories-worker)
 kill -STOP "$worker"
-is_degraded() { memories status one | grep -q 'Status: degraded'; }
+is_degraded() { memories status one | finds 'Status: degraded'; }
 remember fence 'The fence is down'
 wait_until 120 is_degraded
 kill -KILL "$worker"

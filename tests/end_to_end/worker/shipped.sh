@@ -4,8 +4,7 @@
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/sources.sh"
-MEMORIES_SHARED_DIR=$(shared_directory server) || skip "MEMORIES_SHARED_DIR has no specs/server"
-export MEMORIES_SHARED_DIR
+[ -n "$(shared_directory server)" ] || skip "MEMORIES_SHARED_DIR has no specs/server"
 
 aws_machines
 refuse_logins # these machines have no sshd

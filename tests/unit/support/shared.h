@@ -6,8 +6,7 @@
 #ifndef TESTS_UNIT_SHARED_H
 #define TESTS_UNIT_SHARED_H
 
-/* "specs/sigv4" -> its path below MEMORIES_SHARED_DIR, or below shared/ beside the source tree or its parent. NULL when
- * there is no such thing. free it. */
+/* "specs/sigv4" -> its path below MEMORIES_SHARED_DIR. NULL when there is no such thing. free it. */
 char *shared_path(const char *name);
 
 #endif

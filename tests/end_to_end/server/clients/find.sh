@@ -31,10 +31,6 @@ need_llama_server() {
 
 # find_mcp_schemas - sets MCP_SCHEMAS_DIR; fails if they are not here
 find_mcp_schemas() {
-    for directory in "${MEMORIES_SHARED_DIR:-}" "$srcdir/../shared" "$srcdir/../../shared" "$srcdir/../../../shared"; do
-        [ -f "$directory/specs/server/mcp/schema-2026-07-28.json" ] || continue
-        export MCP_SCHEMAS_DIR="$directory/specs/server/mcp"
-        return
-    done
-    return 1
+    [ -f "${MEMORIES_SHARED_DIR:-}/specs/server/mcp/schema-2026-07-28.json" ] || return 1
+    export MCP_SCHEMAS_DIR="$MEMORIES_SHARED_DIR/specs/server/mcp"
 }
