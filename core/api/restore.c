@@ -26,8 +26,8 @@ static int refuse_lost(struct session *session, memories_error **error)
         error_set(error, MEMORIES_CONFLICT, "%s of %s is %s", node, session->id, state);
         error_hint(error,
                    "deploy the backup beside it: memories deploy --from FILE --name NEW; or, unless a cluster has lost "
-                   "its majority, replace the node first with: memories heal %s",
-                   session->id);
+                   "its majority, replace the node first with: memories heal %s --node %s",
+                   session->id, node);
         return MEMORIES_CONFLICT;
     }
     return resources ? 0 : MEMORIES_FAILED;

@@ -145,3 +145,4 @@ expect 0 memories stop one
 rm -r "${directory%/data}"
 expect 1 memories restore one "$backup"
 contains "$err" "memories deploy --from FILE --name NEW"
+contains "$err" " --node node1"
