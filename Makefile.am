@@ -74,6 +74,18 @@ check-asan:
 	$(MAKE) -C asan
 	$(MAKE) -C asan check
 
+# Which lines and functions the tests reach, in a build of its own; TESTS=… takes only these. A test that fails still counts.
+coverage:
+	@command -v gcovr >/dev/null || { echo "gcovr is not installed (apt-get install gcovr)" >&2; exit 1; }
+	$(MKDIR_P) coverage/html
+	cd coverage && { test -f Makefile || '$(abs_srcdir)/configure' -q CFLAGS='-O0 -g1 --coverage -fprofile-update=atomic'; }
+	$(MAKE) -C coverage
+	find coverage -name '*.gcda' -delete
+	-$(MAKE) -C coverage check
+	cd coverage && gcovr --root '$(abs_srcdir)' --exclude '.*/(tests|bench|examples)/[^.]*\.[ch]$$' --gcov-ignore-parse-errors \
+	  --sort-uncovered --txt missed.txt --html-details html/index.html --print-summary .
+	@echo "The lines that no test reaches: coverage/missed.txt, and coverage/html/index.html"
+
 # The unit tests under valgrind; tests that look at what valgrind itself changes (file descriptors, memory limits) skip.
 valgrind_command = $(LIBTOOL) --mode=execute valgrind --quiet --error-exitcode=99 --leak-check=full \
 	--errors-for-leak-kinds=definite --suppressions='$(abs_srcdir)/tests/valgrind.supp'
@@ -113,6 +125,6 @@ bench: all $(bench_needs)
 fresh:
 	$(srcdir)/scripts/fresh.sh
 
-.PHONY: check-asan check-valgrind check-threads bench fresh
+.PHONY: check-asan check-valgrind check-threads coverage bench fresh
 EXTRA_DIST += tests/installed_kit.sh tests/installed.sh tests/valgrind.supp tests/helgrind.supp .clang-format .editorconfig
-EXTRA_DIST += tests/installed_moved.sh tests/relocation.c .ci/run .gitignore
+EXTRA_DIST += tests/installed_moved.sh tests/relocation.c .ci/run .github/workflows/tests.yml .gitignore

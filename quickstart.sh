@@ -2,6 +2,7 @@
 # quickstart.sh - installs what is missing, builds memories, and deploys examples/server.yaml on this machine, and stores a note
 #
 # For Debian 12, as root or as a user with sudo. Running it again changes nothing that is already there.
+# Its arguments go to configure.
 . "$(dirname "$0")/scripts/common.sh"
 
 # shellcheck disable=SC2086 # lists of words on purpose
@@ -9,7 +10,7 @@ install_packages $build_packages $run_packages
 
 say "Building in $build"
 copy_sources
-configure_in "$build/tree" --prefix="$build/install"
+configure_in "$build/tree" --prefix="$build/install" "$@"
 run make -s -C "$build/tree" -j "$jobs"
 run make -s -C "$build/tree" install >"$build/install.log" 2>&1 || { cat "$build/install.log"; fail "make install failed"; }
 memories=$build/install/bin/memories

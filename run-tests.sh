@@ -1,35 +1,51 @@
 #!/bin/sh
-# run-tests.sh - installs what is missing, lints, builds memories twice (plain; with AddressSanitizer and UBSan), runs the tests
+# run-tests.sh - installs what is missing, lints, builds memories, and runs one of three tiers of tests (tests/tiers.txt)
 #
-#     --all     also the system tests: Docker Engines, booted machines, the vendors' clients, the walks of the clouds
-#     --quick   without the build with sanitizers: its tests run in the plain one
+#     (nothing)           for each commit: one build without optimization, unit tests, a life of each topology and provider
+#     --ci                a test for each promise of README.md, and most others; in two builds: the optimized one of
+#                         quickstart.sh, and one with AddressSanitizer and UBSan
+#     --all               every test, in these builds
+#     --all --part N/M    the Nth of M parts of them; the first has the linters
 #
 # Each test runs once, in the build that its list names (tests/tests.mk). What failed is run once more in the end, alone. What
 # passes then counts as passed and is named as unsteady: whether the test or the product is at fault has to be found out.
 #
 # For Debian 12, as root (everything) or as a user with sudo (what needs root is skipped, and says so).
 . "$(dirname "$0")/scripts/common.sh"
-# docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
-test_packages='check g++ python3 curl docker.io etcd-client iptables uidmap clang abigail-tools doxygen openssl xz-utils systemd-container
-    chromium chromium-driver chromium-headless-shell golang-go jq python3-yaml wrk postgresql redis-server gdal-bin python3-owslib
-    python3-gdal python3-numpy rclone'
 lint_packages='clang-format shellcheck shfmt flake8 mypy'
+# docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
+quick_packages='check g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml'
+ci_packages='clang abigail-tools doxygen xz-utils systemd-container debootstrap chromium chromium-driver chromium-headless-shell
+    golang-go wrk postgresql redis-server gdal-bin python3-owslib python3-gdal python3-numpy rclone openssh-client python3-pip
+    python3-wheel zsh fish'
+all_packages='python3-azure python3-botocore awscli debhelper qemu-user'
 
-plain=$build/test sanitized=$build/asan system=
-for option; do
-    case $option in
-    --all) system=$plain ;;
-    --quick) sanitized=$plain ;;
-    *) fail "usage: ./run-tests.sh [--all] [--quick]" ;;
-    esac
-done
+usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M]]"; }
+part=1/1
+case $#:$* in
+0: | 1:--quick) tier=quick ;;
+1:--ci) tier=ci ;;
+1:--all) tier=all ;;
+3:'--all --part '*) tier=all part=$3 ;;
+*) usage ;;
+esac
+echo "$part" | grep -Eqx '[1-9][0-9]{0,2}/[1-9][0-9]{0,2}' && [ "${part%/*}" -le "${part#*/}" ] || usage
 
-# shellcheck disable=SC2086 # lists of words on purpose
-install_packages $build_packages $run_packages $test_packages $lint_packages
-"$root/scripts/install-clients.sh" "$build/clients"
+# The data that tests take from others, if they lie beside the checkout. The quick tier never sees them, nor does it within --ci:
+# so it passes there only if it passes for a newcomer.
+export MEMORIES_SHARED_DIR="${MEMORIES_SHARED_DIR:-$(dirname "$root")/shared}"
+[ ! -d "$MEMORIES_SHARED_DIR/specs/json-schema" ] ||
+    export JSON_SCHEMA_TEST_SUITE="${JSON_SCHEMA_TEST_SUITE:-$MEMORIES_SHARED_DIR/specs/json-schema}"
+as_a_newcomer() { (export MEMORIES_SHARED_DIR=/nonexistent && unset JSON_SCHEMA_TEST_SUITE && "$@"); }
+export MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$build/machine-root}"
 
-began=$(date +%s)
 results=$build/results.txt # as scripts/pool.py writes it
+plain=$build/tree sanitized=$build/asan
+[ $tier != quick ] || plain=$build/quick sanitized=$build/quick
+# The plain build is optimized as a user's is, which some warnings need. Without optimization a build takes half the time, and no
+# access is removed before a sanitizer sees it. Line numbers are all that tests need of debugging information.
+with_plain_options() { "$@" --enable-werror CFLAGS='-O2 -g1' ${cross_root:+"--with-cross-server=$cross_root"}; }
+cross_root=
 
 # progress TEXT - says it with the time so far; the processor time is that of the programs that have ended
 progress() {
@@ -37,41 +53,154 @@ progress() {
     say "$1 after $(($(date +%s) - began)) s (processor time: $((ticks / $(getconf CLK_TCK))) s)"
 }
 
-# The plain build is optimized as a user's is, which some warnings need. Without optimization the other one compiles in half
-# the time, and no access is removed before a sanitizer sees it. Line numbers are all that tests need of debugging information.
-configure_both() {
-    configure_in "$plain" --enable-werror --prefix="$plain/install" CFLAGS='-O2 -g1'
-    [ "$sanitized" = "$plain" ] ||
-        configure_in "$sanitized" --enable-werror --enable-sanitizers=trap --prefix="$sanitized/install" CFLAGS='-O0 -g1'
+# logged NAME COMMAND… - its output goes to $build/NAME.log, and its end is shown if it fails
+logged() {
+    log=$build/$1.log
+    shift
+    "$@" >"$log" 2>&1 || { tail -n 40 "$log"; fail "$1 failed; all of it: $log"; }
 }
 
-# make_in DIRECTORY TARGET - shows warnings and errors only
-make_in() { run make -s -C "$1" -j "$jobs" V=1 LIBTOOLFLAGS=--silent "$2"; }
+# ---- What the tests need ----
 
-build_both() {
-    make_in "$plain" for-plain-tests
-    run make -s -C "$plain" install >"$plain/install.log" 2>&1 || { cat "$plain/install.log"; fail "make install failed"; }
-    progress "The plain build is there"
-    make_in "$sanitized" for-sanitized-tests
+install_all() {
+    packages="$build_packages $run_packages $lint_packages $quick_packages"
+    [ $tier = quick ] || packages="$packages $ci_packages"
+    [ $tier != all ] || packages="$packages $all_packages"
+    if [ $tier = all ] && [ "$(uname -m)" = x86_64 ]; then
+        packages="$packages gcc-aarch64-linux-gnu libc6-dev-arm64-cross" cross_root=$build/cross-root
+    fi
+    # shellcheck disable=SC2086 # a list of words on purpose
+    install_packages $packages
+    [ -z "$cross_root" ] || [ -d "$cross_root" ] || logged cross-root "$root/scripts/cross-root.sh" "$cross_root"
+    case $tier in
+    ci) "$root/scripts/install-clients.sh" "$build/clients" ;;
+    all) "$root/scripts/install-clients.sh" --clouds "$build/clients" && PATH=$PATH:$build/clients/bin ;;
+    esac
+}
+
+# beside NAME COMMAND… - runs it in the background, in a process group of its own, with its output in $build/NAME.log
+beside() {
+    log=$build/$1.log
+    shift
+    setsid "$@" >"$log" 2>&1 &
+    groups="$groups -$!"
+}
+
+# Neither configure nor debootstrap uses all processors. Only root can boot machines; swarm/booted.sh wants needrestart.
+begin_side_work() {
+    groups= linting= rooting=
+    # shellcheck disable=SC2086 # a list of words on purpose
+    trap '[ -z "$groups" ] || kill -TERM $groups 2>/dev/null || :' EXIT
+    case $tier:$part in
+    quick:*) beside lint "$root/scripts/lint.sh" --changed && linting=$! ;;
+    *:1/*) beside lint "$root/scripts/lint.sh" && linting=$! ;;
+    esac
+    [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
+    beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart
+    rooting=$!
+}
+
+finish_side_work() {
+    lint_failed=
+    [ -z "$linting" ] || { wait "$linting" || lint_failed=yes; cat "$build/lint.log"; }
+    [ -z "$rooting" ] || wait "$rooting" || { tail -n 40 "$build/machine-root.log"; fail "no root file system for machines"; }
+    groups=
+}
+
+configure_builds() {
+    copy_sources
+    if [ $tier = quick ]; then
+        configure_in "$plain" --enable-werror --prefix="$plain/install" CFLAGS=-O0
+    else
+        with_plain_options configure_in "$plain" --prefix="$build/install"
+        configure_in "$sanitized" --enable-werror --enable-sanitizers=trap --prefix="$sanitized/install" CFLAGS='-O0 -g1'
+    fi
+}
+
+# choose_tests - writes lines of TIER LIST TEST BUILD, the longest first: those to run, and those left out
+choose_tests() {
+    make -s -C "$plain" tests/lists.txt >/dev/null
+    { cat "$plain/tests/lists.txt" && echo "plain tests/installcheck"; } |
+        /usr/bin/python3 -B "$root/scripts/tiers.py" "$root/tests/tiers.txt" "$root/tests/durations.txt" "$part" >"$build/tiers.txt"
+    : >"$build/chosen.txt"
+    : >"$build/left-out.txt"
+    while read -r its_tier list name; do
+        case $tier:$its_tier in all:* | ci:ci | *:quick) file=chosen ;; *) file=left-out ;; esac
+        case $list in sanitized) directory=$sanitized ;; *) directory=$plain ;; esac
+        echo "$its_tier $list $name $directory" >>"$build/$file.txt"
+    done <"$build/tiers.txt"
+}
+
+# build_in DIRECTORY - with the test programs that are to run there; shows warnings and errors only
+build_in() {
+    programs=$(while read -r _ _ name directory; do
+        case $name in *.sh | tests/installcheck) ;; *) [ "$directory" != "$1" ] || printf '%s ' "$name" ;; esac
+    done <"$build/chosen.txt")
+    make -s -C "$1" -j "$jobs" V=1 LIBTOOLFLAGS=--silent for-tests programs="$programs"
+    find "$1/tests" -name '*.trs' -delete
+}
+
+# The README's first command installs the plain build, which `make installcheck` needs.
+try_quickstart() (
+    MEMORIES_STATE_DIR=$(mktemp -d)
+    export MEMORIES_STATE_DIR
+    trap '"$build/install/bin/memories" --quiet delete quickstart >/dev/null && rm -r "$MEMORIES_STATE_DIR" || exit 1' EXIT
+    trap 'exit 130' INT TERM
+    with_plain_options logged quickstart "$root/quickstart.sh"
+    grep -q '"text":"Hail; a third' "$build/quickstart.log" || fail "quickstart.sh has not found its note: $build/quickstart.log"
+)
+
+build_all() {
+    build_in "$plain"
+    if [ $tier != quick ]; then
+        try_quickstart
+        progress "The plain build is there, and quickstart.sh works"
+        build_in "$sanitized"
+    fi
     # Simulators start by the hundred, and Python may have been told not to keep what it compiles.
     /usr/bin/python3 -m compileall -q "$build/source/tests"
-    find "$plain/tests" "$sanitized/tests" -name '*.trs' -delete
 }
 
-# queue - prints the tests to run, each with its list and build, longest first; those that tests/durations.txt
-# lacks by their kind
-queue() {
-    { cat "$plain/tests/lists.txt" && echo "plain tests/installcheck"; } |
-        plain=$plain sanitized=$sanitized system=$system awk '
-            NR == FNR { seconds[$2] = $1; next }
-            ENVIRON[$1] != "" { print ($2 in seconds ? seconds[$2] : $1 == "system" ? 1000 : /\.sh$/ ? 10 : 0), $1, $2, ENVIRON[$1] }
-        ' "$root/tests/durations.txt" - | sort -s -k 1,1nr | cut -d ' ' -f 2-
-}
+# ---- Running them ----
 
 pool() { /usr/bin/python3 "$root/scripts/pool.py" "$@"; }
 
+# run_tiers PATTERN - runs the chosen tests of these tiers, and adds to the results. AddressSanitizer records the stack of each
+# malloc and free. Two frames cost less, and it finds the same errors; the second try has its default, and so whole stacks.
+run_tiers() {
+    grep -E "^($1) " "$build/chosen.txt" | cut -d ' ' -f 2- |
+        ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" pool "$build/latest.txt"
+    cat "$build/latest.txt" >>"$results"
+}
+
+run_chosen() {
+    : >"$results"
+    if [ $tier = all ]; then
+        run_tiers 'quick|ci|all'
+    else
+        as_a_newcomer run_tiers quick
+        run_tiers ci
+    fi
+}
+
 # ended PATTERN FILE - prints the tests, each with its list and build, whose result in this file matches
 ended() { grep -E "^($1) " "$2" | cut -d ' ' -f 4-; }
+
+# try_again - runs each test that failed alone, unless so many failed that it is no matter of chance
+try_again() {
+    show_failures --brief >"$build/first.log"
+    [ "$failed" -le 8 ] || return 0
+    say "Once more, alone"
+    for name in $(ended 'FAIL|ERROR' "$results" | cut -d ' ' -f 2); do
+        line=$(grep -F " $name " "$build/chosen.txt")
+        case $tier:$line in all:* | *:ci\ *) way= ;; *) way=as_a_newcomer ;; esac
+        echo "${line#* }" | $way pool --alone "$build/again.txt"
+        grep -q '^PASS ' "$build/again.txt" || continue
+        unsteady="$unsteady $name" passed=$((passed + 1)) failed=$((failed - 1))
+    done
+}
+
+# ---- Telling of them ----
 
 show_failures() {
     "$root/scripts/failed_tests.sh" "$@" "$plain"
@@ -85,50 +214,39 @@ show_skips() {
 }
 
 show_costliest() {
+    echo "The costliest tests; all are in $results"
     printf '%9s %9s\n' wall processor
-    for column in 2 3; do sort -k "$column,${column}nr" "$results" | sed -n 1,15p; done | sort -u | sort -k 3,3nr |
+    for column in 2 3; do sort -k "$column,${column}nr" "$results" | sed -n 1,10p; done | sort -u | sort -k 3,3nr |
         awk '{ printf "%7.0f s %7.0f s  %s\n", $2, $3, $5 }'
 }
 
-# try_again - runs each test that failed alone, unless so many failed that it is no matter of chance
-try_again() {
-    show_failures --brief >"$build/first.log"
-    [ "$failed" -le 8 ] || return 0
-    say "Once more, alone"
-    ended 'FAIL|ERROR' "$results" | pool --alone "$build/again.txt"
-    unsteady=$(ended PASS "$build/again.txt" | cut -d ' ' -f 2)
-    for name in $unsteady; do passed=$((passed + 1)) failed=$((failed - 1)); done
+show_left_out() {
+    [ $tier != quick ] || echo "Left out: the sanitizers, the optimized build, and linting what was not changed lately."
+    for later in ci all; do
+        count=$(grep -c "^$later " "$build/left-out.txt") || continue
+        echo "Left out, and run by ./run-tests.sh --$later: $count tests. By folder; their names are in $build/left-out.txt"
+        sed -n "s,^$later [a-z]* tests/\(end_to_end/\)\?\([^/ ]*\).*,\2,p" "$build/left-out.txt" | sort | uniq -c |
+            awk '{ print $2 ($1 > 1 ? "(" $1 ")" : "") }' | paste -s -d ' ' | fold -s -w 116 | sed 's/^/    /'
+    done
 }
 
-say "Linters and type checkers; configure meanwhile"
-# configure uses one processor: the linters have the other one.
 mkdir -p "$build"
-"$root/scripts/lint.sh" >"$build/lint.log" 2>&1 &
-linting=$!
-trap '[ -z "$linting" ] || kill "$linting"' EXIT
+install_all
+began=$(date +%s)
+
+say "Linting, configuring and building"
 trap 'exit 130' INT TERM
-copy_sources
-configure_both
-lint_failed=
-wait "$linting" || lint_failed=yes
-linting=
-cat "$build/lint.log"
-progress "Linted and configured"
+begin_side_work
+configure_builds
+choose_tests
+build_all
+finish_side_work
+progress "All is linted and built"
 
-build_both
-progress "All is built"
-
-queue >"$build/queue.txt"
-# AddressSanitizer records the stack of each malloc and free. Two frames cost less, and it finds the same errors. What fails is run
-# once more with its default, so that the report has whole stacks.
-(
-    export ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}"
-    pool "$results" <"$build/queue.txt"
-)
+run_chosen
 show_skips
 show_failures
 progress "Tested"
-echo "The costliest tests; all are in $results"
 show_costliest
 
 passed=$(ended PASS "$results" | wc -l)
@@ -141,17 +259,14 @@ say "Result"
 # Once more, in short: whoever sees only the end of this sees why.
 if [ -n "$unsteady" ]; then cat "$build/first.log"; else show_failures --brief; fi
 if [ -n "$lint_failed" ]; then
-    echo "scripts/lint.sh found something: see above"
+    echo "scripts/lint.sh found something: $build/lint.log"
     failed=$((failed + 1))
-else
+elif [ -n "$linting" ]; then
     passed=$((passed + 1))
 fi
 for name in $unsteady; do
     echo "unsteady: $name failed, and passed when it was run again alone. Why it failed: above, and $build/first.log"
 done
-if [ -z "$system" ]; then
-    echo "Left out, and run by ./run-tests.sh --all: $(grep -c '^system ' "$plain/tests/lists.txt") system tests"
-    sed -n 's,^system tests/\(end_to_end/\)\?,,p' "$plain/tests/lists.txt" | sort | paste -s -d ' ' | fold -s -w 116 | sed 's/^/    /'
-fi
+show_left_out
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ]

@@ -41,7 +41,7 @@ try() {
     mkdir "$tree/root/memories"
     (cd "$root" && tar -cf - --exclude=./build --exclude=./autom4te.cache .) | tar -xf - -C "$tree/root/memories"
     code=0
-    unshare --mount --pid --fork --kill-child sh -c "$enter" sh "$tree" "${MEMORIES_FRESH_COMMANDS:-./quickstart.sh && ./run-tests.sh --all}" || code=$?
+    unshare --mount --pid --fork --kill-child sh -c "$enter" sh "$tree" "${MEMORIES_FRESH_COMMANDS:-./quickstart.sh && ./run-tests.sh && ./run-tests.sh --ci}" || code=$?
     [ "$code" -eq 0 ] || fail "failed in a fresh $suite (exit code $code)"
 }
 

@@ -1,11 +1,13 @@
 #!/bin/sh
-# install-clients.sh DIRECTORY - puts other people's clients of memories-server there, for the tests; run-tests.sh calls it
+# install-clients.sh [--clouds] DIRECTORY - puts other people's clients and peers there, for the tests; run-tests.sh calls it
 #
 # They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool and llama-server. What can't be
 # installed is no failure: the tests that need it are skipped. They look in $MEMORIES_CLIENTS_DIR, or else in clients/
-# beside their build.
+# beside their build. --clouds adds gcloud and moto_server unless they are installed, in DIRECTORY/bin, which belongs in PATH.
 set -eu
-[ $# -eq 1 ] || { echo "usage: $0 DIRECTORY" >&2; exit 2; }
+clouds=
+if [ "${1:-}" = --clouds ]; then clouds=yes && shift; fi
+[ $# -eq 1 ] || { echo "usage: $0 [--clouds] DIRECTORY" >&2; exit 2; }
 pinned=$(cd "$(dirname "$0")/../tests/end_to_end/server/clients" && pwd)
 mkdir -p "$1"
 cd "$1"
@@ -27,12 +29,26 @@ install_promtool() {
         mv download/usr/bin/promtool .
 }
 
+# from_conda_forge DIRECTORY PACKAGE…
+from_conda_forge() {
+    prefix=$PWD/$1
+    shift
+    timeout 600 micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge "$@" ||
+        { rm -rf "$prefix" && false; }
+}
+
+# install_program PROGRAM PACKAGE… - with the Python of its packages
+install_program() {
+    [ -x "bin/$1" ] || command -v "$1" && return
+    from_conda_forge "$@" && mkdir -p bin &&
+        printf '#!/bin/sh\nPATH="%s/bin:$PATH" exec "%s/bin/%s" "$@"\n' "$prefix" "$prefix" "$1" >"bin/$1" && chmod +x "bin/$1"
+}
+
 # Debian has none. It takes 1 GB with its libraries, so it is installed only for the model that its tests need.
 install_llama_server() {
     [ -x llama/bin/llama-server ] || [ -n "${MEMORIES_LLAMA_SERVER:-}" ] || command -v llama-server && return
     [ -d "${MEMORIES_SHARED_DIR:-/nonexistent}/specs/server/model" ] && command -v micromamba || return 0
-    timeout 600 micromamba create --yes --quiet --prefix "$PWD/llama" --override-channels --channel conda-forge \
-        'llama.cpp=9222=cpu_*' || { rm -rf llama && false; }
+    from_conda_forge llama 'llama.cpp=9222=cpu_*'
 }
 
 { install_llama_server >llama.log 2>&1 || echo "llama-server is not installed. See $PWD/llama.log"; } &
@@ -40,3 +56,5 @@ install_npm_packages >npm.log 2>&1 ||
     echo "The MCP SDKs, OpenAI's client and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
 install_promtool >promtool.log 2>&1 || echo "promtool is not installed; apt-get update may help. See $PWD/promtool.log"
 wait
+[ -z "$clouds" ] || { install_program gcloud google-cloud-sdk=588.0.0 && install_program moto_server moto=5.1.22 flask flask-cors; } \
+    >clouds.log 2>&1 || echo "gcloud or moto_server is not installed; they need micromamba. See $PWD/clouds.log"

@@ -78,6 +78,7 @@ print(at_first, when_idle, fill(False))' "$1"
 equal "$(chosen abcdefgh)" "ab abhgf bhgfc"
 # System tests fill no gaps, and get a further place when they are all that is left.
 equal "$(chosen ABCDEfg)" "AB ABgfC BgfCD"
+equal "$(chosen XXAB)" "bootedAB bootedAB ABbooted"
 
 queue endless.sh never.sh
 python3 "$srcdir/scripts/pool.py" --alone "$test_dir/results" <"$test_dir/queue" &

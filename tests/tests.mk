@@ -8,10 +8,11 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 # Each test is in exactly one of three lists, in its folder's .mk; tests/lists.sh sees to that.
 #   sanitized_tests  run in the build with sanitizers. The place of a new test, and of all check_PROGRAMS.
 #   plain_tests      can't run there, run no C of ours, or repeat thousands of times what a sanitized test does once.
-#   system_tests     take minutes: Docker Engines, booted machines, the vendors' clients, the walks of the clouds. They run
-#                    in the plain build, and run-tests.sh leaves them out without --all.
+#   system_tests     have dozens of processes: Docker Engines, booted machines, the vendors' clients, the walks of the clouds.
+#                    They run in the plain build, and few of them at a time.
+# tests/tiers.txt says how often a test runs.
 sanitized_tests = $(check_PROGRAMS)
-plain_tests = tests/assertions.sh tests/failed_tests.sh tests/lists.sh tests/pool.sh tests/style.sh
+plain_tests = tests/assertions.sh tests/failed_tests.sh tests/lists.sh tests/pool.sh tests/style.sh tests/tiers.sh
 plain_tests += tests/manual.sh tests/packages.sh tests/relocation.sh tests/tarball.sh
 system_tests =
 
@@ -33,8 +34,8 @@ TESTS = $(sanitized_tests)
 else
 TESTS = $(system_tests) $(plain_tests) $(sanitized_tests)
 endif
-EXTRA_DIST += tests/manual.py
-EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))
+EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh tests/manual.py tests/tiers.txt
+EXTRA_DIST += $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))
 
 # Lines of LIST TEST.
 check_DATA += tests/lists.txt
@@ -47,13 +48,10 @@ TEST_EXTENSIONS = .sh
 SH_LOG_COMPILER = /bin/sh
 AM_TESTS_ENVIRONMENT = . tests/environment;
 
-# What run-tests.sh builds in each of its two builds. The libraries in tests/unit are those of check_PROGRAMS.
-for-plain-tests: all
-	$(MAKE) $(AM_MAKEFLAGS) $(filter-out tests/unit/%,$(check_LTLIBRARIES)) $(check_DATA) \
-	  $(filter-out %.sh,$(plain_tests) $(system_tests))
-for-sanitized-tests: all
-	$(MAKE) $(AM_MAKEFLAGS) $(check_LTLIBRARIES) $(check_DATA) $(check_PROGRAMS)
-.PHONY: for-plain-tests for-sanitized-tests
+# What scripts need, and of the test programs only $(programs). The libraries in tests/unit are those of check_PROGRAMS.
+for-tests: all
+	$(MAKE) $(AM_MAKEFLAGS) $(filter-out tests/unit/%,$(check_LTLIBRARIES)) $(check_DATA) $(programs)
+.PHONY: for-tests
 
 # Enough to show that each part was built right; no other test programs are built. The targets stand in a variable, or
 # automake would take the line for a replacement of its distcheck.
