@@ -50,7 +50,7 @@ static const size_t sizes[] = { 0, 1, 4095, 4096, 4097, 8192, 20000 };
 
 START_TEST(files_and_pipes_are_read_up_to_the_limit)
 {
-    char bytes[20000];
+    char bytes[20000] = { 0 };
     size_t count = sizes[_i];
     for (size_t i = 0; i < count; i++)
         bytes[i] = (char)random_bits();
