@@ -163,6 +163,7 @@ struct cluster_check {
     const char *difference; /* a member that is not a node; NULL: there is none, or it is not known */
     json_object *answer;    /* to /v3/cluster/member/list; owned; NULL: none */
     json_object *list;      /* the members in it, borrowed */
+    json_object *unclaimed; /* in the list: a learner that has never started, at no node's address; or NULL */
 };
 int32_t cluster_check(struct cluster *cluster, struct cluster_check *check);
 
@@ -170,7 +171,6 @@ int32_t cluster_check(struct cluster *cluster, struct cluster_check *check);
 json_object *cluster_find_listed(json_object *list, const struct member *member);
 /* A learner that is not healthy although its node runs; NULL: none. */
 const struct member *cluster_find_late(const struct cluster *cluster, json_object *list);
-bool cluster_has_learner(json_object *list);
 /* The first member that has served before, and is not healthy now although its node runs; NULL: none. */
 const struct member *cluster_find_fallen(const struct cluster *cluster, json_object *list);
 /* Sends a request that adds or removes the member `concerned`. If the spokesman calls the cluster unhealthy, the other

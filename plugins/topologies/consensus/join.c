@@ -12,12 +12,12 @@
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
 
-static const char *said(struct cluster *cluster, const struct member *member, const char *doing,
+static const char *said(struct cluster *cluster, const char *name, const char *doing,
                         const struct memories_http_response *response)
 {
     const char *problem = response->status == 200 ? NULL : http_problem(cluster->call, response);
-    return cluster_keep(cluster, plugin_format(cluster->call, "%s %s%s%s", member->name, doing, problem ? ": " : "",
-                                               problem ? problem : ""));
+    return cluster_keep(
+        cluster, plugin_format(cluster->call, "%s %s%s%s", name, doing, problem ? ": " : "", problem ? problem : ""));
 }
 
 /* etcd answers 412 as long as the learner lacks data. */
@@ -27,7 +27,7 @@ static int32_t promote(struct cluster *cluster, const struct member *member, jso
     const char *body = plugin_format(cluster->call, "{\"ID\":\"%s\"}", json_get_string(entry, "ID"));
     int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/cluster/member/promote", body, &response);
     if (!code)
-        *waiting = said(cluster, member, "gets a vote", response);
+        *waiting = said(cluster, member->name, "gets a vote", response);
     return code;
 }
 
@@ -39,17 +39,30 @@ static int32_t announce(struct cluster *cluster, const struct member *member, js
     int32_t code = cluster_add_learner(cluster, member, &response);
     if (code)
         return code;
-    *waiting = said(cluster, member, "joins", response);
+    *waiting = said(cluster, member->name, "joins", response);
     if (response->status != 200 && fallen)
         *waiting = cluster_keep(cluster, plugin_format(cluster->call, "%s; %s: %s", *waiting, fallen->name,
                                                        fallen->problem));
     return MEMORIES_OK;
 }
 
+/* A learner that has never started has no data. One that no node will start keeps all others from joining. */
+static int32_t withdraw(struct cluster *cluster, json_object *entry, const char **waiting)
+{
+    const struct memories_http_response *response;
+    const char *body = plugin_format(cluster->call, "{\"ID\":\"%s\"}", json_get_string(entry, "ID"));
+    int32_t code = cluster_reconfigure(cluster, NULL, "/v3/cluster/member/remove", body, &response);
+    if (!code)
+        *waiting = said(cluster, "a learner without a node", "leaves", response);
+    return code;
+}
+
 int32_t cluster_join(struct cluster *cluster, const struct cluster_check *check, const char **waiting)
 {
     const struct member *missing = NULL;
     *waiting = NULL;
+    if (check->unclaimed)
+        return withdraw(cluster, check->unclaimed, waiting);
     for (size_t i = 0; check->list && i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
         json_object *entry = cluster_find_listed(check->list, member);

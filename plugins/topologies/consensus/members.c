@@ -300,16 +300,21 @@ static bool is_peer(const struct cluster *cluster, json_object *entry)
 }
 
 /* A member that was added and has not started yet has an address, but no name. */
-static const char *find_difference(struct cluster *cluster, json_object *members)
+static void find_strangers(struct cluster *cluster, struct cluster_check *check)
 {
-    for (size_t i = 0; i < json_count(members); i++) {
-        const char *name = json_get_string(json_at(members, i), "name");
+    for (size_t i = 0; !check->difference && i < json_count(check->list); i++) {
+        json_object *entry = json_at(check->list, i);
+        const char *name = json_get_string(entry, "name");
         bool has_name = name && *name;
-        if (has_name ? !cluster_is_node(cluster, name) : !is_peer(cluster, json_at(members, i)))
-            return cluster_keep(cluster, plugin_format(cluster->call, "its member %s is not a node of the deployment",
-                                                       has_name ? name : "without name"));
+        if (has_name ? cluster_is_node(cluster, name) : is_peer(cluster, entry))
+            continue;
+        if (!has_name && json_get_bool(entry, "isLearner", false))
+            check->unclaimed = entry;
+        else
+            check->difference =
+                cluster_keep(cluster, plugin_format(cluster->call, "its member %s is not a node of the deployment",
+                                                    has_name ? name : "without name"));
     }
-    return NULL;
 }
 
 json_object *cluster_find_listed(json_object *list, const struct member *member)
@@ -345,14 +350,6 @@ const struct member *cluster_find_late(const struct cluster *cluster, json_objec
             return member;
     }
     return NULL;
-}
-
-bool cluster_has_learner(json_object *list)
-{
-    for (size_t i = 0; i < json_count(list); i++)
-        if (json_get_bool(json_at(list, i), "isLearner", false))
-            return true;
-    return false;
 }
 
 static bool says_unhealthy(const struct memories_http_response *response)
@@ -399,7 +396,6 @@ int32_t cluster_check(struct cluster *cluster, struct cluster_check *check)
         check->problem = cluster_keep(cluster, http_problem(cluster->call, responses[0]));
     check->answer = responses[1]->status == 200 ? json_tokener_parse(responses[1]->body) : NULL;
     check->list = json_get_array(check->answer, "members");
-    if (check->list)
-        check->difference = find_difference(cluster, check->list);
+    find_strangers(cluster, check);
     return MEMORIES_OK;
 }

@@ -1,8 +1,8 @@
 /*
  * release.c - removes members from the cluster before their nodes are deleted
  *
- * A node that is replaced is still in the spec. Its member is removed, and added again at once as a learner, so that
- * the new node's etcd can join, and the others keep their majority until it does. `converge` gives it a vote.
+ * A node that is replaced leaves like any other. Its successor may get another address, so it joins like a new node,
+ * when it exists (join.c).
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -28,12 +28,6 @@ static void release_close(struct release *release)
     cluster_release(&release->cluster);
 }
 #define AUTO_RELEASE __attribute__((cleanup(release_close)))
-
-/* The spec has the nodes of the deployment after the change: a leaving node that is in it is replaced. */
-static bool is_in_spec(const struct release *release, const char *name)
-{
-    return json_find(json_get(json_get(release->cluster.request, "spec"), "nodes"), "name", name);
-}
 
 /* For some seconds after the leader has ended, no member is healthy. Then those that answer count: they will elect
  * another leader, and the release waits for it. */
@@ -112,49 +106,12 @@ static void wait_on(struct release *release, const char *name, const struct memo
         cluster_keep(&release->cluster, plugin_format(call, "%s leaves: %s", name, http_problem(call, response)));
 }
 
-/* Whether all nodes of the spec but this one are in the list, and all members in it are healthy. */
-static bool is_only_one_missing(const struct release *release, const struct member *member, json_object *list)
-{
-    size_t wanted = json_count(json_get_array(json_get_object(release->cluster.request, "spec"), "nodes"));
-    for (size_t i = 0; i < release->cluster.count; i++) {
-        const struct member *other = &release->cluster.members[i];
-        if (other == member || !cluster_find_listed(list, other))
-            continue;
-        if (!other->healthy)
-            return false;
-        wanted -= is_in_spec(release, other->name);
-    }
-    return wanted == 1;
-}
-
-/* For a member that is not in the list, or no longer: adds its successor, if its node is replaced. This is left to
- * `converge` if several nodes have to join, which they do in a fixed order; and while another member is down, because
- * etcd then accepts no new one. */
-static int32_t announce(struct release *release, const struct member *member, json_object *list)
-{
-    struct cluster *cluster = &release->cluster;
-    if (!is_in_spec(release, member->name) || cluster_has_learner(list) || !is_only_one_missing(release, member, list))
-        return MEMORIES_OK;
-    const struct memories_http_response *response;
-    int32_t code = cluster_add_learner(cluster, member, &response);
-    if (!code && response->status != 200)
-        wait_on(release, member->name, response);
-    return code;
-}
-
 static int32_t remove_member(struct release *release, const struct member *member, json_object *list)
 {
     struct cluster *cluster = &release->cluster;
     json_object *entry = cluster_find_listed(list, member);
-    const char *name = json_get_string(entry, "name");
-    bool has_started = name && *name; /* else it was added, and its etcd has not started yet */
-    bool is_successor = entry && !has_started && is_in_spec(release, member->name);
-    if (!entry || is_successor) {
-        int32_t code = entry ? MEMORIES_OK : announce(release, member, list);
-        if (!code && !release->waiting && json_add_string(release->released, member->name))
-            return plugin_no_memory(cluster->call);
-        return code;
-    }
+    if (!entry)
+        return json_add_string(release->released, member->name) ? plugin_no_memory(cluster->call) : MEMORIES_OK;
     const struct memories_http_response *response;
     const char *body = plugin_format(cluster->call, "{\"ID\":\"%s\"}", json_get_string(entry, "ID"));
     int32_t code = cluster_reconfigure(cluster, member, "/v3/cluster/member/remove", body, &response);
@@ -194,8 +151,8 @@ static int32_t hand_over(struct release *release)
         if (!member->healthy || member->learner || json_has_string(release->leaving, member->name))
             continue;
         const struct memories_http_response *response;
-        release->waiting = cluster_keep(cluster, plugin_format(cluster->call, "%s hands over to %s",
-                                                               cluster->leader->name, member->name));
+        release->waiting = cluster_keep(
+            cluster, plugin_format(cluster->call, "%s hands over to %s", cluster->leader->name, member->name));
         return cluster_post(cluster, cluster->leader, "/v3/maintenance/transfer-leadership",
                             plugin_format(cluster->call, "{\"targetID\":\"%" PRIu64 "\"}", member->id), &response);
     }

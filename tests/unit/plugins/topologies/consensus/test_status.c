@@ -719,6 +719,9 @@ static const struct {
       "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}", "node3 gets a vote: HTTP status 412: not in sync" },
     { LIST(TWO_LIST "," LEARNER(ID3, "node3")), { 200, "{}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}", "node3 gets a vote" },
+    /* It was announced at an address that node3 has not got. */
+    { LIST(TWO_LIST "," ANNOUNCED("7", "127.9.0.77")), { 200, "{}", 0, NULL },
+      "/v3/cluster/member/remove {\"ID\":\"7\"}", "a learner without a node leaves" },
     /* One at a time: node3 has to wait until node2 has its vote. */
     { LIST(ENTRY(ID1, "node1") "," LEARNER(ID2, "node2")), { 200, "{}", 0, NULL },
       "/v3/cluster/member/promote {\"ID\":\"" ID2 "\"}", "node2 gets a vote" },
@@ -767,10 +770,10 @@ static const struct {
     const char *message;
 } releases[] = {
     { NODE2_DOWN, "\"node2\"", FULL_LIST, "/v3/cluster/member/remove {\"ID\":\"" ID2 "\"}", "[ ]", "node2 has left" },
-    { NODE2_DOWN, "\"node2\"", LIST(ENTRY(ID1, "node1") "," ENTRY(ID3, "node3")),
-      "/v3/cluster/member/add {\"peerURLs\":[\"https://127.9.0.2:2380\"],\"isLearner\":true}", "[ \"node2\" ]", NULL },
-    { NODE2_DOWN, "\"node2\"", LIST(ENTRY(ID1, "node1") "," ENTRY(ID3, "node3") "," ANNOUNCED("7", "127.9.0.2")), NULL,
-      "[ \"node2\" ]", NULL },
+    /* Its successor is not announced: the address is not known yet. */
+    { NODE2_DOWN, "\"node2\"", LIST(ENTRY(ID1, "node1") "," ENTRY(ID3, "node3")), NULL, "[ \"node2\" ]", NULL },
+    { NODE2_DOWN, "\"node2\"", LIST(ENTRY(ID1, "node1") "," ENTRY(ID3, "node3") "," ANNOUNCED("7", "127.9.0.2")),
+      "/v3/cluster/member/remove {\"ID\":\"7\"}", "[ ]", "node2 has left" },
     /* It was announced, and never came: the others would go on waiting for it. */
     { { GOOD(FOLLOWS(ID1, ID1, "2")), GOOD(FOLLOWS(ID2, ID1, "2")), DOWN }, "\"node3\"",
       LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")), "/v3/cluster/member/remove {\"ID\":\"" ID3 "\"}", "[ ]",
