@@ -11,6 +11,7 @@
 #include "cli/help.h"
 #include "cli/report.h"
 #include "cli/terminal/when.h"
+#include "common/base/path.h"
 
 enum { GO_ON = -1, LONG_BASE = 1000, DEFAULT_LINES = 100 };
 
@@ -93,6 +94,15 @@ static bool append(const char ***list, const char *text)
     longer[count + 1] = NULL;
     *list = longer;
     return true;
+}
+
+static int set_output(struct program *program, const char **path, const char *option, const char *value)
+{
+    if (path_is_address(value))
+        return report_usage(program, "--%s takes a file on this machine, but this is an address; if it is a path, write ./ "
+                                     "before it", option);
+    *path = value;
+    return GO_ON;
 }
 
 static int set_time(const struct program *program, char **time_text, const char *name, const char *value)
@@ -246,8 +256,7 @@ static int set_option(struct program *program, enum option_id id, const char *va
         settings->passphrase_file = value;
         break;
     case OPTION_REPORT:
-        settings->report = value;
-        break;
+        return set_output(program, &settings->report, "report", value);
     case OPTION_REVEAL:
         settings->revealed = value;
         break;
@@ -256,8 +265,7 @@ static int set_option(struct program *program, enum option_id id, const char *va
     case OPTION_TRACE_PLUGIN:
         return append(&settings->traces, value) ? GO_ON : report_no_memory(program);
     case OPTION_TRACE_FILE:
-        settings->trace_file = value;
-        break;
+        return set_output(program, &settings->trace_file, "trace-file", value);
     case OPTION_FAULT:
         return append(&settings->faults, value) ? GO_ON : report_no_memory(program);
     case OPTION_METRIC:

@@ -12,14 +12,14 @@
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
+#include "common/product/own_files.h"
 
-#define MARKER ".memories-backups"
 #define MIB_BYTES (INT64_C(1) << 20)
 
 /* Returns 0 or an errno. */
 static int mark(const char *directory)
 {
-    AUTO_FREE char *marker = text_format("%s/" MARKER, directory);
+    AUTO_FREE char *marker = text_format("%s/" BACKUPS_MARKER, directory);
     if (!marker)
         return ENOMEM;
     AUTO_FD int fd = open(marker, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -39,7 +39,7 @@ bool directory_claim(const char *directory, char **why)
 
 bool directory_is_marked(const char *directory, char **why)
 {
-    AUTO_FREE char *marker = text_format("%s/" MARKER, directory);
+    AUTO_FREE char *marker = text_format("%s/" BACKUPS_MARKER, directory);
     if (!marker)
         return false;
     if (access(marker, F_OK) == 0)
@@ -48,7 +48,7 @@ bool directory_is_marked(const char *directory, char **why)
         *why = text_format("can't look into %s: %s", directory, strerror(errno));
     else if (access(directory, F_OK) != 0)
         *why = text_format("%s is not there (mount its disk; if it was removed, create it again, and in it the empty "
-                           "file " MARKER ")",
+                           "file " BACKUPS_MARKER ")",
                            directory);
     else
         *why = text_format("%s is not the directory that has got the earlier backups (mount its disk; if it is meant "

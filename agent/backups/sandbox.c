@@ -8,10 +8,9 @@
 
 #include "agent/visit/visit.h"
 #include "common/base/fs.h"
+#include "common/product/own_files.h"
 
 #define INCIDENT "sandbox"
-/* docs/backup.md: "What to keep" */
-#define KEY_FILE "memories.key"
 /* For the lease of an agent that was killed. */
 #define BUSY_TIMEOUT_S 60
 #define LOOK_MS 100
@@ -142,8 +141,8 @@ static void *cancel_at_end(void *argument)
 
 static int make_directory(const struct settings *settings, const char *directory)
 {
-    AUTO_FREE char *key = text_format("%s/" KEY_FILE, settings->state_dir);
-    AUTO_FREE char *link = text_format("%s/" KEY_FILE, directory);
+    AUTO_FREE char *key = text_format("%s/" STATE_KEY_FILE, settings->state_dir);
+    AUTO_FREE char *link = text_format("%s/" STATE_KEY_FILE, directory);
     int failed = key && link ? fs_make_directory(directory, 0700, FS_SYNC_NAME, NULL) : ENOMEM;
     return !failed && symlink(key, link) != 0 ? errno : failed;
 }

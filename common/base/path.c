@@ -1,6 +1,7 @@
-/* path.c - tells the name of a file from a secret that was given in its place, see path.h */
+/* path.c - tells the name of a file from a secret or an address that was given in its place, see path.h */
 #include "common/base/path.h"
 
+#include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -42,4 +43,14 @@ static bool begins_in_directory(const char *text)
 bool path_may_be_shown(const char *text)
 {
     return !access(text, F_OK) || (!path_is_content(text) && (begins_in_directory(text) || has_known_extension(text)));
+}
+
+bool path_is_address(const char *text)
+{
+    if (fnmatch("//[!/]*/*", text, 0) == 0)
+        return !begins_in_directory(text);
+    size_t before = strcspn(text, ":/");
+    if (text[before] != ':')
+        return strncmp(text, "\\\\", 2) == 0;
+    return before && fnmatch("[0-9]:[0-5][0-9]*", text + before - 1, 0) != 0; /* a time of day */
 }

@@ -14,9 +14,9 @@
 
 #include "common/base/hex.h"
 #include "common/base/json.h"
+#include "common/product/own_files.h"
 #include "core/base/error.h"
 
-#define BACKUP_MAGIC "memories-backup "
 #define BACKUP_FORMAT_PLAIN 1
 #define BACKUP_FORMAT_SEALED 2
 /* Formats of their own, so that versions which would take the bundles for data refuse the file. */

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/path.h"
 #include "common/base/text.h"
 #include "core/archive/format.h"
 #include "core/base/cleanup.h"
@@ -67,6 +68,12 @@ static int resolve(struct backup_target *target, memories_error **error)
         target->name = "standard output";
         target->output = STDOUT_FILENO;
         return 0;
+    }
+    if (path_is_address(target->name)) {
+        error_set(error, MEMORIES_INVALID, "a backup goes to a file on this machine, but this is an address");
+        error_hint(error, "pipe it there, as with: memories backup ID - | ssh HOST 'cat >FILE'; if it is a path, write "
+                          "./ before it");
+        return MEMORIES_INVALID;
     }
     /* stat, because the kernel refuses links that others have laid in a shared directory, and readlink does not */
     int number = stat(target->name, &info) && (errno != ENOENT || !*target->name) ? errno : follow(target);

@@ -120,15 +120,28 @@ static bool match_path(const char *pattern, const char *path)
     return !*pattern;
 }
 
-bool ignore_matches(const struct ignore *ignore, const char *path, bool is_directory)
+/* The one that decides; NULL: none fits. */
+static const struct rule *find_rule(const struct ignore *ignore, const char *path, bool is_directory)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
     for (size_t i = ignore->count; i-- > 0;) {
         const struct rule *rule = &ignore->rules[i];
         if ((is_directory || !rule->needs_directory) && match_path(rule->pattern, rule->is_anchored ? path : name))
-            return !rule->is_exception;
+            return rule;
     }
-    return false;
+    return NULL;
+}
+
+bool ignore_matches(const struct ignore *ignore, const char *path, bool is_directory)
+{
+    const struct rule *rule = find_rule(ignore, path, is_directory);
+    return rule && !rule->is_exception;
+}
+
+bool ignore_asks_for(const struct ignore *ignore, const char *path, bool is_directory)
+{
+    const struct rule *rule = find_rule(ignore, path, is_directory);
+    return rule && rule->is_exception && !strpbrk(rule->pattern, "*?[");
 }
 
 /* ---- Lines ---- */

@@ -9,9 +9,11 @@
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
+#include "common/product/own_files.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/json.h"
 #include "core/bundle/ignore.h"
 
 struct scan {
@@ -73,6 +75,29 @@ static bool is_state_dir(const struct scan *scan, const struct stat *info)
     return S_ISDIR(info->st_mode) && info->st_dev == scan->state_dir.st_dev && info->st_ino == scan->state_dir.st_ino;
 }
 
+static bool has_child(const char *place, const char *name)
+{
+    AUTO_FREE char *path = text_format("%s/%s", place, name);
+    return path && access(path, F_OK) == 0;
+}
+
+/* One of scheduled backups, or another state directory. */
+static bool is_own_directory(const char *place)
+{
+    return has_child(place, BACKUPS_MARKER) || (has_child(place, STATE_KEY_FILE) && has_child(place, "memories.db"));
+}
+
+/* A backup may have any name. What can't be read is refused later. */
+static bool is_own_file(const char *place, const char *name)
+{
+    if (!strcmp(name, STATE_KEY_FILE) || !strcmp(name, BACKUPS_MARKER))
+        return true;
+    char begin[sizeof BACKUP_MAGIC + 1] = "";
+    AUTO_FD int fd = open(place, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    const char *format = fd >= 0 && read(fd, begin, sizeof begin - 1) > 0 ? text_after(begin, BACKUP_MAGIC) : NULL;
+    return format && *format >= '1' && *format <= '9';
+}
+
 static struct entry file_entry(const char *path, const struct stat *info)
 {
     return (struct entry){ .kind = info->st_mode & S_IXUSR ? ENTRY_PROGRAM : ENTRY_FILE,
@@ -116,6 +141,22 @@ static int add_link(struct scan *scan, const char *path, const char *place)
     return add_entry(scan, &(struct entry){ .kind = ENTRY_LINK, .path = (char *)path, .target = target });
 }
 
+static int add_subdirectory(struct scan *scan, char *path, const char *place, const struct stat *info)
+{
+    if (is_state_dir(scan, info) || (is_own_directory(place) && !ignore_asks_for(scan->ignore, path, true)))
+        return 0;
+    return add_entry(scan, &(struct entry){ .kind = ENTRY_DIRECTORY, .path = path });
+}
+
+static int add_file(struct scan *scan, const char *path, const char *place, const struct stat *info)
+{
+    const struct entry entry = file_entry(path, info);
+    if (!is_own_file(place, strrchr(place, '/') + 1) || ignore_asks_for(scan->ignore, path, false))
+        return add_entry(scan, &entry);
+    json_object *own_files = scan->tree->own_files;
+    return own_files && json_add_string(own_files, path) ? error_no_memory(scan->error) : 0;
+}
+
 static int add_child(struct scan *scan, const char *directory, const struct dirent *child)
 {
     AUTO_FREE char *path = directory ? text_format("%s/%s", directory, child->d_name) : strdup(child->d_name);
@@ -133,12 +174,9 @@ static int add_child(struct scan *scan, const char *directory, const struct dire
     if (S_ISLNK(info.st_mode))
         return add_link(scan, path, place);
     if (S_ISDIR(info.st_mode))
-        return is_state_dir(scan, &info) ? 0
-                                         : add_entry(scan, &(struct entry){ .kind = ENTRY_DIRECTORY, .path = path });
-    if (S_ISREG(info.st_mode)) {
-        const struct entry entry = file_entry(path, &info);
-        return add_entry(scan, &entry);
-    }
+        return add_subdirectory(scan, path, place, &info);
+    if (S_ISREG(info.st_mode))
+        return add_file(scan, path, place, &info);
     error_set(scan->error, MEMORIES_INVALID, "%s is %s, which can't be brought to a node", place,
               kind_of(info.st_mode));
     hint_to_ignore(scan->tree, "remove it", scan->error);

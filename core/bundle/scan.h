@@ -1,11 +1,13 @@
 /*
  * scan.h - lists a file or a directory of the user, without reading the files
  *
- * So what can't be in a bundle, and what is beyond a limit, is refused before anything is copied.
+ * So what can't be in a bundle, and what is beyond a limit, is refused before anything is copied. What memories itself
+ * has written into a directory is left out: backups, and state directories with their keys.
  */
 #ifndef CORE_BUNDLE_SCAN_H
 #define CORE_BUNDLE_SCAN_H
 
+#include <json-c/json.h>
 #include <stdatomic.h>
 #include <sys/stat.h>
 
@@ -16,6 +18,7 @@ struct tree {
     bool may_be_directory;
     const char *state_dir; /* is left out; it need not exist */
     const atomic_int *cancel;
+    json_object *own_files; /* an array that gets the paths of the backups and keys that are left out; or NULL */
 };
 
 /* Fills a manifest, sorted, whose files have a stamp and no digest yet. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/path.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -70,12 +71,13 @@ static char *join(const char *base, const char *path)
     return text_format("%.*s%s%s", (int)(end - base), base, *path || end == base ? "/" : "", path);
 }
 
-static int refuse_tilde(const memories_config *config, const char *where, memories_error **error)
+static int refuse_path(const memories_config *config, const char *where, const char *why, const char *hint,
+                       memories_error **error)
 {
     memories_error *problem = NULL;
-    error_set(&problem, MEMORIES_INVALID, "the path begins with ~, which only a shell understands");
+    error_set(&problem, MEMORIES_INVALID, "%s", why);
     error_where(&problem, "%s", where);
-    error_hint(&problem, "write the whole path, such as /home/NAME/backups");
+    error_hint(&problem, "%s", hint);
     config_locate(config, problem);
     return error_move(error, problem);
 }
@@ -84,10 +86,16 @@ static int refuse_tilde(const memories_config *config, const char *where, memori
 static int make_absolute(const memories_config *config, json_object *value, const char *where, memories_error **error)
 {
     const char *path = json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
+    if (path_is_address(path))
+        return refuse_path(config, where, "a path on this machine is wanted, but this is an address",
+                           "give backup.to a directory, and have a command send each backup on, such as copy: [rclone, "
+                           "copy, \"%f\", \"remote:backups\"]; if it is a path, write ./ before it",
+                           error);
     if (!*path || *path == '/')
         return 0;
     if (*path == '~')
-        return refuse_tilde(config, where, error);
+        return refuse_path(config, where, "the path begins with ~, which only a shell understands",
+                           "write the whole path, such as /home/NAME/backups", error);
     AUTO_FREE char *base = config->directory && config_line(value) ? strdup(config->directory) : realpath(".", NULL);
     if (!base)
         return error_set_errno(error, errno, "can't find the directory at which %s begins", where);

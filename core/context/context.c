@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/path.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/argument.h"
@@ -78,6 +79,16 @@ static int read_seconds(const char *name, int64_t *ms, memories_error **error)
     return MEMORIES_INVALID;
 }
 
+/* A directory of such a name that exists may have deployments. */
+static int refuse_address(const char *state_dir, memories_error **error)
+{
+    if (!path_is_address(state_dir) || access(state_dir, F_OK) == 0)
+        return 0;
+    error_set(error, MEMORIES_INVALID, "the state directory has to be on this machine, but its name is an address");
+    error_hint(error, "give --state-dir or MEMORIES_STATE_DIR a path; if it is one, write ./ before it");
+    return MEMORIES_INVALID;
+}
+
 memories_context *memories_context_new(const struct memories_context_options *options, memories_error **error)
 {
     struct memories_context_options known = MEMORIES_CONTEXT_OPTIONS_INIT;
@@ -87,7 +98,8 @@ memories_context *memories_context_new(const struct memories_context_options *op
         return NULL;
     int64_t operation_timeout_ms, consistent_after_ms;
     AUTO_FREE char *state_dir = known.state_dir ? strdup(known.state_dir) : default_state_dir(error);
-    if (!state_dir || read_seconds("MEMORIES_OPERATION_TIMEOUT_S", &operation_timeout_ms, error) ||
+    if (!state_dir || refuse_address(state_dir, error) ||
+        read_seconds("MEMORIES_OPERATION_TIMEOUT_S", &operation_timeout_ms, error) ||
         read_seconds("MEMORIES_CONSISTENT_AFTER_S", &consistent_after_ms, error))
         return NULL;
     memories_context *context = calloc(1, sizeof *context);

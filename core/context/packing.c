@@ -13,6 +13,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/bundle/ignore.h"
 #include "core/bundle/intake.h"
 #include "core/bundle/pack.h"
 #include "core/bundle/scan.h"
@@ -158,6 +159,18 @@ static void warn_of_links(memories_context *context, const char *path, const str
         context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 
+static void warn_of_own_files(memories_context *context, const char *path, json_object *files)
+{
+    AUTO_FREE char *text =
+        json_count(files)
+            ? text_format("backups and their keys don't go to nodes: %s/%s%s left out (a line in " IGNORE_FILE
+                          " ends this warning)",
+                          path, json_string_at(files, 0), json_count(files) > 1 ? " and more are" : " is")
+            : NULL;
+    if (text)
+        context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+}
+
 static const struct packed *pack(struct packing *packing, const char *path, bool may_be_directory,
                                  memories_error **error)
 {
@@ -170,7 +183,8 @@ static const struct packed *pack(struct packing *packing, const char *path, bool
         return error_null(error);
     }
     memories_context *context = packing->context;
-    const struct tree tree = { path, may_be_directory, context->state_dir, &context->cancel };
+    AUTO_JSON json_object *own_files = json_object_new_array();
+    const struct tree tree = { path, may_be_directory, context->state_dir, &context->cancel, own_files };
     AUTO_FREE char *doing = packing->intake ? text_format("packing %s", path) : NULL;
     if (doing)
         context_say(context, MEMORIES_EVENT_PHASE, NULL, "pack", doing);
@@ -179,6 +193,7 @@ static const struct packed *pack(struct packing *packing, const char *path, bool
         return NULL;
     }
     warn_of_links(context, path, &packed->manifest);
+    warn_of_own_files(context, path, own_files);
     packed->is_file = manifest_is_single_file(&packed->manifest);
     if (packing->intake)
         manifest_clear(&packed->manifest);

@@ -64,7 +64,7 @@ static int pack_into(const char *state_dir, const char *path, bool keeps, memori
     AUTO_MANIFEST struct manifest manifest = { 0 };
     struct intake *intake = keeps ? intake_open(state_dir, NULL) : NULL;
     ck_assert(intake || !keeps);
-    int failed = pack_tree(&(struct tree){ path, true, state_dir, &cancel }, intake, &manifest, digest, error);
+    int failed = pack_tree(&(struct tree){ path, true, state_dir, &cancel, NULL }, intake, &manifest, digest, error);
     intake_close(intake);
     return failed;
 }
@@ -138,6 +138,29 @@ START_TEST(what_is_left_out_is_not_looked_at)
     ck_assert_int_eq(pack_into("app/state", "app", true, NULL), 0);
     AUTO_FREE char *text = manifest_text("app/state");
     ck_assert_pstr_eq(text, "{\"bundle\":1}\n[\"file\",\"kept\",3,\"" SHA_OF_ABC "\"]\n");
+}
+END_TEST
+
+START_TEST(backups_and_keys_are_left_out_unless_they_are_named)
+{
+    ck_assert(!mkdir("app/vault", 0700) && !mkdir("app/second", 0700));
+    put("app/vault/.memories-backups", "");
+    put("app/vault/sums", "abc");
+    put("app/second/memories.key", "abc");
+    put("app/second/memories.db", "abc");
+    put("app/memories.key", "abc");
+    put("app/by hand", "memories-backup 1 ");
+    put("app/notes", "memories-backup is a command");
+    put("app/" IGNORE_FILE, "!*\n/.*\n");
+    pack("app");
+    AUTO_FREE char *text = manifest_text("state");
+    ck_assert_msg(strstr(text, "notes") && !strstr(text, "vault") && !strstr(text, "second") && !strstr(text, "key") &&
+                      !strstr(text, "by hand"),
+                  "%s", text);
+    put("app/" IGNORE_FILE, "!by hand\n");
+    pack("app");
+    AUTO_FREE char *named = manifest_text("state");
+    ck_assert_ptr_nonnull(strstr(named, "by hand"));
 }
 END_TEST
 
@@ -468,6 +491,7 @@ int main(void)
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_add_test(tests, the_manifest_is_that_of_the_documentation);
     tcase_add_test(tests, what_is_left_out_is_not_looked_at);
+    tcase_add_test(tests, backups_and_keys_are_left_out_unless_they_are_named);
     tcase_add_test(tests, what_can_not_be_packed_is_named);
     tcase_add_loop_test(tests, a_manifest_has_limits, 0, 3);
     tcase_add_test(tests, a_file_that_changes_meanwhile_is_noticed);

@@ -1,0 +1,12 @@
+/* own_files.h - how the files that memories writes are recognized */
+#ifndef COMMON_PRODUCT_OWN_FILES_H
+#define COMMON_PRODUCT_OWN_FILES_H
+
+/* The first bytes of a backup, encrypted or not. */
+#define BACKUP_MAGIC "memories-backup "
+/* An empty file in each directory of scheduled backups. */
+#define BACKUPS_MARKER ".memories-backups"
+/* In a state directory; it opens the store's secrets, and those of backups. */
+#define STATE_KEY_FILE "memories.key"
+
+#endif
