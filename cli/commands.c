@@ -89,6 +89,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_LINK] = { "link", NULL, "print the link to the page of the agent that runs, with its token", WORDS_NONE, 0 },
     [OPTION_MAIL] = { "mail", "ADDRESS", "send every notification to this e-mail address (repeatable)", WORDS_NONE, 0 },
     [OPTION_WEBHOOK_FILE] = { "webhook-file", "FILE", "send every notification to the URL in this file", WORDS_FILE, 0 },
+    [OPTION_HEARTBEAT_FILE] = { "heartbeat-file", "FILE", "request the URL in this file each minute, while the agent works",
+                                WORDS_FILE, 0 },
     [OPTION_JSON] = { "json", NULL, "print the result as one JSON document", WORDS_NONE, 'j' },
     [OPTION_QUIET] = { "quiet", NULL, "no progress, only results, warnings and errors", WORDS_NONE, 'q' },
     [OPTION_VERBOSE] = { "verbose", NULL, "report every step and what plugins log", WORDS_NONE, 'v' },
@@ -108,7 +110,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(REVEAL_VALUES) }, { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
+const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE) }, { OPTION(REVEAL_VALUES) },
+                                            { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
 
 #define CONFIG_OPTIONS OPTION(TOPOLOGY), OPTION(PROVIDER), OPTION(SET), OPTION(SECRET)
@@ -470,7 +473,7 @@ const struct command commands[] = {
         .summary = "Look after all deployments: heal, scale, back up and send notifications",
         .details = "It runs in the foreground until Ctrl-C, and does what each deployment's configuration asks for.",
         .options = { OPTION(INSTALL), OPTION(UNINSTALL), OPTION(LISTEN), OPTION(LINK), OPTION(MAIL),
-                     OPTION(WEBHOOK_FILE) },
+                     OPTION(WEBHOOK_FILE), OPTION(HEARTBEAT_FILE) },
         .is_own_program = true,
         .run = run_agent,
     },

@@ -2,17 +2,20 @@
  * backup.c - the duty that makes a backup whenever one is due
  *
  * Beside what backups.h tells, its state has "writing" (the file, while it is made), "unwell_ms" (since when a backup
- * waits for the deployment), "asked_ms" (when a cloud has last said so), and "keep_too" (what people were told to
- * keep).
+ * waits for the deployment), "asked_ms" (when a cloud has last said so), "keep_too" (what people were told to
+ * keep), and "timeouts" (how many attempts in a row were broken off).
  */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "agent/backups/backups.h"
 #include "agent/backups/directory.h"
+#include "agent/backups/maker.h"
 #include "agent/backups/slots.h"
+#include "agent/backups/stall.h"
 #include "agent/backups/thinning.h"
 #include "agent/visit/act.h"
 #include "common/base/fs.h"
@@ -20,9 +23,12 @@
 
 /* How long a backup waits for a deployment that is not well: starting and healing go first. */
 #define GRACE_MS (10 * MINUTE_MS)
-/* Between two visits at most. Their pauses don't count the time that the machine sleeps, or by which its clock is set.
- */
-#define LONGEST_PAUSE_MS (5 * MINUTE_MS)
+/* An attempt counts as hung after this time, or after so many times what the last backup took, whichever is longer. */
+#define LIMIT_MS HOUR_MS
+#define LIMIT_FACTOR 4
+#define FIRST_LIMIT_MS (6 * HOUR_MS)
+#define REAL_LIMIT_LEAST_MS (2 * MINUTE_MS)
+#define DOUBLINGS_MAX 8
 
 #define DIRECTORY_INCIDENT BACKUP_DUTY "/directory"
 
@@ -52,14 +58,16 @@ int64_t backup_due_in_ms(json_object *wish, json_object *done, int64_t now_ms)
 }
 
 /* A backup that stops services starts them again by the record. So it would switch on what is off, and go on with a
- * change that has failed or was interrupted: that is for other duties to decide. */
+ * change that was interrupted, or has failed and left the deployment unwell: that is for other duties to decide. */
 enum readiness backup_readiness(const char *recorded, const char *seen, bool has_waited)
 {
-    bool is_settled = strcmp(recorded, "running") == 0;
-    if (is_settled && seen && strcmp(seen, "running") == 0)
+    bool is_settled = strcmp(recorded, "running") == 0, is_well = seen && strcmp(seen, "running") == 0;
+    if (is_settled && is_well)
         return BACKUP_NOW;
     if (!has_waited)
         return BACKUP_LATER;
+    if (is_well && strcmp(recorded, "failed") == 0)
+        return BACKUP_NOW;
     return is_settled && !(seen && strcmp(seen, "stopped") == 0) ? BACKUP_NOW : BACKUP_IMPOSSIBLE;
 }
 
@@ -80,6 +88,8 @@ static bool is_ready(struct visit *visit)
     if (json_get(status, "holder") || *visit->is_ending)
         return false;
     const char *recorded = json_get_string(visit->record, "status"), *seen = json_get_string(status, "status");
+    if (strcmp(recorded, "failed") == 0 && visit_follows_own_work(visit))
+        recorded = "running"; /* as when a program that keeps crashing did not come up after the last backup */
     enum readiness readiness = backup_readiness(recorded, seen, clock_has_passed(unwell_ms, visit->now_ms, GRACE_MS));
     if (readiness == BACKUP_NOW) {
         if (backup_readiness(recorded, seen, false) == BACKUP_NOW)
@@ -98,10 +108,25 @@ static bool is_ready(struct visit *visit)
     return false;
 }
 
+/* Before anything else touches the directory. */
+static bool disk_answers(const struct visit *visit, const char *directory)
+{
+    enum disk_answer answer = stall_probe(directory);
+    if (answer == DISK_STALLED)
+        incident_begin(visit_subject(visit), DIRECTORY_INCIDENT,
+                       "no backup can be made, copied or tested: the disk of %s has not answered for %s (check it, or "
+                       "its server)",
+                       directory, clock_duration_text(STALL_MS).text);
+    return answer == DISK_ANSWERS;
+}
+
 bool backups_are_reachable(const struct visit *visit)
 {
+    const char *directory = json_get_string(backups_done(visit), "directory");
+    if (!disk_answers(visit, directory))
+        return false;
     AUTO_FREE char *why = NULL;
-    if (directory_is_marked(json_get_string(backups_done(visit), "directory"), &why)) {
+    if (directory_is_marked(directory, &why)) {
         incident_end(visit_subject(visit), DIRECTORY_INCIDENT);
         return true;
     }
@@ -116,7 +141,7 @@ static bool can_take_backup(const struct visit *visit, const char *directory, ch
     if (!is_same_directory(backups_wish(visit), visit->state) && !directory_claim(directory, why))
         return false;
     const char *interrupted = json_get_string(visit->state, "writing");
-    if (interrupted)
+    if (interrupted && stall_probe(interrupted) == DISK_ANSWERS) /* it may be in a former directory */
         directory_remove_drafts(interrupted);
     json_object_object_del(visit->state, "writing");
     return directory_has_room(directory, json_get_int(visit->state, "last_bytes", 0), why);
@@ -189,47 +214,85 @@ static bool was_disturbed(const struct visit *visit)
     return records != NULL;
 }
 
+/* In real time. */
+static int64_t limit_of(json_object *state)
+{
+    int64_t least_ms = clock_at_least_ms(json_get(state, "took_ms") ? LIMIT_MS : FIRST_LIMIT_MS, REAL_LIMIT_LEAST_MS);
+    int64_t ms = MAX(clock_real_ms(least_ms), LIMIT_FACTOR * json_get_int(state, "took_ms", 0));
+    return ms << MIN(MAX(json_get_int(state, "timeouts", 0), 0), DOUBLINGS_MAX);
+}
+
+/* The file is whole if it exists, also if the services did not start again. Returns whether it does. */
+static bool take_file(struct visit *visit, struct draft *draft, const struct making *making, int64_t took_ms)
+{
+    struct stat info;
+    if (making->end == MAKING_STALLED || stat(draft->path, &info) != 0)
+        return false;
+    bool is_empty = json_get_bool(making->result, "empty", false);
+    if (is_empty)
+        name_as_empty(visit, draft);
+    note_made(visit, draft, info.st_size, is_empty);
+    json_set_int(visit->state, "took_ms", took_ms);
+    json_object_object_del(visit->state, "writing");
+    json_object_object_del(visit->state, "timeouts");
+    /* The data may be what makes a program crash, so such backups push out only each other. */
+    if (making->end == MAKING_DONE)
+        json_object_object_del(visit->state, "ailing_number");
+    else if (!json_get(visit->state, "ailing_number"))
+        json_set_int(visit->state, "ailing_number", draft->number);
+    return true;
+}
+
+static void end_act(struct visit *visit, const struct draft *draft, const struct making *making, bool exists)
+{
+    const char *why = making->why ? making->why : "out of memory";
+    if (making->end == MAKING_DONE && exists) {
+        act_succeed(visit, "made the backup %s", draft->path);
+        act_forget(visit);
+        tell_what_to_keep(visit, json_get_array(making->result, "keep"));
+    } else if (making->end == MAKING_DONE) {
+        act_fail(visit, "%s is gone as soon as it was written", draft->path);
+    } else if (making->end == MAKING_CALLED_OFF) {
+        act_postpone(visit, why);
+    } else if (exists) {
+        incident_begin(visit_subject(visit), visit->duty, "the agent has failed in %s: %s", visit->reason, why);
+        act_succeed(visit, "made the backup %s, and then failed: %s", draft->path, why);
+        act_start_over(visit); /* the next one is due by its time, not by a backoff */
+    } else if (making->end == MAKING_FAILED && was_disturbed(visit)) {
+        act_postpone(visit, "somebody else works on the deployment");
+    } else {
+        act_fail(visit, "%s", why);
+    }
+}
+
 static void write_backup(struct visit *visit, struct draft *draft)
 {
     json_object *wish = backups_wish(visit);
-    struct memories_backup_options options = MEMORIES_BACKUP_OPTIONS_INIT;
-    options.passphrase = json_get_string(wish, "passphrase");
     json_set_string(visit->state, "writing", draft->path);
     if (!act_begin(visit, "making the backup that is due every %s",
                    clock_duration_text(json_get_int(wish, "every_s", 0) * SECOND_MS).text))
         return;
-    AUTO_ERROR memories_error *error = NULL;
-    AUTO_JSON json_object *result =
-        document_take(memories_backup(visit->context, visit->id, draft->path, &options, &error));
-    json_object_object_del(visit->state, "writing");
-
-    /* The file is whole if it exists, also if the services did not start again. */
-    struct stat info;
-    bool exists = stat(draft->path, &info) == 0, is_empty = json_get_bool(result, "empty", false);
-    if (exists && is_empty)
-        name_as_empty(visit, draft);
+    AUTO_MAKING struct making making = { .directory = draft->directory,
+                                         .path = draft->path,
+                                         .passphrase = json_get_string(wish, "passphrase"),
+                                         .limit_ms = limit_of(visit->state) };
+    int64_t began_ms = clock_monotonic_ms();
+    maker_run(visit, &making);
+    if (making.end == MAKING_LATE)
+        json_set_int(visit->state, "timeouts", json_get_int(visit->state, "timeouts", 0) + 1);
+    bool exists = take_file(visit, draft, &making, clock_monotonic_ms() - began_ms);
+    end_act(visit, draft, &making, exists);
     if (exists)
-        note_made(visit, draft, info.st_size, is_empty);
-    if (!error && !exists) {
-        act_fail(visit, "%s is gone as soon as it was written", draft->path);
-    } else if (!exists && was_disturbed(visit)) {
-        act_postpone(visit, "somebody else works on the deployment");
-    } else if (error || !result) {
-        act_end(visit, STEAL(error));
-    } else {
-        act_succeed(visit, "made the backup %s", draft->path);
-        act_forget(visit);
-        tell_what_to_keep(visit, json_get_array(result, "keep"));
         thinning_run(visit);
-    }
 }
 
 /* Trouble with the directory is no attempt: it costs nothing to look, and the backup follows as soon as it is over. */
 static void back_up(struct visit *visit)
 {
-    if (is_same_directory(backups_wish(visit), visit->state) && !backups_are_reachable(visit))
-        return;
     struct draft draft = { .directory = json_get_string(backups_wish(visit), "to"), .began_ms = visit->now_ms };
+    bool is_known = is_same_directory(backups_wish(visit), visit->state);
+    if (!(is_known ? backups_are_reachable(visit) : disk_answers(visit, draft.directory)))
+        return;
     AUTO_FREE char *why = NULL;
     if (!can_take_backup(visit, draft.directory, &why) || !choose_name(visit, &draft, &why))
         incident_begin(visit_subject(visit), visit->duty, "no backup can be made: %s", why ? why : "out of memory");
@@ -258,6 +321,9 @@ void backup_run(struct visit *visit)
         forget_backups(visit);
         return;
     }
+    int64_t every_ms = json_get_int(backups_wish(visit), "every_s", 0) * SECOND_MS;
+    if (visit->set_back_ms > every_ms && json_get(visit->state, "last_ms")) /* nobody knows how old it is */
+        json_set_int(visit->state, "last_ms", visit->now_ms - every_ms);
     if (!visit_has_goal(visit, "running")) {
         json_object_object_del(visit->state, "unwell_ms");
         json_object_object_del(visit->state, "asked_ms");
@@ -267,9 +333,7 @@ void backup_run(struct visit *visit)
         return;
     }
     int64_t due_in_ms = backup_due_in_ms(backups_wish(visit), visit->state, visit->now_ms);
-    visit_again_within(visit, !due_in_ms                     ? BACKUPS_RETRY_MS
-                              : due_in_ms < LONGEST_PAUSE_MS ? due_in_ms
-                                                             : LONGEST_PAUSE_MS);
+    visit_again_within(visit, due_in_ms ? MIN(due_in_ms, BACKUPS_LOOK_MS) : BACKUPS_RETRY_MS);
     if (due_in_ms || act_is_paused(visit) || !slots_take(&slots, visit))
         return;
     back_up(visit);

@@ -7,8 +7,12 @@
  *     "directory"                                  where the last backup went
  *     "last_ms", "last_file", "last_bytes"         that backup: when it began, its path, and its size
  *     "last_number", "last_is_empty"
- *     "copied_ms", "copied_number"                 when a copy has last ended well, and of which backup
- *     "proven_ms", "proven_number", "proven_of_ms" the same for a proof, and when its backup began
+ *     "took_ms"                                    how long it took, in real time
+ *     "ailing_number"                              the first of those in a row after which the services did not work
+ *     "copied_ms", "sent_number"                   when a copy has last ended well, and of which backup
+ *     "copied_number"                              up to which backup none waits for its copy
+ *     "proven_ms", "proven_number", "proven_of_ms" when a proof has last ended well, of which backup, and when that
+ * began
  */
 #ifndef AGENT_BACKUPS_BACKUPS_H
 #define AGENT_BACKUPS_BACKUPS_H
@@ -19,10 +23,15 @@
 
 /* Until a duty that has to wait looks again. */
 #define BACKUPS_RETRY_MS (15 * SECOND_MS)
+/* Between two visits at most. Their pauses don't count the time that the machine sleeps, or by which its clock is set.
+ */
+#define BACKUPS_LOOK_MS (5 * MINUTE_MS)
 
 void backup_run(struct visit *visit);
 void copy_run(struct visit *visit);
 void proof_run(struct visit *visit);
+/* In the watch lane. */
+void overdue_run(struct visit *visit);
 
 /* What the configuration asks for; NULL: no backups. */
 static inline json_object *backups_wish(const struct visit *visit)
@@ -36,7 +45,8 @@ static inline json_object *backups_done(const struct visit *visit)
     return json_get_object(visit->saved->document, BACKUP_DUTY);
 }
 
-/* Whether "directory" is there. If not, that is one incident for all the duties, and no attempt of theirs. */
+/* Whether "directory" answers, and is there. If not, that is one incident for all the duties, and no attempt of theirs.
+ */
 bool backups_are_reachable(const struct visit *visit);
 
 /* ---- The decisions ---- */

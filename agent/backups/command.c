@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "agent/base/process.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/spawn.h"
@@ -60,19 +61,11 @@ static bool await_end(struct run *run, int64_t limit_ms, const atomic_bool *is_c
     return true;
 }
 
-static void reap(pid_t pid)
-{
-    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR)
-        continue;
-}
-
 static void end_program(struct run *run)
 {
     kill(-run->guard, SIGTERM);
-    if (await_end(run, FAREWELL_MS, NULL, NULL))
-        return;
-    kill(run->program, SIGKILL); /* it may have left the group */
-    reap(run->program);
+    if (!await_end(run, FAREWELL_MS, NULL, NULL))
+        process_kill(run->program); /* it may have left the group */
 }
 
 static void attend(struct run *run, int64_t limit_ms, const atomic_bool *is_cancelled)
@@ -143,5 +136,5 @@ void command_run(const char *const *arguments, int64_t limit_ms, const atomic_bo
     if (!result->number)
         attend(&run, limit_ms, is_cancelled);
     kill(-run.guard, SIGKILL); /* the group's number is not given away before the guard is reaped */
-    reap(run.guard);
+    process_kill(run.guard);
 }

@@ -77,6 +77,7 @@ static bool copy_file(struct visit *visit, const struct series_file *file, int64
     AUTO_WORDS char **words = expand_all(json_get_array(backups_wish(visit), "copy"), file->path);
     if (!words || !act_begin(visit, "copying %s", file->path))
         return false;
+    visit_expect(visit, limit_ms);
     struct command_result result;
     command_run((const char *const *)words, limit_ms, visit->is_ending, &result);
     if (result.end == COMMAND_CANCELLED) {
@@ -90,6 +91,7 @@ static bool copy_file(struct visit *visit, const struct series_file *file, int64
     }
     json_set_int(backups_done(visit), "copied_ms", clock_ms());
     json_set_int(backups_done(visit), "copied_number", file->number);
+    json_set_int(backups_done(visit), "sent_number", file->number);
     act_succeed(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
     report_forget(visit);
     return true;

@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/backups/backups.h"
 #include "agent/backups/directory.h"
@@ -61,6 +62,7 @@ static void prove(struct visit *visit)
                                .isolation = json_get_string(wish, "prove_isolation") };
     if (!act_begin(visit, "testing the restore of %s", replica.path))
         return;
+    visit_expect(visit, MAX(json_get_int(wish, "prove_every_s", 0) * SECOND_MS, HOUR_MS));
     if (restore(visit, &replica)) {
         note_proven(visit, replica.path);
     } else if (*visit->is_ending) {

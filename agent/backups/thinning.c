@@ -73,7 +73,7 @@ static void remove_files(const struct visit *visit, const struct series *series,
     size_t removed = 0;
     bool has_failed = false;
     for (size_t i = 0; i < series->count; i++) {
-        if (is_kept[i])
+        if (is_kept[i] || series->files[i].number < json_get_int(backups_done(visit), "ailing_number", 0))
             continue;
         if (unlink(series->files[i].path) == 0 || errno == ENOENT) {
             removed++;

@@ -1,12 +1,15 @@
 /* clock.c - the time by which duties are due, see clock.h */
 #include "agent/base/clock.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/json.h"
 
 #define SPEED_MAX 1000000
 
@@ -33,6 +36,30 @@ int64_t clock_ms(void)
 int64_t clock_real_ms(int64_t ms)
 {
     return ms / speed;
+}
+
+int64_t clock_at_least_ms(int64_t ms, int64_t real_ms)
+{
+    return MAX(ms, real_ms * speed);
+}
+
+int64_t clock_limit_times(json_object *document, int64_t now_ms)
+{
+    int64_t most_ms = 0;
+    for (size_t i = 0; i < json_count(document); i++) {
+        int64_t ahead_ms = clock_limit_times(json_at(document, i), now_ms);
+        most_ms = MAX(most_ms, ahead_ms);
+    }
+    json_each_member(document, key, value) {
+        int64_t ahead_ms = clock_limit_times(value, now_ms);
+        if (json_object_is_type(value, json_type_int) && json_object_get_int64(value) > now_ms &&
+            fnmatch("*_ms", key, 0) == 0) {
+            ahead_ms = json_object_get_int64(value) - now_ms;
+            json_object_set_int64(value, now_ms);
+        }
+        most_ms = MAX(most_ms, ahead_ms);
+    }
+    return most_ms;
 }
 
 struct clock_text clock_time_text(int64_t ms)

@@ -7,6 +7,7 @@
 #ifndef AGENT_BASE_CLOCK_H
 #define AGENT_BASE_CLOCK_H
 
+#include <json-c/json.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -20,10 +21,15 @@
 /* Reads the variable, before there are threads. false: it has another form. */
 bool clock_init(void);
 
-/* Since 1970. It may be set back, so a time that was saved may lie in the future: see clock_has_passed. */
+/* Since 1970. It may be set back, so a time that was saved may lie in the future: see clock_limit_times. */
 int64_t clock_ms(void);
 /* How long `ms` of this clock really take. */
 int64_t clock_real_ms(int64_t ms);
+/* `ms`, or more if the clock is so quick that they would take less than `real_ms`. For waits on real work. */
+int64_t clock_at_least_ms(int64_t ms, int64_t real_ms);
+/* A time in the future counts as now: lowers the numbers under all keys that end in "_ms", at any depth. Returns by how
+ * much the latest one was ahead; 0: nothing has changed. */
+int64_t clock_limit_times(json_object *document, int64_t now_ms);
 /* Whether `ms` have passed between the two times. So they have if the clock was set back by more than that. */
 static inline bool clock_has_passed(int64_t then_ms, int64_t now_ms, int64_t ms)
 {

@@ -4,7 +4,8 @@
 
 #include "agent/courier/order.h"
 
-enum outcome webhook_post(const char *url, const char *key, const char *body, int timeout_ms);
+/* key and body: both NULL for a GET. */
+enum outcome webhook_send(const char *url, const char *key, const char *body, int timeout_ms);
 enum outcome sendmail_run(const char *address, const char *mail, int timeout_ms);
 
 #endif

@@ -13,8 +13,8 @@ static enum outcome deliver(json_object *order)
     const char *url = json_get_string(order, "url"), *key = json_get_string(order, "key");
     const char *address = json_get_string(order, "address"), *body = json_get_string(order, "body");
     int timeout_ms = (int)json_get_int(order, "timeout_ms", 0);
-    if (body && timeout_ms > 0 && url && key)
-        return webhook_post(url, key, body, timeout_ms);
+    if (timeout_ms > 0 && url && !body == !key)
+        return webhook_send(url, key, body, timeout_ms);
     if (body && timeout_ms > 0 && address)
         return sendmail_run(address, body, timeout_ms);
     puts(COURIER_PROGRAM " has got no order; it is only meant to be run by memories agent");

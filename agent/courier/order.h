@@ -6,7 +6,8 @@
  * a JSON object on standard input, because a webhook's URL is a secret:
  *
  *     "url" and "key", or "address"   where it goes; "key" is the request's Idempotency-Key
- *     "body"                          the request's body, or the mail with its header
+ *     "body"                          the request's body, or the mail with its header; a heartbeat, which is a GET,
+ *                                     has neither "body" nor "key"
  *     "timeout_ms"
  *     "receipt", "receipt_offset"     optional: what it writes where in RECEIPTS_FD, once the notice is delivered
  *

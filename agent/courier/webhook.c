@@ -1,5 +1,5 @@
 /*
- * webhook.c - posts a notice to a URL
+ * webhook.c - posts a notice to a URL, or sends it a heartbeat
  *
  * Any part of the URL may be the secret. So neither libcurl's detailed errors nor the server's answer are printed.
  */
@@ -42,50 +42,51 @@ static struct curl_slist *headers_new(const char *key)
     return NULL;
 }
 
-static enum outcome judge_status(long status)
+static enum outcome judge_status(long status, bool has_body)
 {
     if (status / 100 == 2)
         return OUTCOME_DELIVERED;
     /* These are about the body. Others end when somebody mends the server or the URL: also 400, which is Mattermost's
      * answer if it can't find the hook, or can't ask its database for it. */
-    bool is_refused = status == 413 || status == 415 || status == 422;
-    const char *hint = status / 100 == 3 ? "; redirects are not followed, so give the final URL"
-                       : is_refused      ? "; it has to take JSON with a member \"text\""
-                       : status == 400   ? "; check its URL, and that it takes JSON with a member \"text\""
+    bool is_refused = has_body && (status == 413 || status == 415 || status == 422);
+    const char *hint = status / 100 == 3           ? "; redirects are not followed, so give the final URL"
+                       : is_refused                ? "; it has to take JSON with a member \"text\""
+                       : has_body && status == 400 ? "; check its URL, and that it takes JSON with a member \"text\""
                        : status / 100 == 4 && status != 429 ? "; check its URL"
                                                             : "";
     printf("it has answered with HTTP %ld%s\n", status, hint);
     return is_refused ? OUTCOME_REFUSED : OUTCOME_FAILED;
 }
 
-static enum outcome perform(CURL *easy)
+static enum outcome perform(CURL *easy, bool has_body)
 {
     CURLcode code = curl_easy_perform(easy);
     long status = 0, cause = 0;
     curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
     if (status >= 200)
-        return judge_status(status);
+        return judge_status(status, has_body);
     curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &cause);
     printf("%s%s%s\n", curl_easy_strerror(code), cause ? ": " : "", cause ? strerror((int)cause) : "");
     return OUTCOME_FAILED;
 }
 
-enum outcome webhook_post(const char *url, const char *key, const char *body, int timeout_ms)
+enum outcome webhook_send(const char *url, const char *key, const char *body, int timeout_ms)
 {
     CURL *easy = curl_global_init(CURL_GLOBAL_DEFAULT) ? NULL : curl_easy_init();
-    struct curl_slist *headers = easy ? headers_new(key) : NULL;
+    struct curl_slist *headers = easy && body ? headers_new(key) : NULL;
     enum outcome outcome = OUTCOME_FAILED;
-    if (!headers || curl_easy_setopt(easy, CURLOPT_URL, url) ||
+    if (!easy || (body && !headers) || curl_easy_setopt(easy, CURLOPT_URL, url) ||
         curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") ||
         (is_on_this_machine(url) && curl_easy_setopt(easy, CURLOPT_PROXY, "")) ||
         curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) ||
         curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)timeout_ms) ||
         curl_easy_setopt(easy, CURLOPT_USERAGENT, "memories/" PACKAGE_VERSION) ||
-        curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers) || curl_easy_setopt(easy, CURLOPT_POSTFIELDS, body) ||
+        curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers) ||
+        (body && curl_easy_setopt(easy, CURLOPT_POSTFIELDS, body)) ||
         curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, ignore_body))
         puts("libcurl can't prepare the request");
     else
-        outcome = perform(easy);
+        outcome = perform(easy, body != NULL);
     curl_easy_cleanup(easy);
     curl_slist_free_all(headers);
     curl_global_cleanup();

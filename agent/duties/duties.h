@@ -9,8 +9,8 @@ void disk_run(struct visit *visit);
 void health_run(struct visit *visit);
 void alerts_run(struct visit *visit);
 
-/* Unlike a duty it has no state, and is called also while somebody works on the deployment. */
-void long_work_judge(const struct visit *visit);
+/* In the watch lane. */
+void long_work_run(struct visit *visit);
 
 /* Those that repair. */
 void resume_run(struct visit *visit);

@@ -3,11 +3,14 @@
 #include <malloc.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 
+#include "agent/backups/maker.h"
 #include "agent/backups/sandbox.h"
 #include "agent/main/options.h"
+#include "agent/notices/heartbeat.h"
 #include "agent/notices/post.h"
 #include "agent/schedule/board.h"
 #include "agent/schedule/schedule.h"
@@ -29,9 +32,34 @@ static int catch_signals(void)
     return signalfd(-1, &ending, SFD_CLOEXEC);
 }
 
+/* Those who watch the agent from outside. */
+struct watchers {
+    struct readiness systemd;
+    struct heartbeat heartbeat;
+};
+
+static void watchers_clear(struct watchers *watchers)
+{
+    readiness_close(&watchers->systemd);
+    heartbeat_clear(&watchers->heartbeat);
+}
+
+/* systemd's remedy breaks off all work, and frees no stalled disk. So it is only for an agent that can't tell people.
+ */
+static int64_t tell_watchers(enum progress progress, void *user_data)
+{
+    struct watchers *watchers = user_data;
+    if (progress == PROGRESS_NONE || post_is_stuck())
+        return INT64_MAX;
+    int64_t watchdog_ms = readiness_feed_watchdog(&watchers->systemd);
+    int64_t heartbeat_ms = heartbeat_advance(&watchers->heartbeat, progress == PROGRESS_ALL);
+    return MIN(watchdog_ms, heartbeat_ms);
+}
+
 static int look_after(const struct settings *settings, const struct options *options, memories_context *context)
 {
-    AUTO_FD int readiness_fd = readiness_open();
+    __attribute__((cleanup(watchers_clear))) struct watchers watchers = { readiness_open(),
+                                                                          { .url = options->heartbeat } };
     AUTO_FD int end_fd = catch_signals();
     if (end_fd < 0) {
         log_line(LOG_ERR, NULL, "can't catch signals: %s", strerror(errno));
@@ -50,15 +78,19 @@ static int look_after(const struct settings *settings, const struct options *opt
         return EXIT_FAILURE;
     }
     log_line(LOG_INFO, NULL, "looking after the deployments of %s", settings->state_dir);
-    readiness_tell(readiness_fd);
+    readiness_tell(&watchers.systemd);
     sandbox_start(settings);
-    bool has_run = schedule_run(settings, context, end_fd);
+    enum schedule_end end = schedule_run(settings, context, end_fd, tell_watchers, &watchers);
+    if (end == SCHEDULE_ABANDONED) {
+        log_line(LOG_WARNING, NULL, "ended, without waiting any longer for work on backups that hangs");
+        _exit(EXIT_SUCCESS);
+    }
     web_stop();
     sandbox_stop();
     post_stop();
     board_clear();
     log_line(LOG_INFO, NULL, "ended");
-    return has_run ? EXIT_SUCCESS : EXIT_FAILURE;
+    return end == SCHEDULE_ENDED ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 static int run(const struct settings *settings, const struct options *options, memories_context *context)
@@ -74,6 +106,8 @@ int main(int count, char **arguments)
 {
     prctl(PR_SET_DUMPABLE, 0); /* a core dump of this process would contain the deployments' keys */
     signal(SIGCHLD, SIG_DFL);  /* if the parent has ignored it, nothing would tell how programs have ended */
+    if (count == 3 && strcmp(arguments[1], MAKER_OPTION) == 0)
+        return maker_main(arguments[2]);
     __attribute__((cleanup(options_clear))) struct options options;
     options_read(&options, count, arguments);
     if (!clock_init()) {

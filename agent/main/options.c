@@ -43,6 +43,7 @@ void options_clear(struct options *options)
 {
     json_object_put(options->for_unit);
     free(options->webhook);
+    free(options->heartbeat);
 }
 
 static void read_listen(struct options *options)
@@ -58,16 +59,22 @@ void options_read(struct options *options, int count, char **arguments)
 {
     *options = (struct options){ 0 };
     const struct option_rule rules[] = {
-        { "install", .flag = &options->installs },    { "uninstall", .flag = &options->uninstalls },
-        { "state-dir", .text = &options->state_dir }, { "plugin-path", .text = &options->plugin_path },
-        { "mail", .values = &options->mail },         { "webhook-file", .text = &options->webhook_file },
-        { "listen", .text = &options->listen },       { "link", .flag = &options->link },
+        { "install", .flag = &options->installs },
+        { "uninstall", .flag = &options->uninstalls },
+        { "state-dir", .text = &options->state_dir },
+        { "plugin-path", .text = &options->plugin_path },
+        { "mail", .values = &options->mail },
+        { "webhook-file", .text = &options->webhook_file },
+        { "listen", .text = &options->listen },
+        { "link", .flag = &options->link },
+        { "heartbeat-file", .text = &options->heartbeat_file },
     };
     const struct command_line line = { "memories-agent", usage, rules, ARRAY_COUNT(rules) };
     command_line_read(&line, count, arguments);
     read_listen(options);
     recipients_check_addresses(&options->mail);
-    options->webhook = recipients_read_webhook(options->webhook_file);
+    options->webhook = recipients_read_url("--webhook-file", options->webhook_file);
+    options->heartbeat = recipients_read_url("--heartbeat-file", options->heartbeat_file);
     if (options->installs && options->uninstalls)
         wrong_usage("--install and --uninstall exclude each other");
     if (options->installs && !list_for_unit(options, &line)) {

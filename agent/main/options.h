@@ -13,8 +13,8 @@ struct options {
     json_object *for_unit; /* with --install: the other options but --state-dir, as an array of words */
     const char *state_dir, *plugin_path;
     struct option_values mail;
-    const char *webhook_file;
-    char *webhook; /* the URL in that file */
+    const char *webhook_file, *heartbeat_file;
+    char *webhook, *heartbeat; /* the URLs in these files */
     const char *listen;
     struct endpoint address; /* what that says */
     bool link;

@@ -85,10 +85,9 @@ static char *write_order(size_t place, int receipts, const char *route, json_obj
     return failed ? NULL : json_write(order, JSON_C_TO_STRING_PLAIN);
 }
 
-int courier_start(struct courier *courier, size_t place, int receipts, const char *route, json_object *delivery)
+static int run(struct courier *courier, const char *order, int receipts)
 {
     AUTO_FREE char *program = text_format("%s/" COURIER_PROGRAM, installed_helpers().path);
-    AUTO_FREE char *order = write_order(place, receipts, route, delivery);
     if (!program || !order)
         return ENOMEM;
     AUTO_FD int input = memory_file_new(order);
@@ -110,6 +109,20 @@ int courier_start(struct courier *courier, size_t place, int receipts, const cha
     else
         *courier = (struct courier){ .pid = pid, .output = ends[0] };
     return failed;
+}
+
+int courier_start(struct courier *courier, size_t place, int receipts, const char *route, json_object *delivery)
+{
+    AUTO_FREE char *order = write_order(place, receipts, route, delivery);
+    return run(courier, order, receipts);
+}
+
+int courier_start_heartbeat(struct courier *courier, const char *url)
+{
+    AUTO_JSON json_object *order = json_object_new_object();
+    int failed = json_set_string(order, "url", url) || json_set_int(order, "timeout_ms", WEBHOOK_TIMEOUT_MS);
+    AUTO_FREE char *text = failed ? NULL : json_write(order, JSON_C_TO_STRING_PLAIN);
+    return run(courier, text, -1);
 }
 
 enum outcome courier_finish(struct courier *courier, char reason[static REASON_BYTES_MAX])

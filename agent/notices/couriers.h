@@ -27,8 +27,9 @@ struct courier {
     int output; /* can be read when it ends */
 };
 
-/* delivery: as of incidents_deliveries. Returns 0 or an errno. */
+/* delivery: as of incidents_deliveries. Both return 0 or an errno. */
 int courier_start(struct courier *courier, size_t place, int receipts, const char *route, json_object *delivery);
+int courier_start_heartbeat(struct courier *courier, const char *url);
 /* Waits for its end. reason: of a failure. */
 enum outcome courier_finish(struct courier *courier, char reason[static REASON_BYTES_MAX]);
 

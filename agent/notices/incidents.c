@@ -127,6 +127,15 @@ bool incidents_save(void)
     return is_saved;
 }
 
+void incidents_limit_times(void)
+{
+    if (!enter((struct subject){ 0 }))
+        return;
+    if (clock_limit_times(book.document, clock_ms()))
+        book.has_changed = true;
+    leave();
+}
+
 /* ---- Beginning ---- */
 
 static json_object *copy_of(json_object *json)

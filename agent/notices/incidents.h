@@ -37,6 +37,9 @@ void incidents_dismiss(struct subject subject, const char *prefix, json_object *
 /* Ends those of deployments that have been deleted. records: {id: anything} of all that exist. */
 void incidents_end_deleted(json_object *records);
 
+/* After the clock was set back: what seems to begin or end in the future does so now. */
+void incidents_limit_times(void);
+
 /* All that are open: [{"deployment_id" or null, "key", "text", "since"}]. New reference. */
 json_object *incidents_list(void);
 

@@ -1,5 +1,7 @@
 agent_sources += %D%/couriers.c
 agent_sources += %D%/couriers.h
+agent_sources += %D%/heartbeat.c
+agent_sources += %D%/heartbeat.h
 agent_sources += %D%/incidents.c
 agent_sources += %D%/incidents.h
 agent_sources += %D%/ledger.c

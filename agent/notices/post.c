@@ -34,6 +34,7 @@
 #define SHORTEST_PAUSE_MS 100
 #define SAVE_AGAIN_MS 5000
 #define ENDING_MS 3000
+#define STUCK_MS (15 * MINUTE_MS)
 #define NEVER INT64_MAX
 
 struct errand {
@@ -44,7 +45,8 @@ struct errand {
 
 static struct {
     pthread_t thread;
-    _Atomic int64_t end_ms; /* monotonic; NEVER until post_stop */
+    _Atomic int64_t end_ms;   /* monotonic; NEVER until post_stop */
+    _Atomic int64_t woken_ms; /* monotonic; NEVER while the thread waits for work */
     int receipts;
     struct remarks remarks;
     struct errand errands[COURIERS_MAX];
@@ -204,7 +206,9 @@ static bool await(int64_t until_ms)
     int64_t end_ms = post.end_ms, now_ms = clock_monotonic_ms();
     bool is_done = is_idle && end_ms != NEVER; /* unless there is news */
     int64_t wait_ms = is_done ? 0 : earlier(earlier(until_ms, end_ms) - now_ms, INT32_MAX);
+    post.woken_ms = NEVER;
     int ready = poll(waits, ARRAY_COUNT(waits), wait_ms > 0 ? (int)wait_ms : 0);
+    post.woken_ms = clock_monotonic_ms();
     eventfd_t news;
     eventfd_read(incidents_news_fd(), &news);
     for (size_t i = 0; i < COURIERS_MAX; i++)
@@ -257,6 +261,7 @@ bool post_start(const struct settings *settings)
     if (!incidents_open(settings))
         return false;
     post.end_ms = NEVER;
+    post.woken_ms = clock_monotonic_ms();
     post.receipts = receipts_open(settings->directory);
     post.remarks = (struct remarks){ .settings = settings };
     post.failing = json_object_new_object();
@@ -266,6 +271,11 @@ bool post_start(const struct settings *settings)
     log_line(LOG_ERR, NULL, "can't start the thread that sends notifications: %s", strerror(failed));
     post_clear();
     return false;
+}
+
+bool post_is_stuck(void)
+{
+    return post.woken_ms <= clock_monotonic_ms() - STUCK_MS;
 }
 
 void post_stop(void)

@@ -13,6 +13,8 @@
 
 /* Opens the incidents too. false: the log says why it can't. */
 bool post_start(const struct settings *settings);
+/* Whether the thread itself hangs. A recipient that does is no such case. */
+bool post_is_stuck(void);
 /* Goes on for a moment with what is due. The rest is left to the next agent. */
 void post_stop(void);
 

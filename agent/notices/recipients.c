@@ -19,17 +19,17 @@ static bool is_url(const char *text, const char *scheme)
     return strncmp(text, scheme, strlen(scheme)) == 0 && text[strlen(scheme)];
 }
 
-char *recipients_read_webhook(const char *path)
+char *recipients_read_url(const char *option, const char *path)
 {
     if (path && (is_url(path, "https://") || is_url(path, "http://")))
-        wrong_usage("--webhook-file takes the name of a file that has the URL, since others can read a command line");
+        wrong_usage("%s takes the name of a file that has the URL, since others can read a command line", option);
     char *url = NULL;
     struct problem problem;
-    int failed = path ? text_file_read_token("--webhook-file", path, &url, &problem) : 0;
+    int failed = path ? text_file_read_token(option, path, &url, &problem) : 0;
     if (!path || (!failed && (is_url(url, "https://") || is_url(url, "http://"))))
         return url;
     free(url);
     if (failed)
         wrong_usage("%s", problem.message);
-    wrong_usage("--webhook-file %s: expected a URL that begins with https:// or http://", path);
+    wrong_usage("%s %s: expected a URL that begins with https:// or http://", option, path);
 }

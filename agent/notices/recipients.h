@@ -5,7 +5,7 @@
 #include "common/service/program/command_line.h"
 
 void recipients_check_addresses(const struct option_values *addresses);
-/* The URL in the file of --webhook-file, which the caller frees. NULL if `path` is. */
-char *recipients_read_webhook(const char *path);
+/* The URL in the file of an option such as "--webhook-file", which the caller frees. NULL if `path` is. */
+char *recipients_read_url(const char *option, const char *path);
 
 #endif

@@ -4,11 +4,9 @@
 #include <pthread.h>
 #include <string.h>
 
-static const char *const state_keys[LANE_COUNT] = { [LANE_HEALTH] = "health", [LANE_BACKUPS] = "backups" };
-
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static char *all_records;
-static json_object *visits; /* {id: {"seen", "error", "seen_ms", a lane's key: its state}} */
+static json_object *visits; /* {id: {"seen", "error", "seen_ms", a lane's name: its state}} */
 
 void board_put_records(const char *records, json_object *ids)
 {
@@ -31,7 +29,7 @@ void board_put_visit(const char *id, enum lane lane, const struct lane_memory *m
 {
     pthread_mutex_lock(&lock);
     json_object *visit = json_ensure_object(visits, id);
-    json_set_string(visit, state_keys[lane], memory->saved.text);
+    json_set_string(visit, lane_name(lane), memory->saved.text);
     if (memory->status_ms) {
         json_set_string(visit, "seen", memory->status);
         json_set_string(visit, "error", memory->error);
@@ -66,7 +64,7 @@ static int complete(json_object *entry, json_object *visit)
     json_object *duties = json_set_new_object(entry, "duties");
     int failed = !duties;
     for (size_t lane = 0; lane < LANE_COUNT; lane++) {
-        AUTO_JSON json_object *states = parse_member(visit, state_keys[lane]);
+        AUTO_JSON json_object *states = parse_member(visit, lane_name((enum lane)lane));
         if (!states)
             continue;
         json_object_object_foreach(states, duty, state)

@@ -12,22 +12,24 @@
 
 /* A visit that has taken this long is waiting for something, and the next may begin. */
 #define SLOW_MS 200
-/* Each has a context, with some files and a megabyte or two. */
+/* In one lane. Each has a context, with some files and a megabyte or two. */
 #define RUNNING_MAX 64
 /* Contexts keep connections open, so one that has served lately is worth its memory. */
 #define CONTEXT_IDLE_MS (2 * MINUTE_MS)
 /* A cancellation counts only for the call that is under way, so it is repeated. */
 #define CANCEL_AGAIN_MS 50
+/* Longer than a backup gets to end, and shorter than systemd waits. */
+#define ENDING_MS 75000
 
 struct jobs {
     const struct settings *settings;
     int wake_fd;
     struct job *running; /* the youngest first */
-    size_t running_count;
+    size_t running_counts[LANE_COUNT];
     struct {
         memories_context *context;
         int64_t since_ms;
-    } idle[RUNNING_MAX]; /* the one that has served last is at the end */
+    } idle[LANE_COUNT * RUNNING_MAX]; /* the one that has served last is at the end */
     size_t idle_count;
 };
 
@@ -41,10 +43,13 @@ struct jobs *jobs_new(const struct settings *settings, int wake_fd)
     return jobs;
 }
 
+bool jobs_have_room(const struct jobs *jobs, enum lane lane)
+{
+    return jobs->running_counts[lane] < RUNNING_MAX;
+}
+
 int64_t jobs_busy_ms(const struct jobs *jobs)
 {
-    if (jobs->running_count == RUNNING_MAX)
-        return SLOW_MS;
     int64_t left_ms = jobs->running ? jobs->running->began_ms + SLOW_MS - clock_monotonic_ms() : 0;
     return left_ms > 0 ? left_ms : 0;
 }
@@ -56,6 +61,7 @@ static void *run(void *argument)
                            .context = job->context,
                            .is_ending = &job->is_ending,
                            .why_ending = &job->why_ending,
+                           .stuck_ms = &job->stuck_ms,
                            .id = job->id,
                            .record = job->record };
     job->pause_ms = lane_visit(job->lane, &visit, &job->memory, job->deployment_count);
@@ -94,6 +100,7 @@ bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record)
     job->jobs = jobs;
     job->is_ending = false;
     job->has_ended = false;
+    job->stuck_ms = job->began_ms + VISIT_STUCK_MS;
     int failed =
         json_object_deep_copy(record, &job->record, NULL) ? ENOMEM : pthread_create(&job->thread, NULL, run, job);
     if (failed) {
@@ -104,7 +111,7 @@ bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record)
     job->is_running = true;
     job->next = jobs->running;
     jobs->running = job;
-    jobs->running_count++;
+    jobs->running_counts[job->lane]++;
     return true;
 }
 
@@ -138,24 +145,30 @@ void jobs_collect(struct jobs *jobs)
         }
         pthread_join(job->thread, NULL);
         *link = job->next;
-        jobs->running_count--;
+        jobs->running_counts[job->lane]--;
         take_back(jobs, job);
         board_put_visit(job->id, job->lane, &job->memory);
     }
     free_idle_contexts(jobs, clock_monotonic_ms() - CONTEXT_IDLE_MS);
 }
 
-void jobs_free(struct jobs *jobs)
+bool jobs_end(struct jobs *jobs)
 {
-    if (!jobs)
-        return;
+    int64_t until_ms = clock_monotonic_ms() + ENDING_MS;
     for (jobs_collect(jobs); jobs->running; jobs_collect(jobs)) {
+        if (!jobs->running_counts[LANE_HEALTH] && clock_monotonic_ms() >= until_ms)
+            return false;
         for (struct job *job = jobs->running; job; job = job->next) {
             job_call_off(job, "the agent ends");
             memories_cancel(job->context);
         }
         poll(NULL, 0, CANCEL_AGAIN_MS);
     }
+    return true;
+}
+
+void jobs_free(struct jobs *jobs)
+{
     free_idle_contexts(jobs, INT64_MAX);
     free(jobs);
 }

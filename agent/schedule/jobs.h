@@ -19,8 +19,9 @@ struct job {
     struct lane_memory memory; /* the thread's, while it runs */
     size_t deployment_count;   /* in all, when it began */
     bool is_running;
-    int64_t began_ms; /* clock_monotonic_ms() of the last visit */
-    int64_t pause_ms; /* that the last visit has asked for, by the agent's clock */
+    int64_t began_ms;         /* clock_monotonic_ms() of the last visit */
+    int64_t pause_ms;         /* that the last visit has asked for, by the agent's clock */
+    _Atomic int64_t stuck_ms; /* see struct visit */
 
     struct jobs *jobs;
     struct job *next; /* of those that run */
@@ -34,9 +35,12 @@ struct job {
 
 /* wake_fd: an eventfd that is written to when a visit has ended. */
 struct jobs *jobs_new(const struct settings *settings, int wake_fd);
-/* Cancels the visits that run, and waits for them. */
+/* Cancels the visits that run, and waits for them. false: some hang on a disk of backups, and nothing may be freed. */
+bool jobs_end(struct jobs *jobs);
 void jobs_free(struct jobs *jobs);
 
+/* Each lane has its own limit, so visits that hang in one take nothing from the others. */
+bool jobs_have_room(const struct jobs *jobs, enum lane lane);
 /* For how many milliseconds no further visit should begin, unless one ends. */
 int64_t jobs_busy_ms(const struct jobs *jobs);
 /* record: its entry of memories_records, which is copied. false: the log says why it can't begin. */

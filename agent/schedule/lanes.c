@@ -46,13 +46,25 @@ static const struct duty backup_duties[] = {
     { NULL, NULL },
 };
 
+static const struct duty watch_duties[] = {
+    { "long_work", long_work_run },
+    { "overdue", overdue_run },
+    { NULL, NULL },
+};
+
 static const struct {
     const char *name;
     const struct duty *duties;
 } lanes[LANE_COUNT] = {
     [LANE_HEALTH] = { "health", health_duties },
     [LANE_BACKUPS] = { "backups", backup_duties },
+    [LANE_WATCH] = { "watch", watch_duties },
 };
+
+const char *lane_name(enum lane lane)
+{
+    return lanes[lane].name;
+}
 
 static void forget_care(struct lane_memory *memory)
 {
@@ -111,6 +123,7 @@ static bool is_over(enum lane lane, const struct visit *visit)
 static void give_turns(enum lane lane, struct visit *visit)
 {
     visit->now_ms = clock_ms();
+    visit->set_back_ms = clock_limit_times(visit->saved->document, visit->now_ms);
     for (const struct duty *duty = lanes[lane].duties; duty->name && !is_over(lane, visit); duty++) {
         visit->duty = duty->name;
         visit->longest_act_pause_ms = 0;
@@ -155,8 +168,10 @@ static int64_t attend(enum lane lane, struct visit *visit, struct lane_memory *m
     visit->pause_ms = lane == LANE_HEALTH ? health_pause_ms(deployment_count) : IDLE_PAUSE_MS;
     if (lane == LANE_HEALTH)
         read_status(visit, memory);
+    if (lane == LANE_WATCH)
+        visit->backups = saved_peek(memory->backups, visit->settings, visit->id, lane_name(LANE_BACKUPS));
     bool waits = is_worked_on(visit) || (lane != LANE_HEALTH && visit->error);
-    if (!waits)
+    if (!waits || lane == LANE_WATCH)
         give_turns(lane, visit);
     if (waits || visit->has_acted)
         visit_again_within(visit, SOON_MS);
@@ -169,10 +184,13 @@ static int64_t attend(enum lane lane, struct visit *visit, struct lane_memory *m
 int64_t lane_visit(enum lane lane, struct visit *visit, struct lane_memory *memory, size_t deployment_count)
 {
     read_care(visit, memory);
-    if (lane == LANE_HEALTH)
-        long_work_judge(visit);
-    int64_t pause_ms = is_worked_on(visit) ? SOON_MS : attend(lane, visit, memory, deployment_count);
+    bool waits = is_worked_on(visit) && lane != LANE_WATCH;
+    int64_t pause_ms = waits ? SOON_MS : attend(lane, visit, memory, deployment_count);
+    AUTO_FREE char *stuck = text_format(LANE_STUCK_KEY "%s", lane_name(lane));
+    if (stuck)
+        incident_end(visit_subject(visit), stuck);
     show_incidents(visit);
+    json_object_put(visit->backups);
     json_object_put(visit->care);
     json_object_put(visit->status);
     memories_error_free(visit->error);

@@ -11,13 +11,15 @@
 enum lane {
     LANE_HEALTH,  /* begins by asking for the status */
     LANE_BACKUPS, /* may take hours */
+    LANE_WATCH,   /* judges the others' results, also while somebody works; it waits for nothing but the store */
     LANE_COUNT
 };
 
 /* What is kept from one visit of a lane to the next. All zero before the first. */
 struct lane_memory {
     struct saved saved;
-    char *care; /* the document of memories_care, as it was at `revision` */
+    const struct saved *backups; /* that of LANE_BACKUPS, set before the first visit */
+    char *care;                  /* the document of memories_care, as it was at `revision` */
     int64_t revision;
     char *status; /* of the last visit, or NULL */
     char *error;  /* why it has got none, or NULL */
@@ -25,6 +27,10 @@ struct lane_memory {
     bool is_costly; /* a visit costs calls to a cloud, so a change of the record does not bring the next one forward */
 };
 
+/* The incident of a visit that is stuck has this key, and the lane's name. The end of the visit ends it. */
+#define LANE_STUCK_KEY "stuck/"
+
+const char *lane_name(enum lane lane);
 void lane_memory_clear(struct lane_memory *memory);
 
 /* Makes a visit of which the settings, the context, `is_ending`, the id and the record are filled in. Returns the time

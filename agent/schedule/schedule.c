@@ -10,6 +10,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 
 #include "agent/schedule/board.h"
 #include "agent/schedule/jobs.h"
@@ -37,10 +38,14 @@ struct schedule {
     char *records; /* as they were read last */
     struct deployment *deployments;
     size_t count;
-    /* Where the search for a due visit goes on. It goes round, so that each has its turn while rounds overlap. */
-    struct deployment *cursor;
-    size_t due_count;
+    struct queue {
+        /* Where the search for a due visit goes on. It goes round, so that each has its turn while rounds overlap. */
+        struct deployment *cursor;
+        size_t due_count;
+    } queues[LANE_COUNT];
+    size_t last_lane; /* of the visit that began last: the lanes take turns too */
     int64_t next_round_ms;
+    enum progress progress; /* as the last round has found it */
 };
 
 /* ---- Following the records ---- */
@@ -71,6 +76,7 @@ static struct deployment *deployment_new(json_object *record)
     for (size_t lane = 0; lane < LANE_COUNT; lane++) {
         deployment->jobs[lane].lane = (enum lane)lane;
         deployment->jobs[lane].id = deployment->id;
+        deployment->jobs[lane].memory.backups = &deployment->jobs[LANE_BACKUPS].memory.saved;
     }
     return STEAL(deployment);
 }
@@ -141,8 +147,9 @@ static bool drop_deleted(struct schedule *schedule)
             continue;
         }
         *link = deployment->next;
-        if (schedule->cursor == deployment)
-            schedule->cursor = deployment->next;
+        for (size_t lane = 0; lane < LANE_COUNT; lane++)
+            if (schedule->queues[lane].cursor == deployment)
+                schedule->queues[lane].cursor = deployment->next;
         saved_remove(schedule->settings, deployment->id);
         deployment_free(deployment);
         has_dropped = true;
@@ -192,16 +199,33 @@ static bool is_due(const struct deployment *deployment, size_t lane, int64_t now
     return (has_changed && !job->memory.is_costly) || now_ms - job->began_ms >= clock_real_ms(job->pause_ms);
 }
 
+/* While somebody holds the lease, the watch lane tells of that. */
+static void note_stuck(struct schedule *schedule, const struct deployment *deployment, const struct job *job)
+{
+    schedule->progress = MIN(schedule->progress, job->lane == LANE_WATCH ? PROGRESS_NONE : PROGRESS_WATCHING);
+    AUTO_FREE char *key = text_format(LANE_STUCK_KEY "%s", lane_name(job->lane));
+    if (key && deployment->record && !json_get(deployment->record, "holder"))
+        incident_begin((struct subject){ .record = deployment->record }, key,
+                       "the agent's pass for %s has not ended for %s, and no other begins (look for a disk or a "
+                       "program that hangs, or restart the agent)",
+                       lane_name(job->lane), clock_duration_text(clock_monotonic_ms() - job->began_ms).text);
+}
+
 static void begin_round(struct schedule *schedule)
 {
     int64_t now_ms = clock_monotonic_ms(), round_ms = ROUND_MS;
     bool knows_records = read_records(schedule);
-    schedule->due_count = 0;
+    incidents_limit_times();
+    schedule->progress = knows_records ? PROGRESS_ALL : PROGRESS_WATCHING;
+    for (size_t lane = 0; lane < LANE_COUNT; lane++)
+        schedule->queues[lane].due_count = 0;
     for (struct deployment *deployment = schedule->deployments; deployment; deployment = deployment->next) {
         for (size_t lane = 0; lane < LANE_COUNT; lane++) {
             const struct job *job = &deployment->jobs[lane];
             deployment->is_due[lane] = knows_records && is_due(deployment, lane, now_ms);
-            schedule->due_count += deployment->is_due[lane];
+            schedule->queues[lane].due_count += deployment->is_due[lane];
+            if (job->is_running && now_ms >= job->stuck_ms)
+                note_stuck(schedule, deployment, job);
             if (!job->is_running && job->pause_ms && job->pause_ms < round_ms)
                 round_ms = job->pause_ms;
         }
@@ -210,26 +234,30 @@ static void begin_round(struct schedule *schedule)
     schedule->next_round_ms = now_ms + (round_ms > ROUND_LEAST_MS ? round_ms : ROUND_LEAST_MS);
 }
 
-/* There has to be a visit that is due. */
-static void begin_next_visit(struct schedule *schedule)
+/* One with a visit that is due, and room for it; LANE_COUNT: there is none. */
+static size_t next_lane(const struct schedule *schedule)
 {
-    for (;; schedule->cursor = schedule->cursor->next) {
-        if (!schedule->cursor)
-            schedule->cursor = schedule->deployments;
-        struct deployment *deployment = schedule->cursor;
-        for (size_t lane = 0; lane < LANE_COUNT; lane++) {
-            if (!deployment->is_due[lane])
-                continue;
-            deployment->is_due[lane] = false;
-            schedule->due_count--;
-            deployment->visited_revision[lane] = json_get_int(deployment->record, "revision", 0);
-            deployment->jobs[lane].deployment_count = schedule->count;
-            jobs_begin(schedule->jobs, &deployment->jobs[lane], deployment->record);
-            if (lane == LANE_COUNT - 1 || !deployment->is_due[lane + 1])
-                schedule->cursor = deployment->next;
-            return;
-        }
+    for (size_t step = 1; step <= LANE_COUNT; step++) {
+        size_t lane = (schedule->last_lane + step) % LANE_COUNT;
+        if (schedule->queues[lane].due_count && jobs_have_room(schedule->jobs, (enum lane)lane))
+            return lane;
     }
+    return LANE_COUNT;
+}
+
+static void begin_next_visit(struct schedule *schedule, size_t lane)
+{
+    struct queue *queue = &schedule->queues[lane];
+    struct deployment *deployment = queue->cursor;
+    while (!deployment || !deployment->is_due[lane])
+        deployment = deployment ? deployment->next : schedule->deployments;
+    queue->cursor = deployment->next;
+    queue->due_count--;
+    schedule->last_lane = lane;
+    deployment->is_due[lane] = false;
+    deployment->visited_revision[lane] = json_get_int(deployment->record, "revision", 0);
+    deployment->jobs[lane].deployment_count = schedule->count;
+    jobs_begin(schedule->jobs, &deployment->jobs[lane], deployment->record);
 }
 
 /* Does what is due. Returns in how many milliseconds there is more, unless a visit ends. */
@@ -238,10 +266,10 @@ static int64_t advance(struct schedule *schedule)
     jobs_collect(schedule->jobs);
     if (clock_monotonic_ms() >= schedule->next_round_ms)
         begin_round(schedule);
-    while (schedule->due_count && !jobs_busy_ms(schedule->jobs))
-        begin_next_visit(schedule);
-    int64_t ms = schedule->due_count ? jobs_busy_ms(schedule->jobs) : schedule->next_round_ms - clock_monotonic_ms();
-    return ms > 0 ? ms : 0;
+    size_t lane;
+    while ((lane = next_lane(schedule)) != LANE_COUNT && !jobs_busy_ms(schedule->jobs))
+        begin_next_visit(schedule, lane);
+    return lane != LANE_COUNT ? jobs_busy_ms(schedule->jobs) : schedule->next_round_ms - clock_monotonic_ms();
 }
 
 static void schedule_clear(struct schedule *schedule)
@@ -255,20 +283,27 @@ static void schedule_clear(struct schedule *schedule)
     memories_free(schedule->records);
 }
 
-bool schedule_run(const struct settings *settings, memories_context *context, int end_fd)
+enum schedule_end schedule_run(const struct settings *settings, memories_context *context, int end_fd,
+                               progress_fn *on_progress, void *user_data)
 {
     AUTO_FD int wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     struct schedule schedule = { .settings = settings, .context = context };
     if (wake_fd < 0 || !(schedule.jobs = jobs_new(settings, wake_fd))) {
         log_line(LOG_ERR, NULL, "can't begin: %s", strerror(errno));
-        return false;
+        return SCHEDULE_FAILED;
     }
     struct pollfd waits[] = { { .fd = end_fd, .events = POLLIN }, { .fd = wake_fd, .events = POLLIN } };
     while (!waits[0].revents) {
-        poll(waits, ARRAY_COUNT(waits), (int)advance(&schedule));
+        int64_t work_ms = advance(&schedule), report_ms = on_progress(schedule.progress, user_data);
+        poll(waits, ARRAY_COUNT(waits), (int)MAX(0, MIN(work_ms, report_ms)));
         eventfd_t ended;
-        eventfd_read(wake_fd, &ended);
+        if (waits[1].revents)
+            eventfd_read(wake_fd, &ended);
+    }
+    if (!jobs_end(schedule.jobs)) {
+        wake_fd = -1; /* they may yet write to it */
+        return SCHEDULE_ABANDONED;
     }
     schedule_clear(&schedule);
-    return true;
+    return SCHEDULE_ENDED;
 }

@@ -125,6 +125,7 @@ static void add_service_section(struct writer *writer, const struct unit *unit, 
     add(writer, "\nEnvironmentFile=-", unit->environment_path, &as_pattern);
     buffer_add(&writer->text, "\nRestart=always\n"
                               "RestartSec=5\n"
+                              "WatchdogSec=5min\n"
                               "# Nodes on this machine that the agent has started may be among the unit's processes.\n"
                               "# They are to outlive the agent, and to run as they would without it.\n"
                               "KillMode=process\n"

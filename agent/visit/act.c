@@ -3,6 +3,8 @@
 
 #define FIRST_PAUSE_MS MINUTE_MS
 #define LONGEST_PAUSE_MS HOUR_MS
+/* Of an act, in real time. */
+#define LONGEST_USUAL_MS HOUR_MS
 
 int64_t act_attempts(const struct visit *visit)
 {
@@ -67,6 +69,7 @@ bool act_begin(struct visit *visit, const char *format, ...)
     log_line(LOG_INFO, visit->id, "%s", reason);
     visit->reason = STEAL(reason);
     visit->has_acted = true;
+    visit_expect(visit, LONGEST_USUAL_MS);
     return true;
 }
 

@@ -2,6 +2,7 @@
 #include "agent/visit/saved.h"
 
 #include <dirent.h>
+#include <pthread.h>
 #include <string.h>
 
 #include "agent/base/files.h"
@@ -9,6 +10,22 @@
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
+
+/* For changes of a `text`, and for other threads that read it. */
+static pthread_mutex_t text_lock = PTHREAD_MUTEX_INITIALIZER;
+
+static void set_text(struct saved *saved, char *text)
+{
+    pthread_mutex_lock(&text_lock);
+    free(saved->text);
+    saved->text = text;
+    pthread_mutex_unlock(&text_lock);
+}
+
+static char *path_of(const struct settings *settings, const char *id, const char *lane)
+{
+    return text_format("%s/deployments/%s/%s.json", settings->directory, id, lane);
+}
 
 static json_object *read_document(const struct saved *saved, const char *id)
 {
@@ -38,10 +55,10 @@ static char *text_of(json_object *document)
 bool saved_open(struct saved *saved, const struct settings *settings, const char *id, const char *lane)
 {
     if (!saved->path)
-        saved->path = text_format("%s/deployments/%s/%s.json", settings->directory, id, lane);
+        saved->path = path_of(settings, id, lane);
     saved->document = saved->path ? read_document(saved, id) : NULL;
     if (saved->document && !saved->text)
-        saved->text = text_of(saved->document);
+        set_text(saved, text_of(saved->document));
     if (!saved->text)
         saved_close(saved);
     return saved->document != NULL;
@@ -52,8 +69,7 @@ void saved_write(struct saved *saved, const char *id)
     AUTO_FREE char *text = text_of(saved->document);
     if (!text || (!saved->is_unwritten && strcmp(text, saved->text) == 0))
         return;
-    free(saved->text);
-    saved->text = STEAL(text);
+    set_text(saved, STEAL(text));
     int failed = file_replace(saved->path, saved->text);
     if (failed && !saved->is_unwritten)
         log_line(LOG_WARNING, id, "can't write %s: %s; it is kept in memory meanwhile", saved->path, strerror(failed));
@@ -70,6 +86,15 @@ void saved_clear(struct saved *saved)
     free(saved->path);
     free(saved->text);
     *saved = (struct saved){ 0 };
+}
+
+json_object *saved_peek(const struct saved *saved, const struct settings *settings, const char *id, const char *lane)
+{
+    pthread_mutex_lock(&text_lock);
+    json_object *document = saved->text ? json_tokener_parse(saved->text) : NULL;
+    pthread_mutex_unlock(&text_lock);
+    AUTO_FREE char *path = document ? NULL : path_of(settings, id, lane);
+    return path ? json_object_from_file(path) : document;
 }
 
 json_object *saved_ids(const struct settings *settings)

@@ -26,6 +26,9 @@ void saved_write(struct saved *saved, const char *id);
 void saved_close(struct saved *saved);
 void saved_clear(struct saved *saved);
 
+/* For the thread of another lane: the document as it was written last. New reference; NULL: there is none. */
+json_object *saved_peek(const struct saved *saved, const struct settings *settings, const char *id, const char *lane);
+
 /* The ids of the deployments that have a directory, as an array. New reference. */
 json_object *saved_ids(const struct settings *settings);
 /* Removes that directory. */

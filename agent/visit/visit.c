@@ -19,6 +19,12 @@ void visit_again_within(struct visit *visit, int64_t ms)
         visit->pause_ms = ms;
 }
 
+void visit_expect(const struct visit *visit, int64_t ms)
+{
+    if (visit->stuck_ms)
+        *visit->stuck_ms = clock_monotonic_ms() + ms + VISIT_STUCK_MS;
+}
+
 void visit_remark(const struct visit *visit, const char *format, ...)
 {
     va_list arguments;

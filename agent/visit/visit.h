@@ -3,6 +3,7 @@
  *
  * A visit has a thread and a context to itself, so a duty may take as long as it needs. The visits of one lane to one
  * deployment follow each other. Duties keep nothing in variables: what they have to remember goes into `state`.
+ * The key of a time there ends in "_ms", and no such time lies in the future when a turn begins.
  */
 #ifndef AGENT_VISIT_VISIT_H
 #define AGENT_VISIT_VISIT_H
@@ -18,6 +19,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 
+/* A visit that takes this much longer than its duties have announced is stuck. In real time. */
+#define VISIT_STUCK_MS (15 * MINUTE_MS)
+
 struct visit {
     const struct settings *settings;
     memories_context *context;
@@ -25,6 +29,7 @@ struct visit {
      * the deployment. From then on *why_ending says which. */
     const atomic_bool *is_ending;
     const char *const *why_ending;
+    _Atomic int64_t *stuck_ms; /* from when on it counts as stuck, by clock_monotonic_ms; may be NULL */
     const char *id;
     json_object *record; /* the entry of memories_records, which was read before the status */
     json_object *care;   /* of memories_care; it has secrets */
@@ -32,6 +37,8 @@ struct visit {
     json_object *status;
     memories_error *error; /* why the status is not known */
     int64_t now_ms;        /* clock_ms() when the status had come */
+    int64_t set_back_ms;   /* how far ahead of that a saved time was; all such times have been set to it */
+    json_object *backups;  /* in the watch lane: what the backups' duties have saved, {duty: state} */
 
     const char *duty;   /* the name of the one whose turn it is */
     json_object *state; /* its own object, which is saved after its turn, and shown on the page: no secrets */
@@ -55,6 +62,9 @@ void visit_save(struct visit *visit);
 /* Asks for the next visit within this time. A provider whose answers cost something is still asked once a minute at
  * most. */
 void visit_again_within(struct visit *visit, int64_t ms);
+
+/* Announces work that may take so long from now, in real time. */
+void visit_expect(const struct visit *visit, int64_t ms);
 
 /* Writes a line to the deployment's events, and to the log. */
 void visit_remark(const struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);

@@ -16,6 +16,9 @@
 #include "core/store/database.h"
 #include "core/store/history.h"
 
+/* Far more than any lease lasts. */
+#define LEASE_AHEAD_MAX_MS (10 * 60 * 1000)
+
 /* One line of a small system file, without its end; "" when it can't be read. */
 static void read_line(const char *path, char *line, size_t size)
 {
@@ -93,12 +96,21 @@ static bool is_known_dead(json_object *owner)
     return start_time(json_get_int(owner, "pid", 0)) != json_get_int(owner, "start", -1);
 }
 
+/* The machine's clock was ahead when it went down. The lease would last until the clock has caught up. */
+static bool is_left_by_wrong_clock(json_object *owner, int64_t expires_ms)
+{
+    char host[256] = "";
+    gethostname(host, sizeof host - 1);
+    return expires_ms > clock_now_ms() + LEASE_AHEAD_MAX_MS && json_says(owner, "host", host) && *boot_id() &&
+           !json_says(owner, "boot", boot_id());
+}
+
 int lease_is_alive(const char *owner, int64_t expires_ms)
 {
     if (!owner || expires_ms <= clock_now_ms())
         return 0;
     AUTO_JSON json_object *parsed = json_parse(owner, "a lease's owner", NULL);
-    return !parsed || !is_known_dead(parsed);
+    return !parsed || !(is_known_dead(parsed) || is_left_by_wrong_clock(parsed, expires_ms));
 }
 
 json_object *lease_holder(const char *owner, int64_t since_ms)

@@ -20,10 +20,10 @@ EXTRA_DIST += %D%/day/checks.py %D%/day/day.py %D%/day/faults.py %D%/day/workloa
 
 # Backups
 sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh
-plain_tests += %D%/backup_cloud.sh
+plain_tests += %D%/backup_cloud.sh %D%/stalled_disk.sh
 
 # Notices
-sanitized_tests += %D%/alerts.sh %D%/courier.sh %D%/full_disk.sh %D%/notices.sh
+sanitized_tests += %D%/alerts.sh %D%/courier.sh %D%/full_disk.sh %D%/notices.sh %D%/watch.sh
 
 # The page and metrics
 sanitized_tests += %D%/web.sh %D%/web_cloud.sh

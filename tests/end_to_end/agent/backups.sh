@@ -17,7 +17,7 @@ await_event "making the backup that is due every 1d"
 await_event "made the backup $(file_of 1)"
 contains "$(memories status "$id")" "Last Backup: 2"
 await_event "keep a copy of $MEMORIES_STATE_DIR/memories.key too"
-expect 3 memories backup one vault:one.backup
+expect 2 memories backup one vault:one.backup
 contains "$err" "this is an address"
 
 echo "a restart makes none, and a long downtime makes one"

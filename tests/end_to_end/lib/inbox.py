@@ -4,6 +4,8 @@ It writes its port to DIRECTORY/port. For a request to /NAME it appends a line t
 exists, and answers with the status in NAME.status. Without that file it takes the notice, and appends to NAME:
 
     ID STATE KEY TEXT
+
+A GET only appends to NAME.asked, and gets 404 while NAME.status exists.
 """
 import http.server
 import json
@@ -37,6 +39,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("Location", "/elsewhere")
         self.end_headers()
         self.wfile.write(self.path.encode())
+
+    def do_GET(self):
+        name = self.path.strip("/")
+        append(name + ".asked", "GET")
+        self.send_response(404 if (DIRECTORY / (name + ".status")).exists() else 200)
+        self.end_headers()
 
     def log_message(self, *arguments):
         pass

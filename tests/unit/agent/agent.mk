@@ -15,6 +15,8 @@ check_PROGRAMS += %D%/visit/test_act
 # Backups
 check_PROGRAMS += %D%/backups/test_backups
 %C%_backups_test_backups_LDADD = $(agent_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/backups/test_overdue
+%C%_backups_test_overdue_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Notices
 check_PROGRAMS += %D%/duties/test_condition %D%/notices/test_incidents %D%/notices/test_notice

@@ -74,6 +74,7 @@ START_TEST(a_backup_waits_for_the_deployment_but_not_for_ever)
         { "running", NULL, BACKUP_LATER, BACKUP_NOW },
         { "running", "stopped", BACKUP_LATER, BACKUP_IMPOSSIBLE },
         { "interrupted", "running", BACKUP_LATER, BACKUP_IMPOSSIBLE },
+        { "failed", "running", BACKUP_LATER, BACKUP_NOW },
         { "failed", "degraded", BACKUP_LATER, BACKUP_IMPOSSIBLE },
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {

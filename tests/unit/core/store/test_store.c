@@ -490,6 +490,8 @@ static const struct {
     { "the same process", "json(lease_owner)", true },
     { "the same id, started at another time", "json_set(lease_owner, '$.start', 1)", false },
     { "a process that can't be seen from here", "json_set(lease_owner, '$.boot', 'other', '$.pid', 1)", true },
+    { "one from before a boot, whose clock was ahead",
+      "json_set(lease_owner, '$.boot', 'other'), lease_expires_ms = lease_expires_ms + 86400000", false },
     { "another pid namespace", "json_set(lease_owner, '$.space', 'pid:[1]', '$.pid', 1)", true },
 };
 
