@@ -17,6 +17,8 @@
 /* How long a program may keep ending before it counts as failed, unless the topology says otherwise: it may need other
  * programs to start first. */
 #define START_PERIOD_MS 60000
+/* One that lacks its data only gets the time in which the other nodes' programs find each other. */
+#define NO_DATA_PERIOD_MS 5000
 /* It also has to have ended at least this many times. */
 #define SHORT_RUNS_MIN 3
 /* How long a program that was started again has to keep running. */
@@ -56,10 +58,32 @@ static int give_up(const struct watch *watch, json_object *program, memories_err
     return advise(watch, error);
 }
 
+/* No waiting brings a program its data back (docs/documents.md, "Data: lineage and revision"). */
+static bool lacks_its_data(const struct watch *watch, json_object *program)
+{
+    const char *exit = json_get_string(program, "exit");
+    return json_get_bool(watch->session->topology->description, "tells_data", false) && exit &&
+           !strcmp(exit, "exit 66") && program_is_waiting(program);
+}
+
+static int give_up_without_data(const struct watch *watch, json_object *program, memories_error **error)
+{
+    const char *id = watch->session->id, *node = json_get_string(program, "node");
+    error_set(error, MEMORIES_FAILED, "%s on %s has lost its data, and does not start without them",
+              json_get_string(program, "name"), node);
+    error_deployment_hint(error,
+                          "see which copies are left with: memories status %s; if the others work, replace it with: "
+                          "memories heal %s --node %s; else bring a backup back with: memories restore %s FILE",
+                          id, id, node, id);
+    return MEMORIES_FAILED;
+}
+
 /* A program that ends may be waiting for another program. Fails if this takes too long. */
 static int wait_or_give_up(struct watch *watch, json_object *answer, json_object *program, memories_error **error)
 {
     const char *state = json_get_string(program, "state");
+    if (lacks_its_data(watch, program) && clock_monotonic_ms() - watch->began_ms >= NO_DATA_PERIOD_MS)
+        return give_up_without_data(watch, program, error);
     int64_t now = clock_monotonic_ms(), allowed_ms = json_get_int(answer, "start_period_ms", START_PERIOD_MS);
     AUTO_FREE char *text = program_describe(program, false);
     char *name = text_format("%s/%s", json_get_string(program, "node"), json_get_string(program, "name"));
