@@ -15,6 +15,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
+#include "plugins/topologies/consensus/data.h"
 #include "plugins/topologies/consensus/grpc.h"
 
 #define DIGEST_BYTES 32
@@ -191,13 +192,11 @@ static int32_t download(struct cluster *cluster, const struct member *member, st
     return MEMORIES_OK;
 }
 
-/* Restoring needs a cluster that was compacted at least once (revision.c). This compaction removes nothing, because the
- * first key has revision 2. etcd refuses it when there was one before, which does no harm. */
+/* Restoring needs a cluster that was compacted at least once (revision.c). */
 int32_t cluster_note_compaction(struct cluster *cluster)
 {
     const struct memories_http_response *response;
-    return cluster_post(cluster, cluster->spokesman, "/v3/kv/compaction", "{\"revision\":\"1\",\"physical\":true}",
-                        &response);
+    return cluster_post(cluster, cluster->spokesman, "/v3/kv/compaction", CONSENSUS_FIRST_COMPACTION, &response);
 }
 
 static int add_warning(json_object *result, const char *text)
@@ -221,6 +220,7 @@ static int warn_of_survivor(const struct cluster *cluster, const struct member *
 static int32_t name_database(struct cluster *cluster, const struct member *member)
 {
     static const char script[] =
+        "[ -s etcd/member/snap/db ] || { echo 'this member has no database' >&2; exit 1; }\n"
         "snap=$(pwd -P)/etcd/member/snap && cd -P \"$snap\" || exit\n"
         "[ \"$(pwd -P)\" = \"$snap\" ] && [ ! -L db ] || { echo 'a symbolic link leads to them' >&2; exit 1; }\n"
         "db() { dd if=db iflag=nofollow,nonblock bs=1M status=none; }\n"
@@ -233,12 +233,57 @@ static int32_t name_database(struct cluster *cluster, const struct member *membe
     return plugin_result(cluster->call, failed ? NULL : STEAL(result));
 }
 
-static int32_t back_up_silent(struct cluster *cluster)
+/* A member that refuses connections does not run, which may be for lack of data. So a mute one comes first. */
+static const struct member *find_silent_source(const struct cluster *cluster)
+{
+    const struct member *ended = NULL;
+    for (size_t i = 0; cluster_has_majority_down(cluster) && i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        if (strcmp(member->state, "ready") != 0 || member->answered || data_are_damaged(cluster, member))
+            continue;
+        if (member->is_mute)
+            return member;
+        ended = ended ? ended : member;
+    }
+    /* One that has lost only its log still has a database. */
+    return cluster_has_lost_majority(cluster) || data_are_lost(cluster) ? ended : NULL;
+}
+
+static bool is_better_source(const struct cluster *cluster, const struct member *member, const struct member *other)
+{
+    if (!other || member == cluster->spokesman || other == cluster->spokesman)
+        return !other || member == cluster->spokesman;
+    if (member->healthy != other->healthy)
+        return member->healthy;
+    return member->index > other->index || (member->index == other->index && member->term > other->term);
+}
+
+/* The member whose data are saved, by a snapshot if it answers; NULL: none. */
+static const struct member *find_source(const struct cluster *cluster)
+{
+    const struct member *source = data_find_best(cluster) ? data_find_best(cluster) : data_find_outvoted(cluster);
+    if (source && !data_are_damaged(cluster, source))
+        return source;
+    source = NULL;
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        bool can_give = member->answered && !member->learner && !member->is_stranger;
+        if (can_give && !data_are_damaged(cluster, member) && is_better_source(cluster, member, source))
+            source = member;
+    }
+    return source ? source : find_silent_source(cluster);
+}
+
+static int32_t fail_without_source(struct cluster *cluster)
 {
     const char *id = cluster->deployment;
-    for (size_t i = 0; cluster_has_lost_majority(cluster) && i < cluster->count; i++)
-        if (!strcmp(cluster->members[i].state, "ready"))
-            return name_database(cluster, &cluster->members[i]);
+    if (cluster_find_best_informed(cluster))
+        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL,
+                           plugin_format(cluster->call,
+                                         "compare them again with `memories status %s --verify`; save one member's "
+                                         "with `etcdctl snapshot save`, or go back with `memories restore %s FILE`",
+                                         id, id),
+                           "each member of %s that answers has other data than its peers", id);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL,
                        plugin_format(cluster->call,
                                      "start the members that are off with: memories start %s; if none is left, deploy "
@@ -264,13 +309,19 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
         code = cluster_ask(&cluster);
     if (code)
         return code;
-    const struct member *member = cluster.spokesman ? cluster.spokesman : cluster_find_best_informed(&cluster);
+    const struct member *member = find_source(&cluster);
     if (!member)
-        return back_up_silent(&cluster);
+        return fail_without_source(&cluster);
+    if (strcmp(member->state, "ready") != 0)
+        return plugin_fail(
+            call, MEMORIES_CONFLICT, NULL, plugin_format(call, "start it with: memories start %s", cluster.deployment),
+            "only %s may have the data of %s, and it is %s", member->name, cluster.deployment, member->state);
+    if (!member->answered)
+        return name_database(&cluster, member);
     AUTO_DOWNLOAD struct download state = { .call = call, .digest = EVP_MD_CTX_new() };
     if (!state.digest || EVP_DigestInit_ex(state.digest, EVP_sha256(), NULL) != 1)
         return plugin_no_memory(call);
-    if (cluster.spokesman)
+    if (cluster.spokesman && !data_are_lost(&cluster))
         code = cluster_note_compaction(&cluster);
     if (!code)
         code = download(&cluster, member, &state, &problem);
@@ -282,7 +333,7 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "member", member->name);
     failed |= json_set_int(result, "revision", member_revision(member)); /* the snapshot has at least this one */
-    failed |= cluster.spokesman ? 0 : warn_of_survivor(&cluster, member, result);
+    failed |= member->healthy || member == cluster.spokesman ? 0 : warn_of_survivor(&cluster, member, result);
     failed |= alarm_find(&cluster, ALARM_CORRUPT, NULL) ? warn_of_corruption(&cluster, member, result) : 0;
     if (member_revision(member) == 1) /* see empty.c */
         failed |= json_set_bool(result, "empty", true);

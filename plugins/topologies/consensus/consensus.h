@@ -4,7 +4,8 @@
  * The members run etcd. plan.c turns a configuration into a spec, and change.c judges another one for a cluster that
  * exists. members.c asks the running members, by requests.c; converge.c and status.c judge their answers. join.c adds
  * members to a running cluster, and release.c removes them. space.c knows the quota and the alarms, and defragment.c
- * makes room. backup.c and restore.c work with etcd's snapshots. docs/topologies/consensus.md describes the topology.
+ * makes room. backup.c and restore.c work with etcd's snapshots, and data.h knows whether the members have their data.
+ * docs/topologies/consensus.md describes the topology.
  */
 #ifndef PLUGINS_TOPOLOGIES_CONSENSUS_H
 #define PLUGINS_TOPOLOGIES_CONSENSUS_H
@@ -24,6 +25,8 @@
 
 /* A request about the key "\0memories", which no client has. */
 #define CONSENSUS_OWN_KEY "{\"key\":\"AG1lbW9yaWVz\"}"
+/* A compaction that removes nothing, because the first key has revision 2. etcd refuses it after any other. */
+#define CONSENSUS_FIRST_COMPACTION "{\"revision\":\"1\",\"physical\":true}"
 
 /* plan.c, with the ports of a spec that it has made */
 int32_t consensus_plan(struct memories_call *call, const char *request);
@@ -45,6 +48,9 @@ int32_t consensus_restore(struct memories_call *call, const char *request);
  * members. *is_raised is false when the file has no number to raise. */
 int32_t revision_raise(struct memories_call *call, const char *file, int64_t now_ms, bool *is_raised);
 
+/* How a member's keys compare with those of most others. */
+enum verdict { VERDICT_NONE, VERDICT_AGREES, VERDICT_DIFFERS };
+
 /* What is known about one member. Strings live until the slot returns. */
 struct member {
     const char *name;
@@ -54,9 +60,13 @@ struct member {
     const char *base;     /* "https://name:port"; TLS checks the name */
     const char *connect;  /* "address:port" to connect to */
     const char *peer_url; /* "https://address:port" for the other members; NULL when the node has no address */
+    bool is_mute;         /* it has neither answered nor refused the connection */
     bool answered;        /* it answered with its status; only then the fields below are set */
-    bool healthy;         /* it has just served a linearizable read */
+    bool is_current;      /* it has just served a linearizable read */
+    bool is_stranger;     /* it belongs to a new cluster, while another member may have the recorded data */
+    bool healthy;         /* it is current, and no stranger */
     bool learner;
+    uint64_t cluster_id;
     uint64_t id;
     uint64_t leader; /* 0: it knows none */
     uint64_t term;   /* of the last entry that it has applied */
@@ -72,6 +82,9 @@ struct member {
     bool peers_have_told; /* set by peers_ask, if it has not answered */
     bool is_seen_by_peers;
     const char *heard; /* changes as long as the leader gets messages from it; NULL: not known */
+
+    const char *lineage;  /* set by lineage_ask; NULL: not known */
+    enum verdict verdict; /* set by verify_members */
 };
 
 struct cluster {
@@ -128,6 +141,8 @@ const struct member *cluster_find_sick(const struct cluster *cluster);
 const struct member *cluster_find_best_informed(const struct cluster *cluster);
 /* Whether so many machines or disks are gone that the others can never be a majority. */
 bool cluster_has_lost_majority(const struct cluster *cluster);
+/* Whether so many refuse connections, or are gone, that the others are no majority. */
+bool cluster_has_majority_down(const struct cluster *cluster);
 /* The commands that lead from a cluster without a majority to one that works. */
 const char *cluster_way_out(struct cluster *cluster);
 
@@ -136,6 +151,7 @@ struct question {
     const struct member *member;
     const char *path;
     const char *body; /* NULL: GET */
+    bool needs_grpc;  /* also in a cluster without users */
     /* As in struct memories_http_request; 0: as for other requests to nodes. With cluster->has_users, on_body gets the
      * frames of gRPC. */
     uint32_t timeout_ms;
@@ -181,8 +197,7 @@ int32_t cluster_reconfigure(struct cluster *cluster, const struct member *concer
 int32_t cluster_add_learner(struct cluster *cluster, const struct member *member,
                             const struct memories_http_response **response);
 
-/* empty.c: whether nothing was ever written to the cluster, not even by cluster_write_mark. Then its members have lost
- * their data, and have formed a new cluster. */
+/* empty.c: whether nothing was ever written to the cluster, not even by cluster_write_mark. */
 bool cluster_is_empty(const struct cluster *cluster);
 /* Writes a key and deletes it, which makes a new revision: *revision, unless that is NULL. */
 int32_t cluster_write_mark(struct cluster *cluster, int64_t *revision);

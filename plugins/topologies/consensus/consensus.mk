@@ -6,16 +6,21 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/consensus.c \
 	plugins/topologies/consensus/consensus.h \
 	plugins/topologies/consensus/converge.c \
+	plugins/topologies/consensus/data.c \
+	plugins/topologies/consensus/data.h \
 	plugins/topologies/consensus/defragment.c \
 	plugins/topologies/consensus/empty.c \
 	plugins/topologies/consensus/grpc.c \
 	plugins/topologies/consensus/grpc.h \
 	plugins/topologies/consensus/join.c \
+	plugins/topologies/consensus/lineage.c \
 	plugins/topologies/consensus/members.c \
 	plugins/topologies/consensus/peers.c \
 	plugins/topologies/consensus/plan.c \
 	plugins/topologies/consensus/plan_balancer.c \
 	plugins/topologies/consensus/plan_balancer.h \
+	plugins/topologies/consensus/plan_guard.c \
+	plugins/topologies/consensus/plan_guard.h \
 	plugins/topologies/consensus/protobuf.c \
 	plugins/topologies/consensus/protobuf.h \
 	plugins/topologies/consensus/release.c \
@@ -24,7 +29,8 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/revision.c \
 	plugins/topologies/consensus/servers.c \
 	plugins/topologies/consensus/space.c \
-	plugins/topologies/consensus/status.c
+	plugins/topologies/consensus/status.c \
+	plugins/topologies/consensus/verify.c
 nodist_plugins_topologies_consensus_libconsensus_la_SOURCES = $(consensus_json:.json=.description.c)
 plugins_topologies_consensus_libconsensus_la_CFLAGS = $(plugin_cflags) $(OPENSSL_CFLAGS)
 

@@ -3,6 +3,7 @@
 #include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
+#include "plugins/topologies/consensus/data.h"
 
 /* The time from etcd's start until it listens. */
 #define LISTENS_AFTER_MS 100
@@ -19,6 +20,8 @@
 #define SERVER_PATIENCE_MS 10000
 /* A defragmentation does not begin while a member is not healthy, and waits for this no longer than for an election. */
 #define DEFRAGMENT_PATIENCE_MS 15000
+/* Beside a new cluster, a member that is silent for so long is taken for one with the former data. */
+#define SPLIT_PATIENCE_MS 15000
 
 /* Whether the members have just got their data out of a snapshot. The reason does not tell: it is "restore" too when
  * the former data are back. */
@@ -65,13 +68,13 @@ static int64_t too_early(const struct cluster *cluster)
     return listening_ms - elapsed_ms;
 }
 
-/* A cluster whose members have lost their data looks like one that works. */
+/* A cluster that memories has formed gets its first write. Any other without one has formed by itself. */
 static int32_t look_for_loss(struct cluster *cluster)
 {
     if (!cluster_is_empty(cluster))
         return MEMORIES_OK;
     bool is_new = json_get_bool(cluster->request, "never_worked", false) && !has_new_data(cluster);
-    if (is_new || cluster_is_for(cluster, "deploy")) {
+    if (is_new || cluster_is_for(cluster, "deploy") || data_are_given_up(cluster)) {
         int32_t code = cluster_write_mark(cluster, NULL);
         return code ? code : cluster_note_compaction(cluster);
     }
@@ -141,7 +144,7 @@ static int32_t gather(struct cluster *cluster, const char **waiting)
     struct cluster_check check = { 0 };
     const char *what = NULL;
     int32_t code = cluster->spokesman ? cluster_check(cluster, &check) : MEMORIES_OK;
-    if (!code && !check.difference)
+    if (!code && !check.difference && !data_are_lost(cluster))
         code = cluster_join(cluster, &check, waiting);
     const struct member *hopeless = code ? NULL : find_hopeless(cluster, check.list, &what);
     const struct member *sick = cluster_find_sick(cluster);
@@ -235,6 +238,29 @@ static int32_t finish(struct cluster *cluster)
     return cluster->out_of_memory ? plugin_no_memory(call) : done(cluster);
 }
 
+/* ---- Lost data ---- */
+
+static int32_t await_outvoted(struct cluster *cluster, const struct member *member)
+{
+    if (member->answered || json_get_int(cluster->request, "waiting_ms", 0) >= SPLIT_PATIENCE_MS)
+        return data_fail_lost(cluster);
+    return wait_on(cluster,
+                   plugin_format(cluster->call, "the others have formed a new cluster; waiting for %s", member->name),
+                   poll_after_ms(cluster));
+}
+
+/* The cluster is left as it is. */
+static int32_t finish_without_data(struct cluster *cluster)
+{
+    plugin_log(
+        cluster->call, MEMORIES_LOG_WARNING,
+        "%s %s: its members have lost their data; bring them back out of a backup with: memories restore %s FILE",
+        cluster->deployment,
+        cluster_is_empty(cluster) ? "is a new cluster without any key" : "lacks keys that it has had",
+        cluster->deployment);
+    return done(cluster);
+}
+
 /* ---- memories defragment ---- */
 
 static int32_t await_turn(struct cluster *cluster)
@@ -260,6 +286,8 @@ static int32_t defragment(struct cluster *cluster)
     struct memories_call *call = cluster->call;
     struct defragmentation state = { 0 };
     bool takes_writes, may_compact = !json_get_bool(cluster->request, "keep_revisions", false);
+    if (data_are_lost(cluster))
+        return data_fail_lost(cluster);
     if (cluster_find_sick(cluster) || !cluster->agreed)
         return await_turn(cluster);
     int32_t code = cluster_require_root(cluster);
@@ -303,14 +331,18 @@ int32_t consensus_converge(struct memories_call *call, const char *request)
         code = cluster_ask(&cluster);
     if (code)
         return code;
+    if (data_find_outvoted(&cluster))
+        return await_outvoted(&cluster, data_find_outvoted(&cluster));
     if (alarm_find(&cluster, ALARM_CORRUPT, NULL))
         return settle_corruption(&cluster);
     if (cluster_is_for(&cluster, "defragment"))
         return defragment(&cluster);
     code = gather(&cluster, &waiting);
-    if (!code && !waiting)
+    if (!code && !waiting && !data_are_lost(&cluster)) /* a server does not serve without its notes */
         code = servers_await(&cluster, &waiting);
     if (code || cluster.out_of_memory)
         return code ? code : plugin_no_memory(call);
-    return waiting ? wait_on(&cluster, waiting, poll_after_ms(&cluster)) : finish(&cluster);
+    if (waiting)
+        return wait_on(&cluster, waiting, poll_after_ms(&cluster));
+    return data_are_lost(&cluster) ? finish_without_data(&cluster) : finish(&cluster);
 }

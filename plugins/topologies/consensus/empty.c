@@ -1,9 +1,8 @@
 /*
- * empty.c - whether a cluster has lost all its data
+ * empty.c - whether nothing was ever written to a cluster
  *
- * Members that have lost their data form a new cluster with the same name and the same ids. etcd counts the writes
- * of a cluster, beginning with revision 1. memories writes to each cluster that it forms, so a cluster at revision 1
- * is one that its members have formed by themselves.
+ * etcd counts the writes of a cluster, beginning with revision 1, and memories writes to each cluster that it forms.
+ * A loss is noticed by the lineage (data.h). This is for one that has happened before any lineage was on record.
  */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -20,7 +20,9 @@
 static const struct protobuf_field nothing[] = { { 0 } };
 static const struct protobuf_field with_key[] = { ONE("key", 1, BYTES), { 0 } };
 static const struct protobuf_field with_id[] = { ONE("ID", 1, NUMBER), { 0 } };
-static const struct protobuf_field header[] = { ONE("member_id", 2, NUMBER), ONE("revision", 3, NUMBER), { 0 } };
+static const struct protobuf_field header[] = {
+    ONE("cluster_id", 1, NUMBER), ONE("member_id", 2, NUMBER), ONE("revision", 3, NUMBER), { 0 },
+};
 static const struct protobuf_field with_header[] = { MESSAGE("header", 1, header), { 0 } };
 
 static const struct protobuf_field status[] = {
@@ -62,6 +64,8 @@ static const struct method {
     const struct protobuf_field *request;
     const struct protobuf_field *response;
 } methods[] = {
+    { "/v3/auth/role/add", "Auth/RoleAdd", FIELDS(ONE("name", 1, STRING)), nothing },
+    { "/v3/auth/role/list", "Auth/RoleList", nothing, FIELDS(MANY("roles", 2, STRING)) },
     { "/v3/auth/user/list", "Auth/UserList", nothing, nothing },
     { "/v3/cluster/member/add", "Cluster/MemberAdd",
       FIELDS(MANY("peerURLs", 1, STRING), ONE("isLearner", 2, BOOL)), nothing },
@@ -74,6 +78,8 @@ static const struct method {
     { "/v3/maintenance/alarm", "Maintenance/Alarm",
       FIELDS(ONE("action", 1, NUMBER), ONE("memberID", 2, NUMBER), ONE("alarm", 3, NUMBER)), nothing },
     { "/v3/maintenance/defragment", "Maintenance/Defragment", nothing, nothing },
+    { "/v3/maintenance/hashkv", "Maintenance/HashKV", FIELDS(ONE("revision", 1, NUMBER)),
+      FIELDS(MESSAGE("header", 1, header), ONE("hash", 2, NUMBER), ONE("compact_revision", 3, NUMBER)) },
     { "/v3/maintenance/snapshot", "Maintenance/Snapshot", nothing, nothing },
     { "/v3/maintenance/status", "Maintenance/Status", nothing, status },
     { "/v3/maintenance/transfer-leadership", "Maintenance/MoveLeader", FIELDS(ONE("targetID", 1, NUMBER)), nothing },

@@ -7,6 +7,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
+#include "plugins/topologies/consensus/data.h"
 #include "plugins/topologies/consensus/grpc.h"
 
 const char *cluster_keep(struct cluster *cluster, const char *text)
@@ -77,13 +78,17 @@ static void take_status(struct cluster *cluster, struct member *member, const st
 {
     json_object *status = response->status == 200 ? json_tokener_parse(response->body) : NULL;
     uint64_t id = cluster_number(json_get_object(status, "header"), "member_id");
+    json_object_put(member->status);
     member->status = status;
+    member->answered = id != 0;
+    member->errors = json_get_array(status, "errors");
     if (!id) {
+        member->is_mute = !response->status && response->error_code == MEMORIES_TIMEOUT;
         member->problem = response->status == 200 ? "it answers, but not as etcd does"
                                                   : cluster_keep(cluster, http_problem(cluster->call, response));
         return;
     }
-    member->answered = true;
+    member->cluster_id = cluster_number(json_get_object(status, "header"), "cluster_id");
     member->id = id;
     member->leader = cluster_number(status, "leader");
     member->term = cluster_number(status, "raftTerm");
@@ -93,7 +98,6 @@ static void take_status(struct cluster *cluster, struct member *member, const st
     member->db_used_bytes = cluster_number(status, "dbSizeInUse");
     member->version = json_get_string(status, "version");
     member->learner = json_get_bool(status, "isLearner", false);
-    member->errors = json_get_array(status, "errors");
 }
 
 /* The first error that the member reports, other than an alarm. */
@@ -114,7 +118,7 @@ static void take_health(struct cluster *cluster, struct member *member, const st
         return;
     AUTO_JSON json_object *body = json_tokener_parse(response->body ? response->body : "");
     const char *health = json_get_string(body, "health");
-    member->healthy = response->status == 200 && health && !strcmp(health, "true");
+    member->healthy = member->is_current = response->status == 200 && health && !strcmp(health, "true");
     if (member->healthy)
         return;
     const char *complaint = find_complaint(member);
@@ -153,7 +157,8 @@ static void find_leader(struct cluster *cluster)
 {
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
-        if (!member->answered || member->leader != member->id || !(member->healthy || has_alarm(member)))
+        if (!member->answered || member->leader != member->id || member->is_stranger ||
+            !(member->healthy || has_alarm(member)))
             continue;
         if (!cluster->leader || member->term > cluster->leader->term)
             cluster->leader = member;
@@ -203,6 +208,24 @@ static int32_t ask_all(struct cluster *cluster)
     return MEMORIES_OK;
 }
 
+/* A member may have told its status before the read of its health check made it catch up. Only an answer after that
+ * shows that it lacks recorded writes. */
+static int32_t ask_again_if_behind(struct cluster *cluster, struct member *member)
+{
+    const struct memories_http_response *response;
+    if (!member->is_current || !lineage_has_recorded_id(cluster, member) ||
+        member_revision(member) >= json_get_int(data_record(cluster), "revision", 0))
+        return MEMORIES_OK;
+    int32_t code = cluster_post(cluster, member, "/v3/maintenance/status", "{}", &response);
+    if (code)
+        return code;
+    if (response->status == 200)
+        take_status(cluster, member, response);
+    member->healthy = member->answered;
+    member->is_current = member->answered && response->status == 200;
+    return MEMORIES_OK;
+}
+
 int32_t cluster_read(struct cluster *cluster, struct memories_call *call, const char *request)
 {
     *cluster = (struct cluster){ .call = call };
@@ -213,11 +236,14 @@ int32_t cluster_read(struct cluster *cluster, struct memories_call *call, const 
 int32_t cluster_ask(struct cluster *cluster)
 {
     int32_t code = ask_all(cluster);
+    for (size_t i = 0; !code && i < cluster->count; i++)
+        code = ask_again_if_behind(cluster, &cluster->members[i]);
     if (code)
         return code;
     if (cluster->is_denied) /* there are versions of etcd that tell their status to root alone */
         return cluster_fail_denied(cluster);
     name_alarms(cluster);
+    data_find_strangers(cluster);
     find_leader(cluster);
     return MEMORIES_OK;
 }
@@ -266,27 +292,48 @@ const struct member *cluster_find_best_informed(const struct cluster *cluster)
         const struct member *member = &cluster->members[i];
         bool is_better =
             !best || member->index > best->index || (member->index == best->index && member->term > best->term);
-        if (member->answered && !member->learner && is_better)
+        if (member->answered && !member->learner && !member->is_stranger && is_better)
             best = member;
     }
     return best;
+}
+
+static bool is_gone(const struct member *member)
+{
+    return !strcmp(member->state, "lost") || !strcmp(member->state, "broken");
 }
 
 bool cluster_has_lost_majority(const struct cluster *cluster)
 {
     size_t left = 0;
     for (size_t i = 0; i < cluster->count; i++)
-        left += strcmp(cluster->members[i].state, "lost") && strcmp(cluster->members[i].state, "broken");
+        left += !is_gone(&cluster->members[i]);
     return !cluster->spokesman && left <= cluster->count / 2;
 }
 
+bool cluster_has_majority_down(const struct cluster *cluster)
+{
+    size_t down = 0;
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        down += is_gone(member) || (can_ask(member) && !member->answered && !member->is_mute);
+    }
+    return !cluster->spokesman && cluster->count - down <= cluster->count / 2;
+}
+
+/* A restore needs all machines. */
 const char *cluster_way_out(struct cluster *cluster)
 {
+    const char *id = cluster->deployment;
+    bool has_machines = true;
+    for (size_t i = 0; i < cluster->count; i++)
+        has_machines &= can_ask(&cluster->members[i]);
+    const char *in_place = has_machines ? plugin_format(cluster->call, "`memories restore %s FILE` or ", id) : "";
     return cluster_keep(cluster, plugin_format(cluster->call,
                                                "save what is left with `memories backup %s FILE`, and make a new "
-                                               "cluster of that or of an earlier backup with `memories deploy --from "
+                                               "cluster of that or of an earlier backup with %s`memories deploy --from "
                                                "FILE --name NEW`",
-                                               cluster->deployment));
+                                               id, cluster_keep(cluster, in_place)));
 }
 
 static bool is_peer(const struct cluster *cluster, json_object *entry)

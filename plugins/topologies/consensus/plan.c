@@ -9,6 +9,7 @@
 #include "plugins/common/worker.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/plan_balancer.h"
+#include "plugins/topologies/consensus/plan_guard.h"
 
 #define NODES_MAX 7
 #define NODES_DEFAULT 3
@@ -24,6 +25,9 @@
 /* When all members are stopped, the last leader looks for a successor for seven seconds. It is killed earlier, which
  * does no harm to etcd's log. */
 #define STOP_TIMEOUT_MS 2000
+
+/* Of the bootstraps: from this one on, members have the guard of plan_guard.h and --pre-vote. */
+#define REVISION_GUARDED 1
 
 #define REVOCATIONS_PEM "%c/tls/revoked.crl"
 #define REVOCATIONS_DER "%d/revoked.der"
@@ -43,6 +47,7 @@ struct wish {
     json_object *founders; /* names of the members that the cluster was formed of; NULL: all */
     json_object *joined;   /* {name: names of the members at that time} of members that were added later; NULL: none */
     bool revokes;          /* members have left, and the others are to refuse their certificates */
+    bool is_guarded;
     bool has_server;
     struct server_plan server;
     struct balancer_plan balancer;
@@ -244,6 +249,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         .founders = json_get_array(spec->request, "founders"),
         .joined = json_get_object(spec->request, "joined"),
         .revokes = json_get_bool(spec->request, "revokes", false),
+        .is_guarded = spec_revision(spec, REVISION_GUARDED) >= REVISION_GUARDED,
         .has_server = json_get(spec->config, "server"),
         .client_port = (int)json_get_int(consensus, "client_port", CONSENSUS_CLIENT_PORT),
         .peer_port = (int)json_get_int(consensus, "peer_port", CONSENSUS_PEER_PORT),
@@ -361,6 +367,8 @@ static void add_command(struct wish *wish, json_object *service, int index)
         { "--log-level", log_level(wish) },
     };
     json_object *command = json_set_new_array(service, "command");
+    if (wish->is_guarded)
+        guard_add_check(wish->spec, command);
     if (wish->revokes)
         add_conversion(wish, command);
     wish->spec->failed |= json_add_string(command, "etcd");
@@ -371,6 +379,8 @@ static void add_command(struct wish *wish, json_object *service, int index)
                    plugin_format(call, "%" PRId64 "s", compact_after_s(wish)));
     if (quota_mib(wish) != CONSENSUS_QUOTA_MIB)
         add_option(wish, command, "--quota-backend-bytes", plugin_format(call, "%" PRId64, quota_mib(wish) << 20));
+    if (wish->is_guarded) /* the default from 3.5 on. A member without it answers pre-votes too. */
+        wish->spec->failed |= json_add_string(command, "--pre-vote");
     wish->spec->failed |= json_add_string(command, "--client-cert-auth");
     wish->spec->failed |= json_add_string(command, "--peer-client-cert-auth");
     if (wish->revokes) {
@@ -431,6 +441,8 @@ static void add_node(struct wish *wish, int index)
         add_key(wish, files, ETCD_KEY, name, "etcd");
     if (wish->revokes)
         add_file(wish, files, REVOCATIONS_PEM, "secret:ca/revocations");
+    if (wish->is_guarded)
+        guard_add_permit(spec, bootstrap);
 
     json_object *service = json_add_new_object(json_set_new_array(bootstrap, "services"));
     spec->failed |= json_set_string(service, "name", "etcd");

@@ -12,6 +12,7 @@
 #include "plugins/common/http.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
+#include "plugins/topologies/consensus/data.h"
 
 #define POLL_MS 200
 
@@ -182,7 +183,9 @@ int32_t consensus_release(struct memories_call *call, const char *request)
     if (!release.released)
         return plugin_no_memory(call);
     release.leaving = json_get_array(release.cluster.request, "leaving");
-    if (json_get_bool(release.cluster.request, "check", false))
+    if (data_find_outvoted(&release.cluster) || (release.cluster.spokesman && data_are_lost(&release.cluster)))
+        code = data_fail_lost(&release.cluster);
+    else if (json_get_bool(release.cluster.request, "check", false))
         code = check(&release);
     else if (!release.cluster.spokesman)
         release.waiting = "waiting for a leader";

@@ -12,7 +12,7 @@
 /* A request without a body is for /health or /metrics, which need no user. */
 static bool goes_by_grpc(const struct cluster *cluster, const struct question *question)
 {
-    return cluster->has_users && question->body;
+    return question->needs_grpc || (cluster->has_users && question->body);
 }
 
 static int32_t make_request(struct cluster *cluster, const struct question *question,

@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "plugins/common/plugin.h"
 #include "plugins/topologies/consensus/consensus.h"
+#include "plugins/topologies/consensus/data.h"
 
 static const char *role_of(const struct cluster *cluster, const struct member *member)
 {
@@ -72,8 +73,22 @@ struct judgement {
     const char *message;
 };
 
+/* Without a majority all members are sick. The cause is with one that does not even listen, or else does not answer. */
+static const struct member *find_failed(const struct cluster *cluster)
+{
+    const struct member *silent = NULL;
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        if (!member->answered && !member->is_mute)
+            return member;
+        if (!member->answered && !silent)
+            silent = member;
+    }
+    return silent ? silent : cluster_find_sick(cluster);
+}
+
 /* Fewer than a majority answer. */
-static const char *advise_minority(struct cluster *cluster, const struct member *sick)
+static const char *advise_minority(struct cluster *cluster)
 {
     const char *id = cluster->deployment;
     if (cluster_has_lost_majority(cluster))
@@ -81,7 +96,16 @@ static const char *advise_minority(struct cluster *cluster, const struct member 
     return plugin_format(cluster->call,
                          "bring members back with `memories start %s`, or look why with `memories logs %s --node %s`; "
                          "if they are lost for ever, %s",
-                         id, id, sick->name, cluster_way_out(cluster));
+                         id, id, find_failed(cluster)->name, cluster_way_out(cluster));
+}
+
+static struct judgement judge_split(struct cluster *cluster, const struct member *outvoted)
+{
+    const char *message = plugin_format(cluster->call,
+                                        "most members have formed a new cluster without the data, which %s %s: %s",
+                                        outvoted->name, outvoted->answered ? "still has" : "may still have",
+                                        cluster_way_out(cluster));
+    return (struct judgement){ "unavailable", cluster_keep(cluster, message) };
 }
 
 static struct judgement judge(struct cluster *cluster)
@@ -93,10 +117,12 @@ static struct judgement judge(struct cluster *cluster)
         cluster_keep(cluster, plugin_format(call, "%zu of %zu members are healthy", cluster->healthy, cluster->count));
     if (cluster_is_stopped(cluster))
         return (struct judgement){ "stopped", "all members are stopped" };
+    if (data_find_outvoted(cluster))
+        return judge_split(cluster, data_find_outvoted(cluster));
     const char *full = alarm_text(cluster, ALARM_NOSPACE);
     if (cluster->leader && !problem && full)
         return (struct judgement){ "degraded", cluster_keep(cluster, plugin_format(call, "%s; %s", healthy, full)) };
-    if (cluster->leader && !problem && cluster_is_empty(cluster))
+    if (cluster->leader && !problem && cluster_is_empty(cluster) && !data_are_lost(cluster))
         return (struct judgement){ "running",
                                    cluster_keep(cluster, plugin_format(call,
                                                                        "%s; it is a new cluster without any key: if it "
@@ -122,7 +148,7 @@ static struct judgement judge(struct cluster *cluster)
                                                                              "a leader; that takes a few seconds",
                                                                        answering, cluster->count)) };
     const char *advice = plugin_format(call, "%s and %zu are needed: nothing can be read or written; %s", healthy,
-                                       needed, cluster_keep(cluster, advise_minority(cluster, problem)));
+                                       needed, cluster_keep(cluster, advise_minority(cluster)));
     return (struct judgement){ "unavailable", cluster_keep(cluster, advice) };
 }
 
@@ -206,7 +232,9 @@ int32_t consensus_status(struct memories_call *call, const char *request)
     failed |= add_room(&cluster, document);
     failed |= add_environment(&cluster, document);
     const char *problem = NULL;
-    code = servers_report(&cluster, document, &problem);
+    code = data_report(&cluster, document);
+    if (!code)
+        code = servers_report(&cluster, document, &problem);
     if (code)
         return code;
     if (problem && !strcmp(judgement.status, "running"))

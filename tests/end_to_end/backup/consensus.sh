@@ -139,14 +139,13 @@ while [ -x "$crashing" ]; do
 done
 [ ! -x "$crashing" ] || [ "$point" -gt 20 ] || fail "it ended before point $point"
 
-echo "members that have lost everything form a new cluster, and say so"
+echo "members that have lost everything form no new cluster, and say so"
 expect 0 memories stop one
 for node in 1 2 3; do rm -r "$MEMORIES_STATE_DIR/local/$id/nodes/node$node/data/etcd"; done
-expect 0 memories start one
-contains "$out$err" "is a new cluster without any key"
-contains "$(memories status one)" "memories restore $id FILE"
+expect 1 memories start one
+contains "$err" "has lost its data"
+contains "$err" "memories restore $id FILE"
 expect 1 memories backup one "$backup"
-contains "$err" "has no data, so its backup does not replace the one in $backup"
 expect 0 memories restore one "$backup"
 equal "$(value_of colour)" green
 well

@@ -45,6 +45,7 @@ static struct {
     char addresses[NODES][INET_ADDRSTRLEN];
     pid_t processes[NODES]; /* 0: none */
     json_object *spec;
+    json_object *more; /* further members of each request; or NULL */
     struct secrets *secrets;
     struct http_client *http;
     atomic_int cancel;
@@ -144,6 +145,29 @@ static void write_files(size_t index)
     }
 }
 
+/* Runs a script in the node's %d, and returns its exit status. */
+static int run_in_data(size_t index, const char *script)
+{
+    AUTO_FREE char *directory = with_directories("%d", index);
+    int result;
+    pid_t pid = fork();
+    ck_assert_int_ge(pid, 0);
+    if (pid == 0) {
+        if (!chdir(directory))
+            execlp("sh", "sh", "-c", script, NULL);
+        _exit(127);
+    }
+    ck_assert_int_eq(waitpid(pid, &result, 0), pid);
+    return WIFEXITED(result) ? WEXITSTATUS(result) : -1;
+}
+
+/* The bootstrap's one command is for sh. */
+static void run_command(size_t index)
+{
+    json_object *command = json_at(json_get_array(node_bootstrap(index), "commands"), 0);
+    ck_assert_int_eq(run_in_data(index, json_string_at(command, 2)), 0);
+}
+
 static void wait_ms(int64_t ms)
 {
     struct timespec pause = { ms / 1000, ms % 1000 * 1000000 };
@@ -193,6 +217,9 @@ static json_object *request_for(const char *reason)
     json_set_string(request, "reason", reason);
     json_set(request, "spec", json_ref(cluster.spec));
     json_set(request, "nodes", nodes);
+    json_each_member(cluster.more, key, value) {
+        json_set(request, key, json_ref(value));
+    }
     for (size_t i = 0; i < NODES; i++) {
         json_object *node = json_object_new_object(), *outputs = json_object_new_object();
         json_set_string(node, "name", names[i]);
@@ -294,8 +321,10 @@ static void setup(void)
         .deployment = DEPLOYMENT, .cancel = &cluster.cancel, .http = cluster.http, .secrets = cluster.secrets
     };
     cluster.spec = plan();
-    for (size_t i = 0; i < NODES; i++)
+    for (size_t i = 0; i < NODES; i++) {
         write_files(i);
+        run_command(i);
+    }
     for (size_t i = 0; i < NODES; i++)
         start_node(i, true);
 }
@@ -307,6 +336,7 @@ static void teardown(void)
     http_client_free(cluster.http);
     secrets_free(cluster.secrets);
     json_object_put(cluster.spec);
+    json_object_put(cluster.more);
     directory_remove(cluster.directory, NULL);
 }
 
@@ -373,6 +403,118 @@ START_TEST(a_minority_is_unavailable)
 }
 END_TEST
 
+static void add_to_requests(const char *members)
+{
+    json_object_put(cluster.more);
+    cluster.more = json_tokener_parse(members);
+    ck_assert_ptr_nonnull(cluster.more);
+}
+
+/* As a user of the cluster. */
+static void post(const char *path, const char *body)
+{
+    memories_error *error = NULL;
+    const struct http_identity identity = { secrets_get(cluster.secrets, "secret:ca/certificate", NULL, NULL),
+                                            secrets_get(cluster.secrets, "secret:client/certificate", NULL, NULL),
+                                            secrets_get(cluster.secrets, "secret:client/key", NULL, NULL) };
+    AUTO_FREE char *url = text_format("https://node1:%d%s", CLIENT_PORT, path);
+    AUTO_FREE char *connect_to = text_format("%s:%d", cluster.addresses[0], CLIENT_PORT);
+    const struct memories_http_request request = { .size = sizeof request,
+                                                   .method = "POST",
+                                                   .url = url,
+                                                   .connect_to = connect_to,
+                                                   .identity = "deployment",
+                                                   .body = body,
+                                                   .body_bytes = (uint32_t)strlen(body) };
+    struct http_responses responses = { 0 };
+    must(http_send(cluster.http, (const struct memories_http_request *[]){ &request }, 1, &identity, NULL, &responses,
+                   &error),
+         error);
+    ck_assert_msg(responses.items[0].status == 200, "%s: %s", path, responses.items[0].body);
+    http_responses_free(&responses);
+}
+
+/* The copies, as soon as each one has the member `key`. */
+static json_object *copies_with(const char *key)
+{
+    for (int64_t deadline = clock_monotonic_ms() + PATIENCE_MS;; wait_ms(50)) {
+        AUTO_JSON json_object *now = status();
+        json_object *copies = json_get_array(json_get(json_get(now, "data"), "keys"), "copies");
+        size_t count = 0;
+        while (json_get(json_at(copies, count), key))
+            count++;
+        if (count == NODES)
+            return json_ref(copies);
+        ck_assert_msg(clock_monotonic_ms() < deadline, "no %s: %s", key, json_object_to_json_string(now));
+    }
+}
+
+/* damaged: a digit for each member. */
+static void check_damaged(const char *damaged)
+{
+    add_to_requests("{\"verify\": true}");
+    AUTO_JSON json_object *copies = copies_with("damaged");
+    for (size_t i = 0; i < NODES; i++)
+        ck_assert_int_eq(json_get_bool(json_at(copies, i), "damaged", false), damaged[i] == '1');
+}
+
+START_TEST(a_member_whose_value_has_changed_is_found)
+{
+    json_object_put(converge());
+    post("/v3/kv/put", "{\"key\": \"YQ==\", \"value\": \"YmFsYW5jZS0xMDAw\"}"); /* balance-1000 */
+    check_damaged("000");
+    post("/v3/kv/compaction", "{\"revision\": 4}"); /* the latest one, as in a cluster at rest */
+    check_damaged("000");
+    kill(cluster.processes[1], SIGTERM); /* so that it writes its database */
+    ck_assert_int_eq(waitpid(cluster.processes[1], NULL, 0), cluster.processes[1]);
+    ck_assert_int_eq(run_in_data(1, "LC_ALL=C sed -i s/balance-1000/balance-9000/g etcd/member/snap/db"), 0);
+    start_node(1, false);
+    check_damaged("010");
+}
+END_TEST
+
+START_TEST(data_that_begin_anew_have_another_lineage)
+{
+    static const char *const losses[] = { "rm -r etcd/member/snap/db", "rm etcd/member/wal/*.wal", "rm -r etcd/member",
+                                          "rm -r etcd" };
+    json_object_put(converge());
+    AUTO_JSON json_object *first = copies_with("current");
+    const char *lineage = json_get_string(json_at(first, 0), "lineage");
+    AUTO_FREE char *record = text_format("{\"data\": {\"keys\": {\"lineage\": \"%s\", \"revision\": 3}}}", lineage);
+    add_to_requests(record);
+    post("/v3/kv/put", "{\"key\": \"YQ==\"}");
+    post("/v3/kv/deleterange", "{\"key\": \"AA==\", \"range_end\": \"AA==\"}");
+    AUTO_JSON json_object *emptied = copies_with("current");
+    for (size_t i = 0; i < NODES; i++)
+        ck_assert_str_eq(json_get_string(json_at(emptied, i), "lineage"), lineage);
+
+    for (size_t i = 0; i < NODES; i++)
+        kill_node(i);
+    ck_assert_int_eq(run_in_data(0, "cp -a etcd whole"), 0);
+    for (size_t i = 0; i < ARRAY_COUNT(losses); i++) {
+        int result;
+        ck_assert_int_eq(run_in_data(0, "rm -rf etcd && cp -a whole etcd") || run_in_data(0, losses[i]), 0);
+        start_node(0, false);
+        ck_assert_int_eq(waitpid(cluster.processes[0], &result, 0), cluster.processes[0]);
+        cluster.processes[0] = 0;
+        ck_assert_msg(WIFEXITED(result) && WEXITSTATUS(result) == 66, "after %s: %d", losses[i], result);
+    }
+
+    /* With new permits they do what members without the guard do: they found a cluster with the same id. */
+    for (size_t i = 0; i < NODES; i++) {
+        ck_assert_int_eq(run_in_data(i, "rm -rf etcd"), 0);
+        run_command(i);
+        start_node(i, true);
+    }
+    json_object_put(status_until("running", NULL));
+    for (int i = 0; i < 5; i++)
+        post("/v3/kv/put", "{\"key\": \"YQ==\"}");
+    json_set_bool(cluster.more, "verify", true);
+    AUTO_JSON json_object *anew = copies_with("current");
+    ck_assert_str_ne(json_get_string(json_at(anew, 0), "lineage"), lineage);
+}
+END_TEST
+
 /* The right authority on our side, and a client certificate of another deployment. */
 START_TEST(a_foreign_certificate_is_refused)
 {
@@ -427,6 +569,8 @@ int main(void)
     tcase_add_test(test_case, a_cluster_forms_and_outlives_its_leader);
     tcase_add_test(test_case, a_frozen_member_is_told_and_does_not_hang_status);
     tcase_add_test(test_case, a_minority_is_unavailable);
+    tcase_add_test(test_case, a_member_whose_value_has_changed_is_found);
+    tcase_add_test(test_case, data_that_begin_anew_have_another_lineage);
     tcase_add_test(test_case, a_foreign_certificate_is_refused);
     Suite *suite = suite_create("consensus_etcd");
     suite_add_tcase(suite, test_case);

@@ -16,6 +16,9 @@
 #define ID1 "457698568038022572"
 #define ID2 "10701374050219416813"
 #define ID3 "15947438207562013094"
+#define MARK "00112233445566ff"
+#define CLUSTER "96f4eb374ca5d0b0"
+#define LINEAGE CLUSTER "-" MARK
 
 #define BODY(id, term, more)                                                                               \
     "{\"header\":{\"cluster_id\":\"10877577622748254384\",\"member_id\":\"" id "\",\"revision\":\"7\","    \
@@ -28,9 +31,11 @@
     BODY(id, term, "\"leader\":\"" leader "\",\"errors\":[\"memberID:" ID2 " alarm:NOSPACE \"],")
 
 #define CORRUPT(id) BODY(id, "4", "\"leader\":\"" ID3 "\",\"errors\":[\"memberID:" ID2 " alarm:CORRUPT \"],")
-#define WAY_OUT                                                                                                   \
+#define WAY_OUT WAY_OUT_WITH("")
+#define WAY_OUT_WITH(restore)                                                                                     \
     "save what is left with `memories backup consensus-x FILE`, and make a new cluster of that or of an earlier " \
-    "backup with `memories deploy --from FILE --name NEW`"
+    "backup with " restore "`memories deploy --from FILE --name NEW`"
+#define WAY_OUT_IN_PLACE WAY_OUT_WITH("`memories restore consensus-x FILE` or ")
 
 #define HEALTHY                               \
     {                                         \
@@ -90,6 +95,9 @@ static struct {
     size_t asked;
     const char *metrics[NODES]; /* NULL: it does not tell them */
     size_t asked_metrics;       /* not among `asked` */
+    size_t asked_roles;         /* nor these */
+    const char *roles;          /* the answer to them */
+    const char *record;         /* of the set `keys` */
 } stage;
 
 static struct fake_response play(const struct memories_http_request *request, void *user_data)
@@ -119,6 +127,11 @@ static struct fake_response play(const struct memories_http_request *request, vo
     ck_assert_str_eq(request->method, "POST"); /* the gateway knows no other */
     if (!strcmp(path, "/v3/maintenance/status"))
         return stage.nodes[node - 1].status;
+    if (!strcmp(path, "/v3/auth/role/list")) {
+        stage.asked--;
+        stage.asked_roles++;
+        return (struct fake_response){ 200, stage.roles, 0, NULL };
+    }
     if (!strcmp(path, "/v3/kv/deleterange"))
         return stage.write;
     if (!strcmp(path, "/v3/cluster/member/list"))
@@ -136,6 +149,7 @@ static void setup(void)
     stage.write = (struct fake_response){ 200, "{\"header\":{\"revision\":\"1\"}}", 0, NULL };
     stage.list = (struct fake_response){ 200, FULL_LIST, 0, NULL };
     stage.change = (struct fake_response){ 200, "{}", 0, NULL };
+    stage.roles = "{\"roles\":[\"app\",\"memories-lineage-" MARK "\"]}";
     ops = open_topology("consensus");
     call = fake_call_new();
 }
@@ -159,7 +173,8 @@ static char *request_for(const char *states, const char *reason, int elapsed_ms)
         length += snprintf(text + length, sizeof text - (size_t)length,
                            "%s{\"name\":\"node%d\",\"state\":\"%s\",\"outputs\":{%s127.9.0.%d\"}}", i ? "," : "", i + 1,
                            state[i], strcmp(state[i], "absent") ? "\"address\":\"" : "\"x\":\"", i + 1);
-    snprintf(text + length, sizeof text - (size_t)length, "]}");
+    snprintf(text + length, sizeof text - (size_t)length, "]%s%s%s}", stage.record ? ",\"data\":{\"keys\":" : "",
+             stage.record ? stage.record : "", stage.record ? "}" : "");
     return text;
 }
 
@@ -262,8 +277,8 @@ static const struct {
       "ready ready ready",
       "unavailable",
       "0 of 3 members are healthy and 2 are needed: nothing can be read or written; bring members back with `memories "
-      "start consensus-x`, or look why with `memories logs consensus-x --node node1`; if they are lost for "
-      "ever, " WAY_OUT,
+      "start consensus-x`, or look why with `memories logs consensus-x --node node2`; if they are lost for "
+      "ever, " WAY_OUT_IN_PLACE,
       NULL,
       "follower unreachable unreachable",
       7,
@@ -356,7 +371,7 @@ START_TEST(status_tells_what_is_there)
     /* The metrics come in a second batch, with the list of members. */
     size_t more = stage.asked_metrics ? 1 : 0;
     ck_assert_uint_eq(stage.asked, cases[_i].asked + more);
-    ck_assert_uint_eq(fake_host_http_batches(), (cases[_i].asked ? 1 : 0) + more);
+    ck_assert_uint_eq(fake_host_http_batches(), (cases[_i].asked ? 1 : 0) + more + stage.asked_roles);
 }
 END_TEST
 
@@ -639,6 +654,111 @@ START_TEST(a_backup_without_a_majority_asks_the_member_with_the_highest_index)
 }
 END_TEST
 
+#define RECORD(revision, more) "{\"lineage\":\"" LINEAGE "\",\"revision\":" revision more "}"
+#define LOST ",\"lost\":true"
+/* A member of the cluster 0x2a. */
+#define STRANGER(id) \
+    GOOD("{\"header\":{\"cluster_id\":\"42\",\"member_id\":\"" id "\",\"revision\":\"90\"},\"leader\":\"1\",\"raftIndex\":\"99\"}")
+#define SPLIT STRANGER("1"), STRANGER("2"), BAD(LEADERLESS(ID3, "2"))
+
+static const struct {
+    struct script nodes[NODES];
+    const char *record;
+    const char *roles;    /* NULL: with the mark */
+    const char *lineages; /* "!" behind a current one */
+    const char *status;
+    size_t asked, asked_roles;
+} copies[] = {
+    { { WHOLE }, NULL, NULL, LINEAGE "! " LINEAGE "! " LINEAGE "! ", "running", 6, 1 },
+    { { WHOLE }, RECORD("7", ""), NULL, LINEAGE "! " LINEAGE "! " LINEAGE "! ", "running", 6, 0 },
+    { { WHOLE }, RECORD("8", ""), NULL, LINEAGE "! " LINEAGE "! " LINEAGE "! ", "running", 9, 1 },
+    { { WHOLE }, RECORD("6", ""), "{}", CLUSTER "! " CLUSTER "! " CLUSTER "! ", "running", 6, 1 },
+    { { WHOLE }, RECORD("7", LOST), "{}", CLUSTER "! " CLUSTER "! " CLUSTER "! ", "running", 6, 1 },
+    { { WHOLE }, RECORD("6", ""), "<html>", "? ? ? ", "running", 6, 1 },
+    { { DOWN, DOWN, BAD(LEADERLESS(ID3, "2")) }, RECORD("7", ""), NULL, "? ? " LINEAGE " ", "unavailable", 6, 0 },
+    { { SPLIT }, RECORD("7", ""), NULL, "2a! 2a! " LINEAGE " ", "unavailable", 6, 0 },
+    { { SPLIT }, RECORD("7", LOST ",\"best\":\"node3\""), NULL, "2a! 2a! " LINEAGE " ", "unavailable", 6, 0 },
+    { { STRANGER("1"), STRANGER("2"), HANGING }, RECORD("7", ""), NULL, "2a! 2a! ? ", "unavailable", 6, 0 },
+};
+
+START_TEST(status_tells_the_copies)
+{
+    char told[256] = "";
+    stage.nodes = copies[_i].nodes;
+    stage.record = copies[_i].record;
+    stage.roles = copies[_i].roles ? copies[_i].roles : stage.roles;
+    ck_assert_int_eq(ops->status(call, request_for("ready ready ready", "status", 0)), MEMORIES_OK);
+    json_object *result = fake_call_result(call);
+    for (size_t i = 0; i < NODES; i++) {
+        json_object *copy = json_at(json_get(json_get(json_get(result, "data"), "keys"), "copies"), i);
+        const char *lineage = json_get_string(copy, "lineage");
+        snprintf(told + strlen(told), sizeof told - strlen(told), "%s%s ", lineage ? lineage : "?",
+                 json_get_bool(copy, "current", false) ? "!" : "");
+    }
+    ck_assert_str_eq(told, copies[_i].lineages);
+    ck_assert_str_eq(json_get_string(result, "status"), copies[_i].status);
+    ck_assert_uint_eq(stage.asked, copies[_i].asked);
+    ck_assert_uint_eq(stage.asked_roles, copies[_i].asked_roles);
+    ck_assert_uint_eq(stage.changes, 0);
+}
+END_TEST
+
+static const struct {
+    struct script nodes[NODES];
+    const char *record;
+    const char *source; /* NULL: it is refused */
+    bool is_read;       /* from its disk */
+} sources[] = {
+    { { SPLIT }, RECORD("7", ""), "node3", false },
+    { { SPLIT }, RECORD("7", LOST ",\"best\":\"node3\""), "node3", false },
+    { { STRANGER("1"), STRANGER("2"), HANGING }, RECORD("7", LOST), "node3", true },
+    { { DOWN, HANGING, DOWN }, RECORD("7", ""), "node2", true },
+    { { HANGING, HANGING, HANGING }, RECORD("7", ""), NULL, false },
+    { { WHOLE }, RECORD("7", ""), "node2", false },
+    { { WHOLE }, RECORD("7", ",\"damaged\":[\"node1\",\"node2\"]"), "node3", false },
+    { { WHOLE }, RECORD("7", ",\"damaged\":[\"node1\",\"node2\",\"node3\"]"), NULL, false },
+};
+
+START_TEST(a_backup_comes_from_a_member_with_the_data)
+{
+    stage.nodes = sources[_i].nodes;
+    stage.record = sources[_i].record;
+    stage.change = (struct fake_response)REFUSED;
+    int32_t code = ops->backup(call, request_for("ready ready ready", "backup", 0));
+    ck_assert_int_eq(code, sources[_i].is_read ? MEMORIES_OK : sources[_i].source ? MEMORIES_TRANSIENT : MEMORIES_CONFLICT);
+    if (sources[_i].source)
+        ck_assert_str_eq(code ? fake_call_error(call)->where
+                              : json_get_string(json_get(fake_call_result(call), "read"), "node"),
+                         sources[_i].source);
+}
+END_TEST
+
+START_TEST(a_cluster_without_its_data_is_left_as_it_is)
+{
+    static const struct script whole[] = { WHOLE }, split[] = { SPLIT };
+    stage.nodes = _i < 2 ? whole : split;
+    stage.record = (const char *[]){ RECORD("8", ""), RECORD("7", LOST), RECORD("7", ""), "{\"given_up\":true}" }[_i];
+    stage.list.body = LIST(ENTRY(ID1, "node1") "," ENTRY(ID2, "node2")); /* node3 would be added */
+    ck_assert_int_eq(ops->converge(call, request_for("ready ready ready", "start", 0)),
+                     _i < 2 ? MEMORIES_OK : MEMORIES_CONFLICT);
+    fake_call_free(call);
+    call = fake_call_new();
+    ck_assert_int_eq(ops->release(call, request_for("ready ready ready", "heal", 0)), MEMORIES_CONFLICT);
+    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->hint, "memories restore consensus-x FILE"));
+    ck_assert_uint_eq(stage.changes, 0);
+}
+END_TEST
+
+START_TEST(only_an_update_brings_the_guard_and_pre_vote)
+{
+    char request[128];
+    snprintf(request, sizeof request, "{\"version\":1,\"deployment\":\"x\",\"config\":{}%s}", _i ? "" : ",\"revision\":0");
+    ck_assert_int_eq(ops->plan(call, request), MEMORIES_OK);
+    ck_assert_int_eq(strstr(fake_call_result_text(call), "--pre-vote") != NULL, _i);
+    ck_assert_int_eq(strstr(fake_call_result_text(call), "first-start") != NULL, _i);
+}
+END_TEST
+
 START_TEST(a_cluster_keeps_the_default_that_it_was_created_with)
 {
     static const struct {
@@ -875,6 +995,10 @@ int main(void)
     tcase_add_loop_test(test_case, a_full_cluster_loses_its_old_revisions_unless_they_are_to_be_kept, 0, 2);
     tcase_add_loop_test(test_case, no_member_is_defragmented_while_one_is_down, 0, 2);
     tcase_add_test(test_case, a_backup_without_a_majority_asks_the_member_with_the_highest_index);
+    tcase_add_loop_test(test_case, status_tells_the_copies, 0, (int)ARRAY_COUNT(copies));
+    tcase_add_loop_test(test_case, a_backup_comes_from_a_member_with_the_data, 0, (int)ARRAY_COUNT(sources));
+    tcase_add_loop_test(test_case, a_cluster_without_its_data_is_left_as_it_is, 0, 4);
+    tcase_add_loop_test(test_case, only_an_update_brings_the_guard_and_pre_vote, 0, 2);
     tcase_add_loop_test(test_case, a_cluster_keeps_the_default_that_it_was_created_with, 0, 5);
     tcase_add_loop_test(test_case, converge_ends, 0, 4);
     tcase_add_loop_test(test_case, other_members_than_nodes_are_an_error, 0, (int)ARRAY_COUNT(differences));

@@ -1,0 +1,144 @@
+/* data.c - compares the members with the data that the core has on record, and reports their copies, see data.h */
+#include "plugins/topologies/consensus/data.h"
+
+#include <string.h>
+
+#include "common/base/json.h"
+#include "plugins/common/plugin.h"
+
+#define SET "keys"
+
+static json_object *set_of(const struct cluster *cluster)
+{
+    return json_get_object(json_get_object(cluster->request, "data"), SET);
+}
+
+json_object *data_record(const struct cluster *cluster)
+{
+    return json_get_string(set_of(cluster), "lineage") ? set_of(cluster) : NULL;
+}
+
+bool data_are_given_up(const struct cluster *cluster)
+{
+    return json_get_bool(set_of(cluster), "given_up", false);
+}
+
+const struct member *data_find_best(const struct cluster *cluster)
+{
+    const char *name = json_get_string(data_record(cluster), "best");
+    for (size_t i = 0; name && i < cluster->count; i++)
+        if (!strcmp(cluster->members[i].name, name))
+            return &cluster->members[i];
+    return NULL;
+}
+
+bool data_are_damaged(const struct cluster *cluster, const struct member *member)
+{
+    return json_has_string(json_get_array(data_record(cluster), "damaged"), member->name);
+}
+
+static const struct member *find_current(const struct cluster *cluster)
+{
+    for (size_t i = 0; i < cluster->count; i++)
+        if (cluster->members[i].is_current)
+            return &cluster->members[i];
+    return NULL;
+}
+
+/* An etcd that has started without its majority answers nobody, so silence does not speak against a member. Without a
+ * record only the answers tell that there are two clusters. */
+const struct member *data_find_outvoted(const struct cluster *cluster)
+{
+    const struct member *current = find_current(cluster), *silent = NULL;
+    if (!current || lineage_has_recorded_id(cluster, current))
+        return NULL;
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        bool is_of_other = member->answered && member->cluster_id != current->cluster_id;
+        if (data_record(cluster) ? lineage_has_recorded_id(cluster, member) : is_of_other && data_are_given_up(cluster))
+            return member;
+        bool is_there = !strcmp(member->state, "ready") || !strcmp(member->state, "stopped");
+        if (!member->answered && is_there && data_record(cluster) && (!silent || member->is_mute))
+            silent = member;
+    }
+    return silent;
+}
+
+void data_find_strangers(struct cluster *cluster)
+{
+    const struct member *outvoted = data_record(cluster) ? data_find_outvoted(cluster) : NULL;
+    for (size_t i = 0; outvoted && i < cluster->count; i++) {
+        struct member *member = &cluster->members[i];
+        if (!member->answered || lineage_has_recorded_id(cluster, member))
+            continue;
+        member->is_stranger = true;
+        member->healthy = false;
+        member->problem = "it has lost its data, and belongs to a new cluster";
+    }
+}
+
+static bool has_recorded_data(const struct cluster *cluster, const struct member *member)
+{
+    return member && member->is_current && lineage_has_recorded_id(cluster, member) &&
+           member_revision(member) >= json_get_int(data_record(cluster), "revision", 0);
+}
+
+/* The core may not know it yet, as in the `start` after the loss. If it does, a best copy in the working cluster means
+ * that only some members lack data; replacing those is the remedy. */
+bool data_are_lost(const struct cluster *cluster)
+{
+    if (json_get_bool(data_record(cluster), "lost", false))
+        return !has_recorded_data(cluster, data_find_best(cluster));
+    for (size_t i = 0; i < cluster->count; i++)
+        if (has_recorded_data(cluster, &cluster->members[i]))
+            return false;
+    return data_record(cluster) && find_current(cluster);
+}
+
+int32_t data_fail_lost(struct cluster *cluster)
+{
+    struct memories_call *call = cluster->call;
+    const char *id = cluster->deployment;
+    const struct member *holder = data_find_best(cluster) ? data_find_best(cluster) : data_find_outvoted(cluster);
+    if (!holder)
+        return plugin_fail(call, MEMORIES_CONFLICT, NULL,
+                           plugin_format(call,
+                                         "bring them back with `memories restore %s FILE`, or give them up with "
+                                         "`memories heal %s --allow-data-loss`",
+                                         id, id),
+                           "the members of %s have lost their data", id);
+    return plugin_fail(call, MEMORIES_CONFLICT, NULL,
+                       plugin_format(call,
+                                     "save them with `memories backup %s FILE`, and give them to all members with "
+                                     "`memories restore %s FILE`",
+                                     id, id),
+                       "most members of %s have lost their data, which %s %s", id, holder->name,
+                       holder->answered ? "still has" : "may still have");
+}
+
+static int add_copy(json_object *copies, const struct member *member)
+{
+    json_object *copy = json_add_new_object(copies);
+    int failed = json_set_string(copy, "node", member->name);
+    if (!member->lineage)
+        return failed;
+    failed |= json_set_string(copy, "lineage", member->lineage);
+    failed |= json_set_int(copy, "revision", member_revision(member));
+    failed |= member->is_current ? json_set_bool(copy, "current", true) : 0;
+    failed |= member->verdict ? json_set_bool(copy, "damaged", member->verdict == VERDICT_DIFFERS) : 0;
+    return failed;
+}
+
+int32_t data_report(struct cluster *cluster, json_object *document)
+{
+    int32_t code = lineage_ask(cluster);
+    if (!code && json_get_bool(cluster->request, "verify", false))
+        code = verify_members(cluster);
+    if (code)
+        return code;
+    json_object *copies = json_set_new_array(json_set_new_object(json_set_new_object(document, "data"), SET), "copies");
+    int failed = 0;
+    for (size_t i = 0; i < cluster->count; i++)
+        failed |= add_copy(copies, &cluster->members[i]);
+    return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
+}

@@ -1,0 +1,161 @@
+/*
+ * lineage.c - tells one cluster's data from another's, see data.h
+ *
+ * A lineage is "CLUSTER-MARK". etcd derives the cluster's id from the founders' addresses and a token. A restore has a
+ * token of its own, but members that found a cluster again get the id that they had. So the cluster also gets a random
+ * mark when it is first seen to work. The mark is in the name of a role without permissions: that is replicated and
+ * saved like the keys, and is none of them.
+ *
+ * A cluster that refuses the role has the lineage "CLUSTER".
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "plugins/common/plugin.h"
+#include "plugins/topologies/consensus/data.h"
+#include "plugins/topologies/consensus/grpc.h"
+
+#define ROLE_PREFIX "memories-lineage-"
+#define MARK_DIGITS 16
+
+static const char *recorded_lineage(const struct cluster *cluster)
+{
+    return json_get_string(data_record(cluster), "lineage");
+}
+
+bool lineage_has_recorded_id(const struct cluster *cluster, const struct member *member)
+{
+    const char *recorded = recorded_lineage(cluster);
+    return recorded && member->answered && strtoull(recorded, NULL, 16) == member->cluster_id;
+}
+
+/* NULL: no lineage is on record, or one without a mark. */
+static const char *recorded_mark(const struct cluster *cluster)
+{
+    const char *recorded = recorded_lineage(cluster), *dash = recorded ? strchr(recorded, '-') : NULL;
+    return dash ? dash + 1 : NULL;
+}
+
+/* mark: may be NULL. */
+static const char *make_lineage(struct cluster *cluster, const struct member *member, const char *mark)
+{
+    return cluster_keep(cluster, plugin_format(cluster->call, "%" PRIx64 "%s%s", member->cluster_id, mark ? "-" : "",
+                                               mark ? mark : ""));
+}
+
+/* Two callers at once may each have added one. The recorded one counts then, or else the first. NULL: there is none. */
+static const char *choose_mark(const struct cluster *cluster, json_object *roles)
+{
+    const char *first = NULL, *recorded = recorded_mark(cluster);
+    for (size_t i = 0; i < json_count(roles); i++) {
+        const char *role = json_string_at(roles, i);
+        if (!role || strncmp(role, ROLE_PREFIX, strlen(ROLE_PREFIX)) != 0)
+            continue;
+        const char *mark = role + strlen(ROLE_PREFIX);
+        if (recorded && !strcmp(mark, recorded))
+            return recorded;
+        if (!first && strspn(mark, "0123456789abcdef") == MARK_DIGITS && !mark[MARK_DIGITS])
+            first = mark;
+    }
+    return first;
+}
+
+static int32_t add_mark(struct cluster *cluster, const struct member *member, const char **lineage)
+{
+    const struct memories_http_response *response;
+    uint64_t number;
+    if (getentropy(&number, sizeof number))
+        return plugin_fail_errno(cluster->call, errno, NULL, NULL, "can't get a random number");
+    const char *mark = cluster_keep(cluster, plugin_format(cluster->call, "%0*" PRIx64, MARK_DIGITS, number));
+    int32_t code = cluster_post(cluster, member, "/v3/auth/role/add",
+                                plugin_format(cluster->call, "{\"name\":\"" ROLE_PREFIX "%s\"}", mark), &response);
+    if (!code && response->status == 200)
+        *lineage = make_lineage(cluster, member, mark);
+    return code;
+}
+
+/* Only a cluster with users denies the list, and a new one has none. */
+static int32_t read_mark(struct cluster *cluster, const struct member *member, const char **lineage)
+{
+    const struct memories_http_response *response;
+    const char *recorded = recorded_lineage(cluster);
+    int32_t code = cluster_post(cluster, member, "/v3/auth/role/list", "{}", &response);
+    if (!code && response->status == GRPC_DENIED)
+        *lineage = recorded ? recorded : make_lineage(cluster, member, NULL);
+    if (code || response->status != 200)
+        return code;
+    AUTO_JSON json_object *answer = json_tokener_parse(response->body);
+    if (!answer)
+        return MEMORIES_OK;
+    const char *mark = choose_mark(cluster, json_get_array(answer, "roles"));
+    if (!mark && !recorded)
+        return add_mark(cluster, member, lineage);
+    *lineage = make_lineage(cluster, member, mark);
+    return MEMORIES_OK;
+}
+
+/* Nobody has written since the core last looked. Such a cluster is spared the request. */
+static bool is_at_rest(const struct cluster *cluster, const struct member *member)
+{
+    json_object *record = data_record(cluster);
+    return member_revision(member) == json_get_int(record, "revision", 0) && !json_get_bool(record, "lost", false) &&
+           !json_get_bool(cluster->request, "verify", false);
+}
+
+/* For a member with a majority. *lineage stays NULL if it does not tell. */
+static int32_t find_lineage(struct cluster *cluster, const struct member *member, const char **lineage)
+{
+    if (!data_record(cluster))
+        return read_mark(cluster, member, lineage);
+    if (!lineage_has_recorded_id(cluster, member))
+        *lineage = make_lineage(cluster, member, NULL);
+    else if (!recorded_mark(cluster) || is_at_rest(cluster, member))
+        *lineage = recorded_lineage(cluster);
+    return *lineage ? MEMORIES_OK : read_mark(cluster, member, lineage);
+}
+
+/* Roles can't be read without a majority. The id has to do, unless the data are known to have been lost. */
+static const char *guess_lineage(struct cluster *cluster, const struct member *member)
+{
+    if (!data_record(cluster))
+        return NULL;
+    if (!lineage_has_recorded_id(cluster, member))
+        return make_lineage(cluster, member, NULL);
+    bool is_doubtful = json_get_bool(data_record(cluster), "lost", false) && member != data_find_best(cluster);
+    return is_doubtful && recorded_mark(cluster) ? NULL : recorded_lineage(cluster);
+}
+
+static bool works_with(const struct member *member, const struct member *other)
+{
+    return member->answered && member->cluster_id == other->cluster_id &&
+           (member->is_current || (member->leader && member->leader == other->leader));
+}
+
+/* A learner answers nothing but its status. */
+static const struct member *find_speaker(const struct cluster *cluster)
+{
+    if (cluster->spokesman && cluster->spokesman->is_current)
+        return cluster->spokesman;
+    for (size_t i = 0; i < cluster->count; i++)
+        if (cluster->members[i].is_current && !cluster->members[i].learner)
+            return &cluster->members[i];
+    return NULL;
+}
+
+int32_t lineage_ask(struct cluster *cluster)
+{
+    const struct member *speaker = find_speaker(cluster);
+    const char *lineage = NULL;
+    int32_t code = speaker ? find_lineage(cluster, speaker, &lineage) : MEMORIES_OK;
+    for (size_t i = 0; !code && i < cluster->count; i++) {
+        struct member *member = &cluster->members[i];
+        if (member->answered)
+            member->lineage = speaker && works_with(member, speaker) ? lineage : guess_lineage(cluster, member);
+    }
+    return code;
+}
