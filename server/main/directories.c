@@ -97,6 +97,16 @@ static int tidy_draft(const struct layout *layout, struct problem *problem)
     return 0;
 }
 
+/* A draft that shares the store's files is never opened as a database, which would have a log of its own. */
+static int make_draft(const struct layout *layout, int64_t *notes, struct problem *problem)
+{
+    int status = store_snapshot(layout->store, layout->draft, problem);
+    if (status == 507)
+        return store_share(layout->store, layout->draft, problem) ? problem->status
+                                                                  : store_count(layout->store, notes, problem);
+    return status || store_count(layout->draft, notes, problem) ? problem->status : tidy_draft(layout, problem);
+}
+
 int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem)
 {
     AUTO_LAYOUT struct layout layout;
@@ -105,8 +115,7 @@ int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem
         return problem->status;
     if (is_missing(layout.store))
         return is_missing(layout.snapshot) ? 0 : store_count(layout.snapshot, notes, problem);
-    if (drop_snapshot(&layout, problem) || store_snapshot(layout.store, layout.draft, problem) ||
-        store_count(layout.draft, notes, problem) || tidy_draft(&layout, problem) ||
+    if (drop_snapshot(&layout, problem) || make_draft(&layout, notes, problem) ||
         move(&layout, layout.draft, layout.snapshot, problem)) {
         fs_remove_tree(layout.draft, NULL);
         return problem->status;

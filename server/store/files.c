@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
+#include "server/store/freeze.h"
 #include "server/store/history.h"
 #include "server/store/rows.h"
 #include "server/store/schema.h"
@@ -58,14 +59,16 @@ int files_sync_parent(int directory)
 
 int files_lock(struct files *files, const char *directory, struct problem *problem)
 {
-    files->directory = -1;
+    files->directory = files->freeze = -1;
     if (mkdir(directory, 0700) && errno != EEXIST)
         return files_problem(problem, "create the directory", directory);
     files->directory = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (files->directory < 0 || files_path(directory, DATABASE_FILE, files->database_path))
         return files_problem(problem, "open the directory", directory);
-    if (!flock(files->directory, LOCK_EX | LOCK_NB))
+    if (!flock(files->directory, LOCK_EX | LOCK_NB)) {
+        files->freeze = freeze_watch(files->directory);
         return 0;
+    }
     if (errno != EWOULDBLOCK)
         return files_problem(problem, "lock", directory);
     return problem_set(problem, 503, "store_in_use",
@@ -76,7 +79,9 @@ void files_close(struct files *files)
 {
     if (files->directory >= 0)
         close(files->directory);
-    files->directory = -1;
+    if (files->freeze >= 0)
+        close(files->freeze);
+    files->directory = files->freeze = -1;
 }
 
 int64_t files_bytes(const struct files *files, const char *name)

@@ -12,6 +12,7 @@
 
 struct files {
     int directory; /* open and locked; or -1 */
+    int freeze;    /* see freeze.h; or -1 */
     char database_path[PATH_MAX];
 };
 

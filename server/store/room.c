@@ -8,6 +8,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "server/store/freeze.h"
 
 #define RESERVE_BYTES_MAX ((int64_t)32 << 20)
 #define RESERVE_SHARE 8 /* of a small disk it takes an eighth */
@@ -53,6 +54,8 @@ void room_open(struct room *room, struct database *database, const struct files 
 
 void room_close(struct room *room)
 {
+    if (!freeze_begin_checkpoint(room->files))
+        sqlite3_db_config(room->database->sqlite, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
     /* On a full disk the next server needs the blocks of the log. */
     if (files_bytes(room->files, RESERVE_FILE) < room->reserve_bytes)
         database_script(room->database, "PRAGMA journal_size_limit = -1");
@@ -103,11 +106,14 @@ static bool checkpoint(struct room *room, int mode, int patience_ms)
     sqlite3 *sqlite = room->database->sqlite;
     int64_t deadline_ms = clock_monotonic_ms() + patience_ms;
     int code;
+    if (!freeze_begin_checkpoint(room->files))
+        return false;
     sqlite3_busy_timeout(sqlite, 0);
     while ((code = sqlite3_wal_checkpoint_v2(sqlite, "main", mode, NULL, NULL)) == SQLITE_BUSY &&
            clock_monotonic_ms() < deadline_ms)
         sqlite3_sleep(READER_PAUSE_MS);
     sqlite3_busy_timeout(sqlite, DATABASE_PATIENCE_MS);
+    freeze_end_checkpoint(room->files);
     return code == SQLITE_OK;
 }
 

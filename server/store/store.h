@@ -176,6 +176,9 @@ int store_sweep(struct store *store, const char *model, struct sweep *sweep, str
  * directory `target`, which is created; it is on disk when this returns. A process that is killed leaves a part of it,
  * so give it the name by which it is found only afterwards. */
 int store_snapshot(const char *directory, const char *target, struct problem *problem);
+/* The same without disk space, for when that has failed with 507: `target` shares the store's files, by hard links.
+ * Read it as files and within a day, and then remove it: until then the server's log grows (freeze.h). */
+int store_share(const char *directory, const char *target, struct problem *problem);
 /* How many notes such a store has. */
 int store_count(const char *directory, int64_t *notes, struct problem *problem);
 

@@ -8,6 +8,7 @@ import http.client
 import itertools
 import json
 import os
+import pathlib
 import shutil
 import subprocess
 import tempfile
@@ -138,6 +139,24 @@ class Durability(unittest.TestCase):
             while True:
                 file.write(bytes(4096))
 
+    def expect_snapshot_without_room(self, server, acknowledged):
+        """Its database stays as it is, although the server deletes notes and restarts."""
+        saved, database = dict(acknowledged), pathlib.Path(server.data, "notes.snapshot", "notes.db")
+        count = int(subprocess.check_output([program(), "--data", server.data, "--snapshot"]))
+        self.assertEqual(count, len(saved) * BATCH)
+        self.assertEqual(database.stat().st_nlink, 2)
+        with tempfile.TemporaryDirectory() as restored:
+            shutil.copytree(database.parent, f"{restored}/notes.snapshot")
+            before = database.read_bytes()
+            self.delete(server, acknowledged, 1)
+            server.stop()
+            server.start()
+            self.assertTrue(database.read_bytes() == before)
+            with Server(data=restored) as copy:
+                self.assertEqual(self.expect_whole(copy, saved), saved)
+        subprocess.run([program(), "--data", server.data, "--drop-snapshot"], check=True)
+        self.assertEqual(sorted(os.listdir(server.data)), ["notes", "other"])
+
     def test_notes_fill_the_disk(self):
         disk, acknowledged = self.small_disk(), {}
         with open(f"{disk}/other", "wb") as file:
@@ -146,9 +165,7 @@ class Durability(unittest.TestCase):
             self.fill(server, "a", acknowledged)
             self.assertGreater(len(acknowledged), 30)
 
-            snapshot = subprocess.run([program(), "--data", disk, "--snapshot"], stderr=subprocess.PIPE, text=True)
-            self.assertIn("free some disk space", snapshot.stderr)
-            self.assertEqual(sorted(os.listdir(disk)), ["notes", "other"])
+            self.expect_snapshot_without_room(server, acknowledged)
 
             self.delete(server, acknowledged, 10)
             before = len(acknowledged)
@@ -157,6 +174,7 @@ class Durability(unittest.TestCase):
 
             self.take_all_room(disk)
             self.delete(server, acknowledged, 10)
+            self.expect_snapshot_without_room(server, acknowledged)
             server.kill()
             self.take_all_room(disk)
             self.assertEqual(self.expect_whole(server.start(), acknowledged), acknowledged)
