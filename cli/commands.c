@@ -18,6 +18,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                                  WORDS_NONE, 'k' },
     [OPTION_ALLOW_DATA_LOSS] = { "allow-data-loss", NULL, "also replace nodes that hold data; their data are lost", WORDS_NONE,
                                  0 },
+    [OPTION_FORGET] = { "forget", NULL, "give up what can't be deleted, and name what may be left of it", WORDS_NONE, 0 },
     [OPTION_ROLLBACK] = { "rollback", NULL, "go back after any failure; without a change, go back now", WORDS_NONE, 0 },
     [OPTION_NO_ROLLBACK] = { "no-rollback", NULL, "keep the new configuration even if it fails", WORDS_NONE, 0 },
     [OPTION_YES] = { "yes", NULL, "do not ask", WORDS_NONE, 'y' },
@@ -110,7 +111,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE) }, { OPTION(REVEAL_VALUES) },
+const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE), OPTION(FORGET) }, { OPTION(REVEAL_VALUES) },
                                             { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
 
@@ -348,7 +349,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Replace a deployment's lost nodes, and switch on those that are off",
         .details = "",
-        .options = { OPTION(LOST_NODE), OPTION(FORCE_NEW_CLUSTER), OPTION(YES), CHANGE_OPTIONS },
+        .options = { OPTION(LOST_NODE), OPTION(FORCE_NEW_CLUSTER), OPTION(FORGET), OPTION(YES), CHANGE_OPTIONS },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -436,7 +437,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Delete a deployment with everything that belongs to it, also its data",
         .details = "Typed at a shell's prompt, it asks first. In a script it does not.",
-        .options = { WORK_OPTIONS, OPTION(YES) },
+        .options = { WORK_OPTIONS, OPTION(FORGET), OPTION(YES) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },

@@ -32,10 +32,10 @@ static void print_entry(FILE *out, json_object *entry)
         return;
     }
     text_put(out, event ? event : "-");
-    if (key) {
+    if (key && state) {
         fputc(' ', out);
         text_put(out, key);
-        fprintf(out, ": %s", !state ? "-" : !strcmp(state, "intent") ? "begun" : state);
+        fprintf(out, ": %s", !strcmp(state, "intent") ? "begun" : state);
     } else if (actor) {
         fputs(" by ", out);
         text_put(out, actor);

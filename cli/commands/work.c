@@ -34,11 +34,17 @@ static void print_nodes(const char *label, const memories_deployment *deployment
 /* Prints the fields of the topology that print_deployment does not print. */
 static int print_topology_fields(struct program *program, const memories_deployment *deployment)
 {
-    static const char *const known[] = {
-        "deployment_id", "id",           "name",          "type",         "provider",  "status",      "created_at",
-        "notes",         "client",       "holder",        "instance_id",  "public_ip", "leader_node", "follower_nodes",
-        "manager_nodes", "worker_nodes", "manager_count", "worker_count", "services",  "topology",    NULL
-    };
+    static const char *const known[] = { "deployment_id", "id",
+                                         "name",          "type",
+                                         "provider",      "status",
+                                         "created_at",    "notes",
+                                         "client",        "holder",
+                                         "instance_id",   "public_ip",
+                                         "leader_node",   "follower_nodes",
+                                         "manager_nodes", "worker_nodes",
+                                         "manager_count", "worker_count",
+                                         "services",      "topology",
+                                         "forgotten",     NULL };
     json_object *json = document_read(program, memories_deployment_json(deployment));
     if (!json)
         return EXIT_FAILED;
@@ -65,6 +71,16 @@ static int print_deployment(struct program *program, const memories_deployment *
     return code;
 }
 
+/* The warnings have told more of each. */
+static void print_forgotten(const memories_deployment *deployment)
+{
+    json_object *json = json_tokener_parse(memories_deployment_json(deployment));
+    json_object *forgotten = json_get_array(json, "forgotten");
+    for (size_t i = 0; i < json_count(forgotten); i++)
+        print_field("Forgotten, may still exist", json_get_string(json_at(forgotten, i), "key"));
+    json_object_put(json);
+}
+
 /* done: a word such as "Stopped", to print only one line; NULL: print all fields. */
 static int print_outcome(struct program *program, const memories_deployment *deployment, const char *done)
 {
@@ -79,6 +95,7 @@ static int print_outcome(struct program *program, const memories_deployment *dep
         wrap_printf(stdout, "%s deployment %s\n", done, id);
     else
         wrap_printf(stdout, "%s deployment %s: %s\n", done, id, status);
+    print_forgotten(deployment);
     return EXIT_OK;
 }
 

@@ -9,6 +9,7 @@
 #include "core/change/change.h"
 #include "core/change/update.h"
 #include "core/converge/replacement.h"
+#include "core/realize/give_up.h"
 #include "core/realize/power.h"
 #include "core/realize/release.h"
 #include "core/record/names.h"
@@ -121,7 +122,7 @@ static void healing_close(struct healing *healing)
 #define AUTO_HEALING __attribute__((cleanup(healing_close)))
 
 static int healing_open(struct healing *healing, memories_context *context, const char *id,
-                        const struct memories_heal_options *given, memories_error **error)
+                        const struct memories_heal_options *given, uint32_t flags, memories_error **error)
 {
     healing->options = memories_heal_options_init();
     if (argument_options(&healing->options, sizeof healing->options,
@@ -129,8 +130,14 @@ static int healing_open(struct healing *healing, memories_context *context, cons
                          "memories_heal_options", error) ||
         argument_flags(healing->options.flags, 0, error))
         return MEMORIES_INVALID;
-    healing->session = session_find(context, id, error);
-    return healing->session ? 0 : MEMORIES_FAILED;
+    const char *const *nodes = healing->options.nodes;
+    if (flags & MEMORIES_FORGET && !(nodes && *nodes) && !healing->options.force_new_cluster) {
+        error_set(error, MEMORIES_INVALID, "only nodes that are named can be given up");
+        error_hint(error, "name them with --node NODE");
+        return MEMORIES_INVALID;
+    }
+    healing->session = give_up_find_session(context, id, flags, error);
+    return healing->session ? session_require_open(healing->session, true, error) : MEMORIES_FAILED;
 }
 
 /* Finds the nodes that are replaced. */
@@ -146,11 +153,41 @@ static int healing_choose(struct healing *healing, uint32_t flags, memories_erro
     return healing->losses ? 0 : error_no_memory(error);
 }
 
+/* The first node to be replaced that the provider could not read or delete; NULL: none. Borrowed from `recorded`. */
+static const char *find_unreached(const struct healing *healing, json_object *recorded, const memories_error *error)
+{
+    bool is_replacing = pending_get(healing->session->record, PENDING_REPLACING);
+    const char *where = error->is_from_creation || error->is_from_converge ? NULL : memories_error_where(error);
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_at(recorded, i);
+        const char *node = json_get_string(resource, "node");
+        if (node && json_has_string(healing->names, node) &&
+            ((is_replacing && json_says(resource, "doubt", "delete")) || (where && json_says(resource, "key", where))))
+            return node;
+    }
+    return NULL;
+}
+
+static void offer_way_out(const struct healing *healing, memories_error **error)
+{
+    struct session *session = healing->session;
+    bool has_failed = error && *error && memories_error_code(*error) != MEMORIES_CANCELLED;
+    AUTO_JSON json_object *recorded = has_failed ? session_recorded(session, NULL) : NULL;
+    const char *node = recorded ? find_unreached(healing, recorded, *error) : NULL;
+    memories_error *more = NULL;
+    if (!node)
+        return;
+    error_set(&more, memories_error_code(*error), "%s is not replaced until its machine is deleted", node);
+    error_hint(&more, "if that is gone for good, give it up with: memories heal %s --node %s --forget", session->id,
+               node);
+    error_chain(error, more);
+}
+
 memories_deployment *memories_heal(memories_context *context, const char *id, const struct memories_heal_options *given,
                                    uint32_t flags, memories_error **error)
 {
     AUTO_HEALING struct healing healing = { 0 };
-    if (context_begin_change(context, flags, error) || healing_open(&healing, context, id, given, error) ||
+    if (give_up_begin_change(context, flags, error) || healing_open(&healing, context, id, given, flags, error) ||
         session_lock(healing.session, error) || healing_choose(&healing, flags, error))
         return NULL;
     AUTO_JSON json_object *config = json_ref(record_config(healing.session->record));
@@ -158,9 +195,14 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
                                    .config = config,
                                    .replaced = json_count(healing.names) ? healing.names : NULL,
                                    .losses = healing.losses,
+                                   .gives_up = flags & MEMORIES_FORGET,
                                    .force_new_cluster = healing.options.force_new_cluster,
                                    .detail = healing.names };
-    return change_carry_out(healing.session, &update, flags, error) ? NULL : outcome_of(healing.session->record, error);
+    if (!change_carry_out(healing.session, &update, flags, error))
+        return outcome_of(healing.session->record, error);
+    if (!update.gives_up)
+        offer_way_out(&healing, error);
+    return NULL;
 }
 
 char *memories_plan_heal(memories_context *context, const char *id, const struct memories_heal_options *given,
@@ -168,7 +210,8 @@ char *memories_plan_heal(memories_context *context, const char *id, const struct
 {
     AUTO_HEALING struct healing healing = { 0 };
     context_begin(context);
-    if (healing_open(&healing, context, id, given, error) || healing_choose(&healing, MEMORIES_ALLOW_DATA_LOSS, error))
+    if (healing_open(&healing, context, id, given, 0, error) ||
+        healing_choose(&healing, MEMORIES_ALLOW_DATA_LOSS, error))
         return NULL;
     struct session *session = healing.session;
     session->reason = FOR_HEAL;

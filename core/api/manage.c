@@ -10,6 +10,7 @@
 #include "core/converge/replacement.h"
 #include "core/realize/deletion.h"
 #include "core/realize/forget_secrets.h"
+#include "core/realize/give_up.h"
 #include "core/realize/realize.h"
 
 struct change {
@@ -46,10 +47,24 @@ static int require_power(struct session *session, const struct change *change, m
     return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
 }
 
+/* The last deletion that was asked for counts, also against a heal that gives nodes up. */
+static int note_giving_up(struct session *session, uint32_t flags, memories_error **error)
+{
+    if (!(flags & MEMORIES_FORGET))
+        return pending_get(session->record, PENDING_GIVING_UP)
+                   ? session_set_pending(session, PENDING_GIVING_UP, NULL, error)
+                   : 0;
+    json_object *all = json_object_new_boolean(true);
+    return all ? session_set_pending(session, PENDING_GIVING_UP, all, error) : error_no_memory(error);
+}
+
 static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
 {
     session->reason = change->reason;
-    int failed = require_power(session, change, error);
+    bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
+    int failed = deletes ? 0 : session_require_open(session, true, error);
+    if (!failed)
+        failed = require_power(session, change, error);
     if (!failed)
         failed = session_lock(session, error);
     if (!failed)
@@ -63,6 +78,8 @@ static int carry_out(struct session *session, const struct change *change, uint3
         failed = replacement_allow(session, error);
     if (!failed && !strcmp(goal, "stopped") && !strcmp(record_status(session->record), "running"))
         forget_learn(session, true);
+    if (!failed && change->reason == FOR_DELETE)
+        failed = note_giving_up(session, flags, error);
     if (!failed)
         failed = session_set_goal(session, goal, status_under_way(change, session->record), error);
     if (failed)
@@ -94,10 +111,25 @@ static void say_which_is_deleted(struct session *session, const char *given)
         session_say(session, MEMORIES_EVENT_WARNING, "loss", line);
 }
 
+static struct session *open_session(memories_context *context, const char *id, const struct change *change,
+                                    uint32_t flags, memories_error **error)
+{
+    bool deletes = change->reason == FOR_DELETE;
+    if ((deletes ? give_up_begin_change : context_begin_change)(context, flags, error))
+        return NULL;
+    AUTO_ERROR memories_error *problem = NULL;
+    struct session *session = give_up_find_session(context, id, flags, &problem);
+    AUTO_JSON json_object *record = !session && deletes ? context_find_record(context, id, NULL) : NULL;
+    if (record && memories_error_code(problem) != MEMORIES_CANCELLED)
+        deletion_offer_way_out(record_id(record), &problem);
+    error_move(error, STEAL(problem));
+    return session;
+}
+
 static memories_deployment *change_goal(memories_context *context, const char *id, const struct change *change,
                                         uint32_t flags, memories_error **error)
 {
-    struct session *session = context_begin_change(context, flags, error) ? NULL : session_find(context, id, error);
+    struct session *session = open_session(context, id, change, flags, error);
     if (!session)
         return NULL;
     memories_deployment *deployment = NULL;

@@ -52,7 +52,9 @@ static int put_result(json_object *target, json_object *record)
             return MEMORIES_NO_MEMORY;
     }
     json_object *notes = record_notes(record), *client = record_client(record);
-    if (client && json_set(target, "client", json_ref(client)))
+    json_object *forgotten = pending_get(record, PENDING_FORGOTTEN);
+    if ((client && json_set(target, "client", json_ref(client))) ||
+        (forgotten && json_set(target, "forgotten", json_ref(forgotten))))
         return MEMORIES_NO_MEMORY;
     return json_set(target, "notes", notes ? json_ref(notes) : json_object_new_array());
 }

@@ -38,6 +38,7 @@ static const struct option {
     { "allow-data-loss", "MEMORIES_ALLOW_DATA_LOSS", NULL },
     { "ca", "MEMORIES_ROTATE_AUTHORITY", NULL },
     { "force-new-cluster", "force_new_cluster", NULL },
+    { "forget", "MEMORIES_FORGET", NULL },
     { "from", "backup", "memories_config_load_backup" },
     { "isolate", "isolation", "memories_isolate_plugin" },
     { "json", NULL, NULL },

@@ -238,6 +238,7 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            (redesign->is_abandoned ? pending_put(changes, record, PENDING_ABANDONED, json_ref(yes))
                                    : pending_carry_over(changes, record)) ||
            pending_put(changes, record, PENDING_REPLACING, json_ref(update->replaced)) ||
+           pending_put(changes, record, PENDING_GIVING_UP, json_ref(redesign->session->giving_up)) ||
            pending_put(changes, record, PENDING_SURVIVOR, json_ref(survivor)) ||
            session_put_sources(redesign->session, changes);
 }
@@ -279,12 +280,15 @@ static int check_change(struct redesign *redesign, bool is_allowed, memories_err
     return failed || is_allowed ? failed : update_check_refuse_losses(redesign->blueprint.check, error);
 }
 
-/* heal replaces nodes whatever they store, but for what the topology holds too dear for that. */
-static int require_consent(json_object *losses, memories_error **error)
+/* heal replaces nodes whatever they store, but for what the topology holds too dear for that. A node that is given up
+ * may only be out of reach for a while, so all its data are that dear. */
+static int require_consent(const struct update *update, json_object *losses, memories_error **error)
 {
     for (size_t i = 0; i < json_count(losses); i++) {
         json_object *loss = json_object_array_get_idx(losses, i);
         const char *rescue = json_get_string(loss, "rescue");
+        if (!rescue && update->gives_up && !update->force_new_cluster)
+            rescue = "if the node may come back, wait for it; if not, see that you have a backup";
         if (!rescue)
             continue;
         error_set(error, MEMORIES_CONFLICT, "%s would be replaced, and its data lost", json_get_string(loss, "node"));
@@ -307,7 +311,10 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
     bool keeps_data = !update->replaced && !is_allowed;
     int failed = session_release_check(redesign->session, redesign->blueprint.spec, update->replaced,
                                        update->force_new_cluster, keeps_data, redesign->losses, error);
-    return failed || is_allowed ? failed : require_consent(redesign->losses, error);
+    if (failed || is_allowed)
+        return failed;
+    failed = require_consent(update, redesign->losses, error);
+    return failed ? failed : require_consent(update, update->losses, error);
 }
 
 int redesign_record(struct session *session, const struct update *update, uint32_t flags, memories_error **error)
@@ -315,6 +322,7 @@ int redesign_record(struct session *session, const struct update *update, uint32
     struct redesign redesign = { .session = session, .update = *update };
     bool runs = record_has_goal(session->record, "running");
     bool is_allowed = flags & MEMORIES_ALLOW_DATA_LOSS;
+    session->giving_up = update->gives_up ? update->replaced : NULL;
     int failed = restore_refuse_pending(session, error);
     if (!failed && runs)
         failed = session_refuse_lost_secrets(session, error);
@@ -335,6 +343,7 @@ int redesign_record(struct session *session, const struct update *update, uint32
         failed = prepare_certificates(&redesign, error);
     if (!failed)
         failed = put_on_record(&redesign, error);
+    session->giving_up = NULL;
     redesign_clear(&redesign);
     return failed;
 }

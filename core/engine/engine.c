@@ -366,6 +366,8 @@ static int approve(struct engine *engine, const struct plan *plan, memories_erro
  */
 static json_object *look_first(struct engine *engine, json_object *desired, bool stopped, memories_error **error)
 {
+    if (engine->except.reads_nothing)
+        return store_resource_list(engine->store, engine->deployment, error);
     AUTO_JSON json_object *seen =
         engine->is_seen ? store_resource_list(engine->store, engine->deployment, error) : NULL;
     bool settled = seen;

@@ -34,6 +34,7 @@ struct engine_exceptions {
     json_object *keys;  /* {key: anything}: recorded resources that stay although they are not desired. NULL: none */
     bool are_not_lost;  /* the deployment can work with `nodes` as they are, between the turns of other nodes */
     bool stops_only_nodes; /* what belongs to no node, such as a load balancer, goes on running */
+    bool reads_nothing;    /* the run begins without a refresh, with what is on record */
 };
 
 struct engine {
@@ -65,6 +66,9 @@ struct engine {
     /* The deployment is being stopped or deleted: a resource that can't be read is taken as it is on record, with a
      * warning and "unread": true. */
     bool winds_down;
+    /* Not NULL: what fails will be given up, so each operation has a call of its own. If these are names of nodes, a
+     * refresh does not read their resources, and returns them as "lost". */
+    json_object *given_up;
     struct engine_exceptions except;
     /* For a trial: loses the first answer about each type that is created; NULL: no answer is lost. */
     struct losses *losses;

@@ -9,6 +9,8 @@
 #include "core/base/error.h"
 #include "core/engine/executor.h"
 
+#define LAST_LOOK_MS 2000 /* for a call after the deadline of its operations */
+
 bool task_may_repeat(const struct task *task, const memories_error *error)
 {
     switch (memories_error_code(error)) {
@@ -87,6 +89,15 @@ static void forward_progress(size_t index, const char *text, void *user_data)
         executor_report(job->executor, MEMORIES_EVENT_PROGRESS, job->tasks[index], NULL, text);
 }
 
+/* A call may take as long as its operations. */
+static int64_t longest_silence_ms(const struct job *job)
+{
+    int64_t now_ms = clock_monotonic_ms(), until_ms = now_ms;
+    for (size_t i = 0; i < job->count; i++)
+        until_ms = job->tasks[i]->deadline_ms > until_ms ? job->tasks[i]->deadline_ms : until_ms;
+    return until_ms - now_ms + LAST_LOOK_MS;
+}
+
 static int call_provider(struct job *job, memories_error **error)
 {
     const struct engine *engine = job->executor->engine;
@@ -94,6 +105,8 @@ static int call_provider(struct job *job, memories_error **error)
     environment.on_log = forward_log;
     environment.on_progress = forward_progress;
     environment.user_data = job;
+    if (environment.silence_ms)
+        environment.silence_ms = longest_silence_ms(job);
     AUTO_FREE struct memories_operation *storage = calloc(job->count, sizeof *storage);
     AUTO_FREE const struct memories_operation **pointers = calloc(job->count, sizeof *pointers);
     if (!storage || !pointers)

@@ -23,6 +23,7 @@ struct call_environment {
     const char *deployment;     /* the deployment's id, or NULL */
     const atomic_int *cancel;   /* the call is to stop when this is not 0 */
     int64_t deadline_ms;        /* the end of the caller's time limit (clock_monotonic_ms); 0: there is none */
+    int64_t silence_ms;         /* the process of an isolated plugin is killed when it says nothing for so long; 0: never */
     struct http_client *http;
     struct secrets *secrets;    /* certificates and keys of the deployment */
     struct admission *admission; /* the addresses that its nodes let in */

@@ -2,6 +2,8 @@
 #include "core/loader/isolate.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -86,6 +88,30 @@ static int32_t fail_with(struct remote *remote, struct memories_call *call, cons
     return host_of(remote)->fail(call, &detail);
 }
 
+/* A slot that blocks can only be ended with its process. */
+static int32_t fail_silent(struct remote *remote, uint64_t generation, struct memories_call *call)
+{
+    AUTO_ERROR memories_error *error = NULL;
+    pthread_mutex_lock(&remote->lock);
+    if (remote->process.pid && remote->process.generation == generation)
+        plugin_process_bury(&remote->process);
+    pthread_mutex_unlock(&remote->lock);
+    error_set(&error, MEMORIES_FAILED, "%s %s hangs: its slot %s has not answered for %lld s",
+              plugin_kind_name(remote->plugin->kind), remote->plugin->name, call->slot,
+              (long long)(call->environment->silence_ms / 1000));
+    return fail_with(remote, call, error);
+}
+
+static bool stays_silent(int fd, int64_t silence_ms)
+{
+    struct pollfd socket = { .fd = fd, .events = POLLIN };
+    int ready = 1;
+    while (silence_ms && (ready = poll(&socket, 1, silence_ms < INT_MAX ? (int)silence_ms : -1)) < 0 &&
+           errno == EINTR) {
+    }
+    return !ready;
+}
+
 /* Gives the process its end of a call's socket, and closes that here. false: that process has ended. */
 static bool begin_call(struct remote *remote, uint64_t generation, int socket)
 {
@@ -127,6 +153,8 @@ static int32_t carry(struct remote *remote, const struct invocation *invocation,
     while (alive) {
         AUTO_MESSAGE struct message question = { 0 };
         AUTO_MESSAGE struct message answer = { 0 };
+        if (stays_silent(fd, call->environment->silence_ms))
+            return fail_silent(remote, target.generation, call);
         if (channel_receive(fd, &question))
             break;
         enum isolate_service service = (enum isolate_service)message_number(&question);

@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/context/packing.h"
 #include "core/converge/run.h"
+#include "core/realize/give_up.h"
 #include "core/realize/orphans.h"
 #include "core/realize/power.h"
 #include "core/record/unwell.h"
@@ -57,12 +58,20 @@ static void stop_left(struct session *session, const memories_error *problem)
         power_switch_rest(session, NULL, true, NULL); /* a failure is an event; the error is that of the deletion */
 }
 
-int deletion_remove_resources(struct session *session, memories_error **error)
+static int delete_or_stop(struct session *session, memories_error **error)
 {
-    int failed = delete_resources(session, error);
+    int failed = session_require_open(session, false, error);
+    if (failed)
+        return failed;
+    failed = delete_resources(session, error);
     if (failed)
         stop_left(session, *error);
     return failed;
+}
+
+int deletion_remove_resources(struct session *session, memories_error **error)
+{
+    return give_up_is_for_all(session) ? give_up_all(session, delete_or_stop, error) : delete_or_stop(session, error);
 }
 
 int deletion_remove_record(struct session *session, memories_error **error)
@@ -95,14 +104,29 @@ char *deletion_list_left(struct session *session)
     return buffer_take(&keys);
 }
 
+#define FORGET_HINT "give up what is gone for good with: memories delete %s --forget"
+
+void deletion_offer_way_out(const char *id, memories_error **error)
+{
+    memories_error *more = NULL;
+    error_set(&more, memories_error_code(*error), "%s can't be deleted without working plugins and credentials", id);
+    error_hint(&more, "remove the cause, or " FORGET_HINT, id);
+    error_chain(error, more);
+}
+
 void deletion_name_left(struct session *session, memories_error **error)
 {
+    if (*error && (*error)->locks_out) {
+        deletion_offer_way_out(session->id, error);
+        return;
+    }
     bool is_late = *error && session_is_out_of_time(session);
     AUTO_FREE char *left = is_late || session_can_go_on(session, *error) ? deletion_list_left(session) : NULL;
     if (!left)
         return;
     memories_error *more = NULL;
     error_set(&more, memories_error_code(*error), "%s is deleted as far as possible; left are: %s", session->id, left);
-    error_hint(&more, "%sfinish with: memories delete %s", is_late ? "" : "remove the cause, then ", session->id);
+    error_hint(&more, "%sfinish with: memories delete %s; or " FORGET_HINT, is_late ? "" : "remove the cause, then ",
+               session->id, session->id);
     error_chain(error, more);
 }

@@ -14,5 +14,7 @@ int deletion_remove_record(struct session *session, memories_error **error);
 char *deletion_list_left(struct session *session);
 /* Adds what is left to the error of a deletion. */
 void deletion_name_left(struct session *session, memories_error **error);
+/* Adds to an error after which nothing can be deleted that MEMORIES_FORGET gets past it. */
+void deletion_offer_way_out(const char *id, memories_error **error);
 
 #endif

@@ -2,12 +2,14 @@ core_sources += \
 	core/realize/create.c core/realize/create.h \
 	core/realize/deletion.c core/realize/deletion.h \
 	core/realize/forget_secrets.c core/realize/forget_secrets.h \
+	core/realize/give_up.c core/realize/give_up.h \
 	core/realize/old_keys.c core/realize/old_keys.h \
 	core/realize/orphans.c core/realize/orphans.h \
 	core/realize/own_programs.c core/realize/own_programs.h \
 	core/realize/power.c core/realize/power.h \
 	core/realize/realize.c core/realize/realize.h \
 	core/realize/release.c core/realize/release.h \
+	core/realize/remains.c core/realize/remains.h \
 	core/realize/renew.c core/realize/renew.h \
 	core/realize/reservation.c core/realize/reservation.h \
 	core/realize/restarts.c core/realize/restarts.h \

@@ -17,6 +17,7 @@ static const struct {
     [PENDING_RESTORING] = { "restoring", true, false },  [PENDING_RESTART] = { "restart", true, true },
     [PENDING_UNTRIED] = { "untried", false, true },      [PENDING_ROLLED_BACK] = { "rolled_back", false, false },
     [PENDING_SOURCES] = { "sources", true, true },       [PENDING_SHIPPED] = { "shipped", false, false },
+    [PENDING_GIVING_UP] = { "giving_up", false, false }, [PENDING_FORGOTTEN] = { "forgotten", false, true },
     [PENDING_ORIGIN] = { "origin", false, true },        [PENDING_SERVER_ARRIVED] = { "server_arrived", true, true },
 };
 

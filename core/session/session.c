@@ -21,7 +21,8 @@
 #define BUSY_LOOK_MS 100  /* the pause between two looks whether another process still works on the deployment */
 /* How long a call waits at least for work that a program does of its own accord. */
 #define GIVE_WAY_MS (10 * 60 * 1000)
-#define SEEN_MS 10000 /* how long the records count as up to date, if nothing is done */
+#define SILENCE_MS 60000 /* how long a provider may block in `open` or `discover`, if that is limited */
+#define SEEN_MS 10000    /* how long the records count as up to date, if nothing is done */
 
 /* ---- What plugins and engine report ---- */
 
@@ -183,14 +184,11 @@ static int open_secrets(struct session *session, memories_error **error)
     return session->secrets ? 0 : MEMORIES_FAILED;
 }
 
-static int session_open(struct session *session, const char *topology, const char *provider, json_object *config,
-                        memories_error **error)
+static int open_services(struct session *session, memories_error **error)
 {
     session->store = context_store(session->context, error);
     struct http_client *http = session->store ? context_http(session->context, error) : NULL;
-    session->topology = http ? context_topology(session->context, topology, config, error) : NULL;
-    session->provider = session->topology ? context_provider(session->context, provider, config, error) : NULL;
-    if (!session->provider || open_secrets(session, error))
+    if (!http || open_secrets(session, error))
         return MEMORIES_FAILED;
     session->environment = (struct call_environment){ .deployment = session->id,
                                                       .cancel = &session->context->cancel,
@@ -199,7 +197,7 @@ static int session_open(struct session *session, const char *topology, const cha
                                                       .on_log = on_plugin_log,
                                                       .user_data = session };
     session_set_timeout(session, session->context->patience_ms);
-    return open_instance(session, config, error);
+    return 0;
 }
 
 void session_set_timeout(struct session *session, int64_t timeout_ms)
@@ -208,10 +206,10 @@ void session_set_timeout(struct session *session, int64_t timeout_ms)
     session->environment.deadline_ms = timeout_ms ? session->began_ms + timeout_ms : 0;
 }
 
-struct session *session_new(memories_context *context, const char *id, const char *name, const char *topology,
-                            const char *provider, json_object *config, memories_error **error)
+static struct session *session_without_plugins(memories_context *context, const char *id, const char *name,
+                                               memories_error **error)
 {
-    struct session *session = calloc(1, sizeof *session);
+    AUTO_SESSION struct session *session = calloc(1, sizeof *session);
     if (!session)
         return error_null(error);
     session->context = context;
@@ -219,11 +217,19 @@ struct session *session_new(memories_context *context, const char *id, const cha
     session->id = strdup(id);
     session->name = name ? strdup(name) : NULL;
     if (!session->id || (name && !session->name))
-        error_no_memory(error);
-    else if (!session_open(session, topology, provider, config, error))
-        return session;
-    session_free(session);
-    return NULL;
+        return error_null(error);
+    return open_services(session, error) ? NULL : STEAL(session);
+}
+
+struct session *session_new(memories_context *context, const char *id, const char *name, const char *topology,
+                            const char *provider, json_object *config, memories_error **error)
+{
+    AUTO_SESSION struct session *session = session_without_plugins(context, id, name, error);
+    if (!session)
+        return NULL;
+    session->topology = context_topology(context, topology, config, error);
+    session->provider = session->topology ? context_provider(context, provider, config, error) : NULL;
+    return session->provider && !open_instance(session, config, error) ? STEAL(session) : NULL;
 }
 
 void session_use_record(struct session *session, json_object *record)
@@ -244,13 +250,71 @@ struct session *session_for_config(memories_context *context, json_object *recor
     return session;
 }
 
-struct session *session_find(memories_context *context, const char *id, memories_error **error)
+struct session *session_for_record(memories_context *context, json_object *record, memories_error **error)
 {
-    AUTO_JSON json_object *record = context_find_record(context, id, error);
-    struct session *session = record ? session_for_config(context, record, record_config(record), error) : NULL;
+    struct session *session = session_for_config(context, record, record_config(record), error);
     if (session)
         session->follows_record = true;
     return session;
+}
+
+struct session *session_find(memories_context *context, const char *id, memories_error **error)
+{
+    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    return record ? session_for_record(context, record, error) : NULL;
+}
+
+void session_limit_silence(struct session *session, bool is_limited)
+{
+    int64_t patience_ms = session->context->patience_ms;
+    session->environment.silence_ms = !is_limited ? 0 : patience_ms ? patience_ms : SILENCE_MS;
+}
+
+/* A plugin that is built in can't be isolated. */
+static const struct plugin *isolated_provider(struct session *session, memories_error **error)
+{
+    const char *name = record_provider(session->record);
+    AUTO_JSON json_object *wish = json_object_new_object();
+    const struct plugin *isolated =
+        json_set_bool(wish, "isolate", true) ? NULL : context_provider(session->context, name, wish, NULL);
+    return isolated ? isolated : context_provider(session->context, name, record_config(session->record), error);
+}
+
+struct session *session_salvage(memories_context *context, json_object *record, memories_error **error)
+{
+    static const struct plugin missing;
+    struct session *session = session_without_plugins(context, record_id(record), record_name(record), error);
+    if (!session)
+        return NULL;
+    session_use_record(session, json_ref(record));
+    const struct plugin *topology = context_topology(context, record_topology(record), record_config(record), NULL);
+    const struct plugin *provider = isolated_provider(session, &session->unopened);
+    session->topology = topology ? topology : &missing;
+    session->provider = provider ? provider : &missing;
+    session_limit_silence(session, true);
+    session->follows_record = provider && !open_instance(session, record_config(record), &session->unopened);
+    session_limit_silence(session, false);
+    return session;
+}
+
+int session_require_open(struct session *session, bool needs_topology, memories_error **error)
+{
+    if (session->unopened)
+        return error_move(error, error_copy(session->unopened));
+    if (!needs_topology || session->topology->name)
+        return 0;
+    json_object *record = session->record;
+    const struct plugin *topology =
+        context_topology(session->context, record_topology(record), record_config(record), error);
+    session->topology = topology ? topology : session->topology;
+    return topology ? 0 : MEMORIES_FAILED;
+}
+
+json_object *session_giving_up(const struct session *session)
+{
+    if (session->context->purpose.remark)
+        return NULL;
+    return session->giving_up ? session->giving_up : pending_get(session->record, PENDING_GIVING_UP);
 }
 
 void session_free(struct session *session)
@@ -262,6 +326,7 @@ void session_free(struct session *session)
         store_lease_release(session->store, session->lease);
     if (session->instance)
         call_close(session->provider, session->instance);
+    memories_error_free(session->unopened);
     secrets_free(session->secrets);
     json_object_put(session->record);
     json_object_put(session->bootstrapped);
@@ -474,6 +539,7 @@ static struct engine engine_of(struct session *session)
                             .user_data = session,
                             .timeout_ms = session->context->operation_timeout_ms,
                             .winds_down = session->winds_down,
+                            .given_up = session_giving_up(session),
                             .patience_ms = session->timeout_ms,
                             .generation_floor = generation_floor(session->record),
                             .losses = session->context->losses,
@@ -506,7 +572,7 @@ json_object *session_recorded(struct session *session, memories_error **error)
 
 json_object *session_refresh(struct session *session, memories_error **error)
 {
-    if (session_has_seen(session))
+    if (session_has_seen(session) && !session_giving_up(session))
         return session_recorded(session, error);
     session_fill_engine(session);
     int64_t now_ms = clock_monotonic_ms();

@@ -25,7 +25,9 @@ struct session {
     const struct plugin *topology;
     const struct plugin *provider;
     void *instance;
-    bool follows_record; /* the instance was opened with the configuration on record */
+    memories_error *unopened; /* of session_salvage: why there is no instance; else NULL */
+    json_object *giving_up;   /* PENDING_GIVING_UP of a change that is not on record yet, or NULL; borrowed */
+    bool follows_record;      /* the instance was opened with the configuration on record */
     struct store *store;
     struct secrets *secrets;
     struct call_environment environment;
@@ -59,6 +61,16 @@ typedef int session_step(struct session *session, memories_error **error);
 struct session *session_new(memories_context *context, const char *id, const char *name, const char *topology,
                             const char *provider, json_object *config, memories_error **error);
 struct session *session_find(memories_context *context, const char *id, memories_error **error);
+struct session *session_for_record(memories_context *context, json_object *record, memories_error **error);
+/* The same for work that gives up what fails. The provider runs in a process of its own, which is ended if it hangs. If
+ * it can't be opened, `unopened` tells why; a plugin that is missing is one without slots and description. */
+struct session *session_salvage(memories_context *context, json_object *record, memories_error **error);
+/* Whether calls of such a provider are ended when they hang. */
+void session_limit_silence(struct session *session, bool is_limited);
+/* PENDING_GIVING_UP, unless a program works of its own accord. Borrowed. */
+json_object *session_giving_up(const struct session *session);
+/* Fails if the provider of such a session is not open, or if its topology is needed and missing. */
+int session_require_open(struct session *session, bool needs_topology, memories_error **error);
 /* A session for a deployment that gets another configuration: the provider is opened with that one. */
 struct session *session_for_config(memories_context *context, json_object *record, json_object *config,
                                    memories_error **error);

@@ -361,6 +361,14 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
  * limit is over, the new configuration stays, so that memories_resume can finish the update. `memories update` uses
  * this flag by default. Since 1.2. */
 #define MEMORIES_ROLL_BACK_UNHEALTHY 16u
+/* delete, and heal of named nodes: what can't be deleted is given up: it goes from the record, and may stay at the
+ * provider. A deletion needs no working plugins for that. The context's time limit holds for each attempt. Each such
+ * resource is told as MEMORIES_EVENT_WARNING with the operation "forgotten", as an event "forgotten" of the audit trail,
+ * and until the next update, scale or heal in the deployment's JSON: "forgotten": [{"key", "type", "node", "outputs",
+ * "provider", "reason", "message", "may_hold": ["programs", "data", "keys", "secrets"], "secret_names"}]. A node with
+ * the only copy of data needs MEMORIES_ALLOW_DATA_LOSS too. The flag is recorded, for memories_resume. Calls with a
+ * purpose (care.h) never give anything up. Since 1.3. */
+#define MEMORIES_FORGET 32u
 
 /* Deploys, and waits until the topology says that the deployment works. If this fails, everything that was created is
  * deleted again, unless MEMORIES_KEEP_ON_FAILURE is set. If the deletion fails too, the error says what is left. */

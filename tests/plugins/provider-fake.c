@@ -23,6 +23,9 @@
  * MEMORIES_FAKE_CRASH="create node/node2" makes it crash before it does that; "create node/node2 after" when it is
  * done, and before it has said so.
  *
+ * MEMORIES_FAKE_GONE="ID HOW": the object with this id can't be reached. With "fails" each operation on it does, with
+ * "unknown" its state is that, and with "blocks" the slot never returns.
+ *
  * MEMORIES_FAKE_TYPES='{"fake.firewall": {"admits": true}}' adds types, or members of types, to its description.
  *
  * Programs for a node run on this machine. "restart" in place of one adds "NODE SERVICE" to <state_dir>/fake/restarted;
@@ -39,6 +42,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -392,6 +396,22 @@ static const char *crash_wanted(const char *name, const char *key)
     return !strcmp(wish + length, " after") ? "after" : !wish[length] ? "before" : NULL;
 }
 
+/* HOW of MEMORIES_FAKE_GONE; NULL if the operation's object can be reached. */
+static const char *how_gone(const struct memories_operation *operation)
+{
+    AUTO_JSON json_object *outputs = operation->outputs ? json_tokener_parse(operation->outputs) : NULL;
+    const char *wish = getenv("MEMORIES_FAKE_GONE"), *id = json_get_string(outputs, "id");
+    return wish && id && !strncmp(wish, id, strlen(id)) && wish[strlen(id)] == ' ' ? wish + strlen(id) + 1 : NULL;
+}
+
+static int32_t answer_gone(const struct work *work, const char *how, const char *name)
+{
+    if (strcmp(how, "unknown"))
+        return plugin_operation_fail(work->call, work->index, MEMORIES_FAILED, NULL, NULL, "it does not answer");
+    uint32_t state = strcmp(name, "read") ? MEMORIES_STATE_PENDING : MEMORIES_STATE_UNKNOWN;
+    return plugin_host->operation_result(work->call, work->index, state, NULL, 50);
+}
+
 /* The batch's delay, in steps short enough to notice that the caller wants to stop. */
 static int32_t wait_delay(const struct instance *instance, struct memories_call *call)
 {
@@ -420,6 +440,8 @@ static int32_t run_one(struct instance *instance, struct work *work, const char 
     work->inputs = inputs;
     work->outputs = outputs;
     work->object = find_object(work);
+    if (how_gone(operation))
+        return answer_gone(work, how_gone(operation), name);
     json_object *knob = failure_wanted(instance, name, operation->key);
     if (knob && !json_get_bool(knob, "after", false))
         return fail_operation(work, knob);
@@ -465,6 +487,9 @@ static int32_t run_batch(struct instance *instance, struct memories_call *call, 
     int32_t code = wait_delay(instance, call);
     if (code)
         return code;
+    for (size_t i = 0; i < count; i++)
+        while (how_gone(operations[i]) && !strcmp(how_gone(operations[i]), "blocks"))
+            pause();
     AUTO_FD int lock = lock_directory(instance);
     if (lock < 0)
         return plugin_fail_errno(call, errno, instance->directory, NULL, "can't lock the fake provider's directory");

@@ -2,12 +2,14 @@
 
 check_PROGRAMS += %D%/api/test_api %D%/api/test_arguments %D%/api/test_autoscale %D%/api/test_care %D%/api/test_heal \
 	%D%/api/test_optional_members %D%/api/test_recover %D%/api/test_replacement %D%/api/test_restart \
-	%D%/api/test_rollback %D%/api/test_rotate %D%/api/test_scale %D%/api/test_secrets %D%/api/test_bundles
+	%D%/api/test_rollback %D%/api/test_rotate %D%/api/test_scale %D%/api/test_secrets %D%/api/test_bundles \
+	%D%/api/test_forget
 %C%_api_test_api_LDADD = $(unit_libs)
 %C%_api_test_arguments_LDADD = $(api_test_libs)
 %C%_api_test_autoscale_LDADD = $(api_test_libs)
 %C%_api_test_bundles_LDADD = $(api_test_libs)
 %C%_api_test_care_LDADD = $(api_test_libs)
+%C%_api_test_forget_LDADD = $(api_test_libs)
 %C%_api_test_heal_LDADD = $(api_test_libs)
 %C%_api_test_optional_members_LDADD = $(api_test_libs)
 %C%_api_test_recover_LDADD = $(api_test_libs)

@@ -269,12 +269,18 @@ class Deployment:
         nodes: Optional[Iterable[str]] = None,
         *,
         force_new_cluster: Optional[str] = None,
+        forget: bool = False,
         allow_data_loss: bool = False,
         wait: bool = True,
     ) -> Document:
         """Replaces nodes that are lost, or those that are named."""
         return self.manager.heal_deployment(
-            self.id, nodes, force_new_cluster=force_new_cluster, allow_data_loss=allow_data_loss, wait=wait
+            self.id,
+            nodes,
+            force_new_cluster=force_new_cluster,
+            forget=forget,
+            allow_data_loss=allow_data_loss,
+            wait=wait,
         )
 
     def plan_heal(self, nodes: Optional[Iterable[str]] = None, *, force_new_cluster: Optional[str] = None) -> Document:
@@ -328,9 +334,10 @@ class Deployment:
         """Asks whoever works on it to stop."""
         self.manager.interrupt_deployment(self.id)
 
-    def delete(self, *, wait: bool = True) -> Document:
-        """Removes the deployment and everything that was made for it, its data too."""
-        return self.manager.delete_deployment(self.id, wait=wait)
+    def delete(self, *, forget: bool = False, wait: bool = True) -> Document:
+        """Removes the deployment and everything that was made for it, its data too. forget: what can't be deleted is
+        given up, and named in the result's "forgotten"."""
+        return self.manager.delete_deployment(self.id, forget=forget, wait=wait)
 
     # ---- Looking ----
 

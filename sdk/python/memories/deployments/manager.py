@@ -39,6 +39,7 @@ from ._config import (
 )
 from ._library import (
     ALLOW_DATA_LOSS,
+    FORGET,
     AUTOSCALE_DRY_RUN,
     AUTOSCALE_ONCE,
     DEFRAGMENT_KEEP_REVISIONS,
@@ -674,12 +675,15 @@ class DeploymentManager:
         nodes: Optional[Iterable[str]] = None,
         *,
         force_new_cluster: Optional[str] = None,
+        forget: bool = False,
         allow_data_loss: bool = False,
         wait: bool = True,
     ) -> Document:
         """Replaces nodes that are lost, or those that are named. force_new_cluster: the node with which a cluster
-        begins that has lost its majority for ever; what only the others knew is lost."""
-        work = _change_of("heal", deployment, _heal_options(nodes, force_new_cluster), flags=_loss(allow_data_loss))
+        begins that has lost its majority for ever; what only the others knew is lost. forget: named nodes that can't be
+        deleted are given up, as in `delete_deployment`."""
+        flags = _loss(allow_data_loss) | (FORGET if forget else 0)
+        work = _change_of("heal", deployment, _heal_options(nodes, force_new_cluster), flags=flags)
         return self._change("heal", work, wait, after=deployment)
 
     def backup_deployment(
@@ -747,11 +751,14 @@ class DeploymentManager:
         work = _change_of("start", deployment, flags=_loss(allow_data_loss))
         return self._change("start", work, wait, after=deployment)
 
-    def delete_deployment(self, deployment: str, *, wait: bool = False) -> Document:
+    def delete_deployment(self, deployment: str, *, forget: bool = False, wait: bool = False) -> Document:
         """Removes a deployment and everything that was made for it, its data too. A new deployment that is to have its
-        name waits for that."""
+        name waits for that.
+
+        forget: what can't be deleted is given up. With `wait`, the result's "forgotten" names what may be left; so do
+        the events."""
         _background.settle(self._settings, deployment, stop=True)
-        return self._change("delete", _change_of("delete", deployment), wait)
+        return self._change("delete", _change_of("delete", deployment, flags=FORGET if forget else 0), wait)
 
     def resume_deployment(self, deployment: str, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
         """Finishes what was interrupted."""
