@@ -296,7 +296,7 @@ static int destroy_unasked(struct session *session, json_object *recorded, json_
 
 int session_release(struct session *session, memories_error **error)
 {
-    json_object *replaced = replaced_nodes(session);
+    AUTO_JSON json_object *replaced = json_ref(replaced_nodes(session)); /* the record changes meanwhile */
     if (!session->topology->ops.topology.release && !json_count(replaced))
         return 0;
     AUTO_JSON json_object *leaving = recorded_leaving(session, error);

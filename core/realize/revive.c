@@ -130,7 +130,8 @@ int session_revive(struct session *session, memories_error **error)
     AUTO_JSON json_object *resources = session_recorded(session, error);
     AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
     AUTO_JSON json_object *chosen = programs ? find_halted(programs, &is_young) : NULL;
-    if (chosen && !json_object_object_length(chosen) && !is_young && json_count(programs)) {
+    /* The programs of a successor may keep ending until the topology has taken it in. */
+    if (chosen && !json_object_object_length(chosen) && !is_young && !session->has_leaving && json_count(programs)) {
         json_object_put(chosen);
         chosen = await_silence(session, error);
     }
