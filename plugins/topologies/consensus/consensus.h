@@ -23,6 +23,9 @@
 #define CONSENSUS_QUOTA_MIB 2048
 #define CONSENSUS_COMPACT_AFTER_S 3600
 
+/* From this revision of the spec on, members have the guard of plan_guard.h, and --pre-vote. */
+#define CONSENSUS_REVISION_GUARDED 1
+
 /* A request about the key "\0memories", which no client has. */
 #define CONSENSUS_OWN_KEY "{\"key\":\"AG1lbW9yaWVz\"}"
 /* A compaction that removes nothing, because the first key has revision 2. etcd refuses it after any other. */

@@ -68,6 +68,15 @@ static int64_t too_early(const struct cluster *cluster)
     return listening_ms - elapsed_ms;
 }
 
+static void warn_of_empty(const struct cluster *cluster)
+{
+    plugin_log(
+        cluster->call, MEMORIES_LOG_WARNING,
+        "%s is a new cluster without any key: if it had some, its members have lost them; bring them back out of a "
+        "backup with: memories restore %s FILE",
+        cluster->deployment, cluster->deployment);
+}
+
 /* A cluster that memories has formed gets its first write. Any other without one has formed by itself. */
 static int32_t look_for_loss(struct cluster *cluster)
 {
@@ -78,11 +87,7 @@ static int32_t look_for_loss(struct cluster *cluster)
         int32_t code = cluster_write_mark(cluster, NULL);
         return code ? code : cluster_note_compaction(cluster);
     }
-    plugin_log(
-        cluster->call, MEMORIES_LOG_WARNING,
-        "%s is a new cluster without any key: if it had some, its members have lost them; bring them back out of a "
-        "backup with: memories restore %s FILE",
-        cluster->deployment, cluster->deployment);
+    warn_of_empty(cluster);
     return MEMORIES_OK;
 }
 
@@ -249,15 +254,11 @@ static int32_t await_outvoted(struct cluster *cluster, const struct member *memb
                    poll_after_ms(cluster));
 }
 
-/* The cluster is left as it is. */
+/* The cluster is left as it is. The core tells of the loss, if it is still one. */
 static int32_t finish_without_data(struct cluster *cluster)
 {
-    plugin_log(
-        cluster->call, MEMORIES_LOG_WARNING,
-        "%s %s: its members have lost their data; bring them back out of a backup with: memories restore %s FILE",
-        cluster->deployment,
-        cluster_is_empty(cluster) ? "is a new cluster without any key" : "lacks keys that it has had",
-        cluster->deployment);
+    if (cluster_is_empty(cluster))
+        warn_of_empty(cluster);
     return done(cluster);
 }
 

@@ -55,7 +55,7 @@ const struct member *data_find_outvoted(const struct cluster *cluster)
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
         bool is_of_other = member->answered && member->cluster_id != current->cluster_id;
-        if (data_record(cluster) ? lineage_has_recorded_id(cluster, member) : is_of_other && data_are_given_up(cluster))
+        if (data_record(cluster) ? lineage_has_recorded_id(cluster, member) : is_of_other)
             return member;
         bool is_there = !strcmp(member->state, "ready") || !strcmp(member->state, "stopped");
         if (!member->answered && is_there && data_record(cluster) && (!silent || member->is_mute))
@@ -66,10 +66,10 @@ const struct member *data_find_outvoted(const struct cluster *cluster)
 
 void data_find_strangers(struct cluster *cluster)
 {
-    const struct member *outvoted = data_record(cluster) ? data_find_outvoted(cluster) : NULL;
+    const struct member *outvoted = data_find_outvoted(cluster);
     for (size_t i = 0; outvoted && i < cluster->count; i++) {
         struct member *member = &cluster->members[i];
-        if (!member->answered || lineage_has_recorded_id(cluster, member))
+        if (!member->answered || member->cluster_id == outvoted->cluster_id)
             continue;
         member->is_stranger = true;
         member->healthy = false;

@@ -119,15 +119,20 @@ static int32_t find_lineage(struct cluster *cluster, const struct member *member
     return *lineage ? MEMORIES_OK : read_mark(cluster, member, lineage);
 }
 
-/* Roles can't be read without a majority. The id has to do, unless the data are known to have been lost. */
-static const char *guess_lineage(struct cluster *cluster, const struct member *member)
+/* After a loss, a member without the guard may have founded the cluster again. */
+static bool may_have_founded(const struct cluster *cluster, const struct member *member)
 {
-    if (!data_record(cluster))
-        return NULL;
-    if (!lineage_has_recorded_id(cluster, member))
-        return make_lineage(cluster, member, NULL);
-    bool is_doubtful = json_get_bool(data_record(cluster), "lost", false) && member != data_find_best(cluster);
-    return is_doubtful && recorded_mark(cluster) ? NULL : recorded_lineage(cluster);
+    return json_get_bool(data_record(cluster), "lost", false) && member != data_find_best(cluster) &&
+           json_get_int(json_get(cluster->request, "spec"), "revision", 0) < CONSENSUS_REVISION_GUARDED;
+}
+
+/* Roles can't be read without a majority, so the id has to do. speaker: may be NULL. */
+static const char *guess_lineage(struct cluster *cluster, const struct member *member, const struct member *speaker)
+{
+    if (lineage_has_recorded_id(cluster, member))
+        return may_have_founded(cluster, member) ? NULL : recorded_lineage(cluster);
+    bool is_other = data_record(cluster) || (speaker && speaker->cluster_id != member->cluster_id);
+    return is_other ? make_lineage(cluster, member, NULL) : NULL;
 }
 
 static bool works_with(const struct member *member, const struct member *other)
@@ -155,7 +160,8 @@ int32_t lineage_ask(struct cluster *cluster)
     for (size_t i = 0; !code && i < cluster->count; i++) {
         struct member *member = &cluster->members[i];
         if (member->answered)
-            member->lineage = speaker && works_with(member, speaker) ? lineage : guess_lineage(cluster, member);
+            member->lineage =
+                speaker && works_with(member, speaker) ? lineage : guess_lineage(cluster, member, speaker);
     }
     return code;
 }

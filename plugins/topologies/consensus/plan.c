@@ -26,9 +26,6 @@
  * does no harm to etcd's log. */
 #define STOP_TIMEOUT_MS 2000
 
-/* Of the bootstraps: from this one on, members have the guard of plan_guard.h and --pre-vote. */
-#define REVISION_GUARDED 1
-
 #define REVOCATIONS_PEM "%c/tls/revoked.crl"
 #define REVOCATIONS_DER "%d/revoked.der"
 #define NODE_KEY "%c/tls/node.key"
@@ -249,7 +246,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         .founders = json_get_array(spec->request, "founders"),
         .joined = json_get_object(spec->request, "joined"),
         .revokes = json_get_bool(spec->request, "revokes", false),
-        .is_guarded = spec_revision(spec, REVISION_GUARDED) >= REVISION_GUARDED,
+        .is_guarded = spec_revision(spec, CONSENSUS_REVISION_GUARDED) >= CONSENSUS_REVISION_GUARDED,
         .has_server = json_get(spec->config, "server"),
         .client_port = (int)json_get_int(consensus, "client_port", CONSENSUS_CLIENT_PORT),
         .peer_port = (int)json_get_int(consensus, "peer_port", CONSENSUS_PEER_PORT),

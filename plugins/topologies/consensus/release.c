@@ -172,6 +172,13 @@ static int32_t answer(struct release *release)
     return plugin_result(release->cluster.call, failed ? NULL : STEAL(document));
 }
 
+/* The check of a heal comes before the core records that the data are given up. */
+static bool is_barred_by_loss(const struct cluster *cluster)
+{
+    bool may_give_up = json_get_bool(cluster->request, "check", false) && cluster_is_for(cluster, "heal");
+    return data_find_outvoted(cluster) || (cluster->spokesman && data_are_lost(cluster) && !may_give_up);
+}
+
 int32_t consensus_release(struct memories_call *call, const char *request)
 {
     AUTO_RELEASE struct release release = { .released = json_object_new_array() };
@@ -183,7 +190,7 @@ int32_t consensus_release(struct memories_call *call, const char *request)
     if (!release.released)
         return plugin_no_memory(call);
     release.leaving = json_get_array(release.cluster.request, "leaving");
-    if (data_find_outvoted(&release.cluster) || (release.cluster.spokesman && data_are_lost(&release.cluster)))
+    if (is_barred_by_loss(&release.cluster))
         code = data_fail_lost(&release.cluster);
     else if (json_get_bool(release.cluster.request, "check", false))
         code = check(&release);

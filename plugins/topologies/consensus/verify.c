@@ -183,6 +183,8 @@ int32_t verify_members(struct cluster *cluster)
     struct comparison comparison;
     bool is_sure = true;
     int32_t code = comparison_open(&comparison, cluster);
+    if (cluster->count == 1 && comparison.count == 1) /* it may have differed from members that have left */
+        cluster->members[0].verdict = VERDICT_AGREES;
     if (code || comparison.count < 2)
         return code;
     code = compare(&comparison);

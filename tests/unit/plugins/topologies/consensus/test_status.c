@@ -676,6 +676,7 @@ static const struct {
     { { WHOLE }, RECORD("7", LOST), "{}", CLUSTER "! " CLUSTER "! " CLUSTER "! ", "running", 6, 1 },
     { { WHOLE }, RECORD("6", ""), "<html>", "? ? ? ", "running", 6, 1 },
     { { DOWN, DOWN, BAD(LEADERLESS(ID3, "2")) }, RECORD("7", ""), NULL, "? ? " LINEAGE " ", "unavailable", 6, 0 },
+    { { SPLIT }, NULL, NULL, "2a-" MARK "! 2a-" MARK "! " CLUSTER " ", "unavailable", 6, 1 },
     { { SPLIT }, RECORD("7", ""), NULL, "2a! 2a! " LINEAGE " ", "unavailable", 6, 0 },
     { { SPLIT }, RECORD("7", LOST ",\"best\":\"node3\""), NULL, "2a! 2a! " LINEAGE " ", "unavailable", 6, 0 },
     { { STRANGER("1"), STRANGER("2"), HANGING }, RECORD("7", ""), NULL, "2a! 2a! ? ", "unavailable", 6, 0 },
@@ -709,6 +710,7 @@ static const struct {
     const char *source; /* NULL: it is refused */
     bool is_read;       /* from its disk */
 } sources[] = {
+    { { SPLIT }, NULL, "node3", false },
     { { SPLIT }, RECORD("7", ""), "node3", false },
     { { SPLIT }, RECORD("7", LOST ",\"best\":\"node3\""), "node3", false },
     { { STRANGER("1"), STRANGER("2"), HANGING }, RECORD("7", LOST), "node3", true },
