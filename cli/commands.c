@@ -34,6 +34,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_AUDIT] = { "audit", NULL, "also print what was done to it, when and by whom", WORDS_NONE, 'a' },
     [OPTION_LAST] = { "last", "N", "print the last N entries of the audit trail", WORDS_NONE, 0 },
     [OPTION_EXIT_CODE] = { "exit-code", NULL, "exit with 1 unless all of it runs", WORDS_NONE, 0 },
+    [OPTION_VERIFY] = { "verify", NULL, "have the members compare their data first", WORDS_NONE, 0 },
     [OPTION_DETAILED_EXITCODE] = { "detailed-exitcode", NULL, "exit with 0 for no change, 1 for an error, 2 for changes",
                                    WORDS_NONE, 0 },
     [OPTION_METRIC] = { "metric", "NAME", "show this metric only (repeatable)", WORDS_METRIC, 'm' },
@@ -111,7 +112,11 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
+<<<<<<< HEAD
 const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE), OPTION(FORGET) }, { OPTION(REVEAL_VALUES) },
+=======
+const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE), OPTION(VERIFY) }, { OPTION(REVEAL_VALUES) },
+>>>>>>> f70817b8 (core: record the lineage and revision of data, and notice their loss)
                                             { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
 
@@ -225,7 +230,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Show the state of a deployment and its members",
         .details = "",
-        .options = { OPTION(EXIT_CODE) },
+        .options = { OPTION(EXIT_CODE), OPTION(VERIFY) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },

@@ -22,6 +22,7 @@ include core/record/record.mk
 include core/blueprint/blueprint.mk
 include core/session/session.mk
 include core/node/node.mk
+include core/data/data.mk
 include core/status/status.mk
 include core/logs/logs.mk
 include core/converge/converge.mk

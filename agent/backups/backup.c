@@ -40,6 +40,7 @@ struct draft {
     char *path;
     int64_t number;
     int64_t began_ms;
+    int64_t losses; /* as its name tells them: at first those of the last one */
 };
 
 /* ---- Whether ---- */
@@ -159,17 +160,23 @@ static bool choose_name(const struct visit *visit, struct draft *draft, char **w
     int64_t found = series.count ? series.files[series.count - 1].number : 0;
     int64_t remembered = json_get_int(visit->state, "last_number", 0);
     draft->number = 1 + (found > remembered ? found : remembered);
-    draft->path = series_path(draft->directory, visit->record, draft->number, draft->began_ms, false);
+    draft->losses = json_get_int(visit->state, "losses", 0);
+    draft->path = series_path(draft->directory, visit->record, draft->number, draft->began_ms, false, draft->losses);
     return draft->path != NULL;
 }
 
 /* ---- Making one ---- */
 
-static void name_as_empty(const struct visit *visit, struct draft *draft)
+/* What the backup has is known only when it is made. */
+static void name_by_content(const struct visit *visit, struct draft *draft, bool is_empty, int64_t losses)
 {
-    AUTO_FREE char *path = series_path(draft->directory, visit->record, draft->number, draft->began_ms, true);
+    if (!is_empty && losses == draft->losses)
+        return;
+    draft->losses = losses;
+    AUTO_FREE char *path =
+        series_path(draft->directory, visit->record, draft->number, draft->began_ms, is_empty, losses);
     if (!path || rename(draft->path, path) != 0) {
-        log_line(LOG_WARNING, visit->id, "can't rename %s, which has no data: %s", draft->path, strerror(errno));
+        log_line(LOG_WARNING, visit->id, "can't rename %s by what it has: %s", draft->path, strerror(errno));
         return;
     }
     fs_sync_name(path);
@@ -188,6 +195,7 @@ static void note_made(struct visit *visit, const struct draft *draft, int64_t by
     json_set_int(visit->state, "last_bytes", bytes);
     json_set_int(visit->state, "last_number", draft->number);
     json_set_bool(visit->state, "last_is_empty", is_empty);
+    json_set_int(visit->state, "losses", draft->losses);
 }
 
 /* Tells what `memories backup` prints as "Keep Too", when it is news. */
@@ -222,15 +230,25 @@ static int64_t limit_of(json_object *state)
     return ms << MIN(MAX(json_get_int(state, "timeouts", 0), 0), DOUBLINGS_MAX);
 }
 
+/* A backup after which the services did not start has no result. The status tells as much of its data. */
+static json_object *guess_content(const struct visit *visit, const struct draft *draft)
+{
+    AUTO_JSON json_object *status = *visit->is_ending ? NULL : ask_status(visit);
+    json_object *content = json_object_new_object();
+    json_set_int(content, "losses", status ? json_get_int(status, "losses", 0) : draft->losses);
+    json_set_bool(content, "lost", true); /* as far as is known: so no backup of earlier data goes */
+    return content;
+}
+
 /* The file is whole if it exists, also if the services did not start again. Returns whether it does. */
-static bool take_file(struct visit *visit, struct draft *draft, const struct making *making, int64_t took_ms)
+static bool take_file(struct visit *visit, struct draft *draft, const struct making *making, json_object *content,
+                      int64_t took_ms)
 {
     struct stat info;
     if (making->end == MAKING_STALLED || stat(draft->path, &info) != 0)
         return false;
-    bool is_empty = json_get_bool(making->result, "empty", false);
-    if (is_empty)
-        name_as_empty(visit, draft);
+    bool is_empty = json_get_bool(content, "empty", false);
+    name_by_content(visit, draft, is_empty, json_get_int(content, "losses", 0));
     note_made(visit, draft, info.st_size, is_empty);
     json_set_int(visit->state, "took_ms", took_ms);
     json_object_object_del(visit->state, "writing");
@@ -280,10 +298,11 @@ static void write_backup(struct visit *visit, struct draft *draft)
     maker_run(visit, &making);
     if (making.end == MAKING_LATE)
         json_set_int(visit->state, "timeouts", json_get_int(visit->state, "timeouts", 0) + 1);
-    bool exists = take_file(visit, draft, &making, clock_monotonic_ms() - began_ms);
+    AUTO_JSON json_object *content = making.result ? json_ref(making.result) : guess_content(visit, draft);
+    bool exists = take_file(visit, draft, &making, content, clock_monotonic_ms() - began_ms);
     end_act(visit, draft, &making, exists);
     if (exists)
-        thinning_run(visit);
+        thinning_run(visit, content);
 }
 
 /* Trouble with the directory is no attempt: it costs nothing to look, and the backup follows as soon as it is over. */

@@ -19,6 +19,7 @@
 #define TIME_FORM ".99999999T999999Z"
 #define ENDING ".backup"
 #define EMPTY_ENDING ".empty" ENDING
+#define AFTER_LOSS ".after-loss-"
 
 static char *prefix_of(json_object *record)
 {
@@ -26,7 +27,8 @@ static char *prefix_of(json_object *record)
     return text_format("%s%s%s.", name ? name : "", name ? "." : "", json_get_string(record, "id"));
 }
 
-char *series_path(const char *directory, json_object *record, int64_t number, int64_t time_ms, bool is_empty)
+char *series_path(const char *directory, json_object *record, int64_t number, int64_t time_ms, bool is_empty,
+                  int64_t losses)
 {
     AUTO_FREE char *prefix = prefix_of(record);
     char stamp[sizeof TIME_FORM];
@@ -34,11 +36,14 @@ char *series_path(const char *directory, json_object *record, int64_t number, in
     struct tm parts;
     if (!prefix || !gmtime_r(&seconds, &parts) || !strftime(stamp, sizeof stamp, ".%Y%m%dT%H%M%SZ", &parts))
         return NULL;
-    return text_format("%s/%s%0*" PRId64 "%s%s", directory, prefix, NUMBER_DIGITS_LEAST, number, stamp,
+    AUTO_FREE char *after = losses && !is_empty ? text_format(AFTER_LOSS "%" PRId64, losses) : strdup("");
+    if (!after)
+        return NULL;
+    return text_format("%s/%s%0*" PRId64 "%s%s%s", directory, prefix, NUMBER_DIGITS_LEAST, number, stamp, after,
                        is_empty ? EMPTY_ENDING : ENDING);
 }
 
-/* Sets the number and is_empty. false: it is not the name of a backup with this prefix. */
+/* Sets what the name tells. false: it is not the name of a backup with this prefix. */
 static bool parse_name(const char *name, const char *prefix, struct series_file *file)
 {
     if (strncmp(name, prefix, strlen(prefix)) != 0)
@@ -53,6 +58,12 @@ static bool parse_name(const char *name, const char *prefix, struct series_file 
         if (*form == '9' ? *at < '0' || *at > '9' : *at != *form)
             return false;
     file->is_empty = strcmp(at, EMPTY_ENDING) == 0;
+    const char *losses = text_after(at, AFTER_LOSS);
+    digits = losses ? strspn(losses, DIGITS) : 0;
+    if (digits && digits <= NUMBER_DIGITS_MAX) {
+        file->losses = strtoll(losses, NULL, 10);
+        at = losses + digits;
+    }
     return file->is_empty || strcmp(at, ENDING) == 0;
 }
 
@@ -63,7 +74,7 @@ static int add_entries(struct series *series, DIR *entries, const char *director
         const struct dirent *entry = readdir(entries);
         if (!entry)
             return errno;
-        struct series_file file;
+        struct series_file file = { 0 };
         if (!parse_name(entry->d_name, prefix, &file))
             continue;
         if (series->count == room) {

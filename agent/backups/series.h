@@ -2,7 +2,8 @@
  * series.h - the backups of one deployment in one directory, as their names tell them
  *
  *     NAME.ID.000042.20260225T123456Z.backup
- *     NAME.ID.000043.20260225T133456Z.empty.backup     the deployment had no data
+ *     NAME.ID.000043.20260225T133456Z.empty.backup           the deployment had no data
+ *     NAME.ID.000044.20260225T143456Z.after-loss-1.backup    its data were lost once before these
  *
  * The numbers give the order, because the clock may have been set.
  */
@@ -18,6 +19,8 @@ struct series_file {
     char *path;
     int64_t number;
     bool is_empty;
+    int64_t losses; /* as in the result of memories_backup; 0 for an empty one */
+    int64_t bytes;  /* not in the name: for the caller to fill in */
 };
 
 struct series {
@@ -31,6 +34,7 @@ void series_clear(struct series *series);
 #define AUTO_SERIES __attribute__((cleanup(series_clear)))
 
 /* New string; NULL: no memory. */
-char *series_path(const char *directory, json_object *record, int64_t number, int64_t time_ms, bool is_empty);
+char *series_path(const char *directory, json_object *record, int64_t number, int64_t time_ms, bool is_empty,
+                  int64_t losses);
 
 #endif

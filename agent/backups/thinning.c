@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "agent/backups/backups.h"
@@ -10,30 +11,46 @@
 
 #define REMOVAL_INCIDENT BACKUP_DUTY "/removal"
 #define EMPTY_INCIDENT BACKUP_DUTY "/empty"
+#define SMALLER_INCIDENT BACKUP_DUTY "/smaller"
 
-/* Empty backups take no place of those with data, and only the newest is worth anything. */
-void thinning_choose(const struct series *series, int64_t keep, int64_t proven_number, bool *is_kept)
+static bool is_far_smaller(int64_t bytes, const struct series_file *than)
 {
-    int64_t newer_with_data = 0;
+    return bytes < than->bytes / 2;
+}
+
+/* Empty backups take no place of those with data, and only the newest is worth anything. Of data that were lost the
+ * last backup stays; a restore takes the count of losses back, and so ends that. */
+void thinning_choose(const struct series *series, const struct retention *retention, bool *is_kept)
+{
+    const struct series_file *newest = &series->files[series->count - 1];
+    int64_t newer_with_data = 0, fewest_losses = INT64_MAX, most_bytes = 0; /* of the newer ones with data */
     for (size_t i = series->count; i-- > 0;) {
         const struct series_file *file = &series->files[i];
-        if (file->is_empty)
-            is_kept[i] = i == series->count - 1;
-        else
-            is_kept[i] =
-                newer_with_data++ < keep || file->number == proven_number || series->files[series->count - 1].is_empty;
+        if (file->is_empty) {
+            is_kept[i] = file == newest;
+            continue;
+        }
+        bool ends_lineage = file->losses < fewest_losses;
+        bool may_be_needed = newest->is_empty || (retention->are_lost && file->losses < newest->losses) ||
+                             (!retention->are_watched && is_far_smaller(most_bytes, file));
+        is_kept[i] = newer_with_data++ < retention->keep || file->number == retention->proven_number || ends_lineage ||
+                     may_be_needed;
+        fewest_losses = MIN(fewest_losses, file->losses);
+        most_bytes = MAX(most_bytes, file->bytes);
     }
 }
 
 /* A name proves nothing. Of a sealed backup only its form can be checked. */
-static bool is_own_backup(const struct visit *visit, const char *path)
+static bool is_own_backup(const struct visit *visit, struct series_file *named)
 {
     struct stat info;
-    if (lstat(path, &info) != 0 || !S_ISREG(info.st_mode))
+    if (lstat(named->path, &info) != 0 || !S_ISREG(info.st_mode))
         return false;
-    memories_backup_file *file = memories_backup_file_open(visit->context, path, NULL);
+    named->bytes = info.st_size;
+    memories_backup_file *file = memories_backup_file_open(visit->context, named->path, NULL);
     const char *text = memories_backup_file_json(file);
     AUTO_JSON json_object *header = text ? json_tokener_parse(text) : NULL;
+    named->losses = json_get_int(header, "losses", named->losses);
     bool is_own = text ? json_says(header, "deployment_id", visit->id) : file != NULL;
     memories_backup_file_free(file);
     return is_own;
@@ -45,7 +62,7 @@ static bool drop_strangers(const struct visit *visit, struct series *series)
     int64_t last_number = json_get_int(backups_done(visit), "last_number", 0);
     size_t count = 0;
     for (size_t i = 0; i < series->count; i++) {
-        if (series->files[i].number <= last_number && is_own_backup(visit, series->files[i].path))
+        if (series->files[i].number <= last_number && is_own_backup(visit, &series->files[i]))
             series->files[count++] = series->files[i];
         else
             free(series->files[i].path);
@@ -66,6 +83,29 @@ static void tell_of_lost_data(const struct visit *visit, const struct series *se
                        "the new backup has no data, unlike earlier ones, which are kept (if the data are lost, bring "
                        "them back with: memories restore %s %s)",
                        visit->id, series->files[end - 1].path);
+}
+
+static void tell_of_shrinking(const struct visit *visit, const struct series *series, const struct retention *retention)
+{
+    const struct series_file *newest = &series->files[series->count - 1];
+    const struct series_file *before = series->count > 1 ? newest - 1 : newest;
+    if (newest->is_empty || newest->losses != before->losses || !is_far_smaller(newest->bytes, before))
+        incident_end(visit_subject(visit), SMALLER_INCIDENT);
+    else
+        incident_begin(visit_subject(visit), SMALLER_INCIDENT,
+                       "the new backup has %lld bytes, less than half of the one before%s (if data are lost, bring "
+                       "them back with: memories restore %s %s)",
+                       (long long)newest->bytes, retention->are_watched ? "" : ", which is kept", visit->id,
+                       before->path);
+}
+
+static bool have_revisions(json_object *data)
+{
+    json_each_member(data, name, set) {
+        if (!json_get(set, "revision"))
+            return false;
+    }
+    return json_first_entry(data) != NULL;
 }
 
 static void remove_files(const struct visit *visit, const struct series *series, const bool *is_kept)
@@ -91,7 +131,7 @@ static void remove_files(const struct visit *visit, const struct series *series,
                      removed == 1 ? "" : "s", series->count - removed);
 }
 
-void thinning_run(struct visit *visit)
+void thinning_run(struct visit *visit, json_object *result)
 {
     json_object *done = backups_done(visit);
     const char *directory = json_get_string(done, "directory");
@@ -102,12 +142,16 @@ void thinning_run(struct visit *visit)
                        strerror(failed));
     if (failed || !drop_strangers(visit, &series))
         return;
+    const struct retention retention = { .keep = json_get_int(backups_wish(visit), "keep", INT64_MAX),
+                                         .proven_number = json_get_int(done, "proven_number", 0),
+                                         .are_lost = json_get_bool(result, "lost", false),
+                                         .are_watched = have_revisions(json_get(result, "data")) };
     tell_of_lost_data(visit, &series);
+    tell_of_shrinking(visit, &series, &retention);
     AUTO_FREE bool *is_kept = calloc(series.count, sizeof *is_kept);
     if (!is_kept)
         return;
-    thinning_choose(&series, json_get_int(backups_wish(visit), "keep", INT64_MAX),
-                    json_get_int(done, "proven_number", 0), is_kept);
+    thinning_choose(&series, &retention, is_kept);
     remove_files(visit, &series, is_kept);
 }
 
@@ -115,4 +159,5 @@ void thinning_forget(struct visit *visit)
 {
     incident_end(visit_subject(visit), REMOVAL_INCIDENT);
     incident_end(visit_subject(visit), EMPTY_INCIDENT);
+    incident_end(visit_subject(visit), SMALLER_INCIDENT);
 }

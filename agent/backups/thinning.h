@@ -5,12 +5,19 @@
 #include "agent/backups/series.h"
 #include "agent/visit/visit.h"
 
-/* To be called when the last backup is whole. */
-void thinning_run(struct visit *visit);
+/* To be called when the last backup is whole. result: that of memories_backup. */
+void thinning_run(struct visit *visit, json_object *result);
 /* No backups are asked for any more. */
 void thinning_forget(struct visit *visit);
 
-/* Sets is_kept for each file of a series that ends with the new backup. proven_number: 0 if there is none. */
-void thinning_choose(const struct series *series, int64_t keep, int64_t proven_number, bool *is_kept);
+struct retention {
+    int64_t keep;
+    int64_t proven_number; /* 0 if there is none */
+    bool are_lost;         /* the new backup lacks data that are lost, and nobody has given them up */
+    bool are_watched;      /* a revision shows each loss of the data, so a smaller backup is no sign of one */
+};
+
+/* Sets is_kept for each file of a series that ends with the new backup. */
+void thinning_choose(const struct series *series, const struct retention *retention, bool *is_kept);
 
 #endif

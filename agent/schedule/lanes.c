@@ -23,6 +23,7 @@
 /* In the order of their turns: those that only tell, then those that act, the most urgent first. */
 static const struct duty health_duties[] = {
     { "disk", disk_run },
+    { "data", data_run },
     { "health", health_run },
     { "alerts", alerts_run },
 

@@ -425,6 +425,8 @@ static int print_status(const struct program *program, const memories_cluster_st
         "members",
         "services",
         "certificates",
+        "data",
+        "losses",
         "programs",
         "manager_count",
         "worker_count",
@@ -482,7 +484,9 @@ int run_status(struct program *program)
     memories_context *context = program_open(program);
     if (!context)
         return EXIT_FAILED;
-    memories_cluster_status *status = memories_status(context, program->settings.arguments[0], &error);
+    const char *id = program->settings.arguments[0];
+    memories_cluster_status *status = program_has(program, OPTION_VERIFY) ? memories_verify(context, id, &error)
+                                                                          : memories_status(context, id, &error);
     if (!status)
         return report_error(program, error);
     int code = program_has(program, OPTION_JSON) ? print_json(program, memories_cluster_status_json(status))

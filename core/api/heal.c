@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/change/change.h"
 #include "core/change/update.h"
+#include "core/converge/copies.h"
 #include "core/converge/replacement.h"
 #include "core/realize/give_up.h"
 #include "core/realize/power.h"
@@ -144,9 +145,11 @@ static int healing_open(struct healing *healing, memories_context *context, cons
 static int healing_choose(struct healing *healing, uint32_t flags, memories_error **error)
 {
     struct session *session = healing->session;
+    bool is_named = healing->options.nodes || healing->options.force_new_cluster;
     healing->names = json_object_new_array();
     if (session_refuse_deleted(session, error) || session_require_running(session, error) ||
         name_replaced(session, &healing->options, healing->names, error) ||
+        (!is_named && copies_add_emptied(session, flags & MEMORIES_ALLOW_DATA_LOSS, healing->names, error)) ||
         can_replace(session, &healing->options, healing->names, flags, error))
         return MEMORIES_FAILED;
     healing->losses = known_losses(session, healing->names, healing->options.force_new_cluster);
@@ -205,6 +208,21 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
     return NULL;
 }
 
+/* Adds what the core knows of the copies to what the topology has said. */
+static int add_risks(struct healing *healing, memories_error **error)
+{
+    struct session *session = healing->session;
+    AUTO_COPIES_RISK struct copies_risk risk = { 0 };
+    int failed = copies_weigh(session, record_spec(session->record), healing->names, false, &risk, error);
+    for (size_t i = 0; !failed && i < json_count(risk.losses); i++) {
+        json_object *loss = json_at(risk.losses, i);
+        if (!json_find(healing->losses, "node", json_get_string(loss, "node")) &&
+            json_add(healing->losses, json_ref(loss)))
+            return error_no_memory(error);
+    }
+    return failed ? failed : copies_add_doubts(session, healing->names, healing->losses, error);
+}
+
 char *memories_plan_heal(memories_context *context, const char *id, const struct memories_heal_options *given,
                          memories_error **error)
 {
@@ -216,7 +234,8 @@ char *memories_plan_heal(memories_context *context, const char *id, const struct
     struct session *session = healing.session;
     session->reason = FOR_HEAL;
     if (session_release_check(session, record_spec(session->record), healing.names, healing.options.force_new_cluster,
-                              false, healing.losses, error))
+                              false, healing.losses, error) ||
+        add_risks(&healing, error))
         return NULL;
     AUTO_JSON json_object *plan = json_object_new_object();
     bool failed = json_set_string(plan, "deployment_id", session->id) ||

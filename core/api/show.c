@@ -72,9 +72,9 @@ static bool is_cheap(const struct session *session)
 }
 
 /* inspect_status, whose result is noted for `list`. What members say while work goes on does not count. */
-static json_object *ask_members(struct session *session, json_object *resources, memories_error **error)
+static json_object *ask_members(struct session *session, json_object *resources, unsigned flags, memories_error **error)
 {
-    json_object *status = inspect_status(session, resources, error);
+    json_object *status = inspect_status_with(session, resources, flags, error);
     const char *word = json_get_string(status, "status");
     if (word && is_cheap(session) && !record_is_leased(session->record))
         unwell_note(session->context->state_dir, session->id,
@@ -90,7 +90,7 @@ static const char *judged_status(struct session *session, json_object *resources
     const char *shown = shown_status(session->record, resources);
     if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status || !is_cheap(session))
         return shown;
-    AUTO_JSON json_object *status = ask_members(session, resources, NULL);
+    AUTO_JSON json_object *status = ask_members(session, resources, 0, NULL);
     const char *judged = json_get_string(status, "status");
     return !judged || !strcmp(judged, "running") ? shown : !strcmp(judged, "starting") ? "starting" : "degraded";
 }
@@ -157,17 +157,18 @@ memories_deployment_list *memories_list(memories_context *context, memories_erro
     return deployment_list_new(STEAL(list), error);
 }
 
-memories_cluster_status *memories_status(memories_context *context, const char *id, memories_error **error)
+static memories_cluster_status *status_of(memories_context *context, const char *id, unsigned flags,
+                                          memories_error **error)
 {
     context_begin(context);
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session)
         return NULL;
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *status = resources ? ask_members(session, resources, error) : NULL;
-    int failed = !status || programs_judge_units(session, resources, status, error) ||
-                 gateways_report(session, resources, status, error) || service_tail_report(session, status, error) ||
-                 given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
+    AUTO_JSON json_object *status = resources ? ask_members(session, resources, INSPECT_UNITS | flags, error) : NULL;
+    int failed = !status || gateways_report(session, resources, status, error) ||
+                 service_tail_report(session, status, error) || given_secrets_report(session->record, status, error) ||
+                 unattended_report(session, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
                     outcome_put_holder(status, session->record) ||
@@ -175,6 +176,16 @@ memories_cluster_status *memories_status(memories_context *context, const char *
                     (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))
         failed = error_no_memory(error);
     return failed ? NULL : cluster_status_new(STEAL(status), error);
+}
+
+memories_cluster_status *memories_status(memories_context *context, const char *id, memories_error **error)
+{
+    return status_of(context, id, 0, error);
+}
+
+memories_cluster_status *memories_verify(memories_context *context, const char *id, memories_error **error)
+{
+    return status_of(context, id, INSPECT_VERIFY, error);
 }
 
 char *memories_secret(memories_context *context, const char *id, const char *name, memories_error **error)

@@ -64,10 +64,11 @@ static int find_device(const char *path, const struct stat *info, int type, stru
 
 struct archive_command archive_command(const char *file, const char *directory, const char *exclusion)
 {
-    struct archive_command command = {
-        { "tar", "--create", "--file", file, "--sparse", "--numeric-owner", "--one-file-system", "--acls", "--xattrs",
-          "--xattrs-include=*", "--exclude=./lost+found", "--exclude=./.memories-restore", "--directory", directory }
-    };
+    static const char marker[] = "--exclude=./" ARCHIVE_MARKER;
+    struct archive_command command = { { "tar", "--create", "--file", file, "--sparse", "--numeric-owner",
+                                         "--one-file-system", "--acls", "--xattrs", "--xattrs-include=*",
+                                         "--exclude=./lost+found", "--exclude=./.memories-restore", marker,
+                                         "--directory", directory } };
     const char **end = command.words;
     while (*end)
         end++;

@@ -15,9 +15,12 @@
 
 #include "common/base/child.h"
 
+/* The file that has the lineage of a directory's data (core/data/marker.h). */
+#define ARCHIVE_MARKER ".memories-lineage"
+
 /* The words of a tar command that writes a directory to a file; "-" is its standard output. Left out are other file
- * systems that are mounted there, lost+found, and what an interrupted restoration has left (node_data.sh).
- * `exclusion` is one more option --exclude, or NULL. */
+ * systems that are mounted there, lost+found, the marker, and what an interrupted restoration has left
+ * (node_data.sh). `exclusion` is one more option --exclude, or NULL. */
 struct archive_command {
     const char *words[20];
 };

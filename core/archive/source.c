@@ -98,11 +98,12 @@ static int copy_unsealed(memories_backup_file *source, json_object *header, char
 static char *describe(json_object *header)
 {
     static const char *const members[] = { "deployment_id", "name", "topology", "provider", "created_at", "memories" };
+    static const char *const optional[] = { "data", "losses", NULL };
     AUTO_JSON json_object *description = json_object_new_object();
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
         if (json_set_string(description, members[i], json_get_string(header, members[i])))
             return NULL;
-    return json_text(description);
+    return json_take_members(description, header, optional) ? NULL : json_text(description);
 }
 
 /* From now on the backup is read from this plain file. */

@@ -1,5 +1,6 @@
 core_sources += \
 	core/backup/backup_data.c core/backup/backup_data.h \
+	core/backup/backup_lineage.c core/backup/backup_lineage.h \
 	core/backup/backup_output.c core/backup/backup_output.h \
 	core/backup/backup_secrets.c core/backup/backup_secrets.h \
 	core/backup/exchange.c core/backup/exchange.h \

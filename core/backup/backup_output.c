@@ -15,8 +15,9 @@
 #include "core/base/json.h"
 #include "core/bootstrap/shipment.h"
 
-static json_object *make_header(struct session *session, bool is_sealed, memories_error **error)
+static json_object *make_header(const struct backup_output *output, bool is_sealed, memories_error **error)
 {
+    struct session *session = output->session;
     AUTO_JSON json_object *header = json_object_new_object();
     char now[CLOCK_TEXT_BYTES];
     clock_format(clock_now_ms(), false, now);
@@ -24,7 +25,7 @@ static json_object *make_header(struct session *session, bool is_sealed, memorie
         json_set_string(header, "deployment_id", session->id) ||
         json_set_string(header, "name", record_name(session->record)) ||
         json_set_string(header, "topology", session->topology->name) ||
-        json_set_string(header, "provider", session->provider->name))
+        json_set_string(header, "provider", session->provider->name) || backup_lineage_put(&output->lineage, header))
         return error_null(error);
     if (backup_secrets_put(session, header, error) ||
         (!is_sealed && backup_secrets_seal(session->context, header, error)))
@@ -78,7 +79,10 @@ int backup_output_open(struct backup_output *output, struct session *session, co
     output->warnings = json_object_new_array();
     if (!output->warnings)
         return error_no_memory(error);
-    AUTO_JSON json_object *header = make_header(session, options->passphrase != NULL, error);
+    failed = backup_lineage_find(&output->lineage, session, error);
+    if (failed)
+        return failed;
+    AUTO_JSON json_object *header = make_header(output, options->passphrase != NULL, error);
     output->needs_key = json_get(header, "sealed") != NULL;
     if (header && !list_bundles(output, header, error))
         output->writer = backup_writer_new(output->target.fd, output->target.name, header, options->passphrase, error);
@@ -89,6 +93,7 @@ void backup_output_close(struct backup_output *output)
 {
     backup_writer_free(output->writer);
     backup_target_close(&output->target);
+    backup_lineage_clear(&output->lineage);
     json_object_put(output->told);
     json_object_put(output->warnings);
 }
@@ -146,6 +151,22 @@ static int refuse_empty(const struct backup_output *output, memories_error **err
     return MEMORIES_CONFLICT;
 }
 
+/* Whether the former backup may have data that were lost since, unlike another one that was made after that loss. */
+static bool precedes_loss(const struct backup_output *output, const struct glance *former)
+{
+    return output->lineage.loss && !former->has_no_files &&
+           json_get_int(former->header, "losses", 0) < output->lineage.losses;
+}
+
+static int refuse_after_loss(const struct backup_output *output, memories_error **error)
+{
+    error_set(error, MEMORIES_CONFLICT, "%s has lost data, so its backup does not replace the one in %s",
+              output->session->id, output->file);
+    error_cause(error, "%s", output->lineage.loss);
+    error_hint(error, "name another file, or add --allow-data-loss");
+    return MEMORIES_CONFLICT;
+}
+
 static int judge_former(struct backup_output *output, const struct glance *own, json_object *configured,
                         memories_error **error)
 {
@@ -153,6 +174,8 @@ static int judge_former(struct backup_output *output, const struct glance *own, 
     glance_take(&former, output->target.former, output->options->passphrase, configured);
     if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && output->is_empty && has_more(&former, own))
         return refuse_empty(output, error);
+    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && precedes_loss(output, &former))
+        return refuse_after_loss(output, error);
     const char *id = json_get_string(former.header, "deployment_id");
     if (id && strcmp(id, output->session->id) != 0)
         backup_output_warn(output, "%s was a backup of another deployment: %s", output->file, id);
@@ -184,6 +207,11 @@ int backup_output_complete(struct backup_output *output, memories_error **error)
     if (!failed && output->target.path)
         failed = backup_target_commit(&output->target, error);
     output->is_complete = !failed;
+    if (!failed && output->lineage.loss)
+        backup_output_warn(output, "this backup lacks data that %s has had: %s", output->session->id,
+                           output->lineage.loss);
+    if (!failed && !output->is_empty)
+        backup_lineage_note(&output->lineage, output->session, output->target.path);
     return failed;
 }
 
@@ -208,12 +236,13 @@ static json_object *list_kept(const struct backup_output *output)
 static json_object *describe(const struct backup_output *output, int64_t bytes)
 {
     AUTO_JSON json_object *result = json_object_new_object();
-    int failed = json_set_string(result, "deployment_id", output->session->id) ||
-                 json_set_string(result, "file", output->file) || json_set_int(result, "bytes", bytes) ||
-                 json_set_bool(result, "sealed", output->options->passphrase != NULL) ||
-                 json_set_new(result, "keep", list_kept(output)) ||
-                 json_set(result, "warnings", json_ref(output->warnings)) ||
-                 (output->is_empty && json_set_bool(result, "empty", true));
+    int failed =
+        json_set_string(result, "deployment_id", output->session->id) ||
+        json_set_string(result, "file", output->file) || json_set_int(result, "bytes", bytes) ||
+        json_set_bool(result, "sealed", output->options->passphrase != NULL) ||
+        json_set_new(result, "keep", list_kept(output)) || json_set(result, "warnings", json_ref(output->warnings)) ||
+        (output->is_empty && json_set_bool(result, "empty", true)) ||
+        (output->lineage.loss && json_set_bool(result, "lost", true)) || backup_lineage_put(&output->lineage, result);
     if (output->told) {
         json_each_member(output->told, name, value) {
             failed =

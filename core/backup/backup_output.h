@@ -4,6 +4,7 @@
 
 #include "core/archive/target.h"
 #include "core/archive/writer.h"
+#include "core/backup/backup_lineage.h"
 #include "core/base/error.h"
 #include "core/session/session.h"
 
@@ -14,6 +15,7 @@ struct backup_output {
     struct backup_target target;
     struct backup_writer *writer; /* takes the data */
     json_object *told;            /* the result of the topology's slot `backup`; or NULL */
+    struct backup_lineage lineage;
     json_object *warnings;
     bool needs_key;   /* the header has secrets that only the store's key opens */
     bool is_empty;    /* the deployment has no data */
@@ -28,7 +30,7 @@ void backup_output_close(struct backup_output *output);
 
 /* Sends a doubt about the backup as an event, and notes it for the result. */
 void backup_output_warn(struct backup_output *output, const char *format, ...) PRINTF_LIKE(2, 3);
-/* To be called when all data are added. Refuses to replace a backup with data by one without. */
+/* To be called when all data are added. Refuses to replace a backup with data by one that lacks them. */
 int backup_output_complete(struct backup_output *output, memories_error **error);
 /* To be called when nothing waits for the backup any more: hands a complete file to the reader of a descriptor, and
  * records it. Returns the result of memories_backup. */

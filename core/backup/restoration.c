@@ -11,6 +11,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/node/node_data.h"
+#include "core/session/lineages.h"
 
 bool restore_is_live(const struct plugin *topology)
 {
@@ -59,6 +60,8 @@ int restore_end(struct session *session, memories_error **error)
     int failed = end ? restore_enter(session, "end", error) : 0; /* from here on the old data can't come back */
     if (!failed && end)
         failed = end(session, error);
+    if (!failed && lineages_are_suspended(session))
+        failed = lineages_forget(session, true, error);
     return failed ? failed : restore_finish(session, error);
 }
 

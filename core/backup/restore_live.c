@@ -27,6 +27,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/converge/run.h"
+#include "core/session/lineages.h"
 #include "core/session/topology_request.h"
 
 /* The request for a deployment that has no nodes yet. */
@@ -138,6 +139,8 @@ static int put_back(struct session *session, const char *staged, memories_error 
 {
     AUTO_FREE char *former = restore_former_path(session);
     int failed = former ? fill(session, former, staged, error) : error_no_memory(error);
+    if (!failed)
+        failed = lineages_forget(session, false, error);
     return failed ? failed : restore_finish(session, error);
 }
 

@@ -14,12 +14,14 @@
 #include "core/change/membership.h"
 #include "core/change/update_check.h"
 #include "core/config/config.h"
+#include "core/converge/copies.h"
 #include "core/converge/replacement.h"
 #include "core/preview/plan_details.h"
 #include "core/preview/plan_text.h"
 #include "core/realize/old_keys.h"
 #include "core/realize/release.h"
 #include "core/realize/renew.h"
+#include "core/session/lineages.h"
 #include "core/session/secrets.h"
 
 static size_t node_count(json_object *choices)
@@ -62,8 +64,9 @@ struct redesign {
     json_object *lost;       /* names of nodes that are replaced and lose their data, or NULL */
     json_object *losses;     /* [{"node", "reason"}]: what the topology says is lost with the nodes that leave */
     json_object *listed;     /* names of the nodes that the topology counts as members now, or NULL */
-    bool is_abandoned;       /* all nodes are replaced and lose their data */
-    bool revokes;            /* nodes leave, and their certificates can be revoked */
+    struct copies_risk risk;
+    bool is_abandoned; /* all nodes are replaced and lose their data */
+    bool revokes;      /* nodes leave, and their certificates can be revoked */
 };
 
 static void redesign_clear(struct redesign *redesign)
@@ -73,6 +76,7 @@ static void redesign_clear(struct redesign *redesign)
     json_object_put(redesign->lost);
     json_object_put(redesign->listed);
     json_object_put(redesign->losses);
+    copies_risk_clear(&redesign->risk);
 }
 
 /* membership: what the topology is told of the nodes' past. */
@@ -255,7 +259,9 @@ static int put_on_record(struct redesign *redesign, memories_error **error)
     update_check_say(session, redesign->blueprint.check);
     replacement_say(session, redesign->update.losses);
     replacement_say(session, redesign->losses);
-    int failed = last_good_replace(session, &redesign->update, &redesign->blueprint, changes, error);
+    int failed = lineages_give_up(session, redesign->risk.given_up, error);
+    if (!failed)
+        failed = last_good_replace(session, &redesign->update, &redesign->blueprint, changes, error);
     return failed ? failed : session_update(session, STEAL(changes), error);
 }
 
@@ -280,6 +286,7 @@ static int check_change(struct redesign *redesign, bool is_allowed, memories_err
     return failed || is_allowed ? failed : update_check_refuse_losses(redesign->blueprint.check, error);
 }
 
+<<<<<<< HEAD
 /* heal replaces nodes whatever they store, but for what the topology holds too dear for that. A node that is given up
  * may only be out of reach for a while, so all its data are that dear. */
 static int require_consent(const struct update *update, json_object *losses, memories_error **error)
@@ -299,6 +306,8 @@ static int require_consent(const struct update *update, json_object *losses, mem
     return 0;
 }
 
+=======
+>>>>>>> f70817b8 (core: record the lineage and revision of data, and notice their loss)
 /* Whether the nodes that leave can do so. */
 static int check_leaving(struct redesign *redesign, bool is_allowed, memories_error **error)
 {
@@ -311,10 +320,37 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
     bool keeps_data = !update->replaced && !is_allowed;
     int failed = session_release_check(redesign->session, redesign->blueprint.spec, update->replaced,
                                        update->force_new_cluster, keeps_data, redesign->losses, error);
+<<<<<<< HEAD
     if (failed || is_allowed)
         return failed;
     failed = require_consent(update, redesign->losses, error);
     return failed ? failed : require_consent(update, update->losses, error);
+=======
+    return failed || is_allowed ? failed : copies_require_consent(redesign->losses, error);
+}
+
+/* Whatever the topology has said: data need a copy that stays. A program that heals by itself can't consent by naming a
+ * node. */
+static int check_copies(struct redesign *redesign, bool is_allowed, memories_error **error)
+{
+    struct session *session = redesign->session;
+    const struct update *update = &redesign->update;
+    int failed = copies_weigh(session, redesign->blueprint.spec, update->replaced,
+                              is_allowed && update->reason == FOR_HEAL, &redesign->risk, error);
+    if (!failed && !is_allowed)
+        failed = copies_require_consent(redesign->risk.losses, error);
+    if (!failed && !is_allowed && session->context->purpose.remark)
+        failed = replacement_refuse(session, redesign->risk.losses, error);
+    return failed;
+}
+
+/* A heal of all nodes, with the loss of their data, leaves none that could release the others. */
+static bool heals_all(const struct redesign *redesign, bool is_allowed)
+{
+    const struct session *session = redesign->session;
+    return is_allowed && redesign->update.reason == FOR_HEAL && session->topology->ops.topology.release &&
+           json_count(redesign->update.replaced) == json_count(record_nodes(session->record));
+>>>>>>> f70817b8 (core: record the lineage and revision of data, and notice their loss)
 }
 
 int redesign_record(struct session *session, const struct update *update, uint32_t flags, memories_error **error)
@@ -335,10 +371,14 @@ int redesign_record(struct session *session, const struct update *update, uint32
         failed = session_admit(session, &redesign.blueprint, error);
     if (!failed && !update->replaced)
         failed = settle_losses(&redesign, is_allowed, error);
+    if (!failed && heals_all(&redesign, is_allowed))
+        failed = design_abandoned(&redesign, error);
     if (!failed)
         failed = check_change(&redesign, is_allowed, error);
     if (!failed)
         failed = check_leaving(&redesign, is_allowed, error);
+    if (!failed)
+        failed = check_copies(&redesign, is_allowed, error);
     if (!failed && runs)
         failed = prepare_certificates(&redesign, error);
     if (!failed)

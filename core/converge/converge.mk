@@ -1,4 +1,5 @@
 core_sources += \
+	core/converge/copies.c core/converge/copies.h \
 	core/converge/new_keys.c core/converge/new_keys.h \
 	core/converge/repeat.c core/converge/repeat.h \
 	core/converge/replacement.c core/converge/replacement.h \

@@ -8,6 +8,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/converge/copies.h"
 #include "core/converge/run.h"
 #include "core/converge/traffic.h"
 #include "core/logs/service_tail.h"
@@ -54,6 +55,8 @@ static int release_leaving(struct session *session, memories_error **error)
     int failed = session->has_leaving && session->certificates_ended ? renew_staying(session, &all, error) : 0;
     if (!failed && session->has_leaving && session->topology->ops.topology.release)
         failed = switch_on_members(session, error);
+    if (!failed)
+        failed = copies_await(session, error);
     return failed ? failed : session_release(session, error);
 }
 
@@ -77,12 +80,15 @@ static int certify_gateways(struct session *session, memories_error **error)
     return server_secrets_certify(session, RENEW_NOTHING, error);
 }
 
+/* Data that are lost leave no work to finish, so the record says "running". The result must not. */
 static int settle_running(struct session *session, memories_error **error)
 {
+    bool has_its_data = copies_note(session);
     forget_learn(session, false);
     forget_secrets(session, false);
     session_audit(session, "running", NULL);
-    return session_settle(session, "running", error);
+    int failed = session_settle(session, "running", error);
+    return !failed && !has_its_data && record_set_status(session->record, "degraded") ? error_no_memory(error) : failed;
 }
 
 /* The next start restarts all nodes. */
@@ -223,6 +229,7 @@ int session_realize(struct session *session, bool wait, memories_error **error)
     if (!strcmp(goal, "running")) {
         programs_explain(session, &problem);
         service_tail_explain(session, &problem);
+        copies_explain(session, &problem);
     }
     bool is_over = !session->lease; /* the deployment works, and nothing is left to do */
     note_failure(session, failed, problem);

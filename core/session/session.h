@@ -44,6 +44,8 @@ struct session {
     json_object *shipped;
     /* {text: true} of the plugins' warnings, which are told once; under the context's event_lock */
     json_object *warned;
+    json_object *lineages; /* as they were on record before the last request to the topology (lineages.h); or NULL */
+    bool has_weighed;   /* this command has found that the nodes which leave can be spared (core/converge/copies.h) */
     bool has_server;    /* when the topology last converged, a Memories Server answered on a node */
     enum reason reason; /* has to be set before the work begins */
     int64_t began_ms;

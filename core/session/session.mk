@@ -1,6 +1,7 @@
 core_sources += \
 	core/session/discover.c core/session/discover.h \
 	core/session/lease_keeper.c core/session/lease_keeper.h \
+	core/session/lineages.c core/session/lineages.h \
 	core/session/log_request.c core/session/log_request.h \
 	core/session/secrets.c core/session/secrets.h \
 	core/session/session.c core/session/session.h \

@@ -8,6 +8,7 @@
 #include "core/blueprint/secret_values.h"
 #include "core/context/packing.h"
 #include "core/session/balancer.h"
+#include "core/session/lineages.h"
 #include "core/session/secrets.h"
 #include "core/session/server_secrets.h"
 
@@ -72,7 +73,7 @@ json_object *session_topology_request_of(struct session *session, json_object *r
         json_set(request, "spec", json_ref(whole)) || (mtu && json_set(request, "mtu", json_ref(mtu))) ||
         balancer_tell(session, record, resources, request) || packing_tell_files(session->context, request))
         return error_null(error);
-    return STEAL(request);
+    return lineages_tell(session, request, error) ? NULL : STEAL(request);
 }
 
 json_object *session_topology_request(struct session *session, const char *reason, json_object *resources,
@@ -125,11 +126,17 @@ static int add_uptimes(json_object *programs, json_object *request)
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error)
 {
+    return session_topology_verify(session, resources, programs, false, error);
+}
+
+json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
+                                     bool verifies, memories_error **error)
+{
     AUTO_JSON json_object *request = resources ? session_topology_request(session, "status", resources, error) : NULL;
     json_object *answer = NULL;
     if (!request)
         return NULL;
-    if (add_uptimes(programs, request))
+    if (add_uptimes(programs, request) || (verifies && json_set_bool(request, "verify", true)))
         return error_null(error);
     if (!session->topology->ops.topology.status) {
         error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no status", session->topology->name);

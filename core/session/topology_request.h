@@ -18,5 +18,8 @@ json_object *session_topology_request_of(struct session *session, json_object *r
  * reference. */
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error);
+/* The same; verifies: the topology is asked to compare the copies of its data. */
+json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
+                                     bool verifies, memories_error **error);
 
 #endif

@@ -6,15 +6,28 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/data/survey.h"
 #include "core/session/topology_request.h"
 #include "core/status/alerts.h"
 #include "core/status/programs.h"
 
 json_object *inspect_status(struct session *session, json_object *resources, memories_error **error)
 {
+    return inspect_status_with(session, resources, 0, error);
+}
+
+static unsigned survey_flags_of(unsigned flags)
+{
+    return (flags & INSPECT_FOR_BACKUP ? SURVEY_LOG_IN : 0) | (flags & INSPECT_AFTER_WORK ? SURVEY_AFTER_WORK : 0);
+}
+
+json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
+                                 memories_error **error)
+{
     AUTO_JSON json_object *report = NULL;
     AUTO_JSON json_object *programs = programs_ask(session, resources, 0, &report);
-    AUTO_JSON json_object *answer = session_topology_status(session, resources, programs, error);
+    AUTO_JSON json_object *answer =
+        session_topology_verify(session, resources, programs, flags & INSPECT_VERIFY, error);
     AUTO_JSON json_object *status = answer ? json_object_new_object() : NULL;
     if (!answer)
         return NULL;
@@ -31,5 +44,9 @@ json_object *inspect_status(struct session *session, json_object *resources, mem
         failed = error_no_memory(error);
     else
         failed = programs_judge_status(session, resources, programs, status, error);
+    if (!failed && flags & INSPECT_UNITS)
+        failed = programs_judge_units(session, resources, status, error);
+    if (!failed)
+        failed = survey_take(session, resources, status, survey_flags_of(flags), error);
     return failed ? NULL : STEAL(status);
 }

@@ -376,6 +376,18 @@ int database_end(struct store *store, int failed, memories_error **error)
     return failed;
 }
 
+int database_has_table(struct store *store, const char *name, bool *exists, memories_error **error)
+{
+    AUTO_STATEMENT sqlite3_stmt *statement =
+        database_prepare(store, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1", error);
+    if (!statement)
+        return MEMORIES_FAILED;
+    bind_text(statement, 1, name);
+    int code = sqlite3_step(statement);
+    *exists = code == SQLITE_ROW;
+    return *exists || code == SQLITE_DONE ? 0 : database_error(store, "read the store's tables", error);
+}
+
 sqlite3_stmt *database_prepare(struct store *store, const char *sql, memories_error **error)
 {
     sqlite3_stmt *statement = NULL;

@@ -33,6 +33,9 @@ int database_begin(struct store *store, memories_error **error);
  * rolled back, and it returns the first failure. */
 int database_end(struct store *store, int failed, memories_error **error);
 
+/* For the tables that are created when they are first needed. */
+int database_has_table(struct store *store, const char *name, bool *exists, memories_error **error);
+
 /* A prepared statement, to be freed by AUTO_STATEMENT; NULL with an error. */
 sqlite3_stmt *database_prepare(struct store *store, const char *sql, memories_error **error);
 static inline void cleanup_statement(sqlite3_stmt **statement)
@@ -76,10 +79,5 @@ int lease_is_alive(const char *owner, int64_t expires_ms);
 json_object *lease_holder(const char *owner, int64_t since_ms);
 /* {"is_before_boot", "program"} of a lease that has ended; NULL without memory. */
 json_object *lease_last_work(const char *owner);
-/* The revision of a record with this fencing number. It is never 0, though a recovered record has had no lease. */
-static inline int64_t lease_revision(int64_t fence)
-{
-    return fence + 1;
-}
 
 #endif

@@ -17,23 +17,12 @@
     " UNION ALL SELECT deployment, 1 + (SELECT coalesce(max(number), 0) FROM own WHERE own.deployment =" \
     " working.deployment), NULL, sealed_content FROM working"
 
-static int find_table(struct store *store, const char *name, bool *exists, memories_error **error)
-{
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, name);
-    int code = sqlite3_step(statement);
-    *exists = code == SQLITE_ROW;
-    return *exists || code == SQLITE_DONE ? 0 : database_error(store, "read the releases", error);
-}
-
 /* Prepares a statement in which the table "kept" has the rows of both tables. ?1 is the deployment. */
 static sqlite3_stmt *prepare(struct store *store, const char *sql, const char *deployment, memories_error **error)
 {
     bool has_own, has_older;
-    if (find_table(store, "releases", &has_own, error) || find_table(store, "working", &has_older, error))
+    if (database_has_table(store, "releases", &has_own, error) ||
+        database_has_table(store, "working", &has_older, error))
         return NULL;
     AUTO_FREE char *whole = text_format("WITH own AS (%s), kept AS (SELECT * FROM own%s) %s",
                                         has_own ? OWN_ROWS : NO_ROWS, has_older ? OLDER_ROWS : "", sql);
@@ -59,7 +48,7 @@ static int make_ready(struct store *store, const char *deployment, memories_erro
     if (sqlite3_exec(store->database, create, NULL, NULL, NULL) != SQLITE_OK)
         return database_error(store, "keep the release", error);
     bool has_older;
-    int failed = find_table(store, "working", &has_older, error);
+    int failed = database_has_table(store, "working", &has_older, error);
     if (failed || !has_older)
         return failed;
     failed = run(store, "INSERT OR IGNORE INTO releases SELECT * FROM kept WHERE deployment = ?1", deployment, error);

@@ -83,12 +83,31 @@ json_object *store_release_origins(struct store *store, const char *deployment, 
 typedef int store_config_fn(json_object *config, void *user_data);
 int store_config_each(struct store *store, store_config_fn *visit, void *user_data, memories_error **error);
 
+/* ---- Lineages: which data a deployment has (core/session/lineages.h) ---- */
+
+/* {} if nothing is on record. */
+json_object *store_lineages_find(struct store *store, const char *deployment, memories_error **error);
+/* Needs no lease. MEMORIES_BUSY: the record has another revision by now. MEMORIES_CONFLICT: the store has other
+ * lineages than `former`. */
+int store_lineages_replace(struct store *store, const char *deployment, int64_t revision, json_object *former,
+                           json_object *lineages, memories_error **error);
+
 /* ---- Leases ---- */
 
 struct lease {
     char *deployment;
     int64_t fence; /* larger after every change of the owner */
 };
+/* The revision of a record with this fencing number, and the reverse. A revision is never 0, though a recovered record
+ * has had no lease. */
+static inline int64_t lease_revision(int64_t fence)
+{
+    return fence + 1;
+}
+static inline int64_t lease_fence_of(int64_t revision)
+{
+    return revision - 1;
+}
 /* Takes the lease for `ttl_ms`. If the owner was a process on this machine that has died, the lease is free at once;
  * otherwise when its time has ended. MEMORIES_BUSY names the owner, and since when it has the lease. */
 int store_lease_take(struct store *store, const char *deployment, int64_t ttl_ms, struct lease **lease,

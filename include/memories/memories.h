@@ -574,10 +574,11 @@ static inline struct memories_backup_options memories_backup_options_init(void)
 /* Writes a deployment's data and configuration to a file that only this user can read. A consensus cluster goes on
  * working; other services are off while their files are read. Links are followed; "-" is standard output.
  * An existing file is replaced when the new one is on disk. MEMORIES_CONFLICT: that file is not a backup, or it has
- * data and the deployment has none. If the data were read and the deployment does not start again, the call fails, but
+ * data that the deployment has lost. If the data were read and the deployment does not start again, the call fails, but
  * the file is written. options may be NULL.
  * Returns {"deployment_id", "file", "bytes", "sealed", "keep": [{"path", "why"}], "warnings": [text]}, with "empty":
- * true if the deployment has no data, and what the topology says about the data, such as etcd's "revision". "keep" has
+ * true if the deployment has no data, "lost": true if the backup lacks data that are lost, "data" and "losses" as in
+ * the file's header (docs/formats.md), and what the topology says about the data, such as etcd's "revision". "keep" has
  * the other files that a restoration needs. The caller frees it with memories_free. MEMORIES_UNSUPPORTED: this topology
  * has no backups. Since 1.2. */
 MEMORIES_API char *memories_backup(memories_context *context, const char *id, const char *file,
@@ -817,6 +818,10 @@ MEMORIES_API char *memories_exec_command(memories_context *context, const char *
 /* The present state of the cluster, from its members. It is not an error if the cluster is stopped or can't be reached:
  * the status says so. */
 MEMORIES_API memories_cluster_status *memories_status(memories_context *context, const char *id,
+                                                      memories_error **error);
+/* The same after the members have compared their data, for which each reads all of it. One whose data differ is not
+ * healthy, also in later calls of memories_status. */
+MEMORIES_API memories_cluster_status *memories_verify(memories_context *context, const char *id,
                                                       memories_error **error);
 /* The deployment's id. */
 MEMORIES_API const char *memories_cluster_status_deployment_id(const memories_cluster_status *status);

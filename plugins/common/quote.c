@@ -64,21 +64,6 @@ void quote_json(struct buffer *text, const char *string)
     buffer_add(text, "\"");
 }
 
-/* ---- Shell ---- */
-
-/* 'it'\''s' */
-void quote_shell(struct buffer *text, const char *string)
-{
-    buffer_add(text, "'");
-    for (const char *at = string; *at; at++) {
-        if (*at == '\'')
-            buffer_add(text, "'\\''");
-        else
-            buffer_add_bytes(text, at, 1);
-    }
-    buffer_add(text, "'");
-}
-
 /* ---- nftables ---- */
 
 #define NFT_COMMENT_BYTES 128

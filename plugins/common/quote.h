@@ -10,13 +10,11 @@
 #include <json-c/json.h>
 #include <stdio.h>
 
+#include "common/base/shell.h"
 #include "plugins/common/text.h"
 
 /* A string of JSON that YAML 1.1, too, reads as this text: cloud-init takes a #cloud-config for that. */
 void quote_json(struct buffer *text, const char *string);
-
-/* One word of a POSIX shell's command. */
-void quote_shell(struct buffer *text, const char *string);
 
 /* A template of Go that gives this text: Docker expands the variables and the mounts of its services (SwarmKit's
  * template package). */

@@ -775,6 +775,11 @@ char *memories_exec_command(memories_context *context, const char *id, const str
     return text;
 }
 
+memories_cluster_status *memories_verify(memories_context *context, const char *id, memories_error **error)
+{
+    return memories_status(context, id, error);
+}
+
 memories_cluster_status *memories_status(memories_context *context, const char *id, memories_error **error)
 {
     if (fake_play(context, id, error))

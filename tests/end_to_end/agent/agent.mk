@@ -19,7 +19,7 @@ system_tests += %D%/day.sh %D%/short_day.sh
 EXTRA_DIST += %D%/day/checks.py %D%/day/day.py %D%/day/faults.py %D%/day/workload.py %D%/day/world.py %D%/day/writers.py
 
 # Backups
-sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh
+sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh %D%/lost_files.sh
 plain_tests += %D%/backup_cloud.sh %D%/stalled_disk.sh
 
 # Notices

@@ -102,6 +102,9 @@ check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize
 %C%_realize_test_static_ips_LDADD = $(api_test_libs)
 %C%_realize_test_orphans_LDADD = $(api_test_libs)
 
+check_PROGRAMS += %D%/record/test_lineage
+%C%_record_test_lineage_LDADD = $(unit_libs)
+
 check_PROGRAMS += %D%/store/test_history %D%/store/test_seal %D%/store/test_store
 %C%_store_test_history_CFLAGS = $(unit_cflags) $(SQLITE_CFLAGS)
 %C%_store_test_history_LDADD = $(unit_libs)

@@ -268,6 +268,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_deployment_list_json": _TEXT,
     "memories_deployment_list_free": _FREE,
     "memories_status": _LOOK,
+    "memories_verify": _LOOK,
     "memories_cluster_status_json": _TEXT,
     "memories_cluster_status_free": _FREE,
     "memories_environment": _LOOK,

@@ -349,9 +349,9 @@ class Deployment:
         """The deployment as it is now, with its resources."""
         return self.manager.get_deployment(self.id)
 
-    def get_cluster_status(self) -> Document:
+    def get_cluster_status(self, *, verify: bool = False) -> Document:
         """The cluster as its members tell."""
-        return self.manager.get_cluster_status(self.id)
+        return self.manager.get_cluster_status(self.id, verify=verify)
 
     def get_services(self) -> List[Document]:
         """What it runs: name, replicas, running, status of each service."""

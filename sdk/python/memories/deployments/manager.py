@@ -209,9 +209,10 @@ class DeploymentManager:
         """get_deployment, under the name that it has in Deployment."""
         return self.get_deployment(deployment)
 
-    def get_cluster_status(self, deployment: str) -> Document:
-        """The cluster as its members tell: status, members, and what its topology has, such as leader and term."""
-        status: Document = self._look("cluster_status", "status", encode(deployment))
+    def get_cluster_status(self, deployment: str, *, verify: bool = False) -> Document:
+        """The cluster as its members tell: status, members, and what its topology has, such as leader and term.
+        verify: they compare their data first."""
+        status: Document = self._look("cluster_status", "verify" if verify else "status", encode(deployment))
         return status
 
     def get_services(self, deployment: str) -> List[Document]:

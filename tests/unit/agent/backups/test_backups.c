@@ -116,9 +116,9 @@ START_TEST(only_names_of_the_series_are_found_in_the_order_of_their_numbers)
     for (size_t i = 0; i < ARRAY_COUNT(others); i++)
         create(others[i]);
     AUTO_JSON json_object *record = parse("{'id': 'id', 'name': 'web'}"), *nameless = parse("{'id': 'id'}");
-    AUTO_FREE char *old = series_path(".", record, 999999, 1772022896000, false);
-    AUTO_FREE char *young = series_path(".", record, 1000000, 0, true),
-                   *other = series_path(".", nameless, 1, 0, false);
+    AUTO_FREE char *old = series_path(".", record, 999999, 1772022896000, false, 0);
+    AUTO_FREE char *young = series_path(".", record, 1000000, 0, true, 0),
+                   *other = series_path(".", nameless, 1, 0, false, 0);
     ck_assert_str_eq(old, "./web.id.999999.20260225T123456Z.backup");
     ck_assert_str_eq(young, "./web.id.1000000.19700101T000000Z.empty.backup");
     ck_assert_str_eq(other, "./id.000001.19700101T000000Z.backup");
@@ -154,7 +154,42 @@ START_TEST(thinning_keeps_the_newest_with_data_and_the_proven_one)
             files[k] = (struct series_file){ .number = (int64_t)k + 1, .is_empty = before[k] == 'e' };
         bool is_kept[FILES_MAX];
         char after[FILES_MAX] = "";
-        thinning_choose(&series, cases[i].keep, proven ? proven - before + 1 : 0, is_kept);
+        const struct retention retention = { .keep = cases[i].keep, .proven_number = proven ? proven - before + 1 : 0 };
+        thinning_choose(&series, &retention, is_kept);
+        for (size_t k = 0; k < series.count; k++)
+            after[k] = is_kept[k] ? before[k] : '.';
+        ck_assert_str_eq(after, cases[i].after);
+    }
+}
+END_TEST
+
+START_TEST(thinning_spares_the_backups_of_data_that_were_lost)
+{
+    /* The oldest first: a digit counts the losses before it, and B is three times as big as a 0. */
+    static const struct {
+        struct retention retention;
+        const char *before, *after;
+    } cases[] = {
+        { { .keep = 2, .are_lost = true }, "00111", "00.11" },
+        { { .keep = 2 }, "00111", ".0.11" },
+        { { .keep = 1 }, "0011222", ".0.1..2" },
+        { { .keep = 2 }, "001100", "....00" }, /* restored */
+        { { .keep = 1 }, "0100011", "....0.1" },
+        { { .keep = 2 }, "BB000", ".B.00" },
+        { { .keep = 2 }, "B000B", "...0B" },
+        { { .keep = 2, .are_watched = true }, "BB000", "...00" },
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        const char *before = cases[i].before;
+        struct series_file files[FILES_MAX];
+        const struct series series = { files, strlen(before) };
+        for (size_t k = 0; k < series.count; k++)
+            files[k] = (struct series_file){ .number = (int64_t)k + 1,
+                                             .losses = before[k] == 'B' ? 0 : before[k] - '0',
+                                             .bytes = before[k] == 'B' ? 3000 : 1000 };
+        bool is_kept[FILES_MAX];
+        char after[FILES_MAX] = "";
+        thinning_choose(&series, &cases[i].retention, is_kept);
         for (size_t k = 0; k < series.count; k++)
             after[k] = is_kept[k] ? before[k] : '.';
         ck_assert_str_eq(after, cases[i].after);
@@ -274,6 +309,7 @@ int main(void)
     tcase_add_test(tests, slow_work_lets_one_more_begin);
     tcase_add_test(tests, only_names_of_the_series_are_found_in_the_order_of_their_numbers);
     tcase_add_test(tests, thinning_keeps_the_newest_with_data_and_the_proven_one);
+    tcase_add_test(tests, thinning_spares_the_backups_of_data_that_were_lost);
     tcase_add_test(tests, drafts_are_removed_only_of_a_backup_that_does_not_exist);
     tcase_add_test(tests, a_proof_follows_the_backup_that_is_nearest_to_its_time);
     tcase_add_test(tests, a_workload_is_isolated);

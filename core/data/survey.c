@@ -1,0 +1,202 @@
+/* survey.c - holds the data that a status tells of against the record, see survey.h */
+#include "core/data/survey.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/data/marker.h"
+#include "core/data/words.h"
+#include "core/record/lineage.h"
+#include "core/session/lineages.h"
+
+/* How a program ends that has had data and finds none: with EX_NOINPUT. */
+#define EXIT_WITHOUT_DATA "exit 66"
+
+static bool tells_data(const struct session *session)
+{
+    return json_get_bool(session->topology->description, "tells_data", false);
+}
+
+bool survey_is_possible(const struct session *session)
+{
+    return session->topology->ops.topology.status &&
+           (tells_data(session) || json_get_bool(session->topology->description, "data_are_files", false));
+}
+
+/* ---- The copies ---- */
+
+json_object *survey_emptied_nodes(json_object *status)
+{
+    AUTO_JSON json_object *emptied = json_object_new_object();
+    json_object *programs = json_get_array(status, "programs");
+    for (size_t i = 0; i < json_count(programs); i++) {
+        const char *node = json_get_string(json_at(programs, i), "node");
+        if (node && json_says(json_at(programs, i), "exit", EXIT_WITHOUT_DATA) && json_set_bool(emptied, node, true))
+            return NULL;
+    }
+    return STEAL(emptied);
+}
+
+/* {node: true} of those that can't tell that they have no data. */
+static json_object *find_bare(const struct session *session, json_object *resources, json_object *status)
+{
+    AUTO_JSON json_object *bare = tells_data(session) ? survey_emptied_nodes(status) : json_object_new_object();
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i);
+        const char *node = json_get_string(resource, "node");
+        if (node && json_says(resource, "state", "lost") && session_type_is(session, resource, "is_node") &&
+            json_set_bool(bare, node, true))
+            return NULL;
+    }
+    return STEAL(bare);
+}
+
+/* The copies of a set that name their nodes, with what the core knows of them. */
+static json_object *complete(json_object *told, json_object *bare)
+{
+    AUTO_JSON json_object *copies = json_object_new_array();
+    for (size_t i = 0; i < json_count(told); i++) {
+        json_object *copy = json_at(told, i);
+        const char *node = json_get_string(copy, "node");
+        bool is_bare = node && json_get(bare, node) && !json_get_string(copy, "lineage");
+        if ((is_bare && json_set(copy, "lineage", NULL)) || (node && json_add(copies, json_ref(copy))))
+            return NULL;
+    }
+    return STEAL(copies);
+}
+
+/* ---- The record ---- */
+
+/* What is seen before work has ended may not be what it leaves. */
+static bool may_adopt(const struct session *session, unsigned flags)
+{
+    const char *status = record_status(session->record);
+    return flags & SURVEY_AFTER_WORK || !strcmp(status, "running") || !strcmp(status, "starting");
+}
+
+/* {name: copies}, as the topology tells them or else the marker. */
+static json_object *find_copies(struct session *session, json_object *resources, json_object *status, unsigned flags)
+{
+    bool may_create = may_adopt(session, flags) && !json_get(json_get(lineages_sets(session), MARKER_SET), "lineage");
+    json_object *own = json_get_object(status, "data");
+    AUTO_JSON json_object *told =
+        own ? json_ref(own) : marker_tell(session, resources, may_create, flags & SURVEY_LOG_IN);
+    AUTO_JSON json_object *bare = find_bare(session, resources, status), *by_name = json_object_new_object();
+    json_each_member(told, name, set) {
+        if (json_set_new(by_name, name, complete(json_get_array(set, "copies"), bare)))
+            return NULL;
+    }
+    return told && bare ? STEAL(by_name) : NULL;
+}
+
+/* Sets that a change has done away with. A loss ends so only by a person's new configuration. */
+static void drop_unnamed(const struct session *session, json_object *sets, json_object *by_name)
+{
+    json_each_member(sets, name, set) {
+        if (!json_get(by_name, name) && (!lineage_is_lost(set) || reasons[session->reason].has_new_config))
+            json_object_object_del(sets, name);
+    }
+}
+
+/* What is to be on record after this look. */
+static json_object *observe(const struct session *session, json_object *by_name, unsigned flags)
+{
+    AUTO_JSON json_object *lineages = json_copy(session->lineages);
+    json_each_member(by_name, name, copies) {
+        json_object *known = json_get_object(json_get(lineages, "sets"), name);
+        AUTO_JSON json_object *set = known ? json_ref(known) : json_object_new_object();
+        if (!set || lineage_observe(set, copies, may_adopt(session, flags)))
+            return NULL;
+        if (!known && json_get(set, "lineage") && json_set(json_ensure_object(lineages, "sets"), name, STEAL(set)))
+            return NULL;
+    }
+    if (flags & SURVEY_AFTER_WORK)
+        drop_unnamed(session, json_get(lineages, "sets"), by_name);
+    return STEAL(lineages);
+}
+
+static void audit_losses(struct session *session, json_object *former)
+{
+    json_each_member(lineages_sets(session), name, set) {
+        bool was_lost = lineage_is_lost(json_get(json_get(former, "sets"), name));
+        if (lineage_is_lost(set) != was_lost)
+            session_audit(session, was_lost ? "data found" : "data lost", json_object_new_string(name));
+    }
+}
+
+/* Returns what holds. That is `observed` also if it can't be recorded, as on a full disk; but not if somebody has
+ * begun to change the data meanwhile. */
+static json_object *record(struct session *session, json_object *observed)
+{
+    AUTO_JSON json_object *former = json_ref(session->lineages);
+    int failed = lineages_keep(session, observed, NULL);
+    if (!failed)
+        audit_losses(session, former);
+    return failed == MEMORIES_BUSY ? session->lineages : observed;
+}
+
+/* ---- The status ---- */
+
+static int degrade(json_object *status, const char *message)
+{
+    const char *known = json_get_string(status, "message");
+    AUTO_FREE char *text = known ? text_format("%s; %s", message, known) : strdup(message);
+    if (!text || json_set_string(status, "message", text))
+        return MEMORIES_NO_MEMORY;
+    return json_says(status, "status", "running") ? json_set_string(status, "status", "degraded") : 0;
+}
+
+static int blame_members(json_object *status, json_object *damaged)
+{
+    int failed = 0;
+    for (size_t i = 0; i < json_count(damaged); i++) {
+        json_object *member = json_find(json_get_array(status, "members"), "name", json_string_at(damaged, i));
+        if (json_get_bool(member, "healthy", false))
+            failed |= json_set_bool(member, "healthy", false) | json_set_bool(member, "reached", true) |
+                      json_set_string(member, "message", "its data differ from those of other members");
+    }
+    return failed;
+}
+
+/* Of many sets in trouble, the whole's message tells only of the first. */
+static int report(const struct session *session, json_object *status, json_object *lineages, json_object *by_name)
+{
+    json_object *sets = json_get(lineages, "sets");
+    AUTO_JSON json_object *data = sets ? json_copy(sets) : json_object_new_object();
+    int failed = data ? 0 : MEMORIES_NO_MEMORY;
+    bool is_told = false, is_lost = false;
+    json_each_member(by_name, seen, copies)
+        failed |= json_set(json_ensure_object(data, seen), "copies", json_ref(copies));
+    json_each_member(data, name, set) {
+        if (!lineage_is_lost(set) && !json_get(set, "damaged"))
+            continue;
+        AUTO_FREE char *message = words_of_trouble(session->id, name, set);
+        if (!message)
+            return MEMORIES_NO_MEMORY;
+        failed |= json_set_string(set, "message", message) | blame_members(status, json_get(set, "damaged"));
+        failed |= is_told ? 0 : degrade(status, message);
+        is_told = true;
+        is_lost = is_lost || lineage_is_lost(set);
+    }
+    int64_t losses = json_get_int(lineages, "losses", 0) + is_lost;
+    failed |= losses ? json_set_int(status, "losses", losses) : 0;
+    json_object_object_del(status, "data");
+    return failed || !json_first_entry(data) ? failed : json_set(status, "data", STEAL(data));
+}
+
+int survey_take(struct session *session, json_object *resources, json_object *status, unsigned flags,
+                memories_error **error)
+{
+    if (!survey_is_possible(session) || (json_get(status, "data") && !tells_data(session)))
+        return 0;
+    if (lineages_are_suspended(session))
+        return report(session, status, NULL, NULL) ? error_no_memory(error) : 0;
+    if (!session->lease && record_is_leased(session->record))
+        return report(session, status, session->lineages, NULL) ? error_no_memory(error) : 0;
+    AUTO_JSON json_object *by_name = find_copies(session, resources, status, flags);
+    AUTO_JSON json_object *observed = by_name ? observe(session, by_name, flags) : NULL;
+    if (!observed || report(session, status, record(session, observed), by_name))
+        return error_no_memory(error);
+    return 0;
+}

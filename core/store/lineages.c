@@ -1,0 +1,78 @@
+/*
+ * lineages.c - which data a deployment has, and how far they have come
+ *
+ * They have their own table, which is created when it is first needed. Older versions ignore the table, so the version
+ * of the store's format stays the same. A row is deleted together with its deployment.
+ */
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/store/database.h"
+
+static json_object *find(struct store *store, const char *deployment, memories_error **error)
+{
+    AUTO_JSON json_object *none = json_object_new_object();
+    bool has_table;
+    if (!none)
+        return error_null(error);
+    if (database_has_table(store, "lineages", &has_table, error))
+        return NULL;
+    if (!has_table)
+        return STEAL(none);
+    AUTO_STATEMENT sqlite3_stmt *statement =
+        database_prepare(store, "SELECT content FROM lineages WHERE deployment = ?1", error);
+    if (!statement)
+        return NULL;
+    bind_text(statement, 1, deployment);
+    int code = sqlite3_step(statement);
+    if (code == SQLITE_DONE)
+        return STEAL(none);
+    if (code != SQLITE_ROW) {
+        database_error(store, "read the lineages", error);
+        return NULL;
+    }
+    json_object *found = column_json(statement, 0);
+    return found ? found : error_null(error);
+}
+
+json_object *store_lineages_find(struct store *store, const char *deployment, memories_error **error)
+{
+    pthread_mutex_lock(&store->lock);
+    json_object *found = find(store, deployment, error);
+    pthread_mutex_unlock(&store->lock);
+    return found;
+}
+
+static int put(struct store *store, const char *deployment, json_object *lineages, memories_error **error)
+{
+    static const char create[] = "CREATE TABLE IF NOT EXISTS lineages (deployment TEXT PRIMARY KEY"
+                                 " REFERENCES deployments(id) ON DELETE CASCADE, content TEXT NOT NULL) STRICT";
+    if (sqlite3_exec(store->database, create, NULL, NULL, NULL) != SQLITE_OK)
+        return database_error(store, "record the lineages", error);
+    AUTO_STATEMENT sqlite3_stmt *statement =
+        database_prepare(store, "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)", error);
+    if (!statement)
+        return MEMORIES_FAILED;
+    bind_text(statement, 1, deployment);
+    return bind_json(statement, 2, lineages) ? error_no_memory(error)
+                                             : statement_run(store, statement, "record the lineages", error);
+}
+
+static int replace(struct store *store, const char *deployment, int64_t revision, json_object *former,
+                   json_object *lineages, memories_error **error)
+{
+    int failed = lease_check(store, deployment, lease_fence_of(revision), error);
+    AUTO_JSON json_object *present = failed ? NULL : find(store, deployment, error);
+    if (!present)
+        return failed ? failed : MEMORIES_FAILED;
+    if (!json_equal(present, former))
+        return error_set(error, MEMORIES_CONFLICT, "another process has just recorded the data of %s", deployment);
+    return put(store, deployment, lineages, error);
+}
+
+int store_lineages_replace(struct store *store, const char *deployment, int64_t revision, json_object *former,
+                           json_object *lineages, memories_error **error)
+{
+    int failed = database_begin(store, error);
+    return failed ? failed : database_end(store, replace(store, deployment, revision, former, lineages, error), error);
+}
