@@ -112,11 +112,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-<<<<<<< HEAD
-const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE), OPTION(FORGET) }, { OPTION(REVEAL_VALUES) },
-=======
-const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE), OPTION(VERIFY) }, { OPTION(REVEAL_VALUES) },
->>>>>>> f70817b8 (core: record the lineage and revision of data, and notice their loss)
+const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY) },
+                                            { OPTION(REVEAL_VALUES) },
                                             { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
 

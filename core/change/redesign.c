@@ -286,28 +286,6 @@ static int check_change(struct redesign *redesign, bool is_allowed, memories_err
     return failed || is_allowed ? failed : update_check_refuse_losses(redesign->blueprint.check, error);
 }
 
-<<<<<<< HEAD
-/* heal replaces nodes whatever they store, but for what the topology holds too dear for that. A node that is given up
- * may only be out of reach for a while, so all its data are that dear. */
-static int require_consent(const struct update *update, json_object *losses, memories_error **error)
-{
-    for (size_t i = 0; i < json_count(losses); i++) {
-        json_object *loss = json_object_array_get_idx(losses, i);
-        const char *rescue = json_get_string(loss, "rescue");
-        if (!rescue && update->gives_up && !update->force_new_cluster)
-            rescue = "if the node may come back, wait for it; if not, see that you have a backup";
-        if (!rescue)
-            continue;
-        error_set(error, MEMORIES_CONFLICT, "%s would be replaced, and its data lost", json_get_string(loss, "node"));
-        error_cause(error, "%s", json_get_string(loss, "reason"));
-        error_hint(error, "%s; then add --allow-data-loss", rescue);
-        return MEMORIES_CONFLICT;
-    }
-    return 0;
-}
-
-=======
->>>>>>> f70817b8 (core: record the lineage and revision of data, and notice their loss)
 /* Whether the nodes that leave can do so. */
 static int check_leaving(struct redesign *redesign, bool is_allowed, memories_error **error)
 {
@@ -320,13 +298,14 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
     bool keeps_data = !update->replaced && !is_allowed;
     int failed = session_release_check(redesign->session, redesign->blueprint.spec, update->replaced,
                                        update->force_new_cluster, keeps_data, redesign->losses, error);
-<<<<<<< HEAD
     if (failed || is_allowed)
         return failed;
-    failed = require_consent(update, redesign->losses, error);
-    return failed ? failed : require_consent(update, update->losses, error);
-=======
-    return failed || is_allowed ? failed : copies_require_consent(redesign->losses, error);
+    /* A node that is given up may only be out of reach for a while, so none of its data go without consent. */
+    const char *rescue = update->gives_up && !update->force_new_cluster
+                             ? "if the node may come back, wait for it; if not, see that you have a backup"
+                             : NULL;
+    failed = copies_require_consent(redesign->losses, rescue, error);
+    return failed ? failed : copies_require_consent(update->losses, rescue, error);
 }
 
 /* Whatever the topology has said: data need a copy that stays. A program that heals by itself can't consent by naming a
@@ -338,7 +317,7 @@ static int check_copies(struct redesign *redesign, bool is_allowed, memories_err
     int failed = copies_weigh(session, redesign->blueprint.spec, update->replaced,
                               is_allowed && update->reason == FOR_HEAL, &redesign->risk, error);
     if (!failed && !is_allowed)
-        failed = copies_require_consent(redesign->risk.losses, error);
+        failed = copies_require_consent(redesign->risk.losses, NULL, error);
     if (!failed && !is_allowed && session->context->purpose.remark)
         failed = replacement_refuse(session, redesign->risk.losses, error);
     return failed;
@@ -350,7 +329,6 @@ static bool heals_all(const struct redesign *redesign, bool is_allowed)
     const struct session *session = redesign->session;
     return is_allowed && redesign->update.reason == FOR_HEAL && session->topology->ops.topology.release &&
            json_count(redesign->update.replaced) == json_count(record_nodes(session->record));
->>>>>>> f70817b8 (core: record the lineage and revision of data, and notice their loss)
 }
 
 int redesign_record(struct session *session, const struct update *update, uint32_t flags, memories_error **error)

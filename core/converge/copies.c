@@ -151,11 +151,11 @@ int copies_weigh(struct session *session, json_object *spec, json_object *replac
     return weigh_within(session, spec, replaced, gives_up_lost, ELECTION_MS, risk, error);
 }
 
-int copies_require_consent(json_object *losses, memories_error **error)
+int copies_require_consent(json_object *losses, const char *otherwise, memories_error **error)
 {
     for (size_t i = 0; i < json_count(losses); i++) {
         json_object *loss = json_at(losses, i);
-        const char *rescue = json_get_string(loss, "rescue");
+        const char *own = json_get_string(loss, "rescue"), *rescue = own ? own : otherwise;
         if (!rescue)
             continue;
         error_set(error, MEMORIES_CONFLICT, "%s would be replaced, and its data lost", json_get_string(loss, "node"));
@@ -174,7 +174,7 @@ int copies_await(struct session *session, memories_error **error)
     int failed = weigh_within(session, record_spec(session->record), pending_get(session->record, PENDING_REPLACING),
                               false, REUNION_MS, &risk, error);
     if (!failed)
-        failed = copies_require_consent(risk.losses, error);
+        failed = copies_require_consent(risk.losses, NULL, error);
     return failed ? failed : lineages_give_up(session, risk.given_up, error);
 }
 

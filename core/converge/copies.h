@@ -24,8 +24,8 @@ void copies_risk_clear(struct copies_risk *risk);
  * are given up too; that is refused if a node that stays could bring them back. */
 int copies_weigh(struct session *session, json_object *spec, json_object *replaced, bool gives_up_lost,
                  struct copies_risk *risk, memories_error **error);
-/* 0, or the error for the first of `losses` that has a "rescue". */
-int copies_require_consent(json_object *losses, memories_error **error);
+/* 0, or the error for the first of `losses` that has a "rescue". otherwise: that of those without one, or NULL. */
+int copies_require_consent(json_object *losses, const char *otherwise, memories_error **error);
 /* The step before nodes are released. If an earlier command has weighed that, the copies that made it harmless have to
  * be seen again. */
 int copies_await(struct session *session, memories_error **error);
