@@ -8,6 +8,10 @@ size_t utf8_valid_bytes(const char *bytes, size_t count)
 {
     size_t at = 0;
     while (at < count) {
+        if ((unsigned char)bytes[at] < 0x80) {
+            at++;
+            continue;
+        }
         size_t present = utf8_present_bytes(bytes + at, count - at);
         if (present != utf8_announced_bytes(bytes[at]))
             break;

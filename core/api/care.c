@@ -11,6 +11,7 @@
 #include "core/context/context.h"
 #include "core/record/record.h"
 #include "core/record/warnings.h"
+#include "core/store/memo.h"
 
 static json_object *entry_of(json_object *record)
 {
@@ -24,20 +25,33 @@ static json_object *entry_of(json_object *record)
     return STEAL(entry);
 }
 
-char *memories_records(memories_context *context, memories_error **error)
+/* A lease may end without a change of the store, so the text is kept only while there is none. */
+static char *list_records(struct store *store, memories_error **error)
 {
-    context_begin(context);
-    struct store *store = context_store(context, error);
-    AUTO_JSON json_object *records = store ? store_deployment_list(store, true, error) : NULL;
+    AUTO_JSON json_object *records = store_deployment_list(store, true, error);
     if (!records)
         return NULL;
     AUTO_JSON json_object *entries = json_object_new_array();
+    bool has_lease = false;
     for (size_t i = 0; i < json_count(records); i++) {
         json_object *entry = entry_of(json_object_array_get_idx(records, i));
         if (!entry || json_add(entries, entry))
             return error_null(error);
+        has_lease = has_lease || record_is_leased(json_at(records, i));
     }
-    return entries ? json_result(entries, error) : error_null(error);
+    char *text = entries ? json_result(entries, error) : error_null(error);
+    if (text && !has_lease)
+        store_memo_put(store, text);
+    return text;
+}
+
+char *memories_records(memories_context *context, memories_error **error)
+{
+    context_begin(context);
+    struct store *store = context_store(context, error);
+    const char *known = store ? store_memo_get(store) : NULL;
+    char *copy = known ? strdup(known) : NULL;
+    return copy || !store ? copy : list_records(store, error);
 }
 
 char *memories_care(memories_context *context, const char *id, memories_error **error)

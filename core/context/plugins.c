@@ -34,9 +34,11 @@ struct context_plugin {
     struct context_plugin *next;
     const struct plugin *loaded;
     struct plugin plugin;
+    bool is_isolated;
 };
 
-static const struct plugin *own_plugin(memories_context *context, const struct plugin *loaded, memories_error **error)
+static const struct plugin *own_plugin(memories_context *context, const struct plugin *loaded, bool isolated,
+                                       memories_error **error)
 {
     for (struct context_plugin *known = context->plugins; known; known = known->next)
         if (known->loaded == loaded)
@@ -47,7 +49,7 @@ static const struct plugin *own_plugin(memories_context *context, const struct p
         free(own);
         return error_null(error);
     }
-    *own = (struct context_plugin){ context->plugins, loaded, *loaded };
+    *own = (struct context_plugin){ context->plugins, loaded, *loaded, isolated };
     own->plugin.description = description;
     own->plugin.schemas = &context->schemas;
     context->plugins = own;
@@ -67,16 +69,29 @@ void context_free_plugins(memories_context *context)
     }
 }
 
+/* Its code stays in the process whatever becomes of its file, so the search and the checks of its path need no repeat.
+ */
+static const struct plugin *find_loaded(const memories_context *context, uint32_t kind, const char *name)
+{
+    for (const struct context_plugin *known = context->plugins; known; known = known->next)
+        if (!known->is_isolated && known->plugin.kind == kind && !strcmp(known->plugin.name, name))
+            return &known->plugin;
+    return NULL;
+}
+
 static const struct plugin *open_plugin(memories_context *context, uint32_t kind, const char *name, json_object *config,
                                         memories_error **error)
 {
     if (context_check(context, error) ||
         argument_given(name, kind == MEMORIES_PLUGIN_TOPOLOGY ? "topology" : "provider", error))
         return NULL;
-    const struct plugin *loaded = is_isolated(context, kind, name, config)
-                                      ? loader_open_isolated(kind, name, context->plugin_path, NULL, error)
-                                      : loader_open(kind, name, context->plugin_path, NULL, error);
-    return loaded ? own_plugin(context, loaded, error) : NULL;
+    bool isolated = is_isolated(context, kind, name, config);
+    const struct plugin *known = isolated ? NULL : find_loaded(context, kind, name);
+    if (known)
+        return known;
+    const struct plugin *loaded = isolated ? loader_open_isolated(kind, name, context->plugin_path, NULL, error)
+                                           : loader_open(kind, name, context->plugin_path, NULL, error);
+    return loaded ? own_plugin(context, loaded, isolated, error) : NULL;
 }
 
 const struct plugin *context_topology(memories_context *context, const char *name, json_object *config,

@@ -21,6 +21,7 @@
 #include "core/base/json.h"
 #include "core/engine/reference.h"
 
+#define FEW_READS 8
 #define JOBS_MAX 8
 #define OPERATION_TIMEOUT_S 300
 #define POLL_AFTER_MS 1000
@@ -213,6 +214,13 @@ static void fail_task(struct executor *executor, struct task *task, memories_err
     release_successors(executor, task, true);
 }
 
+/* A few reads that cost nothing take less time than starting threads for them. */
+static bool is_worth_threads(const struct executor *executor)
+{
+    return executor->plan || executor->count > FEW_READS ||
+           !json_get_bool(executor->engine->provider->description, "cheap_read", false);
+}
+
 /* Starts a job for `tasks`, which are taken over. */
 static int start_job(struct executor *executor, struct task **tasks, size_t count, bool poll)
 {
@@ -228,7 +236,10 @@ static int start_job(struct executor *executor, struct task **tasks, size_t coun
     for (size_t i = 0; i < count; i++)
         tasks[i]->state = TASK_RUNNING;
     executor->running++;
-    if (pthread_create(&job->thread, NULL, job_run, job) == 0)
+    job->has_thread = is_worth_threads(executor);
+    if (!job->has_thread)
+        job_run(job);
+    if (!job->has_thread || pthread_create(&job->thread, NULL, job_run, job) == 0)
         return 0;
     executor->running--;
     job_free(job);
@@ -432,7 +443,8 @@ struct job *executor_next_completed(struct executor *executor, int64_t until_ms)
         executor->completed = job->next;
     pthread_mutex_unlock(&executor->lock);
     if (job) {
-        pthread_join(job->thread, NULL);
+        if (job->has_thread)
+            pthread_join(job->thread, NULL);
         executor->running--;
     }
     return job;

@@ -59,6 +59,7 @@ struct job {
     bool poll; /* the job reads how far operations have got, and does not begin them */
     int failed;
     memories_error *error; /* the journal could not be written, so the provider was not called */
+    bool has_thread;
     pthread_t thread;
     struct job *next;
 };

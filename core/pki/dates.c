@@ -4,10 +4,16 @@
 #include <openssl/asn1t.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
+#include <pthread.h>
 #include <string.h>
 #include <time.h>
 
 #include "common/base/clock.h"
+#include "common/base/fnv.h"
+
+/* Of a PEM file's beginning, which has the first certificate. */
+#define TEXT_BYTES_MAX 16384
+#define REMEMBERED 2048
 
 static int64_t time_ms(const ASN1_TIME *time)
 {
@@ -71,7 +77,7 @@ ASN1_SEQUENCE(outline) = {
     ASN1_SIMPLE(outline, signature, ASN1_ANY),
 } static_ASN1_SEQUENCE_END(outline)
 
-bool dates_read(BIO *file, struct dates *dates)
+static bool decode(BIO *file, struct dates *dates)
 /* clang-format on */
 {
     unsigned char *bytes = NULL;
@@ -87,5 +93,34 @@ bool dates_read(BIO *file, struct dates *dates)
                              .until_ms = time_ms(certificate->part->validity->notAfter),
                              .first_until_ms = first_until_ms(certificate->part->extensions) };
     ASN1_item_free((ASN1_VALUE *)certificate, ASN1_ITEM_rptr(outline));
+    return true;
+}
+
+/* Each status asks for the same few, and decoding them would be a tenth of its work. So the dates of a text are
+ * remembered by its hash. */
+bool dates_read(BIO *file, struct dates *dates)
+{
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    static struct known {
+        uint64_t hash;
+        struct dates dates;
+    } remembered[REMEMBERED];
+    char text[TEXT_BYTES_MAX];
+    int bytes = BIO_read(file, text, sizeof text);
+    if (bytes <= 0)
+        return false;
+    uint64_t hash = fnv1a_64(FNV1A_64_START, text, (size_t)bytes);
+    pthread_mutex_lock(&lock);
+    struct known known = remembered[hash % REMEMBERED];
+    pthread_mutex_unlock(&lock);
+    if (known.hash != hash) {
+        if (BIO_reset(file) < 0 || !decode(file, &known.dates))
+            return false;
+        known.hash = hash;
+        pthread_mutex_lock(&lock);
+        remembered[hash % REMEMBERED] = known;
+        pthread_mutex_unlock(&lock);
+    }
+    *dates = known.dates;
     return true;
 }

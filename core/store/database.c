@@ -342,7 +342,10 @@ void store_close(struct store *store)
 {
     if (!store)
         return;
+    for (sqlite3_stmt *kept; store->database && (kept = sqlite3_next_stmt(store->database, NULL));)
+        sqlite3_finalize(kept);
     sqlite3_close(store->database);
+    free(store->memo);
     seal_close(store);
     pthread_mutex_destroy(&store->lock);
     free(store->actor);
@@ -396,6 +399,14 @@ sqlite3_stmt *database_prepare(struct store *store, const char *sql, memories_er
         return NULL;
     }
     return statement;
+}
+
+sqlite3_stmt *database_prepare_kept(struct store *store, const char *sql, memories_error **error)
+{
+    for (sqlite3_stmt *kept = NULL; (kept = sqlite3_next_stmt(store->database, kept));)
+        if (!strcmp(sqlite3_sql(kept), sql))
+            return kept;
+    return database_prepare(store, sql, error);
 }
 
 void bind_text(sqlite3_stmt *statement, int number, const char *text)

@@ -21,6 +21,8 @@ struct store {
     char *actor;       /* user@host, for the audit trail */
     bool room_lent;    /* see room.h */
     struct seal *seal; /* see seal.h */
+    char *memo;        /* see memo.h */
+    int64_t memo_version;
     pthread_mutex_t lock;
 };
 
@@ -43,6 +45,9 @@ static inline void cleanup_statement(sqlite3_stmt **statement)
     sqlite3_finalize(*statement);
 }
 #define AUTO_STATEMENT __attribute__((cleanup(cleanup_statement)))
+/* For a frequent query, which takes longer to prepare than to run: the statement lasts as long as the store. The caller
+ * resets it before it gives the lock back. */
+sqlite3_stmt *database_prepare_kept(struct store *store, const char *sql, memories_error **error);
 
 /* Sets the parameters of a statement, which are numbered from 1. NULL stands for SQL's NULL. JSON is stored as text. */
 void bind_text(sqlite3_stmt *statement, int number, const char *text);

@@ -197,11 +197,13 @@ static void ambiguous(const char *id, json_object *candidates, memories_error **
 static json_object *select_by(struct store *store, const char *rest, const char *id, memories_error **error)
 {
     AUTO_FREE char *sql = select_sql(false, rest);
-    AUTO_STATEMENT sqlite3_stmt *statement = sql ? database_prepare(store, sql, error) : NULL;
+    sqlite3_stmt *statement = sql ? database_prepare_kept(store, sql, error) : NULL;
     if (!statement)
         return sql ? NULL : error_null(error);
     bind_text(statement, 1, id);
-    return rows(store, statement, false, error);
+    json_object *list = rows(store, statement, false, error);
+    sqlite3_reset(statement);
+    return list;
 }
 
 /* The deployments that `id` may mean: one with exactly this id or name, or else all whose ids begin with it. */

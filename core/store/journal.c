@@ -96,7 +96,7 @@ static json_object *list_limited(struct store *store, const char *sql, const cha
                                  json_object *(*read_row)(sqlite3_stmt *), memories_error **error)
 {
     pthread_mutex_lock(&store->lock);
-    sqlite3_stmt *statement = database_prepare(store, sql, error);
+    sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
     json_object *list = NULL;
     if (statement) {
         bind_text(statement, 1, deployment);
@@ -104,7 +104,7 @@ static json_object *list_limited(struct store *store, const char *sql, const cha
             sqlite3_bind_int64(statement, 2, limit);
         list = collect(store, statement, read_row, error);
     }
-    sqlite3_finalize(statement);
+    sqlite3_reset(statement);
     pthread_mutex_unlock(&store->lock);
     return list;
 }

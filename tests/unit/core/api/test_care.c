@@ -90,6 +90,18 @@ START_TEST(the_revision_grows_with_work_and_not_with_looks)
 }
 END_TEST
 
+START_TEST(records_follow_the_work_of_another_context)
+{
+    api_deploy("{}");
+    uint64_t before = revision();
+    ck_assert_uint_eq(revision(), before);
+    memories_context *other = api_context(NULL, NULL);
+    api_expect(memories_stop(other, "one", 0, NULL), NULL, "stopped");
+    memories_context_free(other);
+    ck_assert_uint_gt(revision(), before);
+}
+END_TEST
+
 START_TEST(records_tell_of_interrupted_work)
 {
     api_deploy("{fake_nodes: 2, fake_max_unavailable: 1}");
@@ -425,6 +437,7 @@ int main(void)
     tcase_add_checked_fixture(cases, api_set_up, api_tear_down);
     tcase_add_test(cases, records_ask_no_provider);
     tcase_add_test(cases, the_revision_grows_with_work_and_not_with_looks);
+    tcase_add_test(cases, records_follow_the_work_of_another_context);
     tcase_add_test(cases, records_tell_of_interrupted_work);
     tcase_add_test(cases, records_tell_whose_work_was_the_last);
     tcase_add_loop_test(cases, wishes_have_their_defaults_and_times_in_seconds, 0, ARRAY_COUNT(wishes));
