@@ -28,6 +28,8 @@
 #define PROBE_EVERY_MS 2000
 /* From SIGTERM to SIGKILL, for starting what the backup has stopped; systemd gives the agent 90 s. */
 #define FAREWELL_MS 60000
+/* It is not waited for while its disk has been silent for so long. */
+#define SILENCE_MS 10000
 
 /* ---- The other process ---- */
 
@@ -142,7 +144,7 @@ struct maker {
     pid_t pid;
     int status; /* of waitpid */
     const char *directory;
-    int64_t probed_ms;
+    int64_t probed_ms, answered_ms;
     enum disk_answer disk;
 };
 
@@ -154,19 +156,24 @@ static bool has_ended(struct maker *maker)
     if (clock_monotonic_ms() - maker->probed_ms >= PROBE_EVERY_MS) {
         maker->disk = stall_probe(maker->directory);
         maker->probed_ms = clock_monotonic_ms();
+        if (maker->disk == DISK_ANSWERS)
+            maker->answered_ms = maker->probed_ms;
     }
     return false;
 }
 
-static void break_off(struct maker *maker)
+/* Returns whether its disk has kept it from ending. */
+static bool break_off(struct maker *maker)
 {
     kill(maker->pid, SIGTERM);
     for (int64_t until_ms = clock_monotonic_ms() + FAREWELL_MS; !has_ended(maker);) {
-        if (maker->disk != DISK_ANSWERS || clock_monotonic_ms() >= until_ms) {
+        bool is_stalled = maker->disk != DISK_ANSWERS && clock_monotonic_ms() - maker->answered_ms >= SILENCE_MS;
+        if (is_stalled || clock_monotonic_ms() >= until_ms) {
             process_kill(maker->pid);
-            return;
+            return is_stalled;
         }
     }
+    return maker->disk == DISK_STALLED;
 }
 
 /* Returns MAKING_FAILED if it has ended by itself: its answer may say better. */
@@ -175,8 +182,10 @@ static enum making_end attend(struct maker *maker, int64_t limit_ms, const atomi
     for (int64_t until_ms = clock_monotonic_ms() + limit_ms; !has_ended(maker);) {
         if (maker->disk != DISK_STALLED && !*is_ending && clock_monotonic_ms() < until_ms)
             continue;
-        break_off(maker);
-        return maker->disk != DISK_ANSWERS ? MAKING_STALLED : *is_ending ? MAKING_CALLED_OFF : MAKING_LATE;
+        enum making_end end = maker->disk == DISK_STALLED ? MAKING_STALLED
+                              : *is_ending                ? MAKING_CALLED_OFF
+                                                          : MAKING_LATE;
+        return break_off(maker) ? MAKING_STALLED : end;
     }
     return MAKING_FAILED;
 }
@@ -199,7 +208,8 @@ static char *explain(const struct visit *visit, const struct making *making, jso
 
 void maker_run(const struct visit *visit, struct making *making)
 {
-    struct maker maker = { .directory = making->directory, .probed_ms = clock_monotonic_ms() };
+    int64_t now_ms = clock_monotonic_ms();
+    struct maker maker = { .directory = making->directory, .probed_ms = now_ms, .answered_ms = now_ms };
     AUTO_FD int answer_fd = memory_file_new("");
     int failed = answer_fd < 0 ? errno : start(visit, making, answer_fd, &maker.pid);
     if (failed) {

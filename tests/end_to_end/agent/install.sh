@@ -76,13 +76,15 @@ expect 0 env PATH=".:$PATH" AWS_PROFILE=night AWS_SECRET_ACCESS_KEY=hush1 AZURE_
     https_proxy=http://me:hush3@127.0.0.1 GOOGLE_APPLICATION_CREDENTIALS=key.json \
     AZURE_CLIENT_CERTIFICATE_PATH='{"key": "hush4"}' RESTIC_PASSWORD=hush5 UNKNOWN=hush6 \
     $as_user memories agent --install --state-dir "$odd" --plugin-path plugins::/more \
-    --mail a@example.org --mail b@example.org --webhook-file hook
+    --mail a@example.org --mail b@example.org --webhook-file hook --heartbeat-file hook
 unit=$(find "$units" -type f)
 text=$(cat "$unit")
 contains "$out" "Installed $unit"
 equal "$(changes)" "enable daemon-reload restart"
 equal "$(stat -c %a "$unit")" 644
 contains "$text" "memories-agent\" \"--state-dir=$test_dir/it's \\\"50%%\\\" of \$\$HOME \\\\ é\" \"--plugin-path=$test_dir/plugins:/more\""
+contains "$text" "WatchdogSec=5min"
+contains "$text" "\"--heartbeat-file=$test_dir/hook\""
 contains "$text" "\"--mail=a@example.org\" \"--mail=b@example.org\" \"--webhook-file=$test_dir/hook\""
 contains "$text" "Environment=\"PATH=$test_dir/bin:"
 contains "$text" 'Environment="AWS_PROFILE=night"'
