@@ -1,4 +1,6 @@
 /* backup.c - memories_backup: a deployment's data and configuration as one file */
+#include <string.h>
+
 #include "core/backup/backup_data.h"
 #include "core/backup/backup_output.h"
 #include "core/backup/hooks.h"
@@ -10,6 +12,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/change/last_good.h"
+#include "core/converge/run.h"
 #include "core/realize/realize.h"
 
 static int refuse_stopped(const struct session *session, memories_error **error)
@@ -38,6 +41,20 @@ static int explain_off(struct session *session, memories_error *problem, memorie
     return code;
 }
 
+/* A backup starts only what it has stopped, and leaves the status as it was. But it has to finish work that was cut
+ * off, which may be another backup. */
+static int start_again(struct session *session, const char *status, memories_error **error)
+{
+    if (!session->stopped || record_is_under_way(status)) {
+        json_object_put(STEAL(session->stopped));
+        return session_realize(session, true, error);
+    }
+    int failed = session_start_stopped(session, error);
+    if (failed && !atomic_load(&session->lease_lost))
+        session_settle(session, "failed", NULL);
+    return failed ? failed : session_settle(session, status, error);
+}
+
 /* Programs may change their data at any time, so they are stopped while the data are read. The file is complete before
  * they start again, which may fail or take long. If this process ends meanwhile, memories_resume starts them. */
 static int write_at_rest(struct session *session, struct backup_output *output, memories_error **error)
@@ -54,7 +71,8 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
         return backup_data_read_held(session, output, error);
     const struct restore_method *method = restore_method_of(session);
     session->reason = is_live ? FOR_RESUME : FOR_START;
-    failed = method->check_halt ? method->check_halt(session, error) : 0;
+    AUTO_FREE char *status = strdup(record_status(session->record));
+    failed = !status ? error_no_memory(error) : method->check_halt ? method->check_halt(session, error) : 0;
     if (!failed)
         failed = session_set_goal(session, NULL, "stopping", error);
     if (failed)
@@ -66,7 +84,7 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     if (!atomic_load(&session->lease_lost))
         context_hold_cancel(session->context);
     AUTO_ERROR memories_error *problem = NULL;
-    int stays_off = session_realize(session, true, &problem);
+    int stays_off = start_again(session, status, &problem);
     context_release_cancel(session->context);
     if (stays_off)
         stays_off = explain_off(session, STEAL(problem), error);

@@ -69,6 +69,7 @@ static int converge(struct session *session, bool releases_data, json_object *ig
         (restart && json_set(request, "restart", json_ref(restart))) ||
         certificates_tell_authority(session->secrets, request) ||
         (session->shipped && json_set(request, "shipped", json_ref(session->shipped))) ||
+        (session->stopped && json_set(request, "stopped", json_ref(session->stopped))) ||
         (unchanged && json_set(request, "unchanged", json_ref(unchanged))) ||
         (!record_has_worked(session->record) && json_set_bool(request, "never_worked", true)) ||
         (watch_ms && json_set_int(request, "watch_ms", watch_ms)) ||
@@ -111,7 +112,16 @@ int session_converge_except(struct session *session, json_object *unchanged, mem
 int session_quiesce(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *answer = NULL;
-    return session->topology->ops.topology.converge ? converge(session, true, NULL, &answer, error) : 0;
+    int failed = session->topology->ops.topology.converge ? converge(session, true, NULL, &answer, error) : 0;
+    if (!failed && !pending_get(session->record, PENDING_RESTORING))
+        session->stopped = json_ref(json_get_object(answer, "stopped"));
+    return failed;
+}
+
+int session_start_stopped(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *answer = NULL;
+    return converge(session, false, NULL, &answer, error);
 }
 
 static int gate(void *user_data, memories_error **error)

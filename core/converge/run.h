@@ -11,6 +11,8 @@ int session_converge_except(struct session *session, json_object *unchanged, mem
 /* As session_converge, but only until no program uses the data of the nodes: for a topology with "live_data"
  * (core/backup/restore_live.c). The next session_converge starts the programs again. */
 int session_quiesce(struct session *session, memories_error **error);
+/* If that has set session->stopped: starts those programs, and repairs nothing else. */
+int session_start_stopped(struct session *session, memories_error **error);
 /* Runs the engine until the resources are as in `desired` (array of lowered resources; NULL: nothing is wanted). */
 int session_run_engine(struct session *session, json_object *desired, bool stopped, memories_error **error);
 /* The same with exceptions, see engine.h; NULL: none. */

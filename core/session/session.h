@@ -42,6 +42,7 @@ struct session {
     json_object *bootstrapped;
     /* {node: true} of the nodes that have got their shipments in this run of the main path; NULL: not tried yet */
     json_object *shipped;
+    json_object *stopped; /* what the topology has stopped for a backup, in its own words; or NULL */
     /* {text: true} of the plugins' warnings, which are told once; under the context's event_lock */
     json_object *warned;
     json_object *lineages; /* as they were on record before the last request to the topology (lineages.h); or NULL */

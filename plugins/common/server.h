@@ -14,7 +14,8 @@
 /* What config.server asks for. Its texts last until the slot returns. */
 struct server_plan {
     struct spec *spec;
-    const char *tokens;           /* the content of the file for --tokens */
+    const char *tokens; /* the content of the file for --tokens */
+    bool is_guarded;
     const char *site_certificate; /* that of the file for --site-certificate; or NULL */
 };
 
@@ -23,6 +24,9 @@ struct server_plan {
 int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_replicas);
 /* The same for server_add_to_node. */
 int32_t server_plan_read_for_nodes(struct server_plan *plan, struct spec *spec);
+/* Before server_add_to_node, for a primary: it begins no second store by itself. The spec gets the token with which
+ * that is ordered, as memories_server.order_token.content. */
+void server_plan_guard(struct server_plan *plan);
 
 /* Whether only the deployment's own programs use the token of this name. */
 bool server_token_is_internal(const char *name);
@@ -67,14 +71,41 @@ enum server_state {
     SERVER_STAND_IN, /* another program answers these two in its place */
 };
 
+/* Which notes a server has. */
+struct server_copy {
+    const char *lineage; /* NULL: none, or it does not tell */
+    int64_t revision;
+    bool is_absent;    /* a primary has none, and waits for the order to begin a store */
+    bool is_detached;  /* a replica keeps notes that its log does not continue */
+    bool is_displaced; /* a primary's files were removed or replaced while it ran */
+};
+
 struct server_health {
     enum server_state state;
     const char *reason; /* NULL if it is ready; otherwise when memory has run out */
     const char *worker; /* why its worker does not answer; NULL if it does, or there is none */
+    struct server_copy copy;
 };
 
 /* Judges the answer to GET /healthz. */
 struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response);
+
+/* ---- Which notes they are: the set SERVER_DATA_SET of docs/documents.md, "Data: lineage and revision" ---- */
+
+#define SERVER_DATA_SET "notes"
+
+/* What the request has on record of that set; NULL: nothing. Borrowed. */
+json_object *server_recorded(json_object *request);
+/* Whether a person has ordered that the servers go on with what the primary has, or with a new store. */
+bool server_is_ordered(json_object *request);
+/* Whether a primary without notes may begin a store, provided that no replica has any. */
+bool server_may_begin(json_object *request);
+/* Whether its notes are absent, detached or displaced: waiting does not help. */
+bool server_needs_person(const struct server_health *health);
+/* For `status`: adds a copy to the set. */
+int server_add_copy(json_object *document, const char *node, const struct server_copy *copy, bool is_primary);
+
+/* ---- Waiting and warning ---- */
 
 /* For `converge`: why the server of this node has to be waited for; NULL if it need not. */
 const char *server_awaited(json_object *request, const char *node, const struct server_health *health);

@@ -81,7 +81,7 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
 {
     json_object *gateway = gateway_of(spec), *tokens = json_get_array(gateway, "tokens");
     bool has_first = json_get_bool(gateway, "first_token", true);
-    *plan = (struct server_plan){ spec, "", json_get_string(gateway, "certificate") };
+    *plan = (struct server_plan){ spec, "", .site_certificate = json_get_string(gateway, "certificate") };
     if (!has_replicas && json_get(json_get(spec->config, "server"), "replicas"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "leave it out",
                            "only a swarm has a number of replicas; here each node runs one server");
@@ -103,6 +103,14 @@ int32_t server_plan_read_for_nodes(struct server_plan *plan, struct spec *spec)
 {
     int32_t code = server_plan_read(plan, spec, false);
     return code ? code : worker_check_for_nodes(spec);
+}
+
+void server_plan_guard(struct server_plan *plan)
+{
+    json_object *token = json_set_new_object(json_get(plan->spec->document, "memories_server"), "order_token");
+    plan->spec->failed |= json_set_string(token, "content", "secret:token/" REPLICA_TOKEN);
+    grant(plan, REPLICA_TOKEN, "replicate", "*", NULL);
+    plan->is_guarded = true;
 }
 
 /* ---- Behind a load balancer ---- */
@@ -201,6 +209,8 @@ json_object *server_add_to_node(const struct server_plan *plan, json_object *boo
     spec->failed |= json_set_int(server, "receiver_port", RECEIVER_PORT);
     json_object *arguments = json_set_new_array(server, "arguments"), *list = json_set_new_array(server, "files");
     server_add_gateway_options(plan, arguments);
+    if (plan->is_guarded) /* where its account can't write there, the first store too waits for `converge` */
+        SPEC_ADD_WORDS(spec, arguments, "--witness", "%c/notes.witness");
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
         if (!files[i].value)
             continue;

@@ -1,9 +1,11 @@
 /* server_status.c - what a running server says of itself, and how clients reach it, see server.h */
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/notes.h"
 #include "plugins/common/header.h"
 #include "plugins/common/http.h"
 #include "plugins/common/server.h"
@@ -13,7 +15,20 @@ bool server_is_planned(json_object *spec)
     return json_get(spec, "memories_server");
 }
 
-struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response)
+static struct server_copy read_copy(struct memories_call *call, const char *header)
+{
+    const char *space = header ? strchr(header, ' ') : NULL;
+    if (!space)
+        return (struct server_copy){ .is_absent = text_equals(header, SERVER_LINEAGE_NONE) };
+    char *remark;
+    struct server_copy copy = { .lineage = plugin_format(call, "%.*s", (int)(space - header), header),
+                                .revision = strtoll(space, &remark, 10) };
+    copy.is_detached = !strcmp(remark, " " SERVER_LINEAGE_DETACHED);
+    copy.is_displaced = !strcmp(remark, " " SERVER_LINEAGE_DISPLACED);
+    return copy;
+}
+
+static struct server_health judge_state(struct memories_call *call, const struct memories_http_response *response)
 {
     if (response->status < 200 || response->status > 299)
         return (struct server_health){ .state = SERVER_WAITING, .reason = http_problem(call, response) };
@@ -27,6 +42,48 @@ struct server_health server_judge(struct memories_call *call, const struct memor
         return (struct server_health){ .state = SERVER_WAITING, .reason = reason };
     return (struct server_health){ .state = SERVER_READY, .worker = worker ? text_after(worker, "waiting: ") : NULL };
 }
+
+struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response)
+{
+    struct server_health health = judge_state(call, response);
+    health.copy = read_copy(call, header_find(response, "memories-lineage"));
+    return health;
+}
+
+/* ---- Which notes they are ---- */
+
+json_object *server_recorded(json_object *request)
+{
+    return json_get_object(json_get_object(request, "data"), SERVER_DATA_SET);
+}
+
+bool server_is_ordered(json_object *request)
+{
+    return json_get_bool(request, "restored", false) || json_get_bool(server_recorded(request), "given_up", false);
+}
+
+bool server_may_begin(json_object *request)
+{
+    return server_is_ordered(request) || json_get_bool(request, "never_worked", false) || !server_recorded(request);
+}
+
+bool server_needs_person(const struct server_health *health)
+{
+    return health->copy.is_absent || health->copy.is_detached || health->copy.is_displaced;
+}
+
+int server_add_copy(json_object *document, const char *node, const struct server_copy *copy, bool is_primary)
+{
+    json_object *set = json_ensure_object(json_ensure_object(document, "data"), SERVER_DATA_SET);
+    json_object *entry = json_add_new_object(json_ensure_array(set, "copies"));
+    int failed =
+        json_set_string(entry, "node", node) | json_set_bool(entry, is_primary ? "current" : "backup_only", true);
+    if (copy->lineage || copy->is_absent)
+        failed |= json_set_string(entry, "lineage", copy->lineage);
+    return copy->lineage ? failed | json_set_int(entry, "revision", copy->revision) : failed;
+}
+
+/* ---- Waiting and warning ---- */
 
 static const char *describe_lack(struct memories_call *call, json_object *request, const char *node,
                                  const struct server_health *health)
@@ -50,6 +107,8 @@ const char *server_awaited(json_object *request, const char *node, const struct 
         return NULL;
     if (health->state == SERVER_STAND_IN && is_shipped)
         return "the server is about to start";
+    if (server_needs_person(health)) /* those that get an order are waited for by whoever gives it */
+        return NULL;
     if (health->state == SERVER_WAITING)
         return health->reason ? health->reason : "no answer";
     return is_shipped ? health->worker : NULL;
@@ -60,6 +119,8 @@ void server_log_lack(struct memories_call *call, json_object *request, const cha
                      const struct server_health *health)
 {
     const char *lack = health->state == SERVER_MISSING ? describe_lack(call, request, node, health) : NULL;
+    if (server_needs_person(health) && health->reason)
+        lack = plugin_format(call, "the server on %s: %s", node, health->reason);
     if (lack)
         plugin_log(call, MEMORIES_LOG_WARNING, "%s", lack);
 }

@@ -16,12 +16,18 @@ struct api {
     const char *data;                     /* the data directory, or NULL */
     int64_t started_ms;                   /* of the monotonic clock */
     const char *missing;                  /* NULL, or why this server keeps no notes: it has only health_routes then */
+    bool awaits_notes;        /* a primary has none, and begins none by itself; the members below are NULL then */
+    _Atomic bool is_replaced; /* somebody has ordered that replicas drop their notes for those of this server */
     struct store *store;
     struct search *search;
     struct log *log;
     struct relay *relay;       /* NULL without a worker */
     struct embedder *embedder; /* the same */
 };
+
+#define API_WITHOUT_NOTES                                                                                          \
+    "the server has no notes, and begins none by itself: put their files back, restore a backup, or give them up " \
+    "with memories heal --allow-data-loss"
 
 /* Each table ends with a route whose path is NULL. */
 extern const struct route health_routes[];   /* health.c: /healthz, /readyz, /v1/info */

@@ -90,11 +90,19 @@ static int get_changes(struct request *request)
     if (request->right != RIGHT_REPLICATE && !strcmp(poll.after.history, store_checkpoint(api->store).history))
         store_await(api->store, poll.after.revision, WAIT_STEP_MS);
     buffer_add(&request->answer, "{\"changes\":[");
-    if (collect(api->store, &poll, &request->problem))
+    int status = collect(api->store, &poll, &request->problem);
+    if (status == 410 && api->is_replaced)
+        request_add_header(request, "Memories-Replaced", "1");
+    /* Replicas learn of it this way, and tell. */
+    if (status || (request->right == RIGHT_REPLICATE && store_check_files(api->store, &request->problem)))
         return request->problem.status;
+    char lineage[HISTORY_BYTES];
     int64_t latest = store_checkpoint(api->store).revision;
+    buffer_add(&request->answer, "],");
+    if (request->right == RIGHT_REPLICATE && poll.with_embeddings)
+        buffer_printf(&request->answer, "\"lineage\":\"%s\",", store_lineage(api->store, lineage));
     buffer_printf(
-        &request->answer, "],\"history\":\"%s\",\"revision\":%" PRId64 ",\"latest\":%" PRId64 ",\"has_more\":%s}\n",
+        &request->answer, "\"history\":\"%s\",\"revision\":%" PRId64 ",\"latest\":%" PRId64 ",\"has_more\":%s}\n",
         poll.reached.history, poll.reached.revision, latest, checkpoint_is_partial(&poll.reached) ? "true" : "false");
     return 0;
 }

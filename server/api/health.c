@@ -1,11 +1,25 @@
 /* health.c - /healthz, /readyz and /v1/info: that the server lives, that it can serve notes, and what it is */
+#include <inttypes.h>
 #include <unistd.h>
 
 #include <memories/version.h>
 
 #include "common/base/clock.h"
 #include "common/product/gateway.h"
+#include "common/product/notes.h"
 #include "server/api/api.h"
+
+static void tell_of_lineage(struct request *request, const struct api *api, const struct log_figures *log)
+{
+    char lineage[HISTORY_BYTES];
+    struct checkpoint checkpoint = store_checkpoint(api->store);
+    const char *remark = log->is_detached ? " " SERVER_LINEAGE_DETACHED : "";
+    if (store_check_files(api->store, &(struct problem){ 0 }))
+        remark = " " SERVER_LINEAGE_DISPLACED;
+    if (*checkpoint.history)
+        request_add_header(request, SERVER_LINEAGE_HEADER, "%s %" PRId64 "%s", store_lineage(api->store, lineage),
+                           checkpoint.revision, remark);
+}
 
 static void tell_of_notes(struct request *request, const struct api *api)
 {
@@ -13,7 +27,13 @@ static void tell_of_notes(struct request *request, const struct api *api)
         request_add_header(request, "Memories-Notes", "missing: %s", api->missing);
         return;
     }
+    if (api->awaits_notes) {
+        request_add_header(request, "Memories-Notes", "waiting: " API_WITHOUT_NOTES);
+        request_add_header(request, SERVER_LINEAGE_HEADER, SERVER_LINEAGE_NONE);
+        return;
+    }
     struct log_figures log = log_figures(api->log);
+    tell_of_lineage(request, api, &log);
     if (log.is_in_touch)
         request_add_header(request, "Memories-Notes", "ready");
     else
@@ -51,7 +71,7 @@ static int answer_health(struct request *request)
 static int answer_readiness(struct request *request)
 {
     const struct api *api = request->context;
-    bool is_ready = !api->missing && can_use_data(api) && log_figures(api->log).can_read;
+    bool is_ready = api->log && can_use_data(api) && log_figures(api->log).can_read;
     request->status = is_ready ? 200 : 503;
     buffer_printf(&request->answer, "{\"status\":\"%s\"}", is_ready ? "ok" : "not ready");
     tell_of_notes(request, api);

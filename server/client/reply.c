@@ -30,7 +30,7 @@ static const char *take_status(struct reply *reply, const char *line)
     reply->status = (int)strtol(code, NULL, 10);
     reply->is_last = is_old;
     reply->is_chunked = reply->has_length = reply->is_unsent = reply->is_unanswered = reply->is_challenge =
-        reply->is_lasting = false;
+        reply->is_lasting = reply->is_replaced = false;
     *reply->content_type = *reply->retry_after = '\0';
     reply->part = REPLY_HEADERS;
     return NULL;
@@ -62,6 +62,8 @@ static const char *take_header(struct reply *reply, const char *line)
         reply->is_unsent = !strcmp(value, "1");
     } else if ((value = value_of(line, "Memories-Unanswered"))) {
         reply->is_unanswered = !strcmp(value, "1");
+    } else if ((value = value_of(line, "Memories-Replaced"))) {
+        reply->is_replaced = !strcmp(value, "1");
     } else if ((value = value_of(line, "Content-Type"))) {
         snprintf(reply->content_type, sizeof reply->content_type, "%s", value);
     } else if ((value = value_of(line, "Retry-After"))) {

@@ -29,6 +29,7 @@ struct reply {
     bool is_unanswered; /* a gateway says that it has got no reply itself */
     bool is_last;       /* the connection can't be used again */
     bool is_challenge;  /* it asks for a token */
+    bool is_replaced;   /* a primary says that its notes were replaced on purpose */
     bool is_lasting;    /* it says that asking again does not help */
     char content_type[REPLY_LINE_BYTES], retry_after[REPLY_LINE_BYTES]; /* empty if it has none */
     struct buffer body; /* the caller clears it, and may take bytes out of it at any time */

@@ -17,6 +17,8 @@ static int catch_up(struct log *log, int64_t revision, struct problem *problem)
     struct goal goal;
     int status;
     do {
+        if (follower_figures(log).is_detached) /* no newer notes will come */
+            return follower_await(follower, &(struct goal){ .checkpoint.revision = revision }, deadline_ms, problem);
         status = follower_await(follower, &(struct goal){ 0 }, deadline_ms, problem);
         if (status)
             return status;
@@ -56,7 +58,7 @@ int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes,
     *etcd = (struct etcd){
         .follower = { .log = { &kind, store }, .name = "etcd", .reads_need_touch = true, .follow = etcd_follow },
         .questions.mutex = PTHREAD_MUTEX_INITIALIZER,
-        .head_revision = revision,
+        .head_revision = store_newest_revision(store), /* the checkpoint may be that of a key without the head */
         .watch_revision = revision,
         .node = node ? node : "",
         .quota_bytes = quota_bytes > 0 ? quota_bytes : DEFAULT_QUOTA_BYTES,

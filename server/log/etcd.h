@@ -84,6 +84,12 @@ int etcd_read_reply(const char *text, size_t length, json_object **reply, struct
 
 /* 503 without a majority. 410 if this cluster's past is not the one that the store has followed. */
 int etcd_ask_present(struct etcd *etcd, int64_t deadline_ms, struct etcd_present *present, struct problem *problem);
+/* That 410, for what was seen before the question. */
+int etcd_check_past(struct etcd *etcd, const struct checkpoint *seen, int64_t seen_head_revision,
+                    const struct etcd_present *present, struct problem *problem);
+#define ETCD_GONE_BACK "gone_back" /* its code, if the cluster is the same */
+/* For the follower, after that 410: the code becomes LOG_REPLACED if etcd has the order to drop this store. */
+int etcd_ask_order(struct etcd *etcd, struct problem *problem);
 /* The revision from which on the store has all that was there. */
 int64_t etcd_needed_revision(const struct etcd_present *present);
 /* A name for what is loaded from this cluster now. */

@@ -332,7 +332,8 @@ int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *
         return problem_set(problem, 413, "too_large",
                            "these %zu notes take %zu KiB in etcd, which writes %zu KiB at once; send fewer at a time",
                            count, transaction.bytes >> 10, TRANSACTION_BYTES_MAX >> 10);
-    if (await_follower(etcd, count, problem) || (transaction.has_notes && etcd_check_quota(etcd, false, problem)))
+    if (await_follower(etcd, count, problem) || follower_check_attached(&etcd->follower, problem) ||
+        (transaction.has_notes && etcd_check_quota(etcd, false, problem)))
         return problem->status;
     if (log->hold_ms && count && !changes->is_embedding && add_receipt(etcd, &transaction, problem))
         return problem->status;

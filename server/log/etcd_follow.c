@@ -136,7 +136,8 @@ static int take_page(struct etcd *etcd, json_object *reply, struct load *load, s
     load->has_more = json_count(pairs) && json_get_bool(reply, "more", false);
     if (load->from.failed)
         return problem_no_memory(problem);
-    if (store_apply(etcd->follower.log.store, batch.changes, batch.count, &(struct checkpoint){ 0 }, problem))
+    struct checkpoint unchanged = store_checkpoint(etcd->follower.log.store);
+    if (store_apply(etcd->follower.log.store, batch.changes, batch.count, &unchanged, problem))
         return problem->status;
     drop_stale_embeddings(etcd, &batch);
     return 0;
@@ -170,10 +171,9 @@ static int load_page(struct etcd *etcd, struct load *load, struct problem *probl
 
 static int load_all(struct etcd *etcd, const struct etcd_present *present, struct problem *problem)
 {
-    struct store *store = etcd->follower.log.store;
     struct load load = { .page_keys = FIRST_PAGE_KEYS, .revision = present->revision, .has_more = true };
     buffer_add(&load.from, ETCD_PREFIX);
-    int status = store_reset(store, problem);
+    int status = follower_begin_load(&etcd->follower, problem);
     while (!status && load.has_more)
         status = load_page(etcd, &load, problem);
     buffer_clear(&load.from);
@@ -183,7 +183,7 @@ static int load_all(struct etcd *etcd, const struct etcd_present *present, struc
     /* Without a head, the last change may be a deletion, of which nothing is left. */
     struct checkpoint reached = { .revision = present->is_headless ? load.revision : load.last_revision };
     etcd_name_history(present->cluster, reached.history);
-    status = store_apply(store, NULL, 0, &reached, problem);
+    status = follower_end_load(&etcd->follower, &reached, problem);
     if (status)
         return status;
     etcd->head_revision = load.head_revision ? load.head_revision : reached.revision;
@@ -258,7 +258,7 @@ static int take_message(struct watch *watch, const char *line, size_t length, st
     if (etcd_read_reply(line, length, &message, problem))
         return problem->status;
     if (etcd_get_number(message, "compact_revision"))
-        return problem_set(problem, 410, "gone", "etcd has compacted changes that this server has not seen");
+        return problem_set(problem, 410, LOG_FORGOTTEN, "etcd has compacted changes that this server has not seen");
     const char *reason = json_get_string(message, "cancel_reason");
     if (json_get_bool(message, "canceled", false))
         return problem_set(problem, 503, "unavailable", "etcd has ended the watch: %s", reason ? reason : "");
@@ -347,15 +347,30 @@ static int watch_keys(struct etcd *etcd, const struct etcd_present *present, str
     return status;
 }
 
-int etcd_follow(struct follower *follower, struct problem *problem)
+static int load_or_watch(struct etcd *etcd, struct problem *problem)
 {
-    struct etcd *etcd = (struct etcd *)follower;
+    struct follower *follower = &etcd->follower;
     struct etcd_present present;
     int status = etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &present, problem);
     if (status)
         return status;
     if (*follower_reached(follower).history)
         return watch_keys(etcd, &present, problem);
+    struct checkpoint kept = store_checkpoint(follower->log.store);
+    if (follower->keeps_notes && etcd_check_past(etcd, &kept, etcd->head_revision, &present, problem))
+        return problem->status;
     follower_is_in_touch(follower, etcd_needed_revision(&present));
     return load_all(etcd, &present, problem);
+}
+
+int etcd_follow(struct follower *follower, struct problem *problem)
+{
+    struct etcd *etcd = (struct etcd *)follower;
+    int status = load_or_watch(etcd, problem);
+    if (status != 410 || !strcmp(problem->code, LOG_FORGOTTEN))
+        return status;
+    /* Other writes may take etcd's revision beyond the store's again. */
+    if (!strcmp(problem->code, ETCD_GONE_BACK))
+        store_set_forked(follower->log.store, true);
+    return etcd_ask_order(etcd, problem);
 }

@@ -48,7 +48,7 @@ static const struct {
     { "not supported for learner", 503, "unavailable", "; this member is still joining" },
     { "CommonName of client", 503, "unavailable", "; the server can't keep notes in an etcd that has users" },
     { "user name is empty", 503, "unavailable", "; the server can't keep notes in an etcd that has users" },
-    { "has been compacted", 410, "gone", "" },
+    { "has been compacted", 410, LOG_FORGOTTEN, "" },
     { "request is too large", 413, "too_large", "; send fewer notes at once" },
     { "too many operations", 413, "too_large", "; send fewer notes at once" },
     { "database space exceeded", 507, "no_space",

@@ -6,6 +6,7 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/json.h"
+#include "common/product/notes.h"
 #include "server/log/etcd.h"
 
 #define HISTORY_OF_CLUSTER "%016" PRIx64 "-"
@@ -108,19 +109,42 @@ static int share_question(struct etcd *etcd, int64_t deadline_ms, struct etcd_pr
     return status;
 }
 
+int etcd_check_past(struct etcd *etcd, const struct checkpoint *seen, int64_t seen_head_revision,
+                    const struct etcd_present *present, struct problem *problem)
+{
+    char prefix[HISTORY_BYTES];
+    snprintf(prefix, sizeof prefix, HISTORY_OF_CLUSTER, present->cluster);
+    if (strncmp(seen->history, prefix, strlen(prefix)))
+        return problem_set(problem, 410, "gone", "etcd is another cluster than before");
+    if (present->revision < seen->revision || (present->head_revision && present->head_revision < seen_head_revision) ||
+        store_is_forked(etcd->follower.log.store))
+        return problem_set(problem, 410, ETCD_GONE_BACK, "etcd has gone back to an earlier state");
+    return 0;
+}
+
 int etcd_ask_present(struct etcd *etcd, int64_t deadline_ms, struct etcd_present *present, struct problem *problem)
 {
     /* What was seen before the question can't be newer than its answer. */
     struct checkpoint seen = follower_reached(&etcd->follower);
     int64_t seen_head_revision = etcd->head_revision;
     int status = share_question(etcd, deadline_ms, present, problem);
-    if (status || !*seen.history)
-        return status;
-    char prefix[HISTORY_BYTES];
-    snprintf(prefix, sizeof prefix, HISTORY_OF_CLUSTER, present->cluster);
-    if (strncmp(seen.history, prefix, strlen(prefix)))
-        return problem_set(problem, 410, "gone", "etcd is another cluster than before");
-    if (present->revision < seen.revision || (present->head_revision && present->head_revision < seen_head_revision))
-        return problem_set(problem, 410, "gone", "etcd has gone back to an earlier state, as after a restore");
-    return 0;
+    return status || !*seen.history ? status : etcd_check_past(etcd, &seen, seen_head_revision, present, problem);
+}
+
+int etcd_ask_order(struct etcd *etcd, struct problem *problem)
+{
+    char lineage[HISTORY_BYTES], key[sizeof SERVER_RELOAD_KEYS + HISTORY_BYTES];
+    snprintf(key, sizeof key, SERVER_RELOAD_KEYS "%s", store_lineage(etcd->follower.log.store, lineage));
+    AUTO_BUFFER struct buffer body = { 0 };
+    buffer_add(&body, "{");
+    etcd_add_text(&body, "key", key);
+    buffer_add(&body, "}");
+    AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS,
+                                   .is_repeatable = true };
+    AUTO_JSON json_object *found = NULL, *deleted = NULL;
+    struct problem ignored;
+    if (etcd_call(etcd, &call, &found, &ignored) || !etcd_get_number(found, "count"))
+        return problem->status;
+    etcd_post(etcd, "/v3/kv/deleterange", &body, &deleted, &ignored); /* a key that stays is for no other store */
+    return problem_set(problem, 410, LOG_REPLACED, "%s, and that was ordered", problem->message);
 }

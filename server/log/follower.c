@@ -22,20 +22,57 @@ static bool wait_for_change(struct follower *follower, int64_t until_ms)
     return true;
 }
 
+/* With the mutex. Between two pages the store has no revision. */
+static void return_to_store(struct follower *follower)
+{
+    follower->reached = store_checkpoint(follower->log.store);
+    if (checkpoint_is_partial(&follower->reached))
+        follower->reached.revision = 0;
+    follower->keeps_notes = false;
+}
+
+static bool has_notes(struct store *store)
+{
+    return *store_checkpoint(store).history && store_figures(store).notes;
+}
+
+/* With the mutex. */
+static void order_load(struct follower *follower, bool keeps_notes, const struct problem *why)
+{
+    fprintf(stderr, "memories-server: loading all notes from %s again: %s\n", follower->name, why->message);
+    follower->reached = (struct checkpoint){ 0 };
+    follower->latest = follower->failing_since_ms = 0;
+    follower->keeps_notes = keeps_notes;
+    follower->is_detached = false;
+}
+
+/* With the mutex. */
+static void note_failure(struct follower *follower, const struct problem *problem)
+{
+    if (follower->keeps_notes) /* until the next try, the store answers with what it has */
+        return_to_store(follower);
+    if (follower->is_detached && problem->status != 410) /* a log that is away has not become the right one */
+        return;
+    if (!follower->failing_since_ms || strcmp(problem->message, follower->failure.message))
+        fprintf(stderr, "memories-server: can't follow %s: %s\n", follower->name, problem->message);
+    if (!follower->failing_since_ms)
+        follower->failing_since_ms = clock_monotonic_ms();
+    follower->failure = *problem;
+    follower->is_detached = problem->status == 410;
+}
+
 /* With the mutex. */
 static void take_failure(struct follower *follower, const struct problem *problem)
 {
-    if (problem->status == 410) {
-        fprintf(stderr, "memories-server: loading all notes from %s again: %s\n", follower->name, problem->message);
-        follower->reached = (struct checkpoint){ 0 };
-        follower->latest = follower->failing_since_ms = 0;
-    } else {
-        if (!follower->failing_since_ms || strcmp(problem->message, follower->failure.message))
-            fprintf(stderr, "memories-server: can't follow %s: %s\n", follower->name, problem->message);
-        if (!follower->failing_since_ms)
-            follower->failing_since_ms = clock_monotonic_ms();
-        follower->failure = *problem;
-    }
+    bool is_gone = problem->status == 410;
+    if (is_gone && (!strcmp(problem->code, LOG_REPLACED) || !has_notes(follower->log.store)))
+        order_load(follower, false, problem);
+    else if (is_gone && !strcmp(problem->code, LOG_FORGOTTEN) && !follower->keeps_notes)
+        order_load(follower, true, problem);
+    else if (is_gone && follower->keeps_notes) /* the next try tells what the log is to the store's checkpoint */
+        return_to_store(follower);
+    else
+        note_failure(follower, problem);
     follower->is_in_touch = false;
     pthread_cond_broadcast(&follower->changed);
 }
@@ -76,9 +113,7 @@ int follower_start(struct follower *follower, const char *address, const char *h
     int status = client_open(follower->name, address, headers, &follower->client, problem);
     if (status)
         return status;
-    follower->reached = store_checkpoint(follower->log.store);
-    if (checkpoint_is_partial(&follower->reached))
-        follower->reached.revision = 0;
+    return_to_store(follower);
     store_refuse_reads_while_loading(follower->log.store);
     pthread_mutex_init(&follower->mutex, NULL);
     condition_init(&follower->changed);
@@ -123,12 +158,29 @@ void follower_advance(struct follower *follower, const struct checkpoint *reache
     pthread_mutex_unlock(&follower->mutex);
 }
 
+int follower_begin_load(struct follower *follower, struct problem *problem)
+{
+    follower->mark = store_mark(follower->log.store);
+    return follower->keeps_notes ? 0 : store_reset(follower->log.store, problem);
+}
+
+int follower_end_load(struct follower *follower, const struct checkpoint *reached, struct problem *problem)
+{
+    struct store *store = follower->log.store;
+    if (follower->keeps_notes ? store_end_reload(store, follower->mark, reached, problem)
+                              : store_apply(store, NULL, 0, reached, problem))
+        return problem->status;
+    follower->keeps_notes = false;
+    return 0;
+}
+
 void follower_is_in_touch(struct follower *follower, int64_t latest)
 {
     pthread_mutex_lock(&follower->mutex);
     if (follower->failing_since_ms)
         fprintf(stderr, "memories-server: following %s again\n", follower->name);
     follower->is_in_touch = true;
+    follower->is_detached = false;
     follower->failing_since_ms = 0;
     follower->latest = latest;
     pthread_cond_broadcast(&follower->changed);
@@ -141,6 +193,11 @@ static int explain(const struct follower *follower, struct problem *problem)
     bool is_whole = *follower->reached.history;
     if (follower->is_stopping)
         return problem_set(problem, 503, "unavailable", "this server is stopping");
+    if (follower->is_detached)
+        return problem_set(problem, 503, "detached",
+                           "%s. This server keeps its copy of the notes, answers reads and exports from it, and takes "
+                           "no writes; save the notes, and then restore a backup",
+                           follower->failure.message);
     if (follower->failing_since_ms)
         return problem_set(problem, 503, "unavailable", "this server %s: %s",
                            is_whole ? "gets no changes" : "has not loaded the notes yet", follower->failure.message);
@@ -152,6 +209,14 @@ static int explain(const struct follower *follower, struct problem *problem)
     return 0;
 }
 
+int follower_check_attached(struct follower *follower, struct problem *problem)
+{
+    pthread_mutex_lock(&follower->mutex);
+    int status = follower->is_detached ? explain(follower, problem) : 0;
+    pthread_mutex_unlock(&follower->mutex);
+    return status;
+}
+
 struct log_figures follower_figures(struct log *log)
 {
     struct follower *follower = (struct follower *)log;
@@ -159,6 +224,7 @@ struct log_figures follower_figures(struct log *log)
     pthread_mutex_lock(&follower->mutex);
     int64_t lag = follower->latest - follower->reached.revision;
     struct log_figures figures = { .lag = lag > 0 ? lag : 0, .is_in_touch = !explain(follower, &problem) };
+    figures.is_detached = follower->is_detached;
     figures.can_read = follower->reads_need_touch ? figures.is_in_touch : *follower->reached.history;
     pthread_mutex_unlock(&follower->mutex);
     snprintf(figures.why, sizeof figures.why, "%s", problem.message);

@@ -1,7 +1,11 @@
 /*
  * follower.h - the thread that keeps a replica's store up with a log elsewhere, and the waits for it
  *
- * While the notes are being loaded the store has no history. So one that has a history is whole, also after a restart.
+ * While the notes are first loaded the store has no history. So one that has a history is whole, also after a restart.
+ *
+ * The store may be the last copy. It is emptied only if somebody has ordered the log to be replaced. If the log is
+ * another one without that, or has gone back, the follower is *detached*: it keeps the notes, and refuses writes. If
+ * the same log has forgotten what the store has missed, all notes are loaded over those that it has.
  */
 #ifndef SERVER_LOG_FOLLOWER_H
 #define SERVER_LOG_FOLLOWER_H
@@ -11,14 +15,18 @@
 #include "server/client/client.h"
 #include "server/log/kind.h"
 
+/* The codes of a 410 that does not detach. */
+#define LOG_FORGOTTEN "changes_forgotten"
+#define LOG_REPLACED "replaced"
+
 /* The first member of the struct of each log that lies elsewhere. */
 struct follower {
     struct log log;
     const char *name; /* of the log: "etcd" */
     struct client *client;
     bool reads_need_touch;
-    /* Follows for a while. It is called again at once after 0, and after a pause otherwise. 410 gives up what the store
-     * has. */
+    /* Follows for a while. It is called again at once after 0, and after a pause otherwise. 410: the store can't go on
+     * from where it is. Without a history in `reached`, all notes are to be loaded. */
     int (*follow)(struct follower *follower, struct problem *problem);
 
     pthread_t thread;
@@ -27,7 +35,9 @@ struct follower {
     bool is_stopping;
     struct checkpoint reached; /* the store has all changes up to here; without a history it is not whole */
     int64_t latest;            /* the newest revision that the log has told of */
-    bool is_in_touch;
+    bool is_in_touch, is_detached;
+    bool keeps_notes;         /* only for its own thread: the next load goes over the store's notes */
+    int64_t mark;             /* likewise: the store's, from before that load */
     int64_t failing_since_ms; /* 0: it is not failing */
     struct problem failure;
     unsigned held; /* requests in follower_hold */
@@ -46,10 +56,16 @@ bool follower_hold(struct log *log, int64_t began_ms);
 
 struct checkpoint follower_reached(struct follower *follower);
 void follower_advance(struct follower *follower, const struct checkpoint *reached);
+/* A load, in which each page is applied with the store's own checkpoint. */
+int follower_begin_load(struct follower *follower, struct problem *problem);
+int follower_end_load(struct follower *follower, const struct checkpoint *reached, struct problem *problem);
 /* The log has answered as it should. */
 void follower_is_in_touch(struct follower *follower, int64_t latest);
 
 /* ---- For requests ---- */
+
+/* 503 while it is detached. */
+int follower_check_attached(struct follower *follower, struct problem *problem);
 
 /* What a request waits for. The store has to be whole in any case. */
 struct goal {

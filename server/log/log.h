@@ -56,6 +56,7 @@ struct log_figures {
     int64_t lag;      /* revisions that the store is known to be behind */
     bool is_in_touch; /* the log has answered lately */
     char why[400];    /* it is not in touch */
+    bool is_detached; /* the log is not the one that the store has followed, so the store keeps what it has */
     bool can_read;    /* a read would be answered now */
 };
 

@@ -1,4 +1,5 @@
 /* own.c - the log of a primary: its own store */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "server/log/kind.h"
@@ -17,8 +18,11 @@ static int catch_up(struct log *log, int64_t revision, struct problem *problem)
 
 static struct log_figures figures(struct log *log)
 {
-    (void)log;
-    return (struct log_figures){ .is_in_touch = true, .can_read = true };
+    struct problem problem = { 0 };
+    bool is_well = !store_check_files(log->store, &problem);
+    struct log_figures figures = { .is_in_touch = is_well, .can_read = true };
+    snprintf(figures.why, sizeof figures.why, "%s", problem.message);
+    return figures;
 }
 
 static void interrupt(struct log *log)

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "server/log/follower.h"
 #include "server/log/wire.h"
 
@@ -26,14 +27,23 @@ struct primary {
 /* ---- The primary's errors ---- */
 
 /* A problem's code has to be a literal. */
-static const char *code_of(const char *code, int status)
+static const char *code_of(const char *code)
 {
     static const char *const known[] = { "invalid_value", "not_found", "precondition_failed", "too_large",
                                          "disk_full" };
     for (size_t i = 0; code && i < ARRAY_COUNT(known); i++)
         if (!strcmp(code, known[i]))
             return known[i];
-    return status == 410 ? "gone" : "refused";
+    return "refused";
+}
+
+static int take_gap(const struct reply *reply, const char *code, struct problem *problem)
+{
+    if (text_equals(code, LOG_FORGOTTEN))
+        return problem_set(problem, 410, LOG_FORGOTTEN, "the primary has forgotten deletions that this server missed");
+    if (reply->is_replaced)
+        return problem_set(problem, 410, LOG_REPLACED, "the primary's notes were restored, or given up");
+    return problem_set(problem, 410, "gone", "the primary has another store than before, or an earlier state of it");
 }
 
 static int take_error(const struct reply *reply, struct problem *problem)
@@ -41,14 +51,17 @@ static int take_error(const struct reply *reply, struct problem *problem)
     AUTO_JSON json_object *json = reply->body.length ? json_tokener_parse(reply->body.data) : NULL;
     json_object *error = json_get_object(json, "error");
     const char *message = json_get_string(error, "message"), *where = json_get_string(error, "param");
+    const char *code = json_get_string(error, "code");
     int status = reply->status;
+    if (status == 410 && message)
+        return take_gap(reply, code, problem);
     if (status == 401 || status == 403)
         return problem_set(problem, 503, "unavailable",
                            "the primary refuses this replica's token (%d); it needs the right replicate in all spaces",
                            status);
-    bool is_about_notes = status == 400 || status == 404 || status == 410 || status == 412 || status == 413;
+    bool is_about_notes = status == 400 || status == 404 || status == 412 || status == 413;
     if (message && (is_about_notes || status == 507)) {
-        problem_set(problem, status, code_of(json_get_string(error, "code"), status), "%s", message);
+        problem_set(problem, status, code_of(code), "%s", message);
         return where ? problem_within(problem, "%s", where) : status;
     }
     bool is_refusal = (status >= 400 && status < 500) || (status == 503 && message);
@@ -81,13 +94,16 @@ static int fetch_page(struct primary *primary, struct page *page, struct problem
     return 0;
 }
 
+/* Of a load, only the last page gives the store another checkpoint. */
 static int apply_page(struct primary *primary, const struct page *page, struct problem *problem)
 {
     struct follower *follower = &primary->follower;
-    const struct checkpoint none = { 0 };
-    bool is_loading = page->has_more && !*follower_reached(follower).history;
-    if (store_apply(follower->log.store, page->batch.changes, page->batch.count, is_loading ? &none : &page->reached,
-                    problem))
+    struct store *store = follower->log.store;
+    bool is_loading = !*follower_reached(follower).history;
+    struct checkpoint reached = is_loading ? store_checkpoint(store) : page->reached;
+    if (store_apply(store, page->batch.changes, page->batch.count, &reached, problem) ||
+        (*page->lineage && store_adopt_lineage(store, page->lineage, problem)) ||
+        (is_loading && !page->has_more && follower_end_load(follower, &page->reached, problem)))
         return problem->status;
     primary->cursor = page->reached;
     if (!page->has_more)
@@ -96,21 +112,29 @@ static int apply_page(struct primary *primary, const struct page *page, struct p
     return 0;
 }
 
+/* A request from revision 0 names no history, so any primary answers it. */
+static int begin_load(struct follower *follower, const struct page *first, struct problem *problem)
+{
+    char lineage[HISTORY_BYTES];
+    if (follower->keeps_notes && *first->lineage && strcmp(first->lineage, store_lineage(follower->log.store, lineage)))
+        return problem_set(problem, 410, "gone", "the primary has another store than before");
+    return follower_begin_load(follower, problem);
+}
+
 static int follow(struct follower *follower, struct problem *problem)
 {
     struct primary *primary = (struct primary *)follower;
-    if (!primary->has_cursor) {
-        if (!*follower_reached(follower).history && store_reset(follower->log.store, problem))
-            return problem->status;
-        primary->cursor = store_checkpoint(follower->log.store);
-        primary->has_cursor = true;
-    }
+    bool begins_load = !primary->has_cursor && !*follower_reached(follower).history;
+    if (!primary->has_cursor)
+        primary->cursor = begins_load ? (struct checkpoint){ 0 } : store_checkpoint(follower->log.store);
     struct page page = { 0 };
     int status = fetch_page(primary, &page, problem);
+    if (!status && begins_load)
+        status = begin_load(follower, &page, problem);
     if (!status)
         status = apply_page(primary, &page, problem);
     batch_clear(&page.batch);
-    primary->has_cursor = status != 410;
+    primary->has_cursor = !status || (status != 410 && !begins_load && !follower->keeps_notes);
     return status;
 }
 

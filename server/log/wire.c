@@ -214,14 +214,15 @@ static int read_changes(struct json_reader *reader, struct batch *batch, struct 
     return 0;
 }
 
-static int read_history(struct json_reader *reader, struct page *page, struct problem *problem)
+static int read_history(struct json_reader *reader, struct page *page, char history[HISTORY_BYTES],
+                        struct problem *problem)
 {
     const char *name;
     if (member_read_text(reader, &page->batch.arena, &name, problem))
         return problem->status;
     if (!wire_is_history(name))
         return problem_invalid(problem, NULL, "this is not the name of a history");
-    snprintf(page->reached.history, sizeof page->reached.history, "%s", name);
+    snprintf(history, HISTORY_BYTES, "%s", name);
     return 0;
 }
 
@@ -231,7 +232,9 @@ static int read_page_member(struct json_reader *reader, struct json_span name, s
     if (json_span_is(name, "changes"))
         return read_changes(reader, &page->batch, problem);
     if (json_span_is(name, "history"))
-        return read_history(reader, page, problem);
+        return read_history(reader, page, page->reached.history, problem);
+    if (json_span_is(name, "lineage"))
+        return read_history(reader, page, page->lineage, problem);
     if (json_span_is(name, "revision"))
         return read_number(reader, 0, INT64_MAX, &page->reached.revision, problem);
     if (json_span_is(name, "latest"))

@@ -27,6 +27,7 @@ int wire_read_value(const char *json, size_t length, struct arena *arena, struct
 struct page {
     struct batch batch;
     struct checkpoint reached;
+    char lineage[HISTORY_BYTES]; /* "" from an earlier release */
     int64_t latest;
     bool has_more;
 };

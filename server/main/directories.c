@@ -1,4 +1,4 @@
-/* directories.c - the notes and their snapshot in the data directory, see directories.h */
+/* directories.c - the notes, their copies, and an order about them, see directories.h */
 #include "server/main/directories.h"
 
 #include <errno.h>
@@ -7,15 +7,18 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/service/support/failure.h"
 #include "server/store/files.h"
-#include "server/store/store.h"
+
+#define ORDER_FILE "notes.begin"
+#define REST_S 2
 
 struct layout {
-    char store[PATH_MAX], snapshot[PATH_MAX];
+    char store[PATH_MAX], snapshot[PATH_MAX], rescued[PATH_MAX];
     char draft[PATH_MAX]; /* a snapshot that is being made or removed, so that one under its own name is whole */
     int lock;             /* on the data directory */
 };
@@ -33,14 +36,19 @@ static int remove_draft(const struct layout *layout, struct problem *problem)
     return number ? FAIL(problem, "can't remove %s: %s", layout->draft, strerror(number)) : 0;
 }
 
-static int lock_layout(const char *data, struct layout *layout, struct problem *problem)
+static bool join(char path[PATH_MAX], const char *directory, const char *name)
+{
+    return snprintf(path, PATH_MAX, "%s/%s", directory, name) < PATH_MAX;
+}
+
+static int lock_layout(const char *data, const char *output, struct layout *layout, struct problem *problem)
 {
     layout->lock = open(data, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (layout->lock < 0 || flock(layout->lock, LOCK_EX))
         return FAIL(problem, "--data %s: %m", data);
-    if (snprintf(layout->store, PATH_MAX, "%s/notes", data) >= PATH_MAX ||
-        snprintf(layout->snapshot, PATH_MAX, "%s/notes.snapshot", data) >= PATH_MAX ||
-        snprintf(layout->draft, PATH_MAX, "%s/notes.draft", data) >= PATH_MAX)
+    if (!join(layout->store, data, "notes") || !join(layout->rescued, data, "notes.rescued") ||
+        !join(layout->snapshot, output ? output : data, "notes.snapshot") ||
+        !join(layout->draft, output ? output : data, "notes.draft"))
         return FAIL(problem, "--data: the path is too long");
     return remove_draft(layout, problem);
 }
@@ -55,14 +63,102 @@ static int move(const struct layout *layout, const char *from, const char *to, s
     return rename(from, to) || fsync(layout->lock) ? FAIL(problem, "can't rename %s to %s: %m", from, to) : 0;
 }
 
-int data_find_store(const char *data, char store[PATH_MAX], struct problem *problem)
+/* ---- The order ---- */
+
+int data_give_order(const char *data, struct problem *problem)
+{
+    char path[PATH_MAX];
+    errno = ENAMETOOLONG;
+    AUTO_FD int file =
+        join(path, data, ORDER_FILE) ? open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600) : -1;
+    return file < 0 ? FAIL(problem, "can't create " ORDER_FILE " in %s: %m", data) : 0;
+}
+
+bool data_has_order(const char *data)
+{
+    char path[PATH_MAX];
+    return join(path, data, ORDER_FILE) && !access(path, F_OK);
+}
+
+bool data_take_order(const char *data)
+{
+    char path[PATH_MAX];
+    return join(path, data, ORDER_FILE) && !unlink(path);
+}
+
+/* ---- The store ---- */
+
+/* A file that can't be looked at counts: opening it tells what is wrong. */
+static bool has_content(const char *directory, const char *name)
+{
+    char path[PATH_MAX];
+    struct stat file;
+    return join(path, directory, name) && (stat(path, &file) ? errno != ENOENT : file.st_size > 0);
+}
+
+static int clear_place(const struct layout *layout, struct problem *problem)
+{
+    char aside[PATH_MAX + 32];
+    char reserve[PATH_MAX];
+    if (join(reserve, layout->store, RESERVE_FILE))
+        unlink(reserve);
+    if (!rmdir(layout->store) || errno == ENOENT)
+        return 0;
+    snprintf(aside, sizeof aside, "%s.aside-%lld", layout->store, (long long)time(NULL));
+    fprintf(stderr, "memories-server: setting %s aside as %s\n", layout->store, aside);
+    return move(layout, layout->store, aside, problem);
+}
+
+int data_find_store(const char *data, struct finding *finding, struct problem *problem)
 {
     AUTO_LAYOUT struct layout layout;
-    if (lock_layout(data, &layout, problem))
+    if (lock_layout(data, NULL, &layout, problem))
         return problem->status;
-    memcpy(store, layout.store, PATH_MAX);
-    if (is_missing(layout.store) && !is_missing(layout.snapshot))
-        return move(&layout, layout.snapshot, layout.store, problem);
+    memcpy(finding->store, layout.store, PATH_MAX);
+    if (!is_missing(layout.rescued) &&
+        (clear_place(&layout, problem) || move(&layout, layout.rescued, layout.store, problem)))
+        return problem->status;
+    finding->is_restored = is_missing(layout.store) && !is_missing(layout.snapshot);
+    if (finding->is_restored && move(&layout, layout.snapshot, layout.store, problem))
+        return problem->status;
+    finding->has_store = has_content(layout.store, DATABASE_FILE);
+    finding->is_ordered = data_take_order(data);
+    return finding->is_ordered && !finding->has_store ? clear_place(&layout, problem) : 0;
+}
+
+bool data_has_store_at_rest(const char *data)
+{
+    static const char *const names[] = { "notes", "notes/" DATABASE_FILE, "notes/" WAL_FILE };
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        char path[PATH_MAX];
+        struct stat file;
+        if (join(path, data, names[i]) && !stat(path, &file) && llabs(time(NULL) - file.st_ctime) < REST_S)
+            return false;
+    }
+    return has_content(data, "notes/" DATABASE_FILE);
+}
+
+int data_rescue(const char *data, struct store *store, bool *is_new, struct problem *problem)
+{
+    *is_new = !has_content(data, "notes.rescued/" DATABASE_FILE);
+    if (!*is_new)
+        return 0;
+    mkdir(data, 0700); /* it may be gone too; if it stays so, the next step tells */
+    AUTO_LAYOUT struct layout layout;
+    if (lock_layout(data, NULL, &layout, problem) || store_copy(store, layout.draft, problem))
+        return problem->status;
+    return move(&layout, layout.draft, layout.rescued, problem);
+}
+
+/* ---- The snapshot ---- */
+
+/* From here on `store` is where the notes are. */
+static int lock_notes(const char *data, const char *output, struct layout *layout, struct problem *problem)
+{
+    if (lock_layout(data, output, layout, problem))
+        return problem->status;
+    if (!is_missing(layout->rescued))
+        memcpy(layout->store, layout->rescued, PATH_MAX);
     return 0;
 }
 
@@ -79,7 +175,7 @@ int data_count_notes(const char *data, int64_t *notes, struct problem *problem)
 {
     AUTO_LAYOUT struct layout layout;
     *notes = 0;
-    if (lock_layout(data, &layout, problem))
+    if (lock_notes(data, NULL, &layout, problem))
         return problem->status;
     if (!is_missing(layout.store))
         return store_count(layout.store, notes, problem);
@@ -107,11 +203,14 @@ static int make_draft(const struct layout *layout, int64_t *notes, struct proble
     return status || store_count(layout->draft, notes, problem) ? problem->status : tidy_draft(layout, problem);
 }
 
-int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem)
+int data_make_snapshot(const char *data, const char *output, int64_t *notes, struct problem *problem)
 {
+    int number = output ? fs_make_directory(output, 0755, 0, NULL) : 0;
+    if (number)
+        return FAIL(problem, "--output %s: %s", output, strerror(number));
     AUTO_LAYOUT struct layout layout;
     *notes = 0;
-    if (lock_layout(data, &layout, problem))
+    if (lock_notes(data, output, &layout, problem))
         return problem->status;
     if (is_missing(layout.store))
         return is_missing(layout.snapshot) ? 0 : store_count(layout.snapshot, notes, problem);
@@ -123,10 +222,10 @@ int data_make_snapshot(const char *data, int64_t *notes, struct problem *problem
     return 0;
 }
 
-int data_drop_snapshot(const char *data, struct problem *problem)
+int data_drop_snapshot(const char *data, const char *output, struct problem *problem)
 {
     AUTO_LAYOUT struct layout layout;
-    if (lock_layout(data, &layout, problem))
+    if (lock_notes(data, output, &layout, problem))
         return problem->status;
-    return is_missing(layout.store) ? 0 : drop_snapshot(&layout, problem);
+    return !has_content(layout.store, DATABASE_FILE) ? 0 : drop_snapshot(&layout, problem);
 }

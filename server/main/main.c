@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "common/product/notes.h"
 #include "common/product/wrap.h"
 #include "common/service/program/sockets.h"
 #include "common/service/support/failure.h"
@@ -11,7 +12,7 @@
 
 static int probe(const struct options *options, struct problem *problem)
 {
-    char notes[HEALTH_HEADER_BYTES], worker[HEALTH_HEADER_BYTES];
+    char notes[HEALTH_HEADER_BYTES], worker[HEALTH_HEADER_BYTES], lineage[HEALTH_HEADER_BYTES];
     struct health_answer answer;
     if (socket_check_health(options->address, options->port, &answer, problem))
         return problem->status;
@@ -19,14 +20,17 @@ static int probe(const struct options *options, struct problem *problem)
         return 0;
     health_header(&answer, "Memories-Notes", notes);
     health_header(&answer, "Memories-Worker", worker);
-    bool has_printed = printf("%s%s%s\n", notes, *worker ? "\t" : "", worker) >= 0 && !fflush(stdout);
-    return has_printed ? 0 : FAIL(problem, "can't print: %m");
+    health_header(&answer, SERVER_LINEAGE_HEADER, lineage);
+    int printed = options->lineage ? printf("%s\t%s\t%s\n", notes, worker, lineage)
+                                   : printf("%s%s%s\n", notes, *worker ? "\t" : "", worker);
+    return printed >= 0 && !fflush(stdout) ? 0 : FAIL(problem, "can't print: %m");
 }
 
 static int count_or_copy(const struct options *options, struct problem *problem)
 {
     int64_t notes;
-    if ((options->snapshot ? data_make_snapshot : data_count_notes)(options->data, &notes, problem))
+    if (options->snapshot ? data_make_snapshot(options->data, options->output, &notes, problem)
+                          : data_count_notes(options->data, &notes, problem))
         return problem->status;
     return printf("%" PRId64 "\n", notes) < 0 || fflush(stdout) ? FAIL(problem, "can't print: %m") : 0;
 }
@@ -38,7 +42,9 @@ static int act(const struct options *options, struct problem *problem)
     if (options->count || options->snapshot)
         return count_or_copy(options, problem);
     if (options->drop_snapshot)
-        return data_drop_snapshot(options->data, problem);
+        return data_drop_snapshot(options->data, options->output, problem);
+    if (options->begin)
+        return data_give_order(options->data, problem);
     if (options->ingress.file)
         return ingress_run(&options->ingress, options->address, options->port, problem);
     return serve(options, problem);

@@ -27,6 +27,8 @@ static const char usage[] =
     "  --node NAME          the node it runs on (default: $MEMORIES_NODE_NAME)\n"
     "  --role ROLE          the node's role\n"
     "  --data DIRECTORY     where the notes are kept; /healthz fails while it can't be written\n"
+    "  --expect-notes       if there are no notes, wait for them or for --begin\n"
+    "  --witness FILE       the same, unless FILE can be created, as at the first start\n"
     "  --request-timeout SECONDS\n"
     "                       how long a request may take to arrive (default: 10)\n"
     "\n"
@@ -75,17 +77,24 @@ static const char usage[] =
     "In place of serving:\n"
     "  --check              end with 0 if the server at --listen and --port is well\n"
     "  --probe              the same, and print whether it has the notes: ready, or why not\n"
+    "  --lineage            with --probe: print also which notes it has, and their revision\n"
+    "  --begin              let the server of DIRECTORY begin a store if it has none, and\n"
+    "                       let its replicas drop other notes for those that it has\n"
     "  --count              print the number of notes in DIRECTORY\n"
     "  --snapshot           copy the notes to DIRECTORY/notes.snapshot, and print their number\n"
     "  --drop-snapshot      remove that copy, unless it is the only one\n"
+    "  --output DIRECTORY   with these two: the copy lies in this directory\n"
     "  --help               print this text\n"
     "  --version            print the version\n";
 
 static void read_arguments(int count, char **arguments, struct options *options)
 {
     const struct option_rule rules[] = {
-        { "listen", .text = &options->address },
+        { "listen", .text = &options->address, .abbreviation = "l" },
+        { "li", .text = &options->address }, /* an abbreviation too */
         { "port", .number = &options->port, .least = 0, .most = 65535, .abbreviation = "p" },
+        { "expect-notes", .flag = &options->expect_notes },
+        { "witness", .text = &options->witness },
         { "deployment", .text = &options->deployment },
         { "node", .text = &options->node },
         { "role", .text = &options->role },
@@ -122,6 +131,9 @@ static void read_arguments(int count, char **arguments, struct options *options)
         { "proxy-from", .text = &options->ingress.proxy_from },
         { "check", .flag = &options->check, .abbreviation = "c" },
         { "probe", .flag = &options->probe, .abbreviation = "pro" },
+        { "lineage", .flag = &options->lineage },
+        { "begin", .flag = &options->begin },
+        { "output", .text = &options->output },
         { "count", .flag = &options->count, .abbreviation = "co" },
         { "snapshot", .flag = &options->snapshot },
         { "drop-snapshot", .flag = &options->drop_snapshot, .abbreviation = "dr" },
@@ -142,6 +154,14 @@ static void check_combinations(const struct options *options)
           "--check, --probe, --count, --snapshot and --drop-snapshot exclude each other" },
         { (options->snapshot || options->drop_snapshot) && !options->data,
           "--snapshot and --drop-snapshot need --data" },
+        { options->begin && (!options->data || options->check || options->probe || options->count ||
+                             options->snapshot || options->drop_snapshot),
+          "--begin needs --data, and does nothing else" },
+        { options->lineage && !options->probe, "--lineage needs --probe" },
+        { options->output && !options->snapshot && !options->drop_snapshot,
+          "--output needs --snapshot or --drop-snapshot" },
+        { (options->expect_notes || options->witness) && (!options->data || options_upstream(options)),
+          "--expect-notes and --witness are for a primary: they need --data, and take no --primary or --etcd" },
         { options->count && !options->data, "--count needs --data" },
         { options->digests && !options->tokens, "--digests needs --tokens" },
         { options->primary && options->etcd, "--primary and --etcd exclude each other" },

@@ -12,7 +12,11 @@ struct options {
     const char *deployment, *node, *role, *data;
     const char *tokens, *digests;
     bool plain;
-    bool check, probe, count, snapshot, drop_snapshot;
+    bool check, probe, count, snapshot, drop_snapshot, begin, lineage;
+    const char *output;
+
+    bool expect_notes;
+    const char *witness;
 
     const char *primary, *primary_token, *etcd;
     long etcd_quota_mib;

@@ -16,6 +16,7 @@
 #include "server/main/credentials.h"
 #include "server/main/directories.h"
 #include "server/main/front.h"
+#include "server/main/guard.h"
 #include "server/main/routes.h"
 
 #define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
@@ -25,6 +26,7 @@ struct server {
     struct daemon daemon;
     char *primary_token;
     struct api api;
+    struct guard guard;
 };
 
 /* NULL if the server can keep notes. */
@@ -85,22 +87,33 @@ static int open_log(struct server *server, struct problem *problem)
     return 0;
 }
 
-static int find_store(struct server *server, char directory[PATH_MAX], struct problem *problem)
+static int find_store(struct server *server, struct finding *finding, struct problem *problem)
 {
     if (server->options->data)
-        return data_find_store(server->options->data, directory, problem);
+        return data_find_store(server->options->data, finding, problem);
     if (scratch_ensure(&server->daemon.scratch, problem))
         return problem->status;
-    snprintf(directory, PATH_MAX, "%s/notes", server->daemon.scratch.path);
+    snprintf(finding->store, PATH_MAX, "%s/notes", server->daemon.scratch.path);
     return 0;
+}
+
+static int post_guard(struct server *server, const struct finding *finding, struct problem *problem)
+{
+    server->daemon.tend = guard_tend;
+    server->daemon.context = &server->guard;
+    return guard_judge(&server->guard, server->options, finding, &server->daemon.arena, problem);
 }
 
 static int open_store(struct server *server, struct problem *problem)
 {
     struct api *api = &server->api;
     enum store_role role = options_upstream(server->options) ? STORE_REPLICA : STORE_PRIMARY;
-    char directory[PATH_MAX];
-    if (find_store(server, directory, problem) || store_open(directory, role, &api->store, problem))
+    struct finding finding = { 0 };
+    if (find_store(server, &finding, problem) || (role == STORE_PRIMARY && post_guard(server, &finding, problem)))
+        return problem->status;
+    if (api->awaits_notes)
+        return 0;
+    if (store_open(finding.store, role, &api->store, problem))
         return problem->status;
     return search_open(api->store, &api->search, problem);
 }
@@ -108,7 +121,7 @@ static int open_store(struct server *server, struct problem *problem)
 static const struct route *const *served_tables(const struct server *server)
 {
     static const struct route *const none[] = { NULL };
-    return server->api.missing ? none : route_tables;
+    return server->api.missing ? none : server->api.awaits_notes ? server->guard.tables : route_tables;
 }
 
 static int start_gateway(struct server *server, struct problem *problem)
@@ -143,7 +156,7 @@ static int start_own_service(struct server *server, struct problem *problem)
     bool has_notes = !(server->api.missing = what_is_missing(server));
     bool has_gateway = *server->daemon.haproxy && (has_notes || options->certificate || options->site_certificate);
     if ((has_notes && open_store(server, problem)) || (has_gateway && start_gateway(server, problem)) ||
-        (has_notes && (open_log(server, problem) || open_relay(server, problem))))
+        (server->api.store && (open_log(server, problem) || open_relay(server, problem))))
         return problem->status;
     server->api.started_ms = clock_monotonic_ms();
     return start_service(server, problem);
@@ -199,6 +212,7 @@ static void stop(struct server *server)
     embedder_close(api->embedder);
     relay_close(api->relay);
     log_close(api->log);
+    guard_end(&server->guard);
     if (api->search)
         search_close(api->search);
     if (api->store)
@@ -207,7 +221,8 @@ static void stop(struct server *server)
     free(server->primary_token);
 }
 
-int serve(const struct options *options, struct problem *problem)
+/* *received stays 0 if the server has to begin again. */
+static int serve_once(struct options *options, int *received, struct problem *problem)
 {
     struct server server = {
         .options = options,
@@ -215,18 +230,29 @@ int serve(const struct options *options, struct problem *problem)
                  .node = options->node,
                  .role = options->role,
                  .data = options->data },
+        .guard.api = &server.api,
     };
     daemon_init(&server.daemon);
-    int received = 0, status = start(&server, problem);
+    int status = start(&server, problem);
     if (!status) {
         announce(&server);
-        status = daemon_run(&server.daemon, &received, problem);
+        options->port = server.daemon.port;
+        status = daemon_run(&server.daemon, received, problem);
     }
-    if (!status)
+    if (!status && *received)
         let_clients_finish(&server);
     stop(&server);
-    if (!status)
-        fprintf(stderr, "memories-server: ended by SIG%s after %lld s\n", sigabbrev_np(received),
+    if (!status && *received)
+        fprintf(stderr, "memories-server: ended by SIG%s after %lld s\n", sigabbrev_np(*received),
                 (long long)(clock_monotonic_ms() - server.api.started_ms) / 1000);
+    return status;
+}
+
+int serve(const struct options *given, struct problem *problem)
+{
+    struct options options = *given;
+    int received = 0, status = 0;
+    while (!status && !received)
+        status = serve_once(&options, &received, problem);
     return status;
 }

@@ -8,6 +8,8 @@
 #include "server/store/schema.h"
 #include "server/store/writer.h"
 
+#define STALE_NOTES_AT_ONCE 500
+
 static int check_role(const struct store *store, enum store_role role, struct problem *problem)
 {
     if (store->role == role)
@@ -161,5 +163,73 @@ static int run_reset(struct transaction *transaction, const struct job *job)
 int store_reset(struct store *store, struct problem *problem)
 {
     struct job job = { .run = run_reset, .stands_alone = true, .problem = problem };
-    return check_role(store, STORE_REPLICA, problem) ? problem->status : writer_submit(store, &job);
+    if (check_role(store, STORE_REPLICA, problem) || writer_submit(store, &job))
+        return problem->status;
+    store_set_forked(store, false);
+    return 0;
+}
+
+static int run_adopt_lineage(struct transaction *transaction, const struct job *job)
+{
+    history_adopt_lineage(transaction->database, &transaction->state, *(const char **)job->context);
+    transaction->is_changed = true;
+    return 0;
+}
+
+int store_adopt_lineage(struct store *store, const char *lineage, struct problem *problem)
+{
+    char own[HISTORY_BYTES];
+    struct job job = { .run = run_adopt_lineage, .context = &lineage, .problem = problem };
+    if (check_role(store, STORE_REPLICA, problem))
+        return problem->status;
+    return strcmp(store_lineage(store, own), lineage) ? writer_submit(store, &job) : 0;
+}
+
+/* ---- A replica that has loaded all notes over those that it had ---- */
+
+struct reload {
+    int64_t mark;
+    const struct checkpoint *reached;
+    bool is_over;
+};
+
+/* A note that was written again has a higher number than the mark. */
+static bool delete_stale_note(struct transaction *transaction, const struct reload *reload)
+{
+    struct database *database = transaction->database;
+    AUTO_ARENA struct arena arena = { 0 };
+    struct change change = { .is_deletion = true };
+    int64_t number = database_run(database, "SELECT min(number) FROM note", "");
+    if (!number || number > reload->mark || !rows_read_note(database, number, false, &arena, &change.note))
+        return false;
+    change.note.revision = reload->reached->revision;
+    write_changes(transaction, &(struct job){ .changes = &change, .count = 1 });
+    return true;
+}
+
+static int run_end_reload(struct transaction *transaction, const struct job *job)
+{
+    struct reload *reload = job->context;
+    reload->is_over = false;
+    for (size_t i = 0; i < job->count && !reload->is_over; i++)
+        reload->is_over = !delete_stale_note(transaction, reload);
+    if (!reload->is_over)
+        return 0;
+    history_follow(transaction->database, &transaction->state, reload->reached);
+    transaction->state.forgotten = reload->reached->revision; /* it has not seen what came and went meanwhile */
+    transaction->is_changed = true;
+    return 0;
+}
+
+int store_end_reload(struct store *store, int64_t mark, const struct checkpoint *reached, struct problem *problem)
+{
+    struct reload reload = { mark, reached, false };
+    int status = check_role(store, STORE_REPLICA, problem);
+    while (!status && !reload.is_over)
+        status = writer_submit(store, &(struct job){ .run = run_end_reload,
+                                                     .context = &reload,
+                                                     .count = STALE_NOTES_AT_ONCE,
+                                                     .stands_alone = true,
+                                                     .problem = problem });
+    return status;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #include "common/base/cleanup.h"
 #include "server/store/freeze.h"
@@ -16,6 +17,8 @@
 #include "server/store/schema.h"
 
 #define NEW_SUFFIX ".new"
+
+static const char *const sqlite_files[SQLITE_FILES] = { DATABASE_FILE, WAL_FILE, INDEX_FILE };
 
 int files_problem(struct problem *problem, const char *verb, const char *path)
 {
@@ -111,6 +114,53 @@ int files_check_format(struct database *database, const char *path, struct probl
                            "written it",
                            path, format, STORE_FORMAT);
     return 0;
+}
+
+/* ---- Watching ---- */
+
+/* By its path, since the directory may have been moved. */
+static int find_file(const struct files *files, size_t which, struct stat *file)
+{
+    char path[PATH_MAX + sizeof INDEX_FILE];
+    snprintf(path, sizeof path, "%s%s", files->database_path, sqlite_files[which] + strlen(DATABASE_FILE));
+    return stat(path, file);
+}
+
+void files_note_places(struct files *files)
+{
+    files->database_bytes = files_bytes(files, DATABASE_FILE);
+    for (size_t i = 0; i < SQLITE_FILES; i++) {
+        struct stat file;
+        if (find_file(files, i, &file))
+            continue;
+        files->places[i].device = file.st_dev;
+        files->places[i].inode = file.st_ino;
+    }
+}
+
+static void check_place(struct files *files, size_t which)
+{
+    struct stat file;
+    off_t bytes_before = files->database_bytes;
+    if (find_file(files, which, &file)) {
+        if (errno == ENOENT || errno == ENOTDIR)
+            files->are_displaced = true;
+        return;
+    }
+    if (file.st_dev != files->places[which].device || file.st_ino != files->places[which].inode)
+        files->are_displaced = true;
+    else if (which == 0 && file.st_size < bytes_before)
+        files->are_overwritten = true;
+    else if (which == 0)
+        files->database_bytes = file.st_size;
+}
+
+bool files_are_in_place(struct files *files)
+{
+    for (size_t i = 0; i < SQLITE_FILES; i++)
+        if (files->places[i].inode)
+            check_place(files, i);
+    return !files->are_displaced && !files->are_overwritten;
 }
 
 /* ---- Creating ---- */
@@ -238,7 +288,23 @@ static int try_database(const struct files *files, enum store_role role, struct 
     return 0;
 }
 
-/* Removes what stands in the way of a second try, if it may. */
+/* The log may be gone too, and these files the last that have the notes. */
+static bool set_aside(const struct files *files, const struct problem *why)
+{
+    char name[32];
+    snprintf(name, sizeof name, "aside-%lld", (long long)time(NULL));
+    if (mkdirat(files->directory, name, 0700))
+        return false;
+    AUTO_FD int aside = openat(files->directory, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    for (size_t i = 0; i < SQLITE_FILES; i++)
+        if (renameat(files->directory, sqlite_files[i], aside, sqlite_files[i]) && errno != ENOENT)
+            return false;
+    fprintf(stderr, "memories-server: %.*s; it is set aside in %s beside it, and the notes are loaded again\n",
+            (int)strcspn(why->message, ";"), why->message, name);
+    return true;
+}
+
+/* Moves what stands in the way of a second try, if it may. */
 static bool clear_the_way(const struct files *files, enum store_role role, const struct problem *problem)
 {
     if (problem->status == 507)
@@ -246,10 +312,7 @@ static bool clear_the_way(const struct files *files, enum store_role role, const
     if (role != STORE_REPLICA || (strcmp(problem->code, "store_damaged") && strcmp(problem->code, "store_too_new") &&
                                   strcmp(problem->code, "store_foreign") && strcmp(problem->code, "store_outdated")))
         return false;
-    unlinkat(files->directory, DATABASE_FILE, 0);
-    unlinkat(files->directory, WAL_FILE, 0);
-    unlinkat(files->directory, DATABASE_FILE "-shm", 0);
-    return true;
+    return set_aside(files, problem);
 }
 
 int files_open_database(const struct files *files, enum store_role role, struct database *database, struct state *state,

@@ -3,17 +3,29 @@
 #define SERVER_STORE_FILES_H
 
 #include <limits.h>
+#include <sys/types.h>
 
 #include "server/store/inside.h"
 
 #define DATABASE_FILE "notes.db"
 #define WAL_FILE DATABASE_FILE "-wal"
+#define INDEX_FILE DATABASE_FILE "-shm"
+#define SQLITE_FILES 3
 #define RESERVE_FILE "reserve"
+#define FORKED_FILE "forked"
 
 struct files {
     int directory; /* open and locked; or -1 */
     int freeze;    /* see freeze.h; or -1 */
     char database_path[PATH_MAX];
+
+    struct {
+        dev_t device;
+        ino_t inode; /* 0: the file is not watched */
+    } places[SQLITE_FILES];
+    _Atomic off_t database_bytes; /* when it was last seen; SQLite never shrinks it */
+    _Atomic bool are_displaced;   /* the names lead to other files, or to none */
+    _Atomic bool are_overwritten; /* the open files themselves have lost their content */
 };
 
 /* Locks the directory, which is created if need be. The files have to be closed also after a failure. */
@@ -27,6 +39,11 @@ bool files_cut_reserve(const struct files *files, int64_t bytes);
 /* Opens the database for the writer, after checking it, or creates it. It has to be closed also after a failure. */
 int files_open_database(const struct files *files, enum store_role role, struct database *database, struct state *state,
                         struct problem *problem);
+
+/* Once the database is open: notes which files it has. */
+void files_note_places(struct files *files);
+/* Whether a server that starts would find those. It stays false. Any thread may ask. */
+bool files_are_in_place(struct files *files);
 
 /* Whether the open database, which messages call `path`, is a store of the format that this program knows. */
 int files_check_format(struct database *database, const char *path, struct problem *problem);

@@ -68,10 +68,40 @@ static void end_history(struct database *database, const struct point *end)
 {
     if (!*end->name)
         return;
-    database_run(database, "INSERT OR REPLACE INTO history(name, revision) VALUES(?, ?)", "ti", end->name,
-                 end->revision);
-    database_run(database, "DELETE FROM history WHERE number <= ?", "i",
-                 (int64_t)sqlite3_last_insert_rowid(database->sqlite) - HISTORIES_KEPT);
+    database_run(database,
+                 "INSERT INTO history(name, revision) VALUES(?1, ?2) ON CONFLICT(name) DO UPDATE SET revision = ?2",
+                 "ti", end->name, end->revision);
+    /* The first one stays, as the lineage. */
+    database_run(database,
+                 "DELETE FROM history WHERE number > (SELECT min(number) FROM history)"
+                 " AND number <= (SELECT max(number) FROM history) - ?",
+                 "i", HISTORIES_KEPT);
+}
+
+void history_read_lineage(struct database *database, struct state *state)
+{
+    struct point present = read_point(&state->checkpoint);
+    sqlite3_stmt *row = database_query(database, "SELECT name FROM history ORDER BY number LIMIT 1", "");
+    const char *first = database_step(database, row) ? database_text(database, row, 0) : NULL;
+    snprintf(state->lineage, HISTORY_BYTES, "%s", first ? first : present.name);
+    sqlite3_reset(row);
+}
+
+void history_adopt_lineage(struct database *database, struct state *state, const char *lineage)
+{
+    database_run(database,
+                 "INSERT OR REPLACE INTO history"
+                 " VALUES(0, ?1, coalesce((SELECT revision FROM history WHERE name = ?1), 0))",
+                 "t", lineage);
+    history_read_lineage(database, state);
+}
+
+void history_make_whole(struct database *database, struct state *state)
+{
+    if (!checkpoint_is_partial(&state->checkpoint))
+        return;
+    history_begin(database, state);
+    state_write(database, state);
 }
 
 void history_begin(struct database *database, struct state *state)
@@ -93,6 +123,8 @@ void history_follow(struct database *database, struct state *state, const struct
     if (from.revision == 0) /* The log may have forgotten what was deleted before this copy began. */
         state->forgotten = to.seen;
     state->checkpoint = *reached;
+    if (!*state->lineage)
+        memcpy(state->lineage, to.name, HISTORY_BYTES);
 }
 
 void history_forget(struct database *database, struct state *state, int64_t kept)

@@ -14,4 +14,11 @@ void history_follow(struct database *database, struct state *state, const struct
 /* Forgets the oldest deletions if there are clearly more than `kept`. */
 void history_forget(struct database *database, struct state *state, int64_t kept);
 
+/* Sets state->lineage. */
+void history_read_lineage(struct database *database, struct state *state);
+void history_adopt_lineage(struct database *database, struct state *state, const char *lineage);
+
+/* For a primary, whose store may be the copy of a replica that was between two pages. */
+void history_make_whole(struct database *database, struct state *state);
+
 #endif

@@ -14,6 +14,7 @@
 /* The row of the table `state`. */
 struct state {
     struct checkpoint checkpoint;
+    char lineage[HISTORY_BYTES]; /* only in the writer's: it follows from the table `history` */
     int64_t generation;
     int64_t last_number; /* no note has a higher one */
     int64_t forgotten;   /* deletions up to this revision may be missing in the table `deletion` */

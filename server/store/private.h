@@ -27,7 +27,7 @@ struct store {
     enum store_role role;
     struct files files;
     struct writer writer;
-    _Atomic bool refuses_reads_while_loading;
+    _Atomic bool refuses_reads_while_loading, is_forked;
 
     pthread_mutex_t lock; /* for all below */
     struct state state;   /* as of the last commit that the observer has been told of; only the writer changes it */

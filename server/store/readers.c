@@ -4,12 +4,19 @@
 #include "server/store/private.h"
 #include "server/store/rows.h"
 
+/* With the lock. A connection that is opened after the files were replaced would read the wrong ones. */
+static bool is_available(struct store *store, size_t i)
+{
+    const struct reader_slot *slot = &store->readers[i];
+    return !slot->is_lent && (!i || slot->reader.database.sqlite || files_are_in_place(&store->files));
+}
+
 /* The first that is free, so that no more are opened than are needed at once. */
 static struct reader_slot *take_slot(struct store *store)
 {
     pthread_mutex_lock(&store->lock);
     size_t i = 0;
-    while (store->readers[i].is_lent) {
+    while (!is_available(store, i)) {
         if (++i == READERS_MAX) {
             pthread_cond_wait(&store->reader_returned, &store->lock);
             i = 0;
@@ -18,6 +25,15 @@ static struct reader_slot *take_slot(struct store *store)
     store->readers[i].is_lent = true;
     pthread_mutex_unlock(&store->lock);
     return &store->readers[i];
+}
+
+static void give_back(struct reader *reader)
+{
+    struct store *store = reader->store;
+    pthread_mutex_lock(&store->lock);
+    ((struct reader_slot *)reader)->is_lent = false;
+    pthread_cond_signal(&store->reader_returned);
+    pthread_mutex_unlock(&store->lock);
 }
 
 /* SQLite shows a commit a moment before the observer is told of it. */
@@ -39,6 +55,10 @@ int reader_borrow(struct store *store, struct reader **borrowed, struct problem 
     struct reader *reader = &take_slot(store)->reader;
     struct database *database = &reader->database;
     reader->store = store;
+    if (!database->sqlite && store_check_files(store, problem)) {
+        give_back(reader);
+        return problem->status;
+    }
     if (!database->sqlite) {
         database_open(database, store->files.database_path, SQLITE_OPEN_READONLY);
         database_script(database, "PRAGMA cache_size = -512; PRAGMA temp_store = MEMORY");
@@ -68,12 +88,7 @@ void reader_return(struct reader **borrowed)
     database_run(&reader->database, "COMMIT", "");
     if (reader->database.failure)
         database_close(&reader->database);
-
-    struct store *store = reader->store;
-    pthread_mutex_lock(&store->lock);
-    ((struct reader_slot *)reader)->is_lent = false;
-    pthread_cond_signal(&store->reader_returned);
-    pthread_mutex_unlock(&store->lock);
+    give_back(reader);
 }
 
 int reader_note(struct reader *reader, int64_t number, bool with_vector, struct arena *arena, struct note *note,

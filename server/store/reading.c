@@ -24,6 +24,14 @@ int store_get(struct store *store, const char *space, const char *id, note_taker
     return take(&note, context, problem);
 }
 
+int64_t store_newest_revision(struct store *store)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(store, &reader, &(struct problem){ 0 }))
+        return 0;
+    return database_run(&reader->database, "SELECT max(revision) FROM note", "");
+}
+
 /* ---- Pages ---- */
 
 struct page {

@@ -6,8 +6,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/store/files.h"
 #include "server/store/freeze.h"
+#include "server/store/private.h"
 
 #define SPARE_BYTES (1 << 20) /* a copy leaves the server this much, and an eighth of its size */
 #define SETTLE_MS 1000
@@ -93,6 +93,16 @@ int store_snapshot(const char *directory, const char *target, struct problem *pr
         status = write_copy(&source, &owner, target, problem);
     database_close(&source);
     return status;
+}
+
+int store_copy(struct store *store, const char *target, struct problem *problem)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (store->files.are_overwritten)
+        return problem_set(problem, 500, "store_damaged", "%s was overwritten", store->files.database_path);
+    if (reader_borrow(store, &reader, problem))
+        return problem->status;
+    return write_copy(&reader->database, &(struct stat){ .st_uid = geteuid(), .st_gid = getegid() }, target, problem);
 }
 
 /* ---- Links ---- */

@@ -1,8 +1,14 @@
 /* store.c - opens and closes a store, and tells how far it is, see store.h */
 #include <errno.h>
+#include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "common/base/condition.h"
+#include "server/store/history.h"
 #include "server/store/writer.h"
 
 static void free_store(struct store *store)
@@ -19,6 +25,14 @@ static void free_store(struct store *store)
     free(store);
 }
 
+/* From now on one reader has the files open, whatever becomes of their names. */
+static int watch_files(struct store *store, struct problem *problem)
+{
+    AUTO_READER struct reader *reader = NULL;
+    files_note_places(&store->files);
+    return reader_borrow(store, &reader, problem);
+}
+
 static int start(struct store *store, const char *directory, struct problem *problem)
 {
     struct writer *writer = &store->writer;
@@ -27,8 +41,14 @@ static int start(struct store *store, const char *directory, struct problem *pro
     writer->has_own_history = !files_bytes(&store->files, DATABASE_FILE); /* it is created with one */
     if (files_open_database(&store->files, store->role, &writer->database, &store->state, problem))
         return problem->status;
+    if (store->role == STORE_PRIMARY)
+        history_make_whole(&writer->database, &store->state);
+    store->is_forked = !faccessat(store->files.directory, FORKED_FILE, F_OK, 0);
+    history_read_lineage(&writer->database, &store->state);
     room_open(&writer->room, &writer->database, &store->files, store->role);
     if (files_database_problem(&writer->database, "open", store->files.database_path, problem))
+        return problem->status;
+    if (store->role == STORE_PRIMARY && watch_files(store, problem))
         return problem->status;
     errno = writer_start(store);
     return errno ? files_problem(problem, "start a thread for the store in", directory) : 0;
@@ -68,6 +88,48 @@ struct checkpoint store_checkpoint(struct store *store)
     struct checkpoint checkpoint = store->state.checkpoint;
     pthread_mutex_unlock(&store->lock);
     return checkpoint;
+}
+
+const char *store_lineage(struct store *store, char lineage[HISTORY_BYTES])
+{
+    pthread_mutex_lock(&store->lock);
+    memcpy(lineage, store->state.lineage, HISTORY_BYTES);
+    pthread_mutex_unlock(&store->lock);
+    return lineage;
+}
+
+int64_t store_mark(struct store *store)
+{
+    pthread_mutex_lock(&store->lock);
+    int64_t mark = store->state.last_number;
+    pthread_mutex_unlock(&store->lock);
+    return mark;
+}
+
+void store_set_forked(struct store *store, bool is_forked)
+{
+    if (atomic_exchange(&store->is_forked, is_forked) == is_forked)
+        return;
+    int directory = store->files.directory;
+    int failed = is_forked ? mknodat(directory, FORKED_FILE, S_IFREG | 0600, 0) : unlinkat(directory, FORKED_FILE, 0);
+    if (failed || fsync(directory))
+        fprintf(stderr, "memories-server: can't change the file " FORKED_FILE " beside %s: %m\n",
+                store->files.database_path);
+}
+
+bool store_is_forked(struct store *store)
+{
+    return store->is_forked;
+}
+
+int store_check_files(struct store *store, struct problem *problem)
+{
+    if (files_are_in_place(&store->files))
+        return 0;
+    store_interrupt(store); /* no more changes will come */
+    return problem_set(problem, 503, "store_displaced",
+                       "the files of the notes were removed or replaced while the server ran, so it takes no writes; "
+                       "make a backup or an export, and then restart it");
 }
 
 bool store_await(struct store *store, int64_t revision, int64_t timeout_ms)

@@ -12,12 +12,16 @@ struct store;
 
 enum store_role {
     STORE_PRIMARY, /* the only copy: it numbers the revisions, and what it acknowledges is on disk */
-    STORE_REPLICA, /* a copy of a log that lies elsewhere: it is not synced, and begins again if it is damaged */
+    STORE_REPLICA, /* a copy of a log that lies elsewhere: it is not synced, and is set aside if it is damaged */
 };
 
 /* Opens the store in this directory, or creates it there. */
 int store_open(const char *directory, enum store_role role, struct store **store, struct problem *problem);
 void store_close(struct store *store);
+
+/* For a primary: 503 from the moment at which its files are found removed or replaced. It takes no more changes then,
+ * and reads from the files that it still has open. */
+int store_check_files(struct store *store, struct problem *problem);
 
 /* ---- Changing ---- */
 
@@ -71,12 +75,24 @@ int store_apply(struct store *store, struct change *changes, size_t count, const
                 struct problem *problem);
 /* For a replica: forgets all notes, and its checkpoint. */
 int store_reset(struct store *store, struct problem *problem);
+/* For a replica that loads all notes again without giving up those that it has: the mark stands for what it has now. */
+int64_t store_mark(struct store *store);
+/* Deletes the notes that were not written since the mark, and is at `reached` afterwards. */
+int store_end_reload(struct store *store, int64_t mark, const struct checkpoint *reached, struct problem *problem);
+/* For a replica: notes that its log has gone another way. That lasts over restarts, until store_reset. */
+void store_set_forked(struct store *store, bool is_forked);
+bool store_is_forked(struct store *store);
+/* For a replica: takes the lineage of its primary. */
+int store_adopt_lineage(struct store *store, const char *lineage, struct problem *problem);
 /* For a replica: from now on, a read that sees a checkpoint without a history fails with 503. */
 void store_refuse_reads_while_loading(struct store *store);
 
 /* ---- Following ---- */
 
 struct checkpoint store_checkpoint(struct store *store);
+/* The lineage tells a store from one that has taken its place: it is the name of the first history, so restarts and
+ * copies keep it. Returns `lineage`; "" before the first change of a replica. */
+const char *store_lineage(struct store *store, char lineage[HISTORY_BYTES]);
 /* Whether the store has reached this revision within that time. */
 bool store_await(struct store *store, int64_t revision, int64_t timeout_ms);
 /* Ends all waits, and those to come: the server is stopping. */
@@ -103,6 +119,9 @@ int store_changes_and_embeddings(struct store *store, const char *space, const s
 /* 404 if there is no such note. */
 int store_get(struct store *store, const char *space, const char *id, note_taker *take, void *context,
               struct problem *problem);
+
+/* The revision of the note that was written last; 0 if there is none, or it can't be read. */
+int64_t store_newest_revision(struct store *store);
 
 struct listing {
     struct filter filter;
@@ -179,6 +198,8 @@ int store_snapshot(const char *directory, const char *target, struct problem *pr
 /* The same without disk space, for when that has failed with 507: `target` shares the store's files, by hard links.
  * Read it as files and within a day, and then remove it: until then the server's log grows (freeze.h). */
 int store_share(const char *directory, const char *target, struct problem *problem);
+/* As store_snapshot, from the files that the store has open, also if they have no name any more. */
+int store_copy(struct store *store, const char *target, struct problem *problem);
 /* How many notes such a store has. */
 int store_count(const char *directory, int64_t *notes, struct problem *problem);
 

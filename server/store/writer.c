@@ -105,7 +105,7 @@ static void retry_alone(struct store *store, struct job *job)
     job->status = alone.status;
 }
 
-static void run_group(struct store *store, struct job *group)
+static void transact_all(struct store *store, struct job *group)
 {
     room_fill_reserve(&store->writer.room);
     if (transact(store, group) != SQLITE_FULL)
@@ -113,6 +113,22 @@ static void run_group(struct store *store, struct job *group)
     /* There may be room for some of the jobs, above all for deletions. */
     for (struct job *job = group; job; job = job->next)
         retry_alone(store, job);
+}
+
+/* A change is acknowledged only if it lies in files that the next server will find. */
+static void run_group(struct store *store, struct job *group)
+{
+    struct problem problem;
+    if (!store_check_files(store, &problem)) {
+        transact_all(store, group);
+        if (!store_check_files(store, &problem))
+            return;
+        problem_set(&problem, 504, "outcome_unknown", "the change may or may not be kept: %s", problem.message);
+    }
+    for (struct job *job = group; job; job = job->next) {
+        *job->problem = problem;
+        job->status = problem.status;
+    }
 }
 
 /* These three are called with the lock. */

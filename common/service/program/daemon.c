@@ -130,8 +130,9 @@ int daemon_run(struct daemon *daemon, int *received, struct problem *problem)
 {
     for (;;) {
         int64_t left_ms = daemon->service ? service_enforce_deadlines(daemon->service) : IDLE_PAUSE_MS;
-        *received = await_signal(daemon, left_ms);
-        if (*received == SIGTERM || *received == SIGINT)
+        int64_t tend_ms = daemon->tend ? daemon->tend(daemon->context) : left_ms;
+        *received = tend_ms < 0 ? 0 : await_signal(daemon, tend_ms < left_ms ? tend_ms : left_ms);
+        if (!*received || *received == SIGTERM || *received == SIGINT)
             return 0;
         if (*received == SIGCHLD && daemon->gateway && gateway_supervise(daemon->gateway, problem))
             return problem->status;

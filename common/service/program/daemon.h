@@ -18,6 +18,10 @@ struct daemon {
     char haproxy[PATH_MAX]; /* empty without a gateway */
     long port;
 
+    /* NULL, or what daemon_run calls now and then. It returns the time until its next turn, or -1 to end the run. */
+    int64_t (*tend)(void *context);
+    void *context;
+
     sigset_t signals;
     int listener;       /* -1 once the service has it */
     int proxy_listener; /* or -1 */
@@ -43,7 +47,8 @@ int daemon_start_gateway(struct daemon *daemon, struct gateway_settings *setting
 /* Fills in the tokens, and whether there is a gateway. */
 int daemon_start_service(struct daemon *daemon, struct service_settings *settings, struct problem *problem);
 
-/* Waits for the signal to end, and meanwhile looks after slow clients and the gateway. */
+/* Waits for the signal to end, and meanwhile looks after slow clients and the gateway. *received is 0 if `tend`
+ * has ended it. */
 int daemon_run(struct daemon *daemon, int *received, struct problem *problem);
 
 /* With a gateway: takes no more clients, and ends each connection with its next answer. */

@@ -1,8 +1,12 @@
 /* servers.c - the Memories Server beside each member, if the configuration asks for it */
+#include <string.h>
+
 #include "common/base/json.h"
+#include "common/product/notes.h"
 #include "plugins/common/http.h"
 #include "plugins/common/server.h"
-#include "plugins/topologies/consensus/consensus.h"
+#include "plugins/common/text.h"
+#include "plugins/topologies/consensus/data.h"
 
 /* The servers of the members that answer: the others are told of already. */
 struct servers {
@@ -44,12 +48,46 @@ static const char *describe(struct cluster *cluster, const char *node, const cha
                         plugin_format(cluster->call, "the server on %s: %s", node, cluster_keep(cluster, reason)));
 }
 
+/* Whether a person has ordered the keys that etcd has now: by a restore, also one that is undone, or by giving up
+ * others. */
+static bool is_replaced(const struct cluster *cluster)
+{
+    return json_get_bool(cluster->request, "restored", false) || data_are_given_up(cluster) ||
+           (cluster_is_for(cluster, "restore") && !data_are_lost(cluster));
+}
+
+/* The next call sees whether it has worked. */
+static int32_t order_reload(struct cluster *cluster, const char *lineage)
+{
+    struct memories_call *call = cluster->call;
+    const struct memories_http_response *response;
+    const char *key = cluster_keep(cluster, plugin_format(call, SERVER_RELOAD_KEYS "%s", lineage));
+    const char *body =
+        plugin_format(call, "{\"key\":\"%s\"}", cluster_keep(cluster, plugin_base64(call, key, strlen(key), 0)));
+    return cluster->spokesman ? cluster_post(cluster, cluster->spokesman, "/v3/kv/put", body, &response) : MEMORIES_OK;
+}
+
+static int32_t order_reloads(struct cluster *cluster, const struct servers *servers, const char **waiting)
+{
+    int32_t code = MEMORIES_OK;
+    for (size_t i = 0; !code && !cluster->has_users && i < servers->count; i++) {
+        const struct server_copy *copy = &servers->health[i].copy;
+        if (!copy->is_detached || !copy->lineage)
+            continue;
+        code = order_reload(cluster, copy->lineage);
+        *waiting = "waiting for the servers to load the notes that etcd has now";
+    }
+    return code;
+}
+
 int32_t servers_await(struct cluster *cluster, const char **waiting)
 {
     struct servers servers;
     if (!server_is_planned(json_get(cluster->request, "spec")))
         return MEMORIES_OK;
     int32_t code = ask_servers(cluster, &servers);
+    if (!code && is_replaced(cluster))
+        code = order_reloads(cluster, &servers, waiting);
     for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
         const char *name = servers.names[i], *reason = server_awaited(cluster->request, name, &servers.health[i]);
         if (reason)

@@ -11,6 +11,8 @@
 #define SNAPSHOT_TIMEOUT_S 3600
 /* Before this revision of the bootstrap, the server has only /healthz and /v1/info. */
 #define REVISION_WITH_NOTES 1
+/* Before this one, it begins a store whenever it finds none. */
+#define REVISION_WITH_GUARD 2
 
 struct wish {
     struct spec *spec;
@@ -95,8 +97,11 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (!wish->workload) {
         wish->health_path = "/healthz";
         wish->health_port = SERVER_PORT;
-        wish->keeps_notes = spec_revision(spec, REVISION_WITH_NOTES) >= REVISION_WITH_NOTES;
+        int64_t revision = spec_revision(spec, REVISION_WITH_GUARD);
+        wish->keeps_notes = revision >= REVISION_WITH_NOTES;
         int32_t code = wish->keeps_notes ? server_plan_read_for_nodes(&wish->server, spec) : MEMORIES_OK;
+        if (!code && revision >= REVISION_WITH_GUARD)
+            server_plan_guard(&wish->server);
         return code ? code : add_port(wish, SERVER_PORT);
     }
     if (json_get(spec->config, "server"))

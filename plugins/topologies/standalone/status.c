@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/notes.h"
 #include "plugins/common/http.h"
 #include "plugins/common/plugin.h"
 #include "plugins/common/server.h"
@@ -169,14 +170,42 @@ static int32_t wait_on(const struct probe *probe)
     return plugin_result(probe->call, failed ? NULL : STEAL(result));
 }
 
+/* A server that begins a store starts again for that, so the answer may be cut off. The next call sees the result. */
+static int32_t order_store(struct probe *probe)
+{
+    struct memories_call *call = probe->call;
+    json_object *server = json_get(json_get(probe->request, "spec"), "memories_server");
+    const char *token = json_get_string(json_get(server, "order_token"), "content");
+    const char *const headers[] = { plugin_format(call, "Authorization: Bearer %s", token ? token : ""), NULL };
+    struct memories_http_request request =
+        http_node_request(plugin_format(call, "https://%s" SERVER_BEGIN_PATH, probe->authority), probe->authority, "");
+    request.headers = headers;
+    const struct memories_http_response *response = NULL;
+    int32_t code = *headers ? http_send_all(call, &request, 1, &response) : plugin_no_memory(call);
+    if (code || response->status == 202)
+        return code ? code : set_problem(probe, "the server begins its store");
+    return set_problem(probe,
+                       plugin_format(call, "ordering the server to begin its store: %s", http_problem(call, response)));
+}
+
+/* Lost notes are for `status` to tell: all else works. */
+static int32_t await_server(struct probe *probe)
+{
+    if (probe->server.copy.is_absent && server_may_begin(probe->request))
+        return order_store(probe);
+    if (!probe->problem || server_needs_person(&probe->server))
+        probe->problem = server_awaited(probe->request, probe->name, &probe->server);
+    return MEMORIES_OK;
+}
+
 int32_t standalone_converge(struct memories_call *call, const char *request)
 {
     AUTO_PROBE struct probe probe;
     int32_t code = probe_node(&probe, call, request);
+    if (!code && probe.is_server)
+        code = await_server(&probe);
     if (code)
         return code;
-    if (!probe.problem && probe.is_server)
-        probe.problem = server_awaited(probe.request, probe.name, &probe.server);
     if (probe.problem)
         return wait_on(&probe);
     server_log_lack(call, probe.request, probe.name, &probe.server);
@@ -231,6 +260,7 @@ int32_t standalone_status(struct memories_call *call, const char *request)
     const char *authority = balanced ? balancer_authority(call, probe.request, balanced) : probe.authority;
     if (probe.is_server)
         failed |= server_add_warning(call, probe.request, probe.name, &probe.server, document) |
-                  server_add_environment(call, spec, authority, document);
+                  server_add_environment(call, spec, authority, document) |
+                  server_add_copy(document, probe.name, &probe.server.copy, true);
     return plugin_result(call, failed ? NULL : STEAL(document));
 }

@@ -6,6 +6,7 @@
 #include "plugins/common/http.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
 
 /* A status that waits for the end of an election would look like one that hangs. */
 #define STATUS_TIMEOUT_MS 5000
@@ -269,6 +270,10 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server)
     failed |= add_environment(swarm, document);
     failed |= add_server(swarm, document, server);
     failed |= add_exec(document);
+    failed |= copies_report(swarm, server, document);
+    int32_t code = failed ? MEMORIES_OK : volumes_report(swarm, document);
+    if (code)
+        return code;
     return plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));
 }
 
@@ -282,5 +287,7 @@ int32_t swarmed_status(struct memories_call *call, const char *request)
     struct api_state server;
     if (!code)
         code = api_state_read(&swarm, &server);
+    if (!code)
+        code = copies_survey(&swarm, &server);
     return code ? code : answer(&swarm, &server);
 }

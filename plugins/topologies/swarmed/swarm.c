@@ -321,6 +321,7 @@ void swarm_close(struct swarm *swarm)
         json_object_put(swarm->nodes[i].info);
     json_object_put(swarm->nodes_listed);
     json_object_put(swarm->positions);
+    json_object_put(swarm->stopped);
     json_object_put(swarm->services_listed);
     json_object_put(swarm->tasks_listed);
     json_object_put(swarm->networks_listed);

@@ -44,7 +44,8 @@
 enum {
     REVISION_ENGINES = 1, /* an engine has one containerd, time to stop, and limits for its containers */
     REVISION_NOTES = 2,   /* the default services keep notes */
-    REVISION_LATEST = REVISION_NOTES,
+    REVISION_GUARD = 3,   /* memories-db begins a store only by order, and the servers tell their lineage */
+    REVISION_LATEST = REVISION_GUARD,
 };
 
 /* The role of workers, the beginning of their names ("worker-1"), and the name in the certificate that they share. */
@@ -63,6 +64,7 @@ enum {
 #define LABEL_IMAGES "memories.images"
 #define LABEL_LAYERS "memories.layers"
 #define LABEL_LEAVING "memories.leaving"
+#define LABEL_LINEAGE "memories.lineage"
 #define LABEL_LOGIN "memories.login"
 #define LABEL_RESTART "memories.restart"
 #define LABEL_ROUND "memories.round"
@@ -154,6 +156,7 @@ struct swarm {
     struct gateway_report *gateways; /* NULL: they have not been asked */
     size_t gateway_count;
     json_object *put_off;      /* {service: true} whose change has to wait for others; owned, or NULL */
+    json_object *stopped;      /* {service: true} that were removed for a backup; owned, or NULL */
     int64_t former_tasks;      /* that paced updates have yet to replace */
     const char *builtin_image; /* the id that image_of has chosen for it; NULL: none yet */
     const char *problem;       /* why the manager gave no lists */

@@ -32,6 +32,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/plan/plan_worker.c \
 	plugins/topologies/swarmed/server/server.h \
 	plugins/topologies/swarmed/server/server_api.c \
+	plugins/topologies/swarmed/server/server_copies.c \
 	plugins/topologies/swarmed/server/server_notes.c \
 	plugins/topologies/swarmed/server/server_secrets.c \
 	plugins/topologies/swarmed/services/services.h \
@@ -55,6 +56,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/volumes/restore.c \
 	plugins/topologies/swarmed/volumes/volume_access.c \
 	plugins/topologies/swarmed/volumes/volume_empty.c \
+	plugins/topologies/swarmed/volumes/volume_lineage.c \
 	plugins/topologies/swarmed/volumes/volume_losses.c \
 	plugins/topologies/swarmed/volumes/volumes.c
 nodist_plugins_topologies_swarmed_libswarmed_la_SOURCES = $(swarmed_json:.json=.description.c)

@@ -1,9 +1,12 @@
 """Servers that keep their notes in an etcd of one member: its keys, limits, compactions and restores."""
+import subprocess
+import tempfile
 import unittest
 
 from etcd_cluster import PREFIX, Cluster, encode
-from following import LINES, TOKENS, Case, await_ready, await_waiting, frozen, lines, patiently, texts
-from harness import Server, wait_until
+from following import (LINES, TOKENS, Case, await_detached, await_ready, await_waiting, frozen, lineage_header, lines,
+                       patiently, texts)
+from harness import Server, program, wait_until
 
 RELOADING = "loading all notes from etcd again"
 
@@ -15,6 +18,10 @@ class WithEtcd(Case):
 
     def server(self, *options):
         return self.enter(Server("--etcd", self.member.address, *options, tokens=TOKENS))
+
+    def order_reload(self, server):
+        self.member.put("/memories-server/reload/" + lineage_header(server)[0], "")
+        await_ready(server)
 
     def test_notes_lie_beside_other_keys(self):
         self.start()
@@ -65,6 +72,11 @@ class WithEtcd(Case):
         server, away = self.server(), self.server()
         self.put(server, "kept", "x")
         self.put(server, "deleted", "x")
+        # A key of the servers that comes without the head is no sign that etcd has gone back.
+        turn = self.member.put(PREFIX + "embedder", "")
+        wait_until(lambda: lineage_header(away)[1:] == [str(turn)], "that key")
+        away.stop()
+        await_ready(away.start())
         page = patiently(away, "GET", "/v1/changes").json
         away.kill()
         # The first revision that it has missed is a deletion, and the last that is compacted.
@@ -82,15 +94,32 @@ class WithEtcd(Case):
             self.cluster.restore(snapshot, "first")
             for _ in range(5):
                 self.member.put("user", "raises the revision")
-        self.assertEqual(texts(server), {"kept": "x"})
+        await_detached(server)
         self.assertIn("gone back", server.log())
+        self.put(away.start(), "instead", "x")
+        self.expect(patiently(away, "DELETE", "/v1/memories/instead"), 200)
+        away.stop()
+        server.kill()
+        await_detached(server.start())
+        self.assertEqual(texts(server), {"kept": "x", "undone": "x"})
+        self.expect(server.ask("PUT", "/v1/memories/b", {"text": "x"}), 503, "keeps its copy of the notes")
+        copy = self.enter(tempfile.TemporaryDirectory())
+        subprocess.run([program(), "--data", server.data, "--snapshot", "--output", copy], check=True,
+                       capture_output=True)
+        self.assertEqual(texts(self.enter(Server(data=copy))), {"kept": "x", "undone": "x"})
+        self.order_reload(server)
+        self.assertEqual(texts(server), {"kept": "x"})
 
         self.put(server, "undone", "x")
         self.assertIn("undone", texts(server))
         with frozen(server.process):
             self.cluster.restore(snapshot, "second")
+            await_detached(away.start())
+            self.order_reload(away)
             for name in "abcdefgh":
-                self.put(away.start() if name == "a" else away, name, "x")
+                self.put(away, name, "x")
+        await_detached(server)
+        self.order_reload(server)
         self.assertEqual(sorted(texts(server)), [*"abcdefgh", "kept"])
         self.assertIn("another cluster", server.log())
 

@@ -35,6 +35,17 @@ def notes_header(server):
     return server.ask("GET", "/healthz", token=None).headers["Memories-Notes"]
 
 
+def lineage_header(server):
+    """Its words; none while the server begins again."""
+    with contextlib.suppress(OSError):
+        return server.ask("GET", "/healthz", token=None).headers.get("Memories-Lineage", "").split()
+    return []
+
+
+def await_detached(server):
+    wait_until(lambda: "detached" in lineage_header(server), "the server to keep its notes")
+
+
 def await_ready(server):
     wait_until(lambda: notes_header(server) == "ready", "the server to be in touch with its log")
 

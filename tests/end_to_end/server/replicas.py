@@ -11,7 +11,8 @@ import threading
 import unittest
 
 from etcd_cluster import reserve_port
-from following import LINES, TOKENS, Case, await_ready, await_waiting, frozen, lines, notes_header, patiently, texts
+from following import (LINES, TOKENS, Case, await_detached, await_ready, await_waiting, frozen, lineage_header, lines,
+                       notes_header, patiently, texts)
 from harness import PATIENCE_S, Server, program, wait_until
 
 
@@ -126,6 +127,71 @@ class WithPrimary(Replication):
             wait_until(has_begun_again, "the replica to begin again")
             self.assertEqual(texts(replica), {**kept, "instead": "x"})
 
+    def test_replicas_keep_their_notes_until_others_are_ordered(self):
+        self.put(self.primary, "old", "x")
+        notes, earlier = os.path.join(self.primary.data, "notes"), os.path.join(self.primary.data, "earlier")
+        self.primary.stop()
+        shutil.copytree(notes, earlier)
+        self.primary.start(self.port)
+        replica = self.replica(self.port)
+        self.put(replica, "new", "x")
+        lineage = lineage_header(self.primary)
+        self.assertEqual(lineage_header(replica), lineage)
+
+        for source in earlier, None:
+            self.primary.stop()
+            shutil.rmtree(notes)
+            if source:
+                shutil.copytree(source, notes)
+            replica.kill()
+            self.primary.start(self.port)
+            self.assertEqual(lineage_header(self.primary)[0] == lineage[0], bool(source))
+            self.put(self.primary, "instead", "x")
+            await_detached(replica.start())
+            self.assertEqual(texts(replica), {"old": "x", "new": "x"})
+        self.expect(replica.ask("PUT", "/v1/memories/b", {"text": "x"}), 503, "keeps its copy of the notes")
+
+        subprocess.run([program(), "--data", self.primary.data, "--begin"], check=True)
+        await_ready(replica)
+        self.assertEqual(texts(replica), {"instead": "x"})
+        self.assertEqual(lineage_header(replica), lineage_header(self.primary))
+
+    def test_a_primary_saves_notes_whose_files_are_removed(self):
+        replica = self.replica(self.port)
+        self.put(replica, "a", "x")
+        lineage = lineage_header(self.primary)
+        shutil.rmtree(os.path.join(self.primary.data, "notes"))
+        self.expect(self.primary.ask("PUT", "/v1/memories/b", {"text": "x"}), 503, "removed or replaced")
+        self.assertEqual(lineage_header(self.primary), [*lineage, "displaced"])
+        self.assertEqual(texts(self.primary), {"a": "x"})
+        await_waiting(replica)
+        wait_until(lambda: "notes.rescued" in self.primary.log(), "the rescue")
+        self.assertEqual(subprocess.check_output([program(), "--data", self.primary.data, "--snapshot"]), b"1\n")
+        self.primary.kill()
+        self.primary.start(self.port)
+        self.assertEqual(lineage_header(self.primary), lineage)
+        self.put(replica, "b", "x")
+        self.assertEqual(texts(self.primary), {"a": "x", "b": "x"})
+
+    def test_a_guarded_primary_begins_no_second_store(self):
+        witness = os.path.join(self.primary.directory.name, "witness")
+        server = self.enter(Server("--witness", witness, tokens=TOKENS))
+        self.put(server, "a", "x")
+        lineage, notes = lineage_header(server), os.path.join(server.data, "notes")
+        server.stop()
+        os.rename(notes, notes + ".away")
+        self.expect(server.start().ask("PUT", "/v1/memories/b", {"text": "x"}), 503, "begins none by itself")
+        self.assertEqual(lineage_header(server), ["none"])
+        os.rename(notes + ".away", notes)
+        wait_until(lambda: lineage_header(server) == lineage, "the notes to be found")
+
+        server.stop()
+        os.truncate(os.path.join(notes, "notes.db"), 0)
+        self.expect(server.start().ask("POST", "/v1/begin"), 403)
+        self.expect(server.ask("POST", "/v1/begin", token="replica"), 202)
+        wait_until(lambda: lineage_header(server)[1:] == ["0"], "a new store")
+        self.assertNotEqual(lineage_header(server)[0], lineage[0])
+
     def test_a_refused_token_is_named_and_not_shown(self):
         replica = self.replica(self.port, "wrong-secret")
         wait_until(lambda: "refuses this replica's token" in notes_header(replica), "the reason")
@@ -168,6 +234,17 @@ class WithScriptedPrimary(Replication):
         self.expect(self.server.ask("GET", "/v1/memories/1"), 503, "is loading the notes")
         self.give_page(2)
         self.assertEqual(texts(self.server), {"1": "x", "2": "x"})
+
+    def test_the_old_notes_go_when_the_new_ones_are_there(self):
+        forgotten = reply(410, {"error": {"code": "changes_forgotten", "message": "begin again"}})
+        self.give_page(1)
+        self.primary.replies["GET"].put(forgotten)
+        self.give_page(2, has_more=True)
+        self.primary.replies["GET"].put(b"")
+        self.assertEqual(texts(self.server), {"1": "x", "2": "x"})
+        self.primary.replies["GET"].put(forgotten)
+        self.give_page(3)
+        self.assertEqual(texts(self.server), {"3": "x"})
 
     def test_a_write_tells_whether_it_may_have_been_made(self):
         self.give_page(1)

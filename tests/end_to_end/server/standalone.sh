@@ -83,6 +83,18 @@ remember frost 'Frost on the maize'
 expect 0 memories restore one one.backup --yes
 recalls maize hail
 
+echo "without its notes the server begins no store, until they are given up"
+data=$(memories exec one -- pwd)
+expect 0 memories stop one
+find "$data" -mindepth 1 -delete
+expect 0 memories start one
+equal "$(call PUT /v1/memories/frost '{"text": "Frost"}')" 503
+expect 0 memories status one
+contains "$out" "Status: degraded"
+expect 0 memories heal one --allow-data-loss
+recalls maize ''
+expect 0 memories restore one one.backup --yes
+
 echo "a new authority keeps notes and tokens"
 expect 0 memories rotate one --ca
 connect one

@@ -120,9 +120,9 @@ static int32_t await_engines(struct swarm *swarm)
     if (!silent)
         return MEMORIES_OK;
     swarm_wait_steadily(swarm,
-                  swarm_keep(swarm, plugin_format(swarm->call, "%zu of %zu engines answer; waiting for %s", answering,
-                                                  wanted, silent->name)),
-                  silent->problem);
+                        swarm_keep(swarm, plugin_format(swarm->call, "%zu of %zu engines answer; waiting for %s",
+                                                        answering, wanted, silent->name)),
+                        silent->problem);
     return give_up(swarm, silent);
 }
 
@@ -427,7 +427,8 @@ static int32_t correct(struct swarm *swarm)
             swarm_wait(swarm, "labelling the nodes for the gateways");
         const struct node_change change = { .listed = node->listed,
                                             .role = other_role ? node->role : NULL,
-                                            .availability = was_leaving ? "active" : NULL, .has_gateway = has_gateway };
+                                            .availability = was_leaving ? "active" : NULL,
+                                            .has_gateway = has_gateway };
         int32_t code = swarm_update_nodes(swarm, &change, 1);
         if (code || other_role)
             return code;
@@ -535,8 +536,12 @@ static int32_t answer(struct swarm *swarm)
         failed |= json_set_int(document, "poll_after_ms", poll_after_ms(swarm));
         if (swarm->former_tasks) /* each task has the usual time */
             failed |= json_set_int(json_set_new_object(document, "progress"), "former_tasks", swarm->former_tasks);
+        if (swarm->stopped)
+            failed |= json_set(json_ensure_object(document, "progress"), "stopped", json_ref(swarm->stopped));
         return plugin_result(swarm->call, failed ? NULL : STEAL(document));
     }
+    if (swarm->stopped)
+        failed |= json_set(document, "stopped", json_ref(swarm->stopped));
     json_object *result = json_set_new_object(document, "result");
     failed |= add_names(swarm, result, "manager_nodes", "manager");
     failed |= add_names(swarm, result, "worker_nodes", "worker");
@@ -578,19 +583,70 @@ static int32_t set_services(struct swarm *swarm)
     return code || swarm->waiting ? code : backup_sweep(swarm);
 }
 
+/* ---- Around a backup, which repairs nothing ---- */
+
+static int32_t need_manager(struct swarm *swarm)
+{
+    if (swarm->manager)
+        return MEMORIES_OK;
+    if (swarm_is_absent(swarm))
+        return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL,
+                           plugin_format(swarm->call, "form it with: memories resume %s", swarm->deployment),
+                           "no engine is in a swarm");
+    swarm_wait(swarm, "waiting for a manager of the swarm");
+    return MEMORIES_OK;
+}
+
+static int32_t start_stopped(struct swarm *swarm)
+{
+    json_object *stopped = json_get_object(swarm->request, "stopped");
+    if (!json_object_object_length(stopped))
+        return MEMORIES_OK;
+    int32_t code = server_secrets_settle(swarm);
+    if (!code)
+        code = gateways_settle(swarm);
+    if (!code)
+        code = services_apply(swarm);
+    json_object_object_foreach(stopped, name, value) {
+        (void)value;
+        if (!code && !swarm->waiting)
+            code = service_await(swarm, name);
+    }
+    return code;
+}
+
+/* ---- All of it ---- */
+
+typedef int32_t converge_step(struct swarm *swarm);
+
+static converge_step *const *choose_steps(json_object *request)
+{
+    static converge_step *const before_backup[] = {
+        swarm_ask, await_engines, need_manager, read_lists, volumes_release, NULL,
+    };
+    static converge_step *const after_backup[] = {
+        swarm_ask, need_manager, read_lists, start_stopped, backup_sweep, NULL,
+    };
+    static converge_step *const all[] = {
+        swarm_ask,    await_engines, form,
+        join,         read_lists,    gateways_await_gossip,
+        tidy,         set_heartbeat, credentials_rotate_authority,
+        set_services, NULL,
+    };
+    if (json_get_bool(request, "for_backup", false))
+        return before_backup;
+    return json_get_object(request, "stopped") ? after_backup : all;
+}
+
 int32_t swarmed_converge(struct memories_call *call, const char *request)
 {
-    static int32_t (*const steps[])(struct swarm * swarm) = {
-        swarm_ask,    await_engines, form, join, read_lists, gateways_await_gossip, tidy, set_heartbeat,
-        credentials_rotate_authority, set_services,
-    };
     AUTO_SWARM struct swarm swarm;
     int32_t code = swarm_begin(&swarm, call, request);
     if (!code && json_get_bool(swarm.request, "pin", false))
         return swarm_pin(call, swarm.request);
     if (!code && json_get_bool(swarm.request, "check", false))
         return swarm_check_update(&swarm);
-    for (size_t i = 0; !code && !swarm.waiting && i < ARRAY_COUNT(steps); i++)
-        code = steps[i](&swarm);
+    for (converge_step *const *step = choose_steps(swarm.request); !code && !swarm.waiting && *step; step++)
+        code = (*step)(&swarm);
     return code ? code : answer(&swarm);
 }

@@ -163,6 +163,10 @@ static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
         return code;
     make_primary(spec, database);
     make_replica(&plan, api);
+    if (spec_revision(spec, REVISION_LATEST) >= REVISION_GUARD) {
+        ADD_WORDS(spec, database, "--expect-notes");
+        ADD_WORDS(spec, api, "--data", SERVER_DATA); /* in its container, where a backup finds the copy */
+    }
     if (server_is_balanced(spec))
         spec->failed |= json_set_int(database, "stop_timeout_s", SERVER_STOP_TIMEOUT_MS / 1000) |
                         json_set_int(api, "stop_timeout_s", SERVER_STOP_TIMEOUT_MS / 1000);

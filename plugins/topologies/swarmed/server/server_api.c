@@ -44,25 +44,32 @@ static int32_t ask_ports(struct swarm *swarm, const struct container *tasks, siz
     return http_send_all(swarm->call, requests, count, responses);
 }
 
-/* The program prints the values of the two headers, with a tab between them. */
+/* The program prints the values of the headers, with tabs between them. */
 static struct server_health judge_probe(struct swarm *swarm, const struct container_run *run)
 {
+    static const char *const names[] = { "memories-notes", "memories-worker", "memories-lineage" };
     if (run->problem)
         return (struct server_health){ .state = SERVER_WAITING, .reason = run->problem };
-    int length = (int)strcspn(run->output, "\t");
-    const char *worker = run->output[length] ? run->output + length + 1 : NULL;
-    const char *const headers[] = {
-        swarm_keep(swarm, plugin_format(swarm->call, "memories-notes: %.*s", length, run->output)),
-        worker ? swarm_keep(swarm, plugin_format(swarm->call, "memories-worker: %s", worker)) : NULL,
-        NULL,
-    };
+    const char *headers[ARRAY_COUNT(names) + 1] = { NULL }, *value = run->output;
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        int length = (int)strcspn(value, "\t");
+        headers[i] = swarm_keep(swarm, plugin_format(swarm->call, "%s: %.*s", names[i], length, value));
+        value += length + (value[length] == '\t');
+    }
     return server_judge(swarm->call, &(struct memories_http_response){ .status = 200, .headers = headers });
+}
+
+static int32_t probe(struct swarm *swarm, const struct container *tasks, size_t count, struct container_run *runs)
+{
+    static const char port[] = MEMORIES_STRINGIFY(SERVER_PORT);
+    static const char *const words[] = { SERVER_PROGRAM, "--port", port, "--lineage", "--probe", NULL };
+    static const char *const former_words[] = { SERVER_PROGRAM, "--port", port, "--probe", NULL };
+    return containers_run(swarm, tasks, count, copies_are_told(swarm) ? words : former_words, PROBE_TIMEOUT_MS, runs);
 }
 
 static int32_t ask_tasks(struct swarm *swarm, const struct container *tasks, size_t count,
                          struct server_health *healths)
 {
-    static const char *const words[] = { SERVER_PROGRAM, "--port", MEMORIES_STRINGIFY(SERVER_PORT), "--probe", NULL };
     const struct memories_http_response **responses = plugin_allocate(swarm->call, count * sizeof *responses);
     struct container *silent = plugin_allocate(swarm->call, count * sizeof *silent);
     struct container_run *runs = plugin_allocate(swarm->call, count * sizeof *runs);
@@ -74,7 +81,7 @@ static int32_t ask_tasks(struct swarm *swarm, const struct container *tasks, siz
         if (!responses[i]->status)
             silent[probed++] = tasks[i];
     if (!code)
-        code = containers_run(swarm, silent, probed, words, PROBE_TIMEOUT_MS, runs);
+        code = probe(swarm, silent, probed, runs);
     for (size_t i = 0; !code && i < count; i++)
         healths[i] = responses[i]->status ? server_judge(swarm->call, responses[i]) : judge_probe(swarm, runs++);
     return code;
@@ -105,6 +112,7 @@ static int32_t read_state(struct swarm *swarm, const struct container *tasks, si
     struct server_health *healths = plugin_allocate(swarm->call, count * sizeof *healths);
     if (!healths)
         return plugin_no_memory(swarm->call);
+    *state = (struct api_state){ .first = state->first, .tasks = tasks, .healths = healths, .count = count };
     int32_t code = ask_tasks(swarm, tasks, count, healths);
     for (size_t i = 0; !code && i < count; i++)
         take_health(swarm, state, tasks[i].node, &healths[i]);
@@ -119,6 +127,18 @@ int32_t api_state_read(struct swarm *swarm, struct api_state *state)
     return code ? code : read_state(swarm, tasks, count, state);
 }
 
+int32_t api_state_ask_database(struct swarm *swarm, struct api_state *state)
+{
+    struct container_run run;
+    int32_t code = notes_find_database(swarm, &state->database);
+    if (code || !state->database.node || (code = probe(swarm, &state->database, 1, &run)))
+        return code;
+    state->database_health = judge_probe(swarm, &run);
+    if (server_needs_person(&state->database_health))
+        state->late = state->database.node;
+    return MEMORIES_OK;
+}
+
 /* ---- What follows from it ---- */
 
 const char *api_state_warning(struct swarm *swarm, const struct api_state *state)
@@ -129,6 +149,16 @@ const char *api_state_warning(struct swarm *swarm, const struct api_state *state
                                         "the server keeps no notes, and answers only /healthz and /v1/info: %.*s; "
                                         "build its image where HAProxy is installed, and run: memories update %s",
                                         (int)strcspn(state->missing, ":"), state->missing, swarm->deployment));
+    if (state->database_health.copy.is_displaced)
+        return swarm_keep(swarm,
+                          plugin_format(swarm->call,
+                                        "the files of " SERVER_DATABASE " were removed or replaced while it ran, "
+                                        "so it takes no writes; make a backup, and then run: memories restart "
+                                        "%s --service " SERVER_DATABASE,
+                                        swarm->deployment));
+    if (state->database_health.copy.is_absent)
+        return swarm_keep(swarm, plugin_format(swarm->call, SERVER_DATABASE ": %s",
+                                               swarm_keep(swarm, state->database_health.reason)));
     if (state->late)
         return swarm_keep(swarm, plugin_format(swarm->call, SERVER_API " on %s is not ready: %s; see: memories logs %s",
                                                state->late->name, state->why_late, swarm->deployment));
@@ -150,12 +180,15 @@ static void wait_for_notes(struct swarm *swarm, const struct api_state *state)
 int32_t api_await(struct swarm *swarm)
 {
     struct api_state state;
+    bool are_stuck = false;
     int32_t code = api_state_read(swarm, &state);
-    if (code)
+    if (!code)
+        code = copies_settle(swarm, &state, &are_stuck);
+    if (code || swarm->waiting)
         return code;
-    if (state.late)
+    if (state.late && !are_stuck)
         wait_for_notes(swarm, &state);
-    else if (state.alone)
+    else if (state.alone && !are_stuck)
         swarm_wait_steadily(swarm, "waiting for the servers to reach " SERVER_WORKER, state.why_alone);
     if (swarm->waiting && swarm_waits_for_ms(swarm) < NOTES_MS)
         return MEMORIES_OK;

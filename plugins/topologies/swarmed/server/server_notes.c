@@ -13,8 +13,7 @@
 /* The program prints nothing until it has copied all notes. */
 #define SNAPSHOT_TIMEOUT_MS 3600000
 
-/* container->node stays NULL if it does not run. */
-static int32_t find_database(struct swarm *swarm, struct container *container)
+int32_t notes_find_database(struct swarm *swarm, struct container *container)
 {
     struct container *list = NULL;
     size_t count = 0;
@@ -28,7 +27,7 @@ static int32_t ask(struct swarm *swarm, const char *option, uint32_t timeout_ms,
 {
     const char *const words[] = { SERVER_PROGRAM, "--data", SERVER_DATA, option, NULL };
     struct container container;
-    int32_t code = find_database(swarm, &container);
+    int32_t code = notes_find_database(swarm, &container);
     *run = (struct container_run){ .problem = "its task does not run" };
     return code || !container.node ? code : containers_run(swarm, &container, 1, words, timeout_ms, run);
 }
@@ -45,7 +44,7 @@ static int64_t number_of(const struct container_run *run)
 int32_t notes_are_served(struct swarm *swarm, bool *are_served)
 {
     struct container container;
-    int32_t code = find_database(swarm, &container);
+    int32_t code = notes_find_database(swarm, &container);
     *are_served = container.node;
     return code;
 }
@@ -74,10 +73,51 @@ int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count)
 int32_t notes_drop_snapshot(struct swarm *swarm)
 {
     struct container_run run;
-    int32_t code = ask(swarm, "--drop-snapshot", VOLUME_TIMEOUT_MS, &run);
+    bool is_served;
+    int32_t code = notes_are_served(swarm, &is_served);
+    if (code || !is_served)
+        return code;
+    code = ask(swarm, "--drop-snapshot", VOLUME_TIMEOUT_MS, &run);
     if (!code && run.problem)
         plugin_log(swarm->call, MEMORIES_LOG_WARNING,
                    "a copy of the notes may stay in the volume " SERVER_DATABASE " until the next backup: %s",
                    run.problem);
     return code;
+}
+
+int32_t notes_give_order(struct swarm *swarm, const char **problem)
+{
+    struct container_run run;
+    int32_t code = ask(swarm, "--begin", COUNT_TIMEOUT_MS, &run);
+    *problem = run.problem;
+    return code;
+}
+
+/* ---- The copy of a task of memories-api ---- */
+
+static int32_t ask_copy(struct swarm *swarm, const struct container *task, const char *option,
+                        struct container_run *run)
+{
+    static const char output[] = NOTES_COPY_DIRECTORY "/" SERVER_DATABASE;
+    const char *const words[] = { SERVER_PROGRAM, "--data", SERVER_DATA, "--output", output, option, NULL };
+    return containers_run(swarm, task, 1, words, SNAPSHOT_TIMEOUT_MS, run);
+}
+
+int32_t notes_take_copy(struct swarm *swarm, const struct container *task, int64_t *count)
+{
+    struct container_run run = { 0 };
+    int32_t code = ask_copy(swarm, task, "--snapshot", &run);
+    *count = number_of(&run);
+    if (code || *count >= 0)
+        return code;
+    return plugin_fail(swarm->call, MEMORIES_FAILED, task->node->name,
+                       "export the notes from that task, or free some disk space there and run the command again",
+                       SERVER_API " on %s can't copy its notes: %s", task->node->name,
+                       run.problem ? run.problem : "it does not tell their number");
+}
+
+/* What stays goes with the next one, or with the task. */
+int32_t notes_drop_copy(struct swarm *swarm, const struct container *task)
+{
+    return ask_copy(swarm, task, "--drop-snapshot", &(struct container_run){ 0 });
 }

@@ -8,6 +8,7 @@
 #include "plugins/common/http.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 
@@ -309,7 +310,9 @@ static int32_t free_volumes(struct swarm *swarm, const struct change *changes, s
         creates |= service_has_volumes(changes[i].spec) && !changes[i].listed;
     }
     int32_t code = mounts ? volumes_await_removed(swarm) : MEMORIES_OK;
-    return !code && !swarm->waiting && creates ? volume_access_sweep(swarm) : code;
+    if (!code && !swarm->waiting && creates)
+        code = volume_access_sweep(swarm);
+    return !code && !swarm->waiting && mounts ? volumes_begin(swarm) : code;
 }
 
 /* No service is changed before all have their files, and logins that work. */
@@ -369,10 +372,22 @@ static int32_t put_database_first(struct swarm *swarm, struct change *changes, s
     struct change *api = server_is_planned(swarm->spec) ? find_change(changes, *count, SERVER_API) : NULL;
     if (!api || !api->listed)
         return MEMORIES_OK;
-    if (!find_change(changes, *count, SERVER_DATABASE))
-        return service_await(swarm, SERVER_DATABASE);
-    drop_change(changes, count, api);
-    return MEMORIES_OK;
+    bool stays = find_change(changes, *count, SERVER_DATABASE);
+    int32_t code = stays ? MEMORIES_OK : service_await(swarm, SERVER_DATABASE);
+    if (!code && !stays && !swarm->waiting)
+        code = copies_check_change(swarm, &stays);
+    if (stays)
+        drop_change(changes, count, api);
+    return code;
+}
+
+/* After a backup only those come back that it has removed. */
+static void keep_stopped(const struct swarm *swarm, struct change *changes, size_t *count)
+{
+    json_object *stopped = json_get_object(swarm->request, "stopped");
+    for (size_t i = *count; stopped && i-- > 0;)
+        if (changes[i].listed || !json_get(stopped, json_get_string(changes[i].spec, "Name")))
+            drop_change(changes, count, &changes[i]);
 }
 
 bool service_is_put_off(const struct swarm *swarm, const char *name)
@@ -410,6 +425,7 @@ static int32_t apply(struct swarm *swarm, bool is_gateways_turn)
     if (!changes)
         return plugin_no_memory(swarm->call);
     int32_t code = note_changes(swarm, changes, &count);
+    keep_stopped(swarm, changes, &count);
     if (!code)
         code = put_off(swarm, changes, &count, is_gateways_turn);
     if (!code)

@@ -3,7 +3,7 @@
  *
  * The core has let `converge` end the services that write into them. Each node's engine sends an archive; their members
  * go on as they come, so that a volume may be of any size. memories-db alone goes on: of its volume the archive has a
- * snapshot of the notes, and nothing else.
+ * snapshot of the notes, and nothing else. If it has lost them, the snapshot is that of a task of memories-api.
  */
 #include <string.h>
 
@@ -88,9 +88,12 @@ static int32_t on_body(void *user_data, const char *bytes, size_t count)
     return tar_reader_add(saving->reader, bytes, count);
 }
 
-static int32_t save_node(struct swarm *swarm, struct saving *saving, const struct swarm_node *node)
+/* The last name of the directory is that of a node. */
+static int32_t save_directory(struct swarm *swarm, struct saving *saving, const struct container *container,
+                              const char *directory)
 {
-    const char *path = plugin_format(swarm->call, "/containers/" VOLUME_CONTAINER "/archive?path=/%s", node->name);
+    const struct swarm_node *node = container->node;
+    const char *path = plugin_format(swarm->call, "/containers/%s/archive?path=%s", container->id, directory);
     struct memories_http_request request = swarm_request(swarm, node, "GET", swarm_keep(swarm, path), NULL);
     const struct memories_http_response *response;
     request.timeout_ms = SILENCE_MS;
@@ -122,7 +125,8 @@ static int32_t save(struct swarm *swarm, const struct volume_access *list, size_
     int32_t code =
         contents_open(&saving.contents) ? volume_access_open(swarm, list, count, false) : plugin_no_memory(swarm->call);
     for (size_t i = 0; !code && i < count; i++)
-        code = save_node(swarm, &saving, list[i].node);
+        code = save_directory(swarm, &saving, &(struct container){ .node = list[i].node, .id = VOLUME_CONTAINER },
+                              swarm_keep(swarm, plugin_format(swarm->call, "/%s", list[i].node->name)));
     contents_close(&saving.contents);
     int32_t closed = volume_access_close(swarm, list, count);
     return code ? code : closed;
@@ -169,17 +173,76 @@ static int32_t find_snapshot(struct swarm *swarm, struct volume_access *access)
     return code;
 }
 
+struct notes {
+    int64_t count;       /* -1: they are not counted */
+    const char *warning; /* or NULL */
+    bool are_saved;
+};
+
 /* A snapshot without notes stays out, so that the core sees a backup without data. */
-static int32_t save_notes(struct swarm *swarm, int64_t *notes)
+static int32_t save_snapshot(struct swarm *swarm, struct notes *notes)
 {
     struct volume_access access = { .node = swarm_find(swarm, SERVER_DATABASE_NODE),
                                     .directory = "/" SERVER_DATABASE_NODE "/" SERVER_DATABASE };
-    int32_t code = notes_take_snapshot(swarm, notes);
-    if (!code && *notes)
-        code = find_snapshot(swarm, &access);
+    notes->are_saved = true;
+    int32_t code = notes->count > 0 ? find_snapshot(swarm, &access) : MEMORIES_OK;
     if (!code)
         code = save(swarm, &access, 1);
     return code ? code : notes_drop_snapshot(swarm);
+}
+
+static int32_t save_copy(struct swarm *swarm, const struct container *task, struct notes *notes)
+{
+    struct saving saving = { .call = swarm->call };
+    notes->are_saved = true;
+    notes->warning = swarm_keep(swarm, plugin_format(swarm->call,
+                                                     "the notes are those of " SERVER_API
+                                                     " on %s, since " SERVER_DATABASE " does not give them",
+                                                     task->node->name));
+    int32_t code =
+        contents_open(&saving.contents) ? notes_take_copy(swarm, task, &notes->count) : plugin_no_memory(swarm->call);
+    if (!code)
+        code = save_directory(swarm, &saving, task, NOTES_COPY_DIRECTORY);
+    contents_close(&saving.contents);
+    return code ? code : notes_drop_copy(swarm, task);
+}
+
+/* It saves what it has open by itself, within a second, if it can. */
+static int32_t save_displaced(struct swarm *swarm, const struct api_state *state, struct notes *notes)
+{
+    int32_t code = notes_count(swarm, &notes->count);
+    if (code || notes->count > 0 || !state->database_health.copy.revision)
+        return code;
+    const struct container *task = copies_choose(swarm, state, true);
+    if (task)
+        return save_copy(swarm, task, notes);
+    return plugin_fail(
+        swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
+        plugin_format(swarm->call, "see why with: memories logs %s --service " SERVER_DATABASE, swarm->deployment),
+        "the files of " SERVER_DATABASE " were removed while it ran, and it has not saved its notes");
+}
+
+static int32_t save_notes(struct swarm *swarm, struct notes *notes)
+{
+    struct api_state state = { 0 };
+    bool has_database = false;
+    int32_t code = find_database(swarm, &has_database);
+    if (!code && copies_are_told(swarm) && !(code = api_state_read(swarm, &state)))
+        code = api_state_ask_database(swarm, &state);
+    if (code)
+        return code;
+    const struct container *task = copies_choose(swarm, &state, false);
+    if (task)
+        return save_copy(swarm, task, notes);
+    if (state.database_health.copy.is_absent) {
+        notes->warning = "the backup has no notes: " SERVER_DATABASE " has lost them, and no task has a copy";
+        return MEMORIES_OK;
+    }
+    code = state.database_health.copy.is_displaced ? save_displaced(swarm, &state, notes) : MEMORIES_OK;
+    if (code || notes->are_saved || !has_database)
+        return code;
+    code = notes_take_snapshot(swarm, &notes->count);
+    return code ? code : save_snapshot(swarm, notes);
 }
 
 /* The core has the swarm converge for this reason after each backup, also after one that has failed. */
@@ -193,18 +256,15 @@ int32_t backup_sweep(struct swarm *swarm)
 
 /* ---- All of it ---- */
 
-/* *notes stays as it is if they are not counted. */
-static int32_t save_all(struct swarm *swarm, size_t *volumes, int64_t *notes)
+static int32_t save_all(struct swarm *swarm, size_t *volumes, struct notes *notes)
 {
     AUTO_JSON json_object *places = NULL;
-    bool has_database = false;
     int32_t code = volumes_find(swarm->call, swarm->deployment, swarm->spec, &places);
     if (!code)
-        code = find_database(swarm, &has_database);
-    if (!code && has_database) {
+        code = save_notes(swarm, notes);
+    if (!code && notes->are_saved) {
         json_object_object_del(places, SERVER_DATABASE);
         *volumes += 1;
-        code = save_notes(swarm, notes);
     }
     return code ? code : save_volumes(swarm, places, volumes);
 }
@@ -251,7 +311,7 @@ int32_t swarmed_backup(struct memories_call *call, const char *request)
     static const char end[TAR_END_BYTES] = { 0 };
     AUTO_SWARM struct swarm swarm;
     size_t volumes = 0;
-    int64_t notes = -1;
+    struct notes notes = { .count = -1 };
     int32_t code = swarm_open(&swarm, call, request);
     if (!code)
         code = save_all(&swarm, &volumes, &notes);
@@ -261,8 +321,9 @@ int32_t swarmed_backup(struct memories_call *call, const char *request)
         return MEMORIES_CANCELLED;
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = swarm.out_of_memory || json_set_int(result, "volumes", (int64_t)volumes) ||
-                 (notes >= 0 && json_set_int(result, "notes", notes)) ||
+                 (notes.count >= 0 && json_set_int(result, "notes", notes.count)) ||
                  json_set_new(result, "keep", list_archives(&swarm)) ||
-                 json_set_new(result, "warnings", list_warnings(&swarm));
+                 json_set_new(result, "warnings", list_warnings(&swarm)) ||
+                 (notes.warning && json_add_string(json_get(result, "warnings"), notes.warning));
     return plugin_result(call, failed ? NULL : STEAL(result));
 }

@@ -37,7 +37,8 @@ static int add_volumes(const struct volume_access *access, json_object *mounts)
         json_object *mount = json_add_new_object(mounts);
         failed |= json_set_string(mount, "Type", "volume") | json_set_string(mount, "Target", path);
         failed |= json_set(mount, "Source", json_ref(volume));
-        failed |= json_set_bool(json_set_new_object(mount, "VolumeOptions"), "NoCopy", true);
+        json_object *options = json_set_new_object(mount, "VolumeOptions");
+        failed |= json_set_bool(options, "NoCopy", true) | volume_add_lineage(options);
     }
     return failed;
 }

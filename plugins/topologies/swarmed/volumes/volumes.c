@@ -61,6 +61,24 @@ int32_t volumes_find(struct memories_call *call, const char *deployment, json_ob
     return MEMORIES_OK;
 }
 
+json_object *volumes_find_own(struct swarm *swarm)
+{
+    json_object *services = json_get_array(swarm->spec, "services");
+    AUTO_JSON json_object *found = json_object_new_object();
+    for (size_t i = 0; found && i < json_count(services); i++) {
+        json_object *service = json_at(services, i);
+        if (!json_count(json_get_array(service, "volumes")))
+            continue;
+        AUTO_JSON json_object *nodes = placement_nodes(swarm->spec, service, NULL);
+        if (!nodes || (!placement_is_loose(service, nodes) && add_places(found, service, nodes)))
+            return NULL;
+    }
+    /* With these services it is the server's. */
+    if (found && service_of_spec(swarm, SERVER_API))
+        json_object_object_del(found, SERVER_DATABASE);
+    return STEAL(found);
+}
+
 void volumes_warn(struct spec *spec)
 {
     json_object *services = json_get_array(spec->document, "services");
@@ -93,6 +111,8 @@ static int32_t end_services(struct swarm *swarm, json_object *spared)
         json_object *listed = json_at(swarm->services_listed, i);
         if (listed == spared || !service_is_ours(swarm, listed) || !service_has_volumes(service_listed_spec(listed)))
             continue;
+        if (swarm->stopped && json_set_bool(swarm->stopped, json_get_string(service_listed_spec(listed), "Name"), true))
+            return plugin_no_memory(swarm->call);
         const char *path = plugin_format(swarm->call, "/services/%s", json_get_string(listed, "ID"));
         requests[count++] = swarm_request(swarm, swarm->manager, "DELETE", swarm_keep(swarm, path), NULL);
     }
@@ -170,8 +190,11 @@ int32_t volumes_release(struct swarm *swarm)
     AUTO_JSON json_object *places = NULL;
     int32_t code = volumes_find(swarm->call, swarm->deployment, swarm->spec, &places);
     bool spares_notes = false;
-    if (!code && json_get_bool(swarm->request, "for_backup", false))
-        code = notes_are_served(swarm, &spares_notes);
+    if (!code && json_get_bool(swarm->request, "for_backup", false)) {
+        json_object *earlier = json_get_object(json_get(swarm->request, "progress"), "stopped");
+        swarm->stopped = earlier ? json_ref(earlier) : json_object_new_object();
+        code = swarm->stopped ? notes_are_served(swarm, &spares_notes) : plugin_no_memory(swarm->call);
+    }
     if (spares_notes)
         json_object_object_del(places, SERVER_DATABASE);
     if (code || !json_object_object_length(places))

@@ -7,6 +7,8 @@
 /* volumes.c: where the services have their volumes: {volume: {node: true}}, for a global service on each node. Fails
  * for another one that may run on several nodes: nobody can tell which of them has its data. To be put. */
 int32_t volumes_find(struct memories_call *call, const char *deployment, json_object *spec, json_object **places);
+/* The same without the services for which that fails, and without the server. To be put; NULL: no memory. */
+json_object *volumes_find_own(struct swarm *swarm);
 /* For `plan`: warns of each service for which that fails. */
 void volumes_warn(struct spec *spec);
 /* A step of converge: removes the services that have volumes, and waits until their containers are gone. services_apply
@@ -14,6 +16,13 @@ void volumes_warn(struct spec *spec);
 int32_t volumes_release(struct swarm *swarm);
 /* Sets swarm->waiting while containers of services that were removed still use volumes of the spec's services. */
 int32_t volumes_await_removed(struct swarm *swarm);
+
+/* volume_lineage.c: a step of converge, before services get volumes: creates those that are new, with a lineage. */
+int32_t volumes_begin(struct swarm *swarm);
+/* For a request that may create a volume: gives it a new lineage, as a member "Labels". Non-zero if that fails. */
+int volume_add_lineage(json_object *options);
+/* For `status`: adds a set of data for each volume on each node. */
+int32_t volumes_report(struct swarm *swarm, json_object *document);
 
 /* volume_losses.c: whether a change from the spec `proven` (may be NULL) to `wanted` may leave volumes behind. */
 bool volumes_are_affected(json_object *proven, json_object *wanted);

@@ -14,7 +14,9 @@ static char answer[256];
 
 struct fake_response fake_server_answer(const struct memories_http_request *request)
 {
-    static const char *const headers[] = { answer, NULL };
+    static char lineage[64];
+    static const char *const headers[] = { answer, lineage, NULL };
+    snprintf(lineage, sizeof lineage, "memories-lineage: %s", fake_server.lineage ? fake_server.lineage : "");
     ck_assert_str_eq(strrchr(request->url, '/'), "/healthz");
     if (fake_server.is_closed)
         return (struct fake_response){ .error_code = MEMORIES_TIMEOUT, .error = "no answer in time" };
@@ -37,7 +39,9 @@ static struct fake_response run(const char *option)
     if (fake_server.failure)
         snprintf(text, room, "%s\n", fake_server.failure);
     else if (!strcmp(option, "--probe"))
-        snprintf(text, room, "%s\n", fake_server.state);
+        snprintf(text, room, "%s\n", fake_server.probed ? fake_server.probed : fake_server.state);
+    else if (!strcmp(option, "--begin"))
+        fake_server.orders++;
     else if (!strcmp(option, "--drop-snapshot"))
         fake_server.has_snapshot = false;
     else

@@ -6,6 +6,9 @@
 
 struct fake_server {
     const char *state;   /* the header Memories-Notes */
+    const char *lineage; /* the header Memories-Lineage at its port; or NULL */
+    const char *probed;  /* what --probe prints; NULL: the state */
+    int orders;          /* of --begin, so far */
     bool is_closed;      /* a firewall is before its port */
     int notes;           /* that it has */
     const char *failure; /* with which its program ends; NULL: it works */

@@ -84,6 +84,7 @@ END_TEST
 START_TEST(only_what_an_engine_keeps_can_be_left_behind)
 {
     swarmed_open_formed(1, 2, DB(ON("worker-1")));
+    json_object_object_del(fake_engine("worker-1")->volumes, "data");
     ck_assert_str_eq(losses_of(DB(ON("worker-2"))), "");
     create_volumes("data", "share");
     ck_assert_str_eq(losses_of(SERVICES("")), "");

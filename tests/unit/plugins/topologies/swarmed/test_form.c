@@ -804,7 +804,7 @@ START_TEST(a_service_ends_before_its_successor_gets_its_volume)
     expect_step("1 service is made", "remove db\n");
     expect_step("waiting for the tasks on worker-1 to end", "");
     swarmed_until_done(swarmed->converge, 10);
-    expect_log(_i ? "create db\n" : "create sql\n");
+    expect_log(_i ? "create volume data\ncreate db\n" : "create volume data\ncreate sql\n");
 }
 END_TEST
 

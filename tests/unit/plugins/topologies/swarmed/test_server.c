@@ -14,6 +14,9 @@
     "d'}]}]"
 #define TOKENS(list) "'server':{'gateway':{'tokens':[" list "]}}"
 #define REVISION_WITHOUT_NOTES 1
+#define RECORDED(more) "'data':{'notes':{'lineage':'a','revision':7" more "}}"
+#define GIVEN_UP "'data':{'notes':{'given_up':true}}"
+#define ABSENT "waiting: it has no notes\t\tnone"
 
 #define expect_in(text, part) ck_assert_msg(strstr(text, part), "no \"%s\" in \"%s\"", part, text)
 #define expect_not_in(text, part) ck_assert_msg(!strstr(text, part), "\"%s\" in \"%s\"", part, text)
@@ -170,7 +173,8 @@ static const char *variable(json_object *status, const char *name)
 START_TEST(clients_are_told_a_managers_address)
 {
     swarmed_open_formed(1, 2, "");
-    fake_server.is_closed = _i;
+    fake_server = (struct fake_server){ .state = "ready", .lineage = "a 7", .probed = "ready\t\ta 7", .is_closed = _i };
+    swarmed_set_request("{" RECORDED("") "}");
     json_object *status = swarmed_call(swarmed->status);
     ck_assert_str_eq(json_get_string(status, "status"), "running");
     ck_assert_str_eq(variable(status, "MEMORIES_SERVER_URL"), "https://10.0.0.1:8000");
@@ -211,6 +215,63 @@ START_TEST(what_the_image_lacks_is_told)
     json_object *status = swarmed_call(swarmed->status);
     ck_assert_str_eq(json_get_string(status, "status"), "running");
     expect_in(json_object_to_json_string(json_get(status, "warnings")), "there is no haproxy");
+}
+END_TEST
+
+/* ---- Which notes they are ---- */
+
+static const struct {
+    const char *request, *primary, *replicas;
+    bool is_ordered;
+} orders[] = {
+    { "{'never_worked':true}", ABSENT, NULL, true },
+    { "{}", ABSENT, NULL, true },
+    { "{}", ABSENT, "a 7", false },
+    { "{" RECORDED("") "}", ABSENT, NULL, false },
+    { "{" RECORDED(",'lost':true") "}", "ready\t\tb 9", "a 7 detached", false },
+    { "{" RECORDED("") "}", "ready\t\ta 8", "a 9 detached", false },
+    { "{" RECORDED("") "}", "waiting: removed\t\ta 7 displaced", "a 7", false },
+    { "{" RECORDED("") "}", "ready\t\ta 7", "former 9 detached", true },
+    { "{" GIVEN_UP "}", ABSENT, "a 7", true },
+    { "{'restored':true}", "ready\t\ta 3", "a 7 detached", true },
+};
+
+static void open_in_trouble(const char *request, const char *primary, const char *replicas)
+{
+    swarmed_open_formed(1, 2, "");
+    fake_server = (struct fake_server){ .state = "waiting: no changes", .lineage = replicas, .probed = primary };
+    swarmed_set_request(request);
+}
+
+START_TEST(notes_are_begun_or_dropped_only_by_order)
+{
+    open_in_trouble(orders[_i].request, orders[_i].primary, orders[_i].replicas);
+    ck_assert_int_eq(json_get_bool(swarmed_call(swarmed->converge), "done", false), !orders[_i].is_ordered);
+    ck_assert_int_eq(fake_server.orders, orders[_i].is_ordered);
+}
+END_TEST
+
+START_TEST(the_last_copies_are_not_replaced)
+{
+    open_in_trouble("{" RECORDED("") "}", ABSENT, "a 7");
+    swarmed_plan(1, 2, TOKENS("{'name':'ann'}"));
+    swarmed_reason = "start";
+    expect_not_in(converge(), "update");
+    swarmed_reason = "update";
+    expect_in(swarmed_fails(swarmed->converge, MEMORIES_CONFLICT)->message, "the last copies of the notes");
+}
+END_TEST
+
+START_TEST(a_primary_that_went_back_has_another_lineage)
+{
+    open_in_trouble("{" RECORDED("") "}", "ready\t\ta 12", "a 9 detached");
+    json_object *status = swarmed_call(swarmed->status);
+    json_object *copies = json_get(json_get(json_get(status, "data"), "notes"), "copies");
+    ck_assert_str_eq(json_get_string(status, "status"), "degraded");
+    ck_assert(json_get_bool(json_at(copies, 0), "current", false));
+    ck_assert_str_eq(json_get_string(json_at(copies, 0), "lineage"), "a-forked");
+    ck_assert(json_get_bool(json_at(copies, 1), "backup_only", false));
+    ck_assert_int_eq(json_get_int(json_at(copies, 1), "revision", 0), 9);
 }
 END_TEST
 
@@ -351,6 +412,9 @@ int main(void)
     tcase_add_loop_test(tests, tasks_without_the_notes_are_waited_for, 0, 2);
     tcase_add_test(tests, a_lost_worker_is_noticed_without_the_port);
     tcase_add_loop_test(tests, what_the_image_lacks_is_told, 0, 2);
+    tcase_add_loop_test(tests, notes_are_begun_or_dropped_only_by_order, 0, ARRAY_COUNT(orders));
+    tcase_add_test(tests, the_last_copies_are_not_replaced);
+    tcase_add_test(tests, a_primary_that_went_back_has_another_lineage);
     tcase_add_test(tests, only_a_server_without_notes_goes_unasked);
     tcase_add_test(tests, the_database_of_an_earlier_release_has_no_notes);
     tcase_add_test(tests, a_backup_has_a_snapshot_and_stops_only_other_services);

@@ -43,7 +43,46 @@ START_TEST(services_with_volumes_end_and_come_back)
     swarmed_set_request("{}");
     swarmed_until_done(swarmed->converge, 20);
     expect_no_leftovers();
-    ck_assert_str_eq(fake_swarm_log(), "create db, create cache\n");
+    ck_assert_ptr_nonnull(strstr(fake_swarm_log(), "\ncreate db, create cache\n"));
+}
+END_TEST
+
+#define RECORDED "'data':{'worker-2/data':{'lineage':'first'}}"
+
+START_TEST(a_backup_starts_only_what_it_has_stopped)
+{
+    swarmed_open_formed(1, 2, "'services':[" WEB "," DB(ON("worker-2")) "]");
+    json_object_array_del_idx(fake_swarm.services, 0, 1);
+    swarmed_set_request("{'release_data':true,'for_backup':true}");
+    json_object *progress = json_get(swarmed_call(swarmed->converge), "progress");
+    ck_assert_str_eq(json_object_to_json_string(progress), "{ \"stopped\": { \"db\": true } }");
+    fake_swarm_pass();
+    swarmed_set_request("{'stopped':{'db':true}," RECORDED "}");
+    swarmed_until_done(swarmed->converge, 20);
+    ck_assert_str_eq(fake_swarm_log(), "remove db\ncreate db\n");
+}
+END_TEST
+
+static json_object *told_copy(void)
+{
+    json_object *set = json_get(json_get(swarmed_call(swarmed->status), "data"), "worker-2/data");
+    return json_at(json_get(set, "copies"), 0);
+}
+
+START_TEST(a_volume_is_told_from_one_that_took_its_place)
+{
+    swarmed_open_formed(1, 2, "'services':[" DB(ON("worker-2")) "]");
+    json_object *volumes = fake_engine("worker-2")->volumes, *lineage;
+    ck_assert_uint_eq(strlen(json_get_string(told_copy(), "lineage")), 16);
+    json_object_object_del(volumes, "data");
+    ck_assert_ptr_null(told_copy());
+
+    swarmed_set_request("{" RECORDED "}");
+    ck_assert(json_object_object_get_ex(told_copy(), "lineage", &lineage) && !lineage);
+    ck_assert(!json_set_string(json_set_new_object(volumes, "data"), "Driver", "local"));
+    ck_assert_str_eq(json_get_string(told_copy(), "lineage"), "unlabelled");
+    fake_engine_die("worker-2");
+    ck_assert(told_copy() && !json_object_object_get_ex(told_copy(), "lineage", NULL));
 }
 END_TEST
 
@@ -350,6 +389,8 @@ int main(void)
     TCase *volumes = tcase_create("volumes");
     tcase_add_checked_fixture(volumes, swarmed_set_up, swarmed_tear_down);
     tcase_add_test(volumes, services_with_volumes_end_and_come_back);
+    tcase_add_test(volumes, a_backup_starts_only_what_it_has_stopped);
+    tcase_add_test(volumes, a_volume_is_told_from_one_that_took_its_place);
     tcase_add_test(volumes, a_swarm_without_volumes_is_left_alone);
     tcase_add_test(volumes, a_volume_that_could_be_anywhere_is_refused);
     tcase_add_test(volumes, a_backup_warns_of_an_archive_without_the_image_that_runs);

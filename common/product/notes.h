@@ -1,0 +1,17 @@
+/* notes.h - how the Memories Server tells which notes it has, and how topologies order it to go on with others */
+#ifndef COMMON_PRODUCT_NOTES_H
+#define COMMON_PRODUCT_NOTES_H
+
+/* A header of /healthz: "LINEAGE REVISION", with one of the two words behind it if that applies; or "none". */
+#define SERVER_LINEAGE_HEADER "Memories-Lineage"
+#define SERVER_LINEAGE_NONE "none"
+#define SERVER_LINEAGE_DETACHED "detached"   /* a replica: its log is another one, or has gone back */
+#define SERVER_LINEAGE_DISPLACED "displaced" /* a primary: its files were removed or replaced while it ran */
+
+/* A primary that has no notes begins a store after a POST to this, with the right `replicate`. */
+#define SERVER_BEGIN_PATH "/v1/begin"
+
+/* A detached server drops its notes if etcd has a key of this and its lineage. */
+#define SERVER_RELOAD_KEYS "/memories-server/reload/"
+
+#endif

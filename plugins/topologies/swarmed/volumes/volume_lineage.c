@@ -1,0 +1,137 @@
+/*
+ * volume_lineage.c - tells a volume from one of the same name that has taken its place
+ *
+ * An engine creates a missing volume when a task needs it, without a word. So volumes are created before that, with a
+ * random label, which the engine's own lacks. A label can't be added later, and CreatedAt is no help: in Docker 20.10
+ * it changes with the content.
+ */
+#include <unistd.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+#include "common/base/json.h"
+#include "plugins/common/http.h"
+#include "plugins/topologies/swarmed/volumes/volumes.h"
+
+#define LINEAGE_RANDOM_BYTES 8
+#define WITHOUT_LABEL "unlabelled"
+
+/* The volumes of the services, each on each of its nodes. */
+struct places {
+    json_object *found; /* owned; it has the volumes' names */
+    struct volume_place *items;
+    size_t count;
+    /* Room for one request each */
+    struct memories_http_request *requests;
+    const struct memories_http_response **responses;
+};
+
+static void places_close(struct places *places)
+{
+    json_object_put(places->found);
+}
+#define AUTO_PLACES __attribute__((cleanup(places_close)))
+
+static int32_t find_places(struct swarm *swarm, struct places *places)
+{
+    size_t most = 1;
+    *places = (struct places){ .found = volumes_find_own(swarm) };
+    if (!places->found)
+        return plugin_no_memory(swarm->call);
+    json_object_object_foreach(places->found, one, its_nodes) {
+        (void)one;
+        most += (size_t)json_object_object_length(its_nodes);
+    }
+    places->items = plugin_allocate(swarm->call, most * sizeof *places->items);
+    places->requests = plugin_allocate(swarm->call, most * sizeof *places->requests);
+    places->responses = plugin_allocate(swarm->call, most * sizeof *places->responses);
+    if (!places->items || !places->requests || !places->responses)
+        return plugin_no_memory(swarm->call);
+    json_object_object_foreach(places->found, volume, nodes)
+        for (size_t i = 0; i < swarm->count; i++)
+            if (json_get(nodes, swarm->nodes[i].name))
+                places->items[places->count++] = (struct volume_place){ &swarm->nodes[i], volume };
+    return MEMORIES_OK;
+}
+
+static const char *set_name(struct swarm *swarm, const struct volume_place *place)
+{
+    return swarm_keep(swarm, plugin_format(swarm->call, "%s/%s", place->node->name, place->volume));
+}
+
+static json_object *recorded(struct swarm *swarm, const struct volume_place *place)
+{
+    return json_get_object(json_get_object(swarm->request, "data"), set_name(swarm, place));
+}
+
+/* ---- Beginning ---- */
+
+int volume_add_lineage(json_object *options)
+{
+    unsigned char random[LINEAGE_RANDOM_BYTES];
+    char lineage[2 * sizeof random + 1];
+    if (getentropy(random, sizeof random))
+        return MEMORIES_FAILED;
+    hex_write(random, sizeof random, lineage);
+    return json_set_string(json_set_new_object(options, "Labels"), LABEL_LINEAGE, lineage);
+}
+
+/* A volume that exists stays as it is. One that can't be created now is left to its engine. */
+int32_t volumes_begin(struct swarm *swarm)
+{
+    AUTO_PLACES struct places places;
+    AUTO_JSON json_object *bodies = json_object_new_array();
+    size_t count = 0;
+    int32_t code = find_places(swarm, &places);
+    for (size_t i = 0; !code && i < places.count; i++) {
+        const struct volume_place *place = &places.items[i];
+        if (json_get(recorded(swarm, place), "lineage") || !place->node->swarm_state)
+            continue;
+        json_object *body = json_add_new_object(bodies);
+        if (json_set_string(body, "Name", place->volume) || volume_add_lineage(body))
+            return plugin_no_memory(swarm->call);
+        places.requests[count++] = swarm_post(swarm, place->node, "/volumes/create", body);
+    }
+    return code || !count ? code : http_send_all(swarm->call, places.requests, count, places.responses);
+}
+
+/* ---- Telling ---- */
+
+/* response: NULL if its engine does not answer. A volume that no task has needed yet is no set, and neither is one
+ * whose content is kept elsewhere. */
+static int add_set(struct swarm *swarm, const struct volume_place *place, const struct memories_http_response *response,
+                   json_object *document)
+{
+    AUTO_JSON json_object *volume = response && response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    if (!recorded(swarm, place) && (!volume || volume_is_foreign(volume)))
+        return 0;
+    json_object *set = json_set_new_object(json_ensure_object(document, "data"), set_name(swarm, place));
+    json_object *copy = json_add_new_object(json_set_new_array(set, "copies"));
+    int failed = json_set_string(copy, "node", place->node->name) | json_set_bool(copy, "current", true);
+    const char *label = json_get_string(json_get_object(volume, "Labels"), LABEL_LINEAGE);
+    if (volume)
+        return failed | json_set_string(copy, "lineage", label ? label : WITHOUT_LABEL);
+    return response && response->status == 404 ? failed | json_set(copy, "lineage", NULL) : failed;
+}
+
+int32_t volumes_report(struct swarm *swarm, json_object *document)
+{
+    AUTO_PLACES struct places places;
+    size_t asked = 0, taken = 0;
+    int32_t code = find_places(swarm, &places);
+    for (size_t i = 0; !code && i < places.count; i++) {
+        const struct volume_place *place = &places.items[i];
+        if (!place->node->swarm_state)
+            continue;
+        const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/volumes/%s", place->volume));
+        places.requests[asked++] = swarm_request(swarm, place->node, "GET", path, NULL);
+    }
+    if (!code && asked)
+        code = http_send_all(swarm->call, places.requests, asked, places.responses);
+    for (size_t i = 0; !code && i < places.count; i++) {
+        const struct volume_place *place = &places.items[i];
+        if (add_set(swarm, place, place->node->swarm_state ? places.responses[taken++] : NULL, document))
+            code = plugin_no_memory(swarm->call);
+    }
+    return code;
+}

@@ -1,0 +1,68 @@
+#!/bin/sh
+# lost_notes.sh - memories-db loses its files, with real Docker Engines: the copies stay, and a backup gets the notes
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/machine.sh"
+. "$srcdir/tests/end_to_end/lib/swarm.sh"
+need_swarm
+
+echo '{topology: swarmed, provider: local,
+       config: {swarm: {manager_nodes: 1, worker_nodes: 1}, update: {watch_s: 0}, server: {replicas: 2}}}' >"$test_dir/swarm.yaml"
+expect 0 memories deploy "$test_dir/swarm.yaml" --json
+id=$(pick 'd["deployment_id"]' "$out")
+# shellcheck disable=SC2034 # for `engine`
+secrets=$MEMORIES_STATE_DIR/secrets/$id
+volume=$MEMORIES_STATE_DIR/local/$id/nodes/worker-1/data/docker/volumes/memories-db/_data
+notes_work hail
+wait_until 20 is_running
+readers=$(containers memories-api)
+
+has_status() { holds "d['status'] == 'degraded' and '$1' in d['message']" status; }
+has_no_container() { [ "$(engine worker-1 /containers/json | grep -c 'memories-db[.]1')" = 0 ]; }
+lose_database() {
+    engine manager-1 /services/memories-db -X DELETE
+    wait_until 60 has_no_container
+    find "$volume" -mindepth 1 -delete
+}
+# backs_up NAME NOTES
+backs_up() {
+    expect 0 memories backup "$id" "$test_dir/$1" --json
+    equal "$(pick 'd["notes"]' "$out")" "$2"
+}
+
+echo "files that are removed while it runs are saved"
+rm -r "$volume/notes"
+wait_until 20 has_status "removed or replaced"
+backs_up rescued 1
+expect 0 memories restart "$id" --service memories-db
+notes_work frost
+wait_until 20 is_running
+
+echo "a backup takes the notes from a copy, and creates no service"
+lose_database
+backs_up copied 2
+contains "$err" "the notes are those of memories-api"
+has_no_container
+
+echo "memories-db begins no store, and the copies are not replaced"
+expect 0 memories resume "$id"
+prints_nothing ls "$volume"
+wait_until 20 has_status "has no notes"
+expect 1 memories update "$id" --set server.gateway.rate=777
+contains "$err" "last copies of the notes"
+replicas_answer /v1/memories/frost 200
+equal "$(containers memories-api)" "$readers"
+
+echo "that backup brings them back"
+expect 0 memories restore "$id" "$test_dir/copied"
+notes_work restored
+replicas_answer /v1/memories/frost 200
+wait_until 20 is_running
+
+echo "a person may give them up"
+lose_database
+expect 0 memories resume "$id"
+expect 0 memories heal "$id" --allow-data-loss
+notes_work anew
+replicas_answer /v1/memories/frost 404
+wait_until 20 is_running
+expect 0 memories delete "$id"
