@@ -16,7 +16,13 @@ sanitized_tests += %D%/resume.sh %D%/start.sh
 # Upkeep
 sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh
 system_tests += %D%/day.sh %D%/short_day.sh
-EXTRA_DIST += %D%/day/checks.py %D%/day/day.py %D%/day/faults.py %D%/day/workload.py %D%/day/world.py %D%/day/writers.py
+EXTRA_DIST += %D%/day/agent.py %D%/day/basics.py %D%/day/checks.py %D%/day/day.py %D%/day/faults.py %D%/day/workload.py \
+	%D%/day/world.py %D%/day/writers.py
+
+# Sequences of faults
+system_tests += %D%/sequences.sh %D%/few_sequences.sh
+EXTRA_DIST += %D%/sequences/clients.py %D%/sequences/life.py %D%/sequences/machine.py %D%/sequences/oracle.py \
+	%D%/sequences/plan.py %D%/sequences/search.py %D%/sequences/subjects.py %D%/sequences/watch.py
 
 # Backups
 sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh %D%/lost_files.sh

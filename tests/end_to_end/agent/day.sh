@@ -1,14 +1,16 @@
 #!/bin/sh
-# day.sh [SEED [FAULT...]] - the agent brings three deployments through a day of faults (day/day.py)
+# day.sh [SEED [FAULT...]] - the agent brings four deployments through a day of faults (day/day.py)
 #
 # The day has a network and a disk of its own. The seed chooses the faults' order, times and victims, and when the agent
 # is killed. With names of day/faults.py only these happen, one after the other.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
+. "$srcdir/tests/end_to_end/lib/swarm.sh"
 
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
 can_isolate || skip "nodes can't have namespaces here: $why_not"
+case $#:$* in [01]:* | *swarm_*) need_swarm ;; esac
 cloud_alone "$@"
 
 . "$srcdir/tests/end_to_end/lib/agent.sh"

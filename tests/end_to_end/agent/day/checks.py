@@ -3,9 +3,9 @@ import collections
 
 import faults
 import world
-from world import memories
+from basics import memories, wait_until
 
-WEBHOOKS = "all", "cluster", "single", "fleet"
+WEBHOOKS = "all", "cluster", "single", "fleet", "swarm"
 
 
 def await_rest(day):
@@ -13,9 +13,9 @@ def await_rest(day):
     for writer in day.writers:
         writer.await_write()
         writer.stop()
-    world.wait_until("a backup is proven", lambda: ": tested " in day.agent.log.read_text())
+    wait_until("a backup is proven", lambda: ": tested " in day.agent.log.read_text())
     for name in WEBHOOKS:
-        world.wait_until(f"all that was told to {name} is over", lambda: not world.open_incidents(name))
+        wait_until(f"all that was told to {name} is over", lambda: not world.open_incidents(name))
     faults.await_fleet(day, world.CLOUD_NODES)
     for deployment in day.deployments:
         deployment.await_well()
@@ -23,9 +23,9 @@ def await_rest(day):
 
 def everything_runs(day):
     listed = {one["name"]: one["status"] for one in memories("list")}
-    assert sorted(listed) == ["cluster", "fleet", "single"], listed
+    assert sorted(listed) == sorted(one.name for one in day.deployments), listed
     sizes = [sum(member["healthy"] for member in one.status["members"]) for one in day.deployments]
-    assert sizes == [3, 1, world.CLOUD_NODES], sizes
+    assert sizes == [3, 1, world.CLOUD_NODES] + [3] * bool(day.swarm), sizes
     return f"all {sum(sizes)} nodes that were asked for run"
 
 
@@ -36,8 +36,8 @@ def nothing_runs_twice(day):
     members = day.cluster_writer.ask("/v3/cluster/member/list")["members"]
     assert sorted(member.get("name", "") for member in members) == ["node1", "node2", "node3"], members
     assert len(world.cloud_instances()) == world.CLOUD_NODES, world.cloud_instances()
-    nodes = sorted(path.parent for path in world.STATE.rglob("node.json"))
-    assert len(nodes) == 4, nodes
+    nodes = sorted(path.parent for path in world.STATE.rglob("nodes/*/node.json"))
+    assert len(nodes) == 4 + 3 * bool(day.swarm), nodes
     return "each program runs once, and there is no further member, instance or node"
 
 

@@ -4,6 +4,8 @@ The faults of faults.py happen at random times of 24 hours on the agent's clock,
 agent is killed too. Machines and programs keep real time, so the day gets longer where they are slow.
 """
 import collections
+import os
+import pathlib
 import random
 import re
 import resource
@@ -15,6 +17,8 @@ import checks
 import faults
 import world
 import writers
+from agent import Agent
+from basics import wait_until
 
 SPEED = 480
 DAY_S = 86400 / SPEED
@@ -48,12 +52,16 @@ class Killer(threading.Thread):
 
 
 class Day:
-    def __init__(self, seed):
+    def __init__(self, seed, has_swarm):
         self.random = random.Random(seed)
         self.deployments = self.cluster, self.single, self.fleet = world.deploy_all()
         self.cluster_writer = writers.ClusterWriter(self.cluster)
         self.writers = self.cluster_writer, writers.SingleWriter(self.single)
-        self.agent = world.Agent(SPEED)
+        self.swarm = world.deploy_swarm() if has_swarm else None
+        if self.swarm:
+            self.deployments += (self.swarm,)
+            self.writers += (writers.SwarmWriter(self.swarm),)
+        self.agent = Agent(SPEED, pathlib.Path(os.environ["agent_log"]), f"{os.environ['inbox_url']}/all")
         self.began = time.monotonic()
         self.acts_before = 0  # the present fault
         self.alerts = 0       # that had to be raised
@@ -68,7 +76,7 @@ class Day:
                 if one == deployment.id and re.match(pattern, reason)]
 
     def await_act(self, deployment, pattern):
-        world.wait_until(f"the agent is {pattern} of {deployment.name}", lambda: self.acts(deployment, pattern), 0.1)
+        wait_until(f"the agent is {pattern} of {deployment.name}", lambda: self.acts(deployment, pattern), 0.1)
 
     def endure(self, fault):
         print(f"{self.hours():4.1f} h: {fault.__doc__}", flush=True)
@@ -118,10 +126,11 @@ class Day:
 def main():
     seed = int(sys.argv[1]) if sys.argv[1:] else 1
     print("seed", seed, flush=True)
-    day = Day(seed)
+    chosen = [getattr(faults, name) for name in sys.argv[2:]]
+    day = Day(seed, has_swarm=not chosen or any(name.startswith("swarm_") for name in sys.argv[2:]))
     day.agent.start()
     try:
-        day.live([getattr(faults, name) for name in sys.argv[2:]])
+        day.live(chosen)
         checks.await_rest(day)
         day.agent.stop()
     finally:

@@ -10,8 +10,7 @@ import subprocess
 import urllib.parse
 
 import world
-from world import memories, run, wait_until
-from writers import encode
+from basics import encode, memories, run, wait_until
 
 ALL = []
 ALERT = "alerts/cpu/8/5"
@@ -99,6 +98,34 @@ def all_killed(day):
     day.await_act(day.cluster, "starting")
     day.await_act(day.single, "starting")
     return [day.cluster, day.single]
+
+
+# ---- The swarm, which a day has only with a fault whose name begins so ----
+
+@fault(1)
+def swarm_notes_killed(day):
+    """the swarm's worker with the notes is killed"""
+    world.Node(day.swarm, "worker-1").kill()
+    day.await_act(day.swarm, "starting worker-1")
+    return [day.swarm]
+
+
+@fault(1)
+def swarm_manager_hangs(day):
+    """the engine of the swarm's manager hangs"""
+    world.Node(day.swarm, "manager-1").signal(signal.SIGSTOP, "dockerd")
+    day.await_act(day.swarm, "restarting manager-1")
+    return [day.swarm]
+
+
+@fault(1)
+def swarm_worker_loses_disk(day):
+    """a worker without notes loses its disk"""
+    node = world.Node(day.swarm, "worker-2")
+    node.kill()
+    shutil.rmtree(node.data, ignore_errors=True)
+    day.await_act(day.swarm, "replacing worker-2")
+    return [day.swarm]
 
 
 # ---- This machine ----

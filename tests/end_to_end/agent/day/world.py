@@ -1,14 +1,13 @@
-"""What the day is made of: the deployments, the agent that looks after them, and what it tells."""
+"""What the day is made of: the deployments, and what the agent tells of them."""
 import contextlib
 import json
 import os
 import pathlib
-import re
 import signal
-import subprocess
 import sys
-import time
 import urllib.request
+
+from basics import memories, run, wait_until
 
 DIRECTORY = pathlib.Path(os.environ["test_dir"])
 DISK = pathlib.Path(os.environ["disk"])
@@ -20,28 +19,6 @@ ON_CALL = "on-call@example.org"
 PORT = 8080
 CLOUD_NODES, CLOUD_NODES_MAX, TARGET_PERCENT = 2, 5, 50
 BACKUPS_KEPT = 3
-# To end what hangs, as in tests/env.sh
-PATIENCE_S = 60 * int(os.environ.get("CK_TIMEOUT_MULTIPLIER", 5))
-
-
-def wait_until(what, condition, longest_pause_s=0.5):
-    """Returns what the condition has returned."""
-    deadline, pause_s = time.monotonic() + PATIENCE_S, 0.05
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"still not true: {what}"
-        time.sleep(pause_s)
-        pause_s = min(pause_s * 1.5, longest_pause_s)
-    return result
-
-
-def run(*words, **options):
-    done = subprocess.run(words, capture_output=True, text=True, check=False, **options)
-    assert done.returncode == 0, f"{' '.join(map(str, words))} has ended with {done.returncode}: {done.stderr}"
-    return done.stdout
-
-
-def memories(*words):
-    return json.loads(run("memories", *words, "--json"))
 
 
 def cloud(what, document=None):
@@ -155,36 +132,8 @@ def deploy_all():
     return cluster, single, fleet
 
 
-class Agent:
-    """The program, on a clock that runs `speed` times as fast."""
-
-    LINE = re.compile(r"^\S+ (\S+): ((?:starting|restarting|replacing|resuming|scaling|defragmenting)\b.*)$", re.M)
-
-    def __init__(self, speed):
-        self.log = pathlib.Path(os.environ["agent_log"])
-        self.log.touch()
-        self.environment = dict(os.environ, MEMORIES_AGENT_CLOCK=f"{int(time.time())}:{speed}")
-        self.webhook_file = DIRECTORY / "webhook"
-        self.webhook_file.write_text(f"{os.environ['inbox_url']}/all\n")
-        self.webhook_file.chmod(0o600)
-        self.process = None
-        self.kills = 0
-
-    def start(self):
-        with self.log.open("ab") as log:
-            self.process = subprocess.Popen(["memories", "agent", "--webhook-file", self.webhook_file],
-                                            stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=self.environment)
-
-    def kill(self):
-        assert self.process.poll() is None, f"the agent has ended by itself, with {self.process.returncode}"
-        self.process.kill()
-        self.process.wait()
-        self.kills += 1
-
-    def stop(self):
-        self.process.terminate()
-        assert self.process.wait() == 0, f"the agent has ended with {self.process.returncode}"
-
-    def acts(self):
-        """[(deployment's id, reason)] of the repairs and changes that it has begun."""
-        return self.LINE.findall(self.log.read_text())
+def deploy_swarm():
+    """Real Docker Engines with the Memories Server, whose notes are on worker-1, behind a load balancer."""
+    return Deployment("swarm", "swarmed", "local", {
+        "healing": {"after": "3m"}, "swarm": {"manager_nodes": 1, "worker_nodes": 2}, "server": {"replicas": 2},
+        "network": {"load_balancer": True}, "update": {"watch_s": 0}})

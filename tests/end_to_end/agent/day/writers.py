@@ -3,15 +3,15 @@ import base64
 import http.client
 import itertools
 import json
-import ssl
 import threading
 import urllib.parse
 
 import world
+from basics import PATIENCE_S, TROUBLE, encode, exchange, memories, trust, wait_until
 
 PAUSE_S = 0.1
 ANSWER_S = 1
-TROUBLE = (OSError, http.client.HTTPException)
+SWARM_ANSWER_S = 5  # a request passes four programs
 
 
 class Writer(threading.Thread):
@@ -36,24 +36,11 @@ class Writer(threading.Thread):
 
     def await_write(self):
         count = len(self.acknowledged)
-        world.wait_until(f"{self.deployment.name} takes writes", lambda: len(self.acknowledged) > count)
+        wait_until(f"{self.deployment.name} takes writes", lambda: len(self.acknowledged) > count)
 
     def stop(self):
         self.ending.set()
         self.join()
-
-
-def exchange(connection, method, path, body=None):
-    connection.request(method, path, body)
-    reply = connection.getresponse()
-    text = reply.read()
-    if reply.status != 200:
-        raise http.client.HTTPException(f"{reply.status} {text}")
-    return text
-
-
-def encode(text):
-    return base64.b64encode(text.encode()).decode()
 
 
 class ClusterWriter(Writer):
@@ -61,10 +48,7 @@ class ClusterWriter(Writer):
 
     def __init__(self, deployment):
         super().__init__(deployment)
-        secrets = world.STATE / "secrets" / deployment.id
-        self.tls = ssl.create_default_context(cafile=secrets / "ca.crt")
-        self.tls.check_hostname = False
-        self.tls.load_cert_chain(secrets / "client.crt", secrets / "client.key")
+        self.tls = trust(world.STATE / "secrets" / deployment.id, as_client=True)
         self.connection = None
 
     def connect(self, index, timeout_s):
@@ -81,10 +65,10 @@ class ClusterWriter(Writer):
         """With patience, and again if an election comes between."""
         def attempt():
             try:
-                return json.loads(exchange(self.connect(index, world.PATIENCE_S), "POST", path, json.dumps(request)))
+                return json.loads(exchange(self.connect(index, PATIENCE_S), "POST", path, json.dumps(request)))
             except TROUBLE:
                 return None
-        return world.wait_until(f"the cluster answers {path}", attempt)
+        return wait_until(f"the cluster answers {path}", attempt)
 
     def copies(self):
         """The numbers that each member has."""
@@ -102,4 +86,29 @@ class SingleWriter(Writer):
         self.get(f"/write/{number}", ANSWER_S)
 
     def copies(self):
-        yield {int(line[:-1]) for line in self.get("/written", world.PATIENCE_S).split() if line.endswith(b".")}
+        yield {int(line[:-1]) for line in self.get("/written", PATIENCE_S).split() if line.endswith(b".")}
+
+
+class SwarmWriter(Writer):
+    """Writes notes through the load balancer."""
+
+    def __init__(self, deployment):
+        super().__init__(deployment)
+        variables = memories("env", deployment.id)["variables"]
+        self.address = urllib.parse.urlsplit(variables["MEMORIES_SERVER_URL"]).netloc
+        self.token = variables["MEMORIES_SERVER_TOKEN"]
+        self.tls = trust(world.STATE / "secrets" / deployment.id, as_client=False)
+        self.connection = None
+
+    def connect(self, timeout_s):
+        return http.client.HTTPSConnection(self.address, timeout=timeout_s, context=self.tls)
+
+    def write(self, number):
+        connection, self.connection = self.connection or self.connect(SWARM_ANSWER_S), None
+        answer = exchange(connection, "PUT", f"/v1/memories/{number}", '{"text": "a note"}', self.token)
+        self.connection, self.revision = connection, json.loads(answer)["revision"]
+
+    def copies(self):
+        path = f"/v1/memories?f=jsonl&revision={self.revision}"
+        notes = exchange(self.connect(PATIENCE_S), "GET", path, token=self.token)
+        yield {int(json.loads(line)["id"]) for line in notes.splitlines()}

@@ -1,0 +1,54 @@
+"""Turns a seed into a sequence, such as cluster3:lose/engine/node1+node3/crash,wait/8,write,restore/newest
+
+Each step is a method of life.Life, with its arguments behind slashes.
+"""
+import random
+
+import subjects
+from subjects import Subject
+
+# With an older copy, so many writes could bring the revision back to where it was before the agent has looked.
+WRITES_MAX = 6
+
+
+def loss(chance: random.Random, subject: Subject) -> list[str]:
+    what = chance.choice(["all", "disk"] + (["engine", "engine", "older"] if subject.engine else []))
+    victims = sorted(chance.sample(subject.nodes, chance.randint(1, len(subject.nodes))))
+    when = chance.choice(["off", "crash"] + (["running"] if what != "older" else []))
+    return [f"lose/{what}/{'+'.join(victims)}/{when}"]
+
+
+def hang(chance: random.Random, subject: Subject) -> list[str]:
+    return [f"hang/{chance.choice(subject.parts)}/{chance.choice(subject.nodes)}"]
+
+
+def stall(chance: random.Random, _: Subject) -> list[str]:
+    return [f"stall/{chance.choice(['nodes', 'backups'])}", "write", "wait/35", "relieve"]
+
+
+def fill(chance: random.Random, subject: Subject) -> list[str]:
+    disk = chance.choice(["nodes", "backups"])
+    meanwhile = loss(chance, subject) if disk == "backups" and chance.random() < 0.5 else []
+    return [f"fill/{disk}", "write", *meanwhile, "wait/20", "relieve"]
+
+
+def jump(chance: random.Random, _: Subject) -> list[str]:
+    return [f"jump/{chance.choice('+-')}{chance.choice([9, 60, 23 * 60, 300 * 24 * 60])}"]
+
+
+def restore(chance: random.Random, _: Subject) -> list[str]:
+    return [f"restore/{chance.choice(['newest', 'first'])}"]
+
+
+FAULTS = {loss: 9, hang: 4, stall: 2, fill: 2, jump: 2, restore: 3}
+BETWEEN: list[list[str]] = [[], ["write"], ["wait/3", "write"], ["wait/12", "write"], ["write", "backup"]]
+
+
+def generate(seed: int) -> str:
+    chance = random.Random(seed)
+    name, = chance.choices(list(subjects.ALL), [subject.share for subject in subjects.ALL.values()])
+    steps: list[str] = []
+    for fault in chance.choices(list(FAULTS), list(FAULTS.values()), k=chance.randint(2, 4)):
+        steps += fault(chance, subjects.ALL[name]) + chance.choice(BETWEEN)
+    writes = [index for index, step in enumerate(steps) if step == "write"]
+    return f"{name}:" + ",".join(step for index, step in enumerate(steps) if index not in writes[WRITES_MAX:])

@@ -1,0 +1,71 @@
+"""Runs sequences of faults, several at a time. ../sequences.sh runs this."""
+import argparse
+import concurrent.futures
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+
+import plan
+
+# The shell is the first process of the namespaces: it collects what has lost its parent, and the rest ends with it.
+ALONE = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "sh", "-ec",
+         'ip link set lo up; mount -t tmpfs memories /run; mount -t tmpfs memories "$0"; "$@"; exit']
+LIFE = [sys.executable, "-B", "-S", str(pathlib.Path(__file__).with_name("life.py"))]
+
+
+def expand(word: str) -> list[str]:
+    first, _, last = word.partition("-")
+    return [word] if ":" in word else [str(seed) for seed in range(int(first), int(last or first) + 1)]
+
+
+def describe(name: str) -> str:
+    return name if ":" in name else f"{name} {plan.generate(int(name))}"
+
+
+def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
+    """Returns whether the invariants hold, and the processor time."""
+    title, began = describe(name), time.monotonic()
+    with tempfile.TemporaryDirectory(dir=os.environ["test_dir"], prefix="") as directory, \
+            open(logs / f"{name.replace('/', '-')[:200]}.log", "w+b") if logs else tempfile.TemporaryFile() as log:
+        process = subprocess.Popen([*ALONE, directory, *LIFE, directory, title.split()[-1]], stdin=subprocess.DEVNULL,
+                                   stdout=log, stderr=log)
+        _, process.returncode, usage = os.wait4(process.pid, 0)
+        log.seek(0)
+        text = log.read().decode(errors="replace")
+    seconds = usage.ru_utime + usage.ru_stime
+    report = f"{title} ({time.monotonic() - began:.0f} s, {seconds:.1f} s of processor time)\n"
+    if process.returncode == 0:
+        report = "ok " + report
+    else:
+        reasons = re.findall(r"VIOLATION (.*)", text) or text.splitlines()[-1:]
+        report = f"FAILED {report}" + "".join(f"    {reason}\n" for reason in reasons)
+        report += "" if logs else f"{text}\nagain: tests/run tests/end_to_end/agent/sequences.sh {name}\n"
+    print(report, end="", flush=True)
+    return process.returncode == 0, seconds
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="sequences.sh")
+    parser.add_argument("which", nargs="+", help="SEED, FIRST-LAST, or SUBJECT:STEP,STEP,...")
+    parser.add_argument("--jobs", type=int, default=6, help="so many at a time")
+    parser.add_argument("--logs", type=pathlib.Path, help="a directory for what has happened in each")
+    parser.add_argument("--list", action="store_true", help="only print the sequences")
+    options = parser.parse_args()
+    names = [name for word in options.which for name in expand(word)]
+    if options.list:
+        print(*map(describe, names), sep="\n")
+        return 0
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # to wait for those that are cleaning up
+    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+        held, seconds = zip(*pool.map(lambda name: live(name, options.logs), names))
+    print(f"{held.count(False)} of {len(held)} sequences have failed; {sum(seconds):.0f} s of processor time")
+    return 0 if all(held) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

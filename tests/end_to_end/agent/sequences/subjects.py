@@ -1,0 +1,64 @@
+"""The deployments that sequences happen to."""
+import dataclasses
+import pathlib
+import sys
+from typing import Any
+
+WORKLOAD = pathlib.Path(__file__).parent.parent / "day" / "workload.py"
+PORT = 8000
+VOLUME_TOKEN = "of-the-service-with-a-volume"
+
+
+@dataclasses.dataclass(frozen=True)
+class Subject:
+    share: int                # of a hundred sequences
+    topology: str
+    config: dict[str, Any]
+    client: str               # a key of clients.KINDS
+    nodes: tuple[str, ...]    # those with data
+    parts: tuple[str, ...]    # what can hang
+    # The folder below a node's data in which the engine keeps them, with a revision. Without one, nothing can tell
+    # missing files or an older copy from what the program has done itself: such faults are left out.
+    engine: str | None
+    is_restored: bool = False  # it is deployed from a backup
+    speed: int = 240           # of the agent's clock
+
+
+def cluster(share: int, size: int, is_restored: bool = False, **more: Any) -> Subject:
+    config = {"isolation": "process", "consensus": {"min_nodes": size}, **more}
+    parts = ("program", "supervisor") + (("server", "gateway") if more else ())
+    return Subject(share, "consensus", config, "notes" if more else "keys", ("node1", "node2", "node3")[:size], parts,
+                   "etcd", is_restored)
+
+
+def standalone(share: int, client: str, parts: tuple[str, ...], engine: str | None, **more: Any) -> Subject:
+    return Subject(share, "standalone", {"isolation": "process", **more}, client, ("node1",), ("supervisor", *parts),
+                   engine)
+
+
+def swarm(share: int, client: str, parts: tuple[str, ...], engine: str | None, **more: Any) -> Subject:
+    return Subject(share, "swarmed", {"swarm": {"manager_nodes": 1, "worker_nodes": 1}, **more}, client, ("worker-1",),
+                   ("program", "supervisor", "server", *parts), engine, speed=60)
+
+
+BALANCER = {"load_balancer": True}
+APPLICATION = {"command": [sys.executable, "-S", str(WORKLOAD), str(PORT), "/nonexistent"], "ports": [PORT],
+               "health": {"path": "/"}}
+# To memories, this is somebody's program with a volume.
+KEEPER = {"name": "keeper", "image": "memories-server", "placement": {"node": "worker-1"},
+          "arguments": ["--listen", "0.0.0.0", "--plain", "--data", "/kept"],
+          "environment": {"MEMORIES_SERVER_TOKEN": VOLUME_TOKEN}, "ports": [{"published": PORT}],
+          "volumes": [{"name": "kept", "path": "/kept"}]}
+
+ALL = {
+    "cluster1": cluster(16, 1),
+    "cluster3": cluster(16, 3),
+    "restored3": cluster(10, 3, is_restored=True),
+    "cluster_server": cluster(8, 3, server={}),
+    "files": standalone(16, "files", ("program",), None, workload=APPLICATION),
+    "server": standalone(16, "notes", ("server", "gateway"), "notes"),
+    "balanced_server": standalone(8, "notes", ("server", "gateway", "balancer"), "notes", network=BALANCER),
+    "swarm_server": swarm(6, "notes", ("gateway", "balancer"), "docker/volumes/memories-db/_data",
+                          server={"replicas": 2}, network=BALANCER),
+    "swarm_volume": swarm(4, "volume", (), None, services=[KEEPER]),
+}
