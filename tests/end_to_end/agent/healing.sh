@@ -96,8 +96,8 @@ await_done "$crashing" restarting
 agent_kill
 agent_start
 await_remark crashing "in spite of a restart: what the agent may do has not helped; look for the cause with: memories logs"
-equal "$(count_events crashing restart) $(count_events crashing heal)" "1 0"
-equal "$(count_events lost heal) $(count_remarks lost "does not heal")" "0 1"
+equal "$(count_commands crashing restart) $(count_commands crashing heal)" "1 0"
+equal "$(count_commands lost heal) $(count_events lost "does not heal")" "0 1"
 equal "$(starts "$ended") $(starts "$unwanted")" "1 1"
 
 # The command that it has named works.
@@ -134,7 +134,7 @@ await_remark three "replacing node3, which has been lost for"
 await_done "$id" replacing
 await_healthy 3 three
 different "$(member_id three node3)" "$before" "node3 is the same member as before"
-equal "$(count_events three heal)" 1
+equal "$(count_commands three heal)" 1
 wait_until 30 has_key three
 
 agent_stop
@@ -142,5 +142,5 @@ lose "$id" node2
 lose "$id" node3
 agent_start
 await_remark three "no majority of the members works"
-equal "$(count_events three heal)" 1
+equal "$(count_commands three heal)" 1
 agent_stop

@@ -36,7 +36,7 @@ aws) creation=RunInstances ;;
 gcp) creation=instances.insert ;;
 azure) creation=virtualMachines.createOrUpdate ;;
 esac
-acts() { echo "$(count_events "$id" restart) restarts, $(count_events "$id" heal) replacements"; }
+acts() { echo "$(count_commands "$id" restart) restarts, $(count_commands "$id" heal) replacements"; }
 
 # shellcheck disable=SC2154 # start_CLOUD has set them
 echo "{topology: consensus, provider: $cloud_name, config: {region: $cloud_region, consensus: {min_nodes: 3}}}" \
@@ -82,7 +82,7 @@ wait_until 60 is_missed
 cloud_steer faults '[]'
 await_done "$id" "going on with a replacement"
 await_healthy 3 three
-equal "$(count_events three heal)" 2
+equal "$(count_commands three heal)" 2
 wait_until 30 has_key three
 
 agent_stop

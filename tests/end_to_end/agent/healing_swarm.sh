@@ -49,5 +49,5 @@ secrets=$MEMORIES_STATE_DIR/secrets/$id
 wait_until 90 is_given_up
 agent_start
 await_remark swarm "replace it with: memories heal $id --node worker-1"
-equal "$(count_events swarm heal)" 1
+equal "$(count_commands swarm heal)" 1
 agent_stop

@@ -9,9 +9,8 @@ await_remark() {
 # await_done ID VERB - until the agent has returned from such an act
 await_done() { wait_until 120 agent_has_logged "$1: done: $2"; }
 
-# count_events ID EVENT, count_remarks ID PATTERN
-count_events() { memories events "$1" --json | matching -o "\"event\":\"$2\"" | wc -l; }
-count_remarks() { memories events "$1" | matching -c -- "$2"; }
+# count_commands ID VERB - how often its events have this one
+count_commands() { memories events "$1" --json | matching -o "\"event\":\"$2\"" | wc -l; }
 
 # await_healed ID - until the last act of the agent is the one that completes a healing, and has succeeded
 await_healed() { wait_until 120 is_healed "$(id_of "$1")"; }
