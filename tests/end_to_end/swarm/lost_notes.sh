@@ -17,7 +17,7 @@ wait_until 20 is_running
 readers=$(containers memories-api)
 
 has_status() { holds "d['status'] == 'degraded' and '$1' in d['message']" status; }
-has_no_container() { [ "$(engine worker-1 /containers/json | grep -c 'memories-db[.]1')" = 0 ]; }
+has_no_container() { holds 'not any("memories-db" in c["Names"][0] for c in d)' engine worker-1 /containers/json; }
 lose_database() {
     engine manager-1 /services/memories-db -X DELETE
     wait_until 60 has_no_container
@@ -65,4 +65,9 @@ expect 0 memories heal "$id" --allow-data-loss
 notes_work anew
 replicas_answer /v1/memories/frost 404
 wait_until 20 is_running
+
+echo "a backup needs no worker-1"
+kill -KILL "$(supervisor_pid worker-1)"
+wait_until 30 holds "$(member_of worker-1)['role'] == 'stopped'" status
+backs_up alone 1
 expect 0 memories delete "$id"

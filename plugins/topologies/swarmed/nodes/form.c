@@ -585,6 +585,21 @@ static int32_t set_services(struct swarm *swarm)
 
 /* ---- Around a backup, which repairs nothing ---- */
 
+/* Only nodes with volumes are needed. That of memories-db is not: other tasks have copies of its notes. */
+static int32_t await_holders(struct swarm *swarm)
+{
+    AUTO_JSON json_object *places = volumes_find_own(swarm);
+    if (!places)
+        return plugin_no_memory(swarm->call);
+    bool is_needed = !copies_are_told(swarm);
+    json_object_object_foreach(places, volume, nodes) {
+        (void)volume;
+        for (size_t i = 0; i < swarm->count; i++)
+            is_needed |= !swarm->nodes[i].swarm_state && json_get(nodes, swarm->nodes[i].name);
+    }
+    return is_needed ? await_engines(swarm) : MEMORIES_OK;
+}
+
 static int32_t need_manager(struct swarm *swarm)
 {
     if (swarm->manager)
@@ -622,7 +637,7 @@ typedef int32_t converge_step(struct swarm *swarm);
 static converge_step *const *choose_steps(json_object *request)
 {
     static converge_step *const before_backup[] = {
-        swarm_ask, await_engines, need_manager, read_lists, volumes_release, NULL,
+        swarm_ask, await_holders, need_manager, read_lists, volumes_release, NULL,
     };
     static converge_step *const after_backup[] = {
         swarm_ask, need_manager, read_lists, start_stopped, backup_sweep, NULL,

@@ -273,7 +273,7 @@ static int32_t load_everywhere(struct swarm *swarm)
     if (!nodes)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].role)
+        if (swarm->nodes[i].role && swarm->nodes[i].swarm_state)
             nodes[count++] = &swarm->nodes[i];
     return images_load(swarm, nodes, count);
 }

@@ -166,7 +166,7 @@ static int32_t sweep(struct swarm *swarm, enum step step)
     if (!requests || !responses || !nodes)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < swarm->count; i++) {
-        if (!swarm->nodes[i].role)
+        if (!swarm->nodes[i].role || !swarm->nodes[i].swarm_state)
             continue;
         nodes[count] = &swarm->nodes[i];
         requests[count++] = step_request(swarm, step, &(struct volume_access){ .node = &swarm->nodes[i] }, NULL);

@@ -156,7 +156,8 @@ static bool has_orphan(const struct swarm *swarm, json_object *containers)
     return false;
 }
 
-/* Nodes that are about to leave are skipped: their volumes are in no backup, and their engines may be gone already. */
+/* Nodes that are about to leave are skipped: their volumes are in no backup, and their engines may be gone already.
+ * So are those that do not answer: whoever needs their volumes has waited for them. */
 static int32_t await_containers(struct swarm *swarm, json_object *places, bool orphans_only)
 {
     size_t asked = 0;
@@ -168,7 +169,7 @@ static int32_t await_containers(struct swarm *swarm, json_object *places, bool o
     if (!requests || !responses || !nodes || !path)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < swarm->count; i++) {
-        if (!swarm->nodes[i].role)
+        if (!swarm->nodes[i].role || !swarm->nodes[i].swarm_state)
             continue;
         nodes[asked] = &swarm->nodes[i];
         requests[asked++] = swarm_request(swarm, &swarm->nodes[i], "GET", path, NULL);
@@ -194,6 +195,8 @@ int32_t volumes_release(struct swarm *swarm)
         json_object *earlier = json_get_object(json_get(swarm->request, "progress"), "stopped");
         swarm->stopped = earlier ? json_ref(earlier) : json_object_new_object();
         code = swarm->stopped ? notes_are_served(swarm, &spares_notes) : plugin_no_memory(swarm->call);
+        const struct swarm_node *home = swarm_find(swarm, SERVER_DATABASE_NODE);
+        spares_notes |= copies_are_told(swarm) && !(home && home->swarm_state);
     }
     if (spares_notes)
         json_object_object_del(places, SERVER_DATABASE);

@@ -262,6 +262,19 @@ START_TEST(the_last_copies_are_not_replaced)
 }
 END_TEST
 
+START_TEST(a_backup_does_not_wait_for_the_node_of_the_database)
+{
+    swarmed_open_formed(1, 2, "");
+    fake_engine_die("worker-1");
+    swarmed_set_request("{'release_data':true,'for_backup':true}");
+    ck_assert(json_get_bool(swarmed_call(swarmed->converge), "done", false));
+    swarmed_reason = "resume";
+    swarmed_set_request("{'stopped':{}}");
+    ck_assert(json_get_bool(swarmed_call(swarmed->converge), "done", false));
+    ck_assert_str_eq(fake_swarm_log(), "");
+}
+END_TEST
+
 START_TEST(a_primary_that_went_back_has_another_lineage)
 {
     open_in_trouble("{" RECORDED("") "}", "ready\t\ta 12", "a 9 detached");
@@ -414,6 +427,7 @@ int main(void)
     tcase_add_loop_test(tests, what_the_image_lacks_is_told, 0, 2);
     tcase_add_loop_test(tests, notes_are_begun_or_dropped_only_by_order, 0, ARRAY_COUNT(orders));
     tcase_add_test(tests, the_last_copies_are_not_replaced);
+    tcase_add_test(tests, a_backup_does_not_wait_for_the_node_of_the_database);
     tcase_add_test(tests, a_primary_that_went_back_has_another_lineage);
     tcase_add_test(tests, only_a_server_without_notes_goes_unasked);
     tcase_add_test(tests, the_database_of_an_earlier_release_has_no_notes);
