@@ -6,12 +6,15 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/fnv.h"
 #include "common/service/support/failure.h"
 #include "node/ingress/runtime.h"
 #include "node/ingress/steering.h"
 
 #define NAME_BYTES 32
+/* An HAProxy that has told no figures for so long hangs. */
+#define SILENCE_MS 15000
 
 /* HAProxy warns of each step of the steering, so its messages are passed on only when it has failed. */
 static void read_messages(const struct generation *generation, struct buffer *text)
@@ -125,6 +128,8 @@ bool generation_has_failed(struct generation *generation, struct problem *proble
     read_messages(generation, has_ended ? &messages : NULL);
     if (messages.length)
         fputs(messages.data, stderr);
+    if (!has_ended && generation->silent_ms >= SILENCE_MS)
+        return FAIL(problem, "HAProxy has not answered for %lld s", (long long)(generation->silent_ms / 1000));
     return has_ended || placeholders_feed(&generation->placeholders, problem);
 }
 
@@ -184,15 +189,21 @@ static int steer_backends(struct generation *generation, const struct course *co
     return 0;
 }
 
+static int read_figures(struct generation *generation, struct problem *problem)
+{
+    int64_t asked_ms = clock_monotonic_ms();
+    int failed = figures_read(generation->scratch.path, &generation->figures, problem);
+    generation->silent_ms = failed ? generation->silent_ms + clock_monotonic_ms() - asked_ms : 0;
+    return failed;
+}
+
 int generation_follow(struct generation *generation, const struct course *course, bool retires, struct problem *problem)
 {
-    const char *directory = generation->scratch.path;
     bool has_changed = retires && !generation->is_retired;
     generation->has_figures = false;
-    if (figures_read(directory, &generation->figures, problem) || (has_changed && retire(generation, problem)) ||
+    if (read_figures(generation, problem) || (has_changed && retire(generation, problem)) ||
         set_closing(generation, retires || course->is_closing, problem) ||
-        steer_backends(generation, course, &has_changed, problem) ||
-        (has_changed && figures_read(directory, &generation->figures, problem)))
+        steer_backends(generation, course, &has_changed, problem) || (has_changed && read_figures(generation, problem)))
         return problem->status;
     generation->has_figures = true;
     return 0;

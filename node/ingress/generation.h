@@ -24,7 +24,8 @@ struct generation {
         bool is_outdated;
     } checks[GATEWAY_ROUTES_MAX]; /* those that it was started with */
     struct figures figures;
-    bool has_figures; /* they were read after the last command */
+    bool has_figures;  /* they were read after the last command */
+    int64_t silent_ms; /* for how long they have been waited for in vain */
     bool is_closing, is_retired;
 };
 

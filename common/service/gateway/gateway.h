@@ -74,7 +74,7 @@ struct gateway;
  * thread ends. */
 int gateway_start(const struct gateway_settings *settings, struct gateway **gateway, struct problem *problem);
 
-/* For SIGCHLD, in the same thread: starts HAProxy again if it has ended. Fails if it does so again and again. */
+/* For SIGCHLD, in the same thread: starts HAProxy again if it has ended or is halted. Fails if that goes on. */
 int gateway_supervise(struct gateway *gateway, struct problem *problem);
 
 /* Gives it a moment to deliver its answers. Takes NULL. */

@@ -180,9 +180,20 @@ int haproxy_start(struct haproxy *haproxy, const int *listeners, size_t listener
     return await_ready(haproxy, client, problem);
 }
 
+static bool is_halted(const struct haproxy *haproxy)
+{
+    siginfo_t info = { .si_pid = 0 };
+    return !waitid(P_PID, (id_t)haproxy->pid, &info, WSTOPPED | WNOHANG | WNOWAIT) && info.si_pid;
+}
+
 bool haproxy_has_ended(struct haproxy *haproxy, struct problem *problem)
 {
     int status = 0;
+    if (haproxy->pid && is_halted(haproxy)) {
+        end_process(haproxy, 0);
+        FAIL(problem, "a signal has halted %s", haproxy->program);
+        return true;
+    }
     if (!haproxy->pid || !reap(haproxy, 0, &status))
         return false;
     describe_end(haproxy, status, problem);

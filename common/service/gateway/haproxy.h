@@ -33,7 +33,7 @@ int haproxy_write_file(const char *directory, const char *name, const struct buf
  * thread ends. */
 int haproxy_start(struct haproxy *haproxy, const int *listeners, size_t listener_count, struct problem *problem);
 
-/* Whether the process has ended by itself. `problem` then says how. */
+/* Whether the process has ended by itself, or was halted and is killed now. `problem` then says how. */
 bool haproxy_has_ended(struct haproxy *haproxy, struct problem *problem);
 
 /* Gives it a moment to deliver its answers, if there is a process. */
