@@ -16,7 +16,7 @@
 
 /* How often a replacement that has failed is resumed although all members are well, or the node seems past help. */
 #define REPLACEMENT_RESUMES 3
-/* The member of the state for what is off and is not a node. */
+/* The member of the state for what is off or hangs, and is not a node. */
 #define OTHERS_OFF "others_off"
 
 static bool gets_remedy(const struct patient *patient)
@@ -176,17 +176,20 @@ static bool give_remedies(struct visit *visit, const struct triage *triage)
     return true;
 }
 
-/* What is off and is not a node, such as the load balancer of `local`. Starting it waits for the nodes, so they have to
- * be well. Returns whether something is off. */
+/* What is off or hangs, and is not a node: the load balancer of `local`, a swarm's tasks. A start brings both back. It
+ * waits for the nodes, so they have to be well. Returns whether there is such a part. */
 static bool start_others(struct visit *visit, const struct triage *triage, int64_t after_ms)
 {
-    const struct condition off = { OTHERS_OFF, after_ms, 0 };
-    json_object *keys = triage->count ? NULL : json_get_array(visit->status, "stopped_resources");
-    bool is_off = json_count(keys) && !triage->census.is_untried && !json_says(visit->record, "status", "failed");
-    if (condition_judge(&off, visit->state, is_off, visit->now_ms) != VERDICT_TROUBLE ||
-        !act_begin(visit, "starting %s, which has been off for %s", json_string_at(keys, 0),
-                   clock_duration_text(visit->now_ms - condition_since_ms(&off, visit->state)).text))
-        return is_off;
+    const struct condition down = { OTHERS_OFF, after_ms, 0 };
+    const char *off = json_string_at(json_get_array(visit->status, "stopped_resources"), 0);
+    const char *part = off ? off : json_string_at(json_get_array(visit->status, "hung"), 0);
+    bool is_down =
+        part && !triage->count && !triage->census.is_untried && !json_says(visit->record, "status", "failed");
+    if (condition_judge(&down, visit->state, is_down, visit->now_ms) != VERDICT_TROUBLE ||
+        !act_begin(visit, "%s %s, which has %s for %s", off ? "starting" : "restarting", part,
+                   off ? "been off" : "not answered",
+                   clock_duration_text(visit->now_ms - condition_since_ms(&down, visit->state)).text))
+        return is_down;
     memories_error *error = NULL;
     memories_deployment_free(memories_start(visit->context, visit->id, 0, &error));
     act_end(visit, error);

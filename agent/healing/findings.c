@@ -18,6 +18,7 @@ static const struct {
     [FOUND_HUNG] = { GROUP_FAILING, "unhealthy" },
     [FOUND_CUT_OFF] = { GROUP_FAILING, "silent" },
     [FOUND_ENDED] = { GROUP_DOUBTFUL, "without its program" },
+    [FOUND_WAITING] = { GROUP_DOUBTFUL, "without its program" },
     [FOUND_UNTRIED] = { GROUP_DOUBTFUL, "unhealthy" },
     [FOUND_SEEN_BY_PEERS] = { GROUP_DOUBTFUL, "out of reach" },
     [FOUND_WITHOUT_MAJORITY] = { GROUP_DOUBTFUL, "unhealthy" },
@@ -109,6 +110,8 @@ static enum finding find_in_running(json_object *member, const struct census *ce
         return FOUND_UNTRIED;
     if (json_says(member, "program", "ended"))
         return FOUND_ENDED;
+    if (json_says(member, "program", "waiting"))
+        return json_get_bool(member, "starting", false) ? FOUND_UNCLEAR : FOUND_WAITING;
     return json_says(member, "program", "crashing") ? FOUND_CRASHING : find_in_silence(member, census);
 }
 

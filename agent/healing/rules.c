@@ -224,6 +224,8 @@ static enum decision judge(struct judging *judging, const struct patient *patien
                                              : if_spared(judging, patient, DECISION_RESTART);
     case FOUND_ENDED:
         return DECISION_ENDED;
+    case FOUND_WAITING:
+        return DECISION_UNSTARTED;
     case FOUND_UNTRIED:
         return DECISION_UNTRIED;
     case FOUND_SEEN_BY_PEERS:

@@ -35,6 +35,8 @@ static const struct {
                            true },
     [DECISION_ENDED] = { "healing/ended", "a program has ended that is not to be started again",
                          "see why with `memories logs`, and run it again with", "restart", true },
+    [DECISION_UNSTARTED] = { "healing/waiting", "a program waits for its files, or for a command that comes before it",
+                             "see which with `memories status`, and go on with", "resume", false },
     [DECISION_UNTRIED] = { "healing/untried", "the last update has not worked yet, and may be the cause",
                            "correct it, or go back with", "update --rollback", false },
 };

@@ -71,15 +71,32 @@ static bool is_cheap(const struct session *session)
     return json_get_bool(session->provider->description, "cheap_read", false);
 }
 
-/* inspect_status, whose result is noted for `list`. What members say while work goes on does not count. */
-static json_object *ask_members(struct session *session, json_object *resources, unsigned flags, memories_error **error)
+/* For `list`. What is seen while work goes on does not count. */
+static void note_status(const struct session *session, const char *word)
 {
-    json_object *status = inspect_status_with(session, resources, flags, error);
-    const char *word = json_get_string(status, "status");
-    if (word && is_cheap(session) && !record_is_leased(session->record))
+    if (word && !record_is_leased(session->record))
         unwell_note(session->context->state_dir, session->id,
                     strcmp(word, "running") != 0 && record_has_goal(session->record, "running"));
-    return status;
+}
+
+/* session_refresh. Of a provider that `list` does not ask, it notes whether all is known to run. */
+static json_object *ask_provider(struct session *session, memories_error **error)
+{
+    json_object *resources = session_refresh(session, error);
+    if (resources && !is_cheap(session))
+        note_status(session, observed_status("running", resources));
+    return resources;
+}
+
+/* The status of the members and of their gateways. */
+static json_object *ask_members(struct session *session, json_object *resources, unsigned flags, memories_error **error)
+{
+    AUTO_JSON json_object *status = inspect_status_with(session, resources, flags, error);
+    if (!status || gateways_report(session, resources, status, error))
+        return NULL;
+    if (is_cheap(session))
+        note_status(session, json_get_string(status, "status"));
+    return STEAL(status);
 }
 
 /* The status with a look at the programs: a node may be ready while its program hangs or keeps ending. The members are
@@ -107,7 +124,7 @@ static bool seems_well(struct session *session, json_object *resources)
 
 memories_deployment *show_deployment(struct session *session, memories_error **error)
 {
-    AUTO_JSON json_object *resources = session_refresh(session, error);
+    AUTO_JSON json_object *resources = ask_provider(session, error);
     if (!resources || record_note_client(session->record, session->secrets, error))
         return NULL;
     return outcome_details(session->record, judged_status(session, resources), resources, error);
@@ -120,8 +137,8 @@ memories_deployment *memories_show(memories_context *context, const char *id, me
     return session ? show_deployment(session, error) : NULL;
 }
 
-/* The entry of a deployment in the list. The provider is asked only if that costs nothing. If it can't be loaded or
- * asked, the entry shows the recorded status. */
+/* The entry of a deployment in the list. The provider is asked only if that costs nothing. Otherwise the entry
+ * shows the recorded status, unless the last who asked has found it not to be true. */
 static json_object *list_entry(memories_context *context, json_object *record)
 {
     const char *recorded = record_status(record), *shown = NULL;
@@ -135,6 +152,8 @@ static json_object *list_entry(memories_context *context, json_object *record)
         if (observed)
             shown = seems_well(session, observed) ? shown_status(session->record, observed)
                                                   : judged_status(session, observed);
+    } else if (provider && !strcmp(recorded, "running") && unwell_is_noted(context->state_dir, record_id(record))) {
+        shown = "degraded";
     }
     json_object *summary = outcome_summary(record, shown ? shown : shown_status(record, NULL));
     session_free(session);
@@ -164,11 +183,10 @@ static memories_cluster_status *status_of(memories_context *context, const char 
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session)
         return NULL;
-    AUTO_JSON json_object *resources = session_refresh(session, error);
+    AUTO_JSON json_object *resources = ask_provider(session, error);
     AUTO_JSON json_object *status = resources ? ask_members(session, resources, INSPECT_UNITS | flags, error) : NULL;
-    int failed = !status || gateways_report(session, resources, status, error) ||
-                 service_tail_report(session, status, error) || given_secrets_report(session->record, status, error) ||
-                 unattended_report(session, status, error) ||
+    int failed = !status || service_tail_report(session, status, error) ||
+                 given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
                     outcome_put_holder(status, session->record) ||

@@ -151,7 +151,7 @@ int session_run_engine_except(struct session *session, json_object *desired, boo
     session_fill_engine(session);
     session->engine.except = *exceptions;
     session->engine.gate = gate;
-    session->engine.before_turn = balancer_of(session->record) ? before_turn : NULL;
+    session->engine.before_turn = balancer_of(session->record) || traffic_can_hand_over(session) ? before_turn : NULL;
     session->engine.approve = approve;
     session->engine.is_seen = session_has_seen(session);
     session->seen_ms = 0;

@@ -21,6 +21,8 @@
 #define POLL_SLOWLY_MS 2000
 /* How long a gateway may take to start, beside the time that the balancer needs to notice it. */
 #define START_MS 30000
+/* How long a change waits for each of them to listen, although another may serve. */
+#define LISTEN_MS 10000
 /* A cloud may take minutes to begin with a new balancer or member. */
 #define INITIAL_MS 600000
 /* A gateway waits for open requests, beside the drain itself. */
@@ -136,17 +138,26 @@ static bool has_just_joined(const struct session *session, json_object *resource
     return false;
 }
 
-/* Without a word of the balancer, a gateway is taken to be in use when the balancer has had the time to notice it. */
-static bool gets_requests(const struct session *session, json_object *resources, json_object *entry)
+/* The balancer may reach a gateway that this machine does not. But its word is older than this machine's: it counts
+ * against a closed port only when it has had the time to follow. */
+static bool may_serve_unseen(const struct wait *wait, json_object *entry)
 {
+    if (!json_get(entry, "check_port") || gateway_is_down(wait->session, entry))
+        return false;
+    return json_says(entry, "check_port", "filtered") || waited_ms(wait) >= drain_ms(wait->session);
+}
+
+/* Without a word of the balancer, a gateway is taken to be in use when the balancer has had the time to notice it. */
+static bool gets_requests(const struct wait *wait, json_object *resources, json_object *entry)
+{
+    const struct session *session = wait->session;
     bool is_serving = json_says(entry, "gateway", "serving");
     if (!balancer_is_provided(session))
         return is_serving;
     if (json_says(entry, "health", "unknown"))
         return is_serving && json_get_int(entry, "since_ms", 0) >= drain_ms(session) &&
                !has_just_joined(session, resources, entry);
-    /* The balancer may reach a gateway that this machine does not. */
-    return json_says(entry, "health", "healthy") && (is_serving || json_says(entry, "gateway", "down"));
+    return json_says(entry, "health", "healthy") && (is_serving || may_serve_unseen(wait, entry));
 }
 
 static int await_member(json_object **answer, void *user_data, memories_error **error)
@@ -161,7 +172,7 @@ static int await_member(json_object **answer, void *user_data, memories_error **
         return failed;
     for (size_t i = 0; i < json_count(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
-        if (gets_requests(session, resources, entry))
+        if (gets_requests(wait, resources, entry))
             return answer_with(answer, NULL, 0, error);
         if (json_says(entry, "health", "initial") && json_says(entry, "gateway", "serving"))
             patience_ms = INITIAL_MS;
@@ -261,19 +272,15 @@ static int let_rest(struct session *session, json_object *nodes, memories_error 
     return session_repeat(session, &steps, &answer, error);
 }
 
-static bool can_rest(const struct session *session)
+bool traffic_can_hand_over(const struct session *session)
 {
-    return balancer_of(session->record) && session->topology->ops.topology.release &&
-           json_get_bool(session->topology->description, "rests", false);
+    return session->topology->ops.topology.release && json_get_bool(session->topology->description, "rests", false);
 }
 
-int traffic_rest(struct session *session, json_object *nodes, memories_error **error)
+int traffic_hand_over(struct session *session, json_object *nodes, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = traffic_drain(session, nodes, error);
-    if (failed || !can_rest(session))
-        return failed;
-    if (!let_rest(session, nodes, &problem))
+    if (!traffic_can_hand_over(session) || !let_rest(session, nodes, &problem))
         return 0;
     if (!session_can_go_on(session, problem))
         return error_move(error, STEAL(problem));
@@ -281,6 +288,12 @@ int traffic_rest(struct session *session, json_object *nodes, memories_error **e
     session_printf(session, MEMORIES_EVENT_WARNING, "balance", "the restart may cost requests: %s",
                    reason ? reason : "");
     return 0;
+}
+
+int traffic_rest(struct session *session, json_object *nodes, memories_error **error)
+{
+    int failed = traffic_drain(session, nodes, error);
+    return failed ? failed : traffic_hand_over(session, nodes, error);
 }
 
 /* ---- Before a service restarts ---- */
@@ -324,6 +337,16 @@ static int give_up(struct session *session, const char *fault, json_object **ans
     return answer_with(answer, NULL, 0, error);
 }
 
+static bool are_all_up(const struct session *session, json_object *entries)
+{
+    for (size_t i = 0; i < json_count(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        if (json_says(entry, "gateway", "waiting") || (json_get(entry, "address") && gateway_is_down(session, entry)))
+            return false;
+    }
+    return true;
+}
+
 static int await_programs(json_object **answer, void *user_data, memories_error **error)
 {
     struct wait *wait = user_data;
@@ -337,6 +360,8 @@ static int await_programs(json_object **answer, void *user_data, memories_error 
         fault = gateway_fault(json_object_array_get_idx(entries, i));
     if (fault && waited_ms(wait) > fault_patience_ms(session))
         return give_up(session, fault, answer, error);
+    if (!fault && waited_ms(wait) < LISTEN_MS && !are_all_up(session, entries))
+        return answer_with(answer, "not all of them serve yet", POLL_MS, error);
     return answer_with(answer, fault, POLL_MS, error);
 }
 

@@ -2,7 +2,7 @@
  * traffic.h - leads a load balancer's requests away from nodes, and waits until they reach the programs
  *
  * Nothing of this is on record: a drain ends with the node's restart, before that of another node, or with the next
- * traffic_await. Without a balancer in the spec these functions do nothing.
+ * traffic_await. Without a balancer in the spec these functions do nothing, except for traffic_hand_over.
  */
 #ifndef CORE_CONVERGE_TRAFFIC_H
 #define CORE_CONVERGE_TRAFFIC_H
@@ -12,7 +12,11 @@
 /* Before these nodes ({name: …}) leave: waits until another member gets requests, and drains their shipped gateways.
  * What does not succeed is a warning, since the change may be what repairs the deployment. */
 int traffic_drain(struct session *session, json_object *nodes, memories_error **error);
-/* Before they restart: the same, and the topology lets them rest. It may be called while the engine runs. */
+/* Before they or their programs restart: a topology with `rests` moves their work to others, until its next converge.
+ */
+bool traffic_can_hand_over(const struct session *session);
+int traffic_hand_over(struct session *session, json_object *nodes, memories_error **error);
+/* Before they restart: both. It may be called while the engine runs. */
 int traffic_rest(struct session *session, json_object *nodes, memories_error **error);
 
 /* Before one service of this node is restarted: its shipped gateway holds the requests until the service has started

@@ -43,10 +43,13 @@ static int add_program(json_object *programs, const char *node, const char *line
     if (sscanf(line, "%255s %15[a-z] %11lld %11lld %11lld %11lld %15[a-z0-9 ]", name, state, &restarts, &short_runs,
                &started_s, &up_s, exit) < 6)
         return 0;
+    bool is_launcher = !strcmp(state, "launching");
     json_object *added = json_object_new_object();
     if (json_add(programs, added) || json_set_string(added, "node", node) || json_set_string(added, "name", name) ||
-        json_set_string(added, "state", state) || json_set_string(added, "exit", *exit ? exit : NULL) ||
-        json_set_int(added, "restarts", restarts) || json_set_int(added, "short_runs", short_runs) ||
+        json_set_string(added, "state", is_launcher ? "waiting" : state) ||
+        (is_launcher && json_set_bool(added, "launcher", true)) ||
+        json_set_string(added, "exit", *exit ? exit : NULL) || json_set_int(added, "restarts", restarts) ||
+        json_set_int(added, "short_runs", short_runs) ||
         (up_s < 0 ? json_set(added, "up_ms", NULL) : json_set_int(added, "up_ms", up_s * 1000)) ||
         (started_s > 0 && json_set_int(added, "started_ms", started_s * 1000)))
         return MEMORIES_NO_MEMORY;
@@ -161,6 +164,23 @@ static void ask_some(struct session *session, json_object *resources, json_objec
     }
 }
 
+/* During a node's first setup systemd does not know its services yet. Adds them to what this node has told. */
+static int add_unstarted(const struct session *session, const char *node, json_object *told)
+{
+    if (json_count(told) != 1 || !json_says(json_find(told, "name", "bootstrap"), "state", "running"))
+        return 0;
+    json_object *bootstrap = json_get(json_find(record_nodes(session->record), "name", node), "bootstrap");
+    json_object *services = json_get_array(bootstrap, "services");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(services); i++) {
+        json_object *program = json_object_new_object();
+        failed = json_add(told, program) || json_set_string(program, "node", node) ||
+                 json_set_string(program, "name", json_get_string(json_at(services, i), "name")) ||
+                 json_set_string(program, "state", "waiting");
+    }
+    return failed;
+}
+
 json_object *units_ask(struct session *session, json_object *resources, json_object *status, uint32_t lines,
                        json_object *others)
 {
@@ -182,8 +202,11 @@ json_object *units_ask(struct session *session, json_object *resources, json_obj
             continue;
         }
         asked++;
-        if (units_ask_node(session, resources, node, lines, programs, &problem) && !is_healthy)
+        AUTO_JSON json_object *told = json_object_new_array();
+        if (units_ask_node(session, resources, node, lines, told, &problem) && !is_healthy)
             warn(session, node, problem);
+        if (!told || add_unstarted(session, node, told) || json_add_all(programs, told))
+            return NULL;
     }
     if (others && !problem)
         ask_some(session, resources, healthy, UNITS_NODES_MAX - asked, others);

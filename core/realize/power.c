@@ -54,14 +54,19 @@ static int add_as_it_is(json_object *desired, json_object *resource)
     return json_add(desired, same) || json_take_members(same, resource, members);
 }
 
-static bool is_of(json_object *resource, json_object *nodes)
+struct choice {
+    const char *by;     /* "node" or "key" */
+    json_object *names; /* {name: true} */
+};
+
+static bool is_chosen(json_object *resource, const struct choice *choice)
 {
-    const char *node = json_get_string(resource, "node");
-    return node && json_get(nodes, node);
+    const char *name = json_get_string(resource, choice->by);
+    return name && json_get(choice->names, name);
 }
 
-/* only: {node: true} of those that are switched beside `wanted`; NULL: all machines. */
-static int switch_machines(struct session *session, json_object *wanted, json_object *only, json_object *lost,
+/* only: those that are switched beside `wanted`; NULL: all machines. */
+static int switch_machines(struct session *session, json_object *wanted, const struct choice *only, json_object *lost,
                            bool stopped, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_refresh(session, error);
@@ -73,7 +78,7 @@ static int switch_machines(struct session *session, json_object *wanted, json_ob
     for (size_t i = 0; !failed && i < json_count(recorded); i++) {
         json_object *resource = json_object_array_get_idx(recorded, i);
         const char *key = json_get_string(resource, "key");
-        bool is_switched = is_switchable(session, resource) && (!only || is_of(resource, only));
+        bool is_switched = is_switchable(session, resource) && (!only || is_chosen(resource, only));
         if (!json_get(known, key))
             failed = is_switched ? add_as_it_is(desired, resource) : json_set_bool(keys, key, true);
     }
@@ -91,7 +96,12 @@ int power_switch_with_others(struct session *session, json_object *wanted, json_
 
 int power_switch_only(struct session *session, json_object *nodes, bool stopped, memories_error **error)
 {
-    return switch_machines(session, NULL, nodes, NULL, stopped, error);
+    return switch_machines(session, NULL, &(struct choice){ "node", nodes }, NULL, stopped, error);
+}
+
+int power_switch_keys(struct session *session, json_object *keys, bool stopped, memories_error **error)
+{
+    return switch_machines(session, NULL, &(struct choice){ "key", keys }, NULL, stopped, error);
 }
 
 static int refuse_switching(const struct session *session, json_object *machine, memories_error **error)
@@ -108,7 +118,7 @@ int power_require_switchable(struct session *session, json_object *nodes, memori
     AUTO_JSON json_object *recorded = session_refresh(session, error);
     for (size_t i = 0; i < json_count(recorded); i++) {
         json_object *resource = json_object_array_get_idx(recorded, i);
-        if (is_of(resource, nodes) && engine_is_machine(session->provider, resource) &&
+        if (is_chosen(resource, &(struct choice){ "node", nodes }) && engine_is_machine(session->provider, resource) &&
             !is_switchable(session, resource))
             return refuse_switching(session, resource, error);
     }

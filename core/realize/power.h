@@ -18,7 +18,9 @@ int power_switch_with_others(struct session *session, json_object *wanted, json_
 
 /* Switches the machines of these nodes ({node: true}) as they are, and touches nothing else. */
 int power_switch_only(struct session *session, json_object *nodes, bool stopped, memories_error **error);
-/* MEMORIES_CONFLICT if that would leave one of them out, for example because it is lost. */
+/* The same for resources that belong to no node: {key: true}. */
+int power_switch_keys(struct session *session, json_object *keys, bool stopped, memories_error **error);
+/* MEMORIES_CONFLICT if one of these nodes would be left out, for example because it is lost. */
 int power_require_switchable(struct session *session, json_object *nodes, memories_error **error);
 
 /* Makes the record's resources and switches them. Nodes that are not wanted any more are switched too: only those that

@@ -24,6 +24,7 @@
 #include "core/realize/ship.h"
 #include "core/realize/ship_server.h"
 #include "core/realize/switching.h"
+#include "core/record/unwell.h"
 #include "core/session/secrets.h"
 #include "core/session/server_secrets.h"
 #include "core/status/programs.h"
@@ -87,6 +88,7 @@ static int settle_running(struct session *session, memories_error **error)
     forget_learn(session, false);
     forget_secrets(session, false);
     session_audit(session, "running", NULL);
+    unwell_note(session->context->state_dir, session->id, !has_its_data);
     int failed = session_settle(session, "running", error);
     return !failed && !has_its_data && record_set_status(session->record, "degraded") ? error_no_memory(error) : failed;
 }
@@ -130,6 +132,7 @@ static const struct step to_running[] = {
     { create_before_revoking, ELSE_SWITCH_ON },
     { create_all, ELSE_SWITCH_ON },
     { session_revive, IF_WAITING | IF_HEAL },
+    { session_revive_others, IF_WAITING },
     { restore_fill, ALWAYS },
     { ship_all, IF_WAITING },
     { ship_server_update, IF_WAITING },

@@ -68,7 +68,7 @@ static int restart_service_on(struct session *session, const char *node, memorie
 
 static int restart_service(struct session *session, json_object *chosen, memories_error **error)
 {
-    int failed = 0;
+    int failed = traffic_hand_over(session, chosen, error);
     json_each_member(chosen, node, unused) {
         failed = failed ? failed : restart_service_on(session, node, error);
     }

@@ -11,6 +11,7 @@
 #include "core/converge/run.h"
 #include "core/realize/power.h"
 #include "core/status/inspect.h"
+#include "core/status/members.h"
 #include "core/status/programs.h"
 
 /* A program that has not answered for this long hangs: a busy program or an election takes less time. */
@@ -34,7 +35,8 @@ static json_object *find_halted(json_object *programs, bool *is_young)
     return STEAL(halted);
 }
 
-/* Removes those from `silent` ({node: true}; NULL: all nodes) that are healthy now. */
+/* Removes those from `silent` ({node: true}; NULL: all nodes) that are healthy now. A restart would not bring a
+ * program the files for which it waits, and might cut off a migration. */
 static json_object *find_silent(struct session *session, json_object *silent, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
@@ -46,7 +48,8 @@ static json_object *find_silent(struct session *session, json_object *silent, me
     for (size_t i = 0; i < json_count(members); i++) {
         json_object *member = json_object_array_get_idx(members, i);
         const char *name = json_get_string(member, "name");
-        bool is_silent = name && !json_get_bool(member, "healthy", true) && (!silent || json_get(silent, name));
+        bool is_silent = name && !json_get_bool(member, "healthy", true) && (!silent || json_get(silent, name)) &&
+                         !json_says(member, "program", "waiting");
         if (is_silent && json_set_bool(left, name, true))
             return error_null(error);
     }
@@ -128,10 +131,12 @@ int session_revive(struct session *session, memories_error **error)
         return 0;
     bool is_young;
     AUTO_JSON json_object *resources = session_recorded(session, error);
-    AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
+    AUTO_JSON json_object *report = NULL;
+    AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, &report) : NULL;
+    bool can_tell = json_count(programs) || json_count(json_get_array(report, "silent"));
     AUTO_JSON json_object *chosen = programs ? find_halted(programs, &is_young) : NULL;
     /* The programs of a successor may keep ending until the topology has taken it in. */
-    if (chosen && !json_object_object_length(chosen) && !is_young && !session->has_leaving && json_count(programs)) {
+    if (chosen && !json_object_object_length(chosen) && !is_young && !session->has_leaving && can_tell) {
         json_object_put(chosen);
         chosen = await_silence(session, error);
     }
@@ -141,4 +146,34 @@ int session_revive(struct session *session, memories_error **error)
         return error_no_memory(error); /* error_no_memory changes nothing if there is another error already */
     return json_object_object_length(chosen) ? session_restart_nodes(session, chosen, "restarting what hangs", error)
                                              : 0;
+}
+
+/* ---- What belongs to no node ---- */
+
+/* {key: true}. New reference; NULL without memory. */
+static json_object *find_hung(json_object *resources)
+{
+    AUTO_JSON json_object *keys = json_object_new_object();
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        if (resource_hang(resource) && json_set_bool(keys, json_get_string(resource, "key"), true))
+            return NULL;
+    }
+    return STEAL(keys);
+}
+
+int session_revive_others(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    AUTO_JSON json_object *suspects = recorded ? find_hung(recorded) : NULL;
+    if (!suspects || !json_object_object_length(suspects))
+        return suspects ? 0 : error_no_memory(error);
+    /* One late answer is no reason to cut its connections. */
+    AUTO_JSON json_object *resources = session_refresh(session, error);
+    AUTO_JSON json_object *hung = resources ? find_hung(resources) : NULL;
+    if (!hung || !json_object_object_length(hung))
+        return hung ? 0 : error_no_memory(error);
+    tell(session, hung, "restarting what hangs");
+    int failed = power_switch_keys(session, hung, true, error);
+    return failed ? failed : power_switch_keys(session, hung, false, error);
 }

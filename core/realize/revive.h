@@ -9,6 +9,9 @@
  * can't be reached from here may well be working. */
 int session_revive(struct session *session, memories_error **error);
 
+/* The same for what belongs to no node, such as a load balancer, if its provider says that it hangs. */
+int session_revive_others(struct session *session, memories_error **error);
+
 /* Switches these nodes ({name: true}) off and on again, and says so in an event: "restarting: node1". */
 int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error);
 

@@ -9,6 +9,7 @@
 #include "core/bootstrap/shipment.h"
 #include "core/converge/repeat.h"
 #include "core/converge/run.h"
+#include "core/converge/traffic.h"
 #include "core/node/enter.h"
 #include "core/node/node_command.h"
 #include "core/node/receiver.h"
@@ -200,6 +201,12 @@ static int await_turn(struct session *session, json_object *nodes, size_t index,
     return session_converge_except(session, unchanged, error);
 }
 
+static int hand_over(struct session *session, const char *node, memories_error **error)
+{
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    return json_set_bool(nodes, node, true) ? error_no_memory(error) : traffic_hand_over(session, nodes, error);
+}
+
 int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_recorded(session, error);
@@ -223,13 +230,16 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
         const char *name = json_get_string(node, "name");
         json_object *shipment = shipment_of(json_get(wanted, name));
         memories_error *problem = NULL;
+        bool rests = shipment && shipping->hands_over;
+        if (rests && (failed = hand_over(session, name, error)))
+            break;
         if (shipment && deliver(&delivery, node, shipment, &problem)) {
             failed = shipping->excuse ? shipping->excuse(session, name, problem, error) : error_move(error, problem);
             is_whole = false;
         } else if (shipment && shipping->reached && json_set_bool(shipping->reached, name, true)) {
             failed = error_no_memory(error);
         }
-        if (!failed && shipping->takes_turns && delivery.has_restarted && i + 1 < json_count(nodes))
+        if (!failed && (rests || (shipping->takes_turns && delivery.has_restarted)) && i + 1 < json_count(nodes))
             failed = await_turn(session, nodes, i + 1, error);
     }
     if (failed || !is_whole)
@@ -248,7 +258,10 @@ int ship_all(struct session *session, memories_error **error)
         return MEMORIES_FAILED;
     bool is_done =
         record_has_worked(session->record) && noted && json_object_get_int64(noted) == sum_generations(resources);
-    int failed = is_done ? 0 : ship_nodes(session, &(struct shipping){ 0 }, error);
+    const struct shipping shipping = { .hands_over = traffic_can_hand_over(session) &&
+                                                     reasons[session->reason].has_new_config &&
+                                                     record_has_worked(session->record) };
+    int failed = is_done ? 0 : ship_nodes(session, &shipping, error);
     if (!failed)
         session->shipped = STEAL(names);
     return failed;

@@ -15,6 +15,7 @@ struct shipping {
     int (*excuse)(struct session *session, const char *node, memories_error *problem, memories_error **error);
     json_object *reached; /* gets {node: true} of those that have their shipments; or NULL */
     bool takes_turns;     /* after programs have restarted, the topology has to work before the next node is changed */
+    bool hands_over;      /* the nodes take turns, and the topology is told before each */
 };
 
 /* Brings each node its shipment, whatever is noted. */

@@ -3,7 +3,8 @@
  *
  * `list` does not always ask the members, and must not call a deployment running that `status` has just found
  * degraded. The note is the empty file STATE_DIR/unwell/ID: whoever looks may write it, without a lease and without
- * waiting for the store. It only says that the members have to be asked, so one that is out of date does no harm.
+ * waiting for the store. It says that the members have to be asked. Where that is too costly, it stands for their
+ * answer, until somebody asks or some work is done.
  */
 #ifndef CORE_RECORD_UNWELL_H
 #define CORE_RECORD_UNWELL_H

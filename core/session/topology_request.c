@@ -25,6 +25,7 @@ static json_object *topology_node(json_object *resource, json_object *by_name)
     if (json_set_string(node, "name", name) || json_set_string(node, "role", role_of(by_name, name)) ||
         json_set_string(node, "state", json_get_string(resource, "state")) ||
         json_set_string(node, "key", json_get_string(resource, "key")) ||
+        json_take_members(node, resource, (const char *const[]){ "unseen", NULL }) ||
         json_set(node, "outputs", outputs ? json_ref(outputs) : json_object_new_object()))
         return NULL;
     return STEAL(node);
@@ -136,7 +137,8 @@ json_object *session_topology_verify(struct session *session, json_object *resou
     json_object *answer = NULL;
     if (!request)
         return NULL;
-    if (add_uptimes(programs, request) || (verifies && json_set_bool(request, "verify", true)))
+    if ((programs ? add_uptimes(programs, request) : json_set_bool(request, "brief", true)) ||
+        (verifies && json_set_bool(request, "verify", true)))
         return error_null(error);
     if (!session->topology->ops.topology.status) {
         error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no status", session->topology->name);

@@ -14,8 +14,8 @@ json_object *session_refreshed_request(struct session *session, const char *reas
 json_object *session_topology_request_of(struct session *session, json_object *record, const char *reason,
                                          json_object *resources, memories_error **error);
 
-/* The answer of the topology's slot `status` (docs/documents.md). programs: as programs_ask returns them, or NULL. New
- * reference. */
+/* The answer of the topology's slot `status` (docs/documents.md). programs: as programs_ask returns them; NULL if the
+ * caller does not judge its health. New reference. */
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error);
 /* The same; verifies: the topology is asked to compare the copies of its data. */

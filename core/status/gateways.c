@@ -9,10 +9,16 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/bootstrap/shipment.h"
+#include "core/record/names.h"
 #include "core/session/balancer.h"
+#include "core/status/members.h"
+#include "core/status/verdict.h"
 
 #define ANSWER_MS 3000
 #define ANSWER_BYTES_MAX 16384
+/* Beside `drain_s`: how long a balancer may take to find that a new gateway serves. */
+#define NOTICE_MS 30000
 
 /* ---- What the resources say ---- */
 
@@ -26,7 +32,7 @@ static int take_resource(const struct session *session, json_object *entries, js
         return json_set_string(entry, "address", json_get_string(outputs, "address"));
     if (!entry || !is_ready || !session_type_is(session, resource, "is_member"))
         return 0;
-    const char *health = json_get_string(outputs, "health");
+    const char *health = json_get_bool(resource, "unseen", false) ? NULL : json_get_string(outputs, "health");
     return json_set_string(entry, "health", health ? health : "unknown") ||
            json_set_string(entry, "reason", json_get_string(outputs, "reason"));
 }
@@ -91,13 +97,22 @@ static int questions_make(struct questions *questions, json_object *entries, int
     return 0;
 }
 
+static int take_silence(json_object *entry, const struct memories_http_response *response)
+{
+    const char *port = response->status || response->sent         ? "open"
+                       : response->error_code == MEMORIES_TIMEOUT ? "filtered"
+                                                                  : "closed";
+    return json_set_string(entry, "check_port", port) ||
+           json_set_string(entry, "message", response->status ? "another program has its port" : response->error);
+}
+
 static int take_answer(json_object *entry, const struct memories_http_response *response)
 {
     AUTO_JSON json_object *body =
         response->status == 200 && response->body ? json_parse(response->body, "", NULL) : NULL;
     const char *state = json_get_string(body, "state");
     if (!state)
-        return json_set_string(entry, "message", response->status ? "another program has its port" : response->error);
+        return take_silence(entry, response);
     return json_set_string(entry, "gateway", state) ||
            json_set_int(entry, "since_ms", json_get_int(body, "since_ms", 0)) ||
            json_set_string(entry, "message", json_get_string(body, "message")) ||
@@ -139,6 +154,14 @@ char *gateway_fault(json_object *entry)
     return NULL;
 }
 
+/* That this machine gets no connection may be its own fault, unless no network lies between it and the nodes. */
+bool gateway_is_down(const struct session *session, json_object *entry)
+{
+    return json_says(entry, "gateway", "down") &&
+           (json_says(entry, "check_port", "open") || json_says(entry, "health", "unhealthy") ||
+            json_get_bool(session->provider->description, "cheap_read", false));
+}
+
 /* ---- The status ---- */
 
 static int add_ports(json_object *report, json_object *ports, const char *address)
@@ -163,20 +186,75 @@ static bool takes_requests(const struct session *session, json_object *entry)
     return is_told ? json_says(entry, "health", "healthy") : json_says(entry, "gateway", "serving");
 }
 
-/* A new string; NULL if the address works. */
-static char *find_trouble(const struct session *session, json_object *report)
+/* Why a gateway takes no requests, although others may. A new string; NULL if it does, or is about to. */
+static char *find_lapse(const struct session *session, json_object *entry)
 {
-    json_object *members = json_get_array(report, "members");
-    bool is_served = false;
-    if (balancer_is_provided(session) && !json_get(report, "address"))
+    const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
+    const char *reason = json_get_string(entry, "reason");
+    if (json_says(entry, "gateway", "down"))
+        return json_says(entry, "health", "healthy") && !gateway_is_down(session, entry)
+                   ? NULL
+                   : text_format("the gateway of %s is down%s%s", node, message ? ": " : "", message ? message : "");
+    if (record_is_leased(session->record))
+        return NULL;
+    if (!json_says(entry, "gateway", "serving"))
+        return text_format("the gateway of %s is %s; let it serve with: memories resume %s", node,
+                           json_get_string(entry, "gateway"), session->id);
+    bool is_due = json_get_int(entry, "since_ms", 0) > balancer_drain_s(session->record) * 1000 + NOTICE_MS;
+    return is_due && json_says(entry, "health", "unhealthy")
+               ? text_format("its load balancer sends no requests to %s%s%s", node, reason ? ": " : "",
+                             reason ? reason : "")
+               : NULL;
+}
+
+/* A new string; NULL if the balancer itself works, as far as its provider tells. */
+static char *find_balancer_trouble(const struct session *session, json_object *resources)
+{
+    if (balancer_is_provided(session) && !balancer_address(session, resources))
         return text_format("its load balancer does not exist; create it with: memories start %s", session->id);
-    for (size_t i = 0; i < json_count(members); i++) {
-        char *fault = gateway_fault(json_object_array_get_idx(members, i));
-        if (fault)
-            return fault;
-        is_served |= takes_requests(session, json_object_array_get_idx(members, i));
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        if (!session_type_is(session, resource, "is_balancer"))
+            continue;
+        if (json_says(resource, "state", "stopped"))
+            return text_format("its load balancer is off; start it with: memories start %s", session->id);
+        if (resource_hang(resource))
+            return text_format("its load balancer hangs: %s; restart it with: memories heal %s",
+                               resource_hang(resource), session->id);
     }
-    return is_served ? NULL : strdup("no member of its load balancer is healthy");
+    return NULL;
+}
+
+/* A new string; NULL if the address works, by way of each gateway. */
+static char *find_trouble(const struct session *session, json_object *resources, json_object *entries)
+{
+    char *trouble = find_balancer_trouble(session, resources);
+    bool is_served = false;
+    for (size_t i = 0; !trouble && i < json_count(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        trouble = gateway_fault(entry);
+        trouble = trouble ? trouble : find_lapse(session, entry);
+        is_served |= takes_requests(session, entry);
+    }
+    return trouble || is_served ? trouble : strdup("no member of its load balancer is healthy");
+}
+
+/* A shipped gateway is a program of its node, and is restarted with that. Others are the topology's business. */
+static int blame_members(const struct session *session, json_object *entries, json_object *status)
+{
+    for (size_t i = 0; i < json_count(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        const char *node = json_get_string(entry, "node");
+        if (!gateway_is_down(session, entry) ||
+            !shipment_has_gateway(shipment_of(names_find(record_nodes(session->record), node))))
+            continue;
+        json_object *member = names_find(json_get_array(status, "members"), node);
+        if (member && json_get_bool(member, "healthy", true) &&
+            (verdict_blame(member, "its gateway is down") ||
+             (json_get_bool(member, "bootstrapped", false) && json_set_bool(member, "reached", true))))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
 }
 
 int gateways_report(struct session *session, json_object *resources, json_object *status, memories_error **error)
@@ -193,8 +271,8 @@ int gateways_report(struct session *session, json_object *resources, json_object
         json_set_bool(report, "internal", json_get_bool(balancer, "internal", false)) ||
         add_ports(report, json_get(balancer, "ports"), address))
         return error_no_memory(error);
-    AUTO_FREE char *trouble = json_says(status, "status", "running") ? find_trouble(session, report) : NULL;
-    return trouble && (json_set_string(status, "status", "degraded") || json_set_string(status, "message", trouble))
+    AUTO_FREE char *trouble = json_says(status, "status", "running") ? find_trouble(session, resources, members) : NULL;
+    return (trouble && verdict_lower(status, "degraded", trouble)) || blame_members(session, members, status)
                ? error_no_memory(error)
                : 0;
 }

@@ -9,6 +9,7 @@
 #include "core/data/survey.h"
 #include "core/session/topology_request.h"
 #include "core/status/alerts.h"
+#include "core/status/members.h"
 #include "core/status/programs.h"
 
 json_object *inspect_status(struct session *session, json_object *resources, memories_error **error)
@@ -39,8 +40,10 @@ json_object *inspect_status_with(struct session *session, json_object *resources
     json_object *leader = NULL; /* the result of a change calls it "leader_node" */
     if (json_object_object_get_ex(answer, "leader", &leader))
         failed = failed || json_object_object_add(status, "leader_node", json_object_get(leader));
+    json_object *silent = json_get_array(report, "silent");
     if (failed || alerts_put(status, json_get_array(report, "alerts")) ||
-        alerts_put_silent(status, record_spec(session->record), json_get_array(report, "silent")))
+        alerts_put_silent(status, record_spec(session->record), silent) ||
+        members_doubt(session, resources, silent, status))
         failed = error_no_memory(error);
     else
         failed = programs_judge_status(session, resources, programs, status, error);

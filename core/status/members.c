@@ -5,9 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/status/programs.h"
-
-/* A program that does not answer so soon after its start may yet do so. */
-#define STARTING_MS 20000
+#include "core/status/verdict.h"
 
 static bool is_unhealthy(json_object *member)
 {
@@ -19,26 +17,27 @@ static bool is_unhealthy(json_object *member)
 /* The word for the worst that is known of a node's programs; NULL: they seem to run. */
 static const char *trouble_of(json_object *programs)
 {
-    size_t halted = 0, failed = 0, troubled = 0, finished = 0;
+    size_t halted = 0, failed = 0, troubled = 0, waiting = 0, finished = 0;
     for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_object_array_get_idx(programs, i);
         halted += json_says(program, "state", "halted");
         failed += json_says(program, "state", "failed");
         troubled += program_is_in_trouble(program);
+        waiting += program_is_waiting(program);
         finished += program_is_finished(program);
     }
     if (halted)
         return "halted";
     if (failed || finished == json_count(programs))
         return "ended";
-    return troubled ? "crashing" : NULL;
+    return troubled ? "crashing" : waiting ? "waiting" : NULL;
 }
 
 static bool has_young(json_object *programs)
 {
     for (size_t i = 0; i < json_count(programs); i++) {
         int64_t up_ms = json_get_int(json_object_array_get_idx(programs, i), "up_ms", -1);
-        if (up_ms >= 0 && up_ms < STARTING_MS)
+        if (up_ms >= 0 && up_ms < PROGRAM_STARTING_MS)
             return true;
     }
     return false;
@@ -49,9 +48,10 @@ static int add_programs(json_object *member, json_object *programs)
     const char *trouble = trouble_of(programs);
     if (json_set_bool(member, "reached", true))
         return MEMORIES_NO_MEMORY;
-    if (trouble)
-        return json_set_string(member, "program", trouble);
-    return has_young(programs) ? json_set_bool(member, "starting", true) : 0;
+    if (trouble && json_set_string(member, "program", trouble))
+        return MEMORIES_NO_MEMORY;
+    bool may_start = !trouble || json_says(member, "program", "waiting");
+    return may_start && has_young(programs) ? json_set_bool(member, "starting", true) : 0;
 }
 
 int members_add_programs(json_object *status, json_object *programs)
@@ -71,6 +71,39 @@ int members_add_programs(json_object *status, json_object *programs)
         failed = own ? add_programs(member, own) : 0;
     }
     return failed;
+}
+
+/* ---- Nodes of which too little is known ---- */
+
+/* names: of nodes. what: follows each name in its member's message, and the first one in that of the status. */
+static int doubt_all(json_object *status, json_object *by_name, json_object *names, const char *what)
+{
+    int failed = 0;
+    for (size_t i = json_count(names); !failed && i-- > 0;) {
+        const char *name = json_string_at(names, i);
+        json_object *member = name ? json_get(by_name, name) : NULL;
+        AUTO_FREE char *why = text_format("%s %s", name ? name : "a node", what);
+        failed = (member && verdict_blame(member, why)) || (!i && verdict_lower(status, "degraded", why));
+    }
+    return failed ? MEMORIES_NO_MEMORY : 0;
+}
+
+int members_doubt(const struct session *session, json_object *resources, json_object *silent, json_object *status)
+{
+    AUTO_JSON json_object *by_name = json_index(json_get_array(status, "members"), "name");
+    AUTO_JSON json_object *unseen = json_object_new_array();
+    int failed = !by_name || !unseen;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *name = json_get_string(resource, "node");
+        if (name && json_get_bool(resource, "unseen", false) && session_type_is(session, resource, "is_node") &&
+            !json_get_bool(json_get(by_name, name), "bootstrapped", false))
+            failed = json_add_string(unseen, name);
+    }
+    if (failed || doubt_all(status, by_name, silent, "does not tell how its programs are: its supervisor hangs"))
+        return MEMORIES_NO_MEMORY;
+    return doubt_all(status, by_name, unseen,
+                     "is in an unknown state: its provider can't tell, and it has not answered");
 }
 
 /* ---- Nodes without a machine ---- */
@@ -134,6 +167,12 @@ int members_add_missing(const struct session *session, json_object *resources, j
 
 /* ---- Provider and load balancer ---- */
 
+const char *resource_hang(json_object *resource)
+{
+    bool is_told = !json_get_string(resource, "node") && json_says(resource, "state", "ready");
+    return is_told ? json_get_string(json_get(resource, "outputs"), "hangs") : NULL;
+}
+
 static int add_state(const struct session *session, json_object *member, json_object *node)
 {
     const char *state = json_get_bool(node, "unseen", false) ? "unknown" : json_get_string(node, "state");
@@ -170,6 +209,8 @@ int members_add_states(const struct session *session, json_object *resources, js
             failed = add_state(session, member, resource);
         else if (!name && json_says(resource, "state", "stopped"))
             failed = json_add_string(json_ensure_array(status, "stopped_resources"), json_get_string(resource, "key"));
+        else if (resource_hang(resource))
+            failed = json_add_string(json_ensure_array(status, "hung"), json_get_string(resource, "key"));
     }
     for (size_t i = 0; !failed && i < json_count(gateways); i++) {
         json_object *gateway = json_object_array_get_idx(gateways, i);

@@ -12,6 +12,7 @@
 #include "core/session/topology_request.h"
 #include "core/status/due_restarts.h"
 #include "core/status/members.h"
+#include "core/status/verdict.h"
 
 /* The last lines of this many programs are shown, and this many lines of each. */
 #define SHOWN_MAX 3
@@ -43,10 +44,10 @@ static bool is_in_state(json_object *program, const char *state)
 
 bool program_is_in_trouble(json_object *program)
 {
+    if (is_in_state(program, "running") || json_get_bool(program, "launcher", false))
+        return json_get_int(program, "short_runs", 0) > 1;
     if (is_in_state(program, "waiting"))
         return json_get_string(program, "exit");
-    if (is_in_state(program, "running"))
-        return json_get_int(program, "short_runs", 0) > 1;
     return is_in_state(program, "failed") || is_in_state(program, "halted");
 }
 
@@ -87,6 +88,12 @@ char *program_describe(json_object *program, bool with_count)
         buffer_add(&text, "does nothing: a signal has halted it");
         return buffer_take(&text);
     }
+    if (program_is_waiting(program) && !program_is_in_trouble(program)) {
+        buffer_printf(&text, "has not started: it waits for %s",
+                      json_get_bool(program, "launcher", false) ? "its files, or for a command that comes before it"
+                                                                : "its node's setup, or for its start delay");
+        return buffer_take(&text);
+    }
     buffer_add(&text, is_in_state(program, "failed")               ? "has ended for good"
                       : json_get_int(program, "short_runs", 0) > 1 ? "keeps ending"
                       : program_is_in_trouble(program)             ? "has ended"
@@ -101,15 +108,16 @@ char *program_describe(json_object *program, bool with_count)
     return buffer_take(&text);
 }
 
-static json_object *find_troubled(json_object *programs)
+/* New reference; NULL without memory. */
+static json_object *find_all(json_object *programs, bool (*is_wanted)(json_object *program))
 {
-    AUTO_JSON json_object *troubled = json_object_new_array();
+    AUTO_JSON json_object *found = json_object_new_array();
     for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_object_array_get_idx(programs, i);
-        if (program_is_in_trouble(program) && json_add(troubled, json_ref(program)))
+        if (is_wanted(program) && json_add(found, json_ref(program)))
             return NULL;
     }
-    return STEAL(troubled);
+    return STEAL(found);
 }
 
 /* Adds the last lines to the first of `programs`. Only their nodes are asked. */
@@ -144,13 +152,9 @@ static int add_last_lines(struct session *session, json_object *resources, json_
 
 /* ---- In a status ---- */
 
-/* Puts the program that is the cause before the topology's own message, for example that an address does not answer. */
-static int explain(json_object *document, json_object *program)
+static bool only_waits(json_object *program)
 {
-    const char *known = json_get_string(document, "message");
-    AUTO_FREE char *trouble = program_describe(program, true);
-    AUTO_FREE char *text = trouble && known ? text_format("%s; %s", trouble, known) : STEAL(trouble);
-    return !text || json_set_string(document, "message", text);
+    return program_is_waiting(program) && !program_is_in_trouble(program);
 }
 
 static int blame_members(json_object *status, json_object *troubled)
@@ -167,7 +171,8 @@ static int blame_members(json_object *status, json_object *troubled)
         json_object *member = json_object_array_get_idx(members, i);
         const char *name = json_get_string(member, "name");
         json_object *program = name ? json_get(by_node, name) : NULL;
-        if (program && (json_set_bool(member, "healthy", false) || explain(member, program)))
+        AUTO_FREE char *why = program ? program_describe(program, true) : NULL;
+        if (program && verdict_blame(member, why))
             return MEMORIES_NO_MEMORY;
     }
     return 0;
@@ -176,20 +181,19 @@ static int blame_members(json_object *status, json_object *troubled)
 int programs_judge_status(struct session *session, json_object *resources, json_object *programs, json_object *status,
                           memories_error **error)
 {
-    AUTO_JSON json_object *troubled = find_troubled(programs);
-    if (!troubled)
+    AUTO_JSON json_object *troubled = find_all(programs, program_is_in_trouble);
+    AUTO_JSON json_object *waiting = find_all(programs, only_waits);
+    if (!troubled || !waiting || json_add_all(troubled, waiting))
         return error_no_memory(error);
     if (blame_members(status, troubled) || members_add_programs(status, programs))
         return error_no_memory(error);
     if (!json_count(troubled))
         return 0;
-    const char *recorded = json_get_string(status, "status");
-    int failed = add_last_lines(session, resources, troubled) || json_set(status, "programs", json_ref(troubled));
-    if (!failed && recorded && !strcmp(recorded, "running")) {
-        json_object_object_del(status, "message"); /* the message said that all is well */
-        failed = json_set_string(status, "status", "degraded");
-    }
-    failed = failed || explain(status, json_object_array_get_idx(troubled, 0));
+    json_object *first = json_object_array_get_idx(troubled, 0);
+    bool is_starting = only_waits(first) && json_get_int(first, "up_ms", 0) < PROGRAM_STARTING_MS;
+    AUTO_FREE char *why = program_describe(first, true);
+    int failed = add_last_lines(session, resources, troubled) || json_set(status, "programs", json_ref(troubled)) ||
+                 verdict_lower(status, is_starting ? "starting" : "degraded", why);
     return failed ? error_no_memory(error) : 0;
 }
 
@@ -257,7 +261,7 @@ void programs_explain(struct session *session, memories_error **error)
     AUTO_JSON json_object *programs = programs_of_failed_units(session, *error, LINES_SHOWN);
     if (!programs && resources)
         programs = programs_ask(session, resources, 0, NULL);
-    AUTO_JSON json_object *shown = find_troubled(programs);
+    AUTO_JSON json_object *shown = find_all(programs, program_is_in_trouble);
     /* all programs run, and yet the topology waited too long: the last lines of a few may still help */
     if (shown && !json_count(shown) && code == MEMORIES_TIMEOUT && json_count(programs) <= SHOWN_MAX) {
         json_object_put(shown);

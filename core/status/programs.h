@@ -9,6 +9,9 @@
 
 #include "core/session/session.h"
 
+/* A program that does not answer so soon after its start may yet do so. */
+#define PROGRAM_STARTING_MS 20000
+
 /* An array as in docs/documents.md; empty if the provider can't tell. lines: how many of the last lines of each program
  * are wanted. whole (may be NULL): the provider's answer, which also has alerts, or NULL; a new reference, too.
  * New reference; NULL without memory. */
@@ -22,13 +25,13 @@ bool programs_all_run(struct session *session, json_object *resources);
 bool program_is_in_trouble(json_object *program);
 /* Whether it has ended well, and is not started again. */
 bool program_is_finished(json_object *program);
-/* It will be started, for the first time or again. */
+/* It will be started, for the first time or again. Its launcher may run meanwhile. */
 bool program_is_waiting(json_object *program);
 /* "workload on node1 keeps ending (exit 1)"; with_count: "(exit 1, started 7 times)". New string. */
 char *program_describe(json_object *program, bool with_count);
 
-/* Adds the programs in trouble to a status document, as "programs". Their members are not healthy then, and the whole
- * is degraded. */
+/* Adds the programs that are in trouble or have not started to a status document, as "programs". Their members are not
+ * healthy then, and the whole is not running. */
 int programs_judge_status(struct session *session, json_object *resources, json_object *programs, json_object *status,
                           memories_error **error);
 

@@ -8,6 +8,7 @@
 #
 #     NAME STATE RESTARTS SHORT_RUNS STARTED_S UP_S [exit CODE | signal NUMBER]
 #
+# The STATE "launching" is "waiting" with a "launcher".
 # STARTED_S is the time of the last start, in seconds since 1970. It is -1 if there was none, as is UP_S if nothing runs. A line "!node" or
 # "!program" after the log says that a restart of the node, or of this program, is due.
 set -u
@@ -18,12 +19,23 @@ steady_s=10
 
 property() { printf '%s\n' "$properties" | sed -n "s/^$1=//p"; }
 
+# Whether a signal has stopped the unit's first process, or another one of its process group.
+is_halted() {
+    leader=$(property MainPID)
+    processes | sed 's|.*|/proc/&/stat|' | xargs grep -Eqs "^$leader .*\) T |\) T [0-9]+ $leader "
+}
+
+# The first process is still `receiver.py launch CONFIGURATION NAME`. With further words it runs a stand-in.
+is_launcher() {
+    tr '\000' ' ' 2>/dev/null <"/proc/$(property MainPID)/cmdline" | grep -Eq '/shipping/receiver.py launch [^ ]+ [^ ]+ $'
+}
+
 state() {
     case $(property ActiveState)/$(property SubState) in
     failed/*) echo failed ;;
-    */auto-restart*) echo waiting ;;
+    */auto-restart* | */start-pre) echo waiting ;;
     inactive/* | */exited) echo exited ;;
-    *) if grep -qs '^State:.T' "/proc/$(property MainPID)/status"; then echo halted; else echo running; fi ;;
+    *) if is_halted; then echo halted; elif is_launcher; then echo launching; else echo running; fi ;;
     esac
 }
 
@@ -82,6 +94,7 @@ for unit in $(echo "$list" | grep -Fx "${units}bootstrap.service") $(echo "$list
         short_runs=$(printf '%s\n' "$journal" | grep -c 'Scheduled restart job')
     fi
     ending=$(last_exit)
+    if [ "$(property SubState)/$restarts" = start-pre/0 ]; then ending=; fi # the delay of a start that was asked for
     echo "$name $state $restarts $short_runs $started_s $up_s $ending"
     last_lines "/var/log/memories/$name.log" "$ending" 2>/dev/null | cut -b 1-1000 | sed 's/^/|/'
     if [ -e /run/reboot-required ]; then echo '!node'; elif is_replaced; then echo '!program'; fi

@@ -18,10 +18,11 @@
  *
  * It lets nodes go after fake_release_ms, all at once or, with fake_release_one, one in each call; its messages tell
  * what it was asked. It refuses a check when fake_release_refused is set, and with fake_release_reunites the first one;
- * it fails while the file fake_release_file is there.
+ * it fails while the file fake_release_file is there. With MEMORIES_FAKE_RESTS in the environment it says `rests`.
  *
  * Compiled with FAKE_FIXED it is topology "fixed": no node comes or goes, and no service is restarted.
  */
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -72,7 +73,9 @@ static const char description[] =
 
 static int32_t fake_describe(struct memories_call *call)
 {
-    return plugin_host->result(call, description);
+    const char *text =
+        getenv("MEMORIES_FAKE_RESTS") ? plugin_format(call, "{\"rests\": true, %s", description + 1) : description;
+    return text ? plugin_host->result(call, text) : plugin_no_memory(call);
 }
 
 static int add_secret(json_object *files, const char *path, const char *reference)

@@ -84,6 +84,8 @@ int socket_check_health(const char *text, long port, struct health_answer *answe
     int status = 0;
     if (sscanf(answer->head, "HTTP/%*d.%*d %d", &status) == 1 && status == 200)
         return 0;
+    if (strcasestr(answer->head, "\r\nMemories-Unsent:"))
+        return FAIL(problem, "no answer from the program behind the gateway at %s port %ld", text, port);
     return FAIL(problem, "%s port %ld is not well: %.*s", text, port, (int)strcspn(answer->head, "\r\n"), answer->head);
 }
 

@@ -44,14 +44,16 @@ static int add_node(json_object *resources, const struct local *local, const cha
     return failed;
 }
 
-static int add_members(json_object *resources, const struct local *local, json_object *record, json_object *seen)
+static int add_members(json_object *resources, const struct local *local, json_object *record)
 {
+    bool is_late;
+    AUTO_JSON json_object *seen = balancer_see(local, &is_late);
     int failed = 0;
     json_object_object_foreach(json_get(record, "members"), node, address) {
         (void)address;
         AUTO_FREE char *key = text_format(LOCAL_MEMBER_PREFIX "%s", node);
         failed |= key ? add_resource(resources, local, key, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY,
-                                     member_outputs(record, seen, node))
+                                     member_outputs(record, seen, is_late, node))
                       : MEMORIES_NO_MEMORY;
     }
     return failed;
@@ -63,10 +65,9 @@ static int add_balancer(json_object *resources, const struct local *local)
     uint32_t state = balancer_state(local, &record);
     if (state == MEMORIES_STATE_ABSENT)
         return 0;
-    AUTO_JSON json_object *seen = balancer_see(local);
     int failed =
         add_resource(resources, local, LOCAL_BALANCER_KEY, LOCAL_BALANCER_TYPE, state, balancer_outputs(record));
-    return failed | (record ? add_members(resources, local, record, seen) : 0);
+    return failed | (record ? add_members(resources, local, record) : 0);
 }
 
 static int32_t add_deployment(json_object *resources, const struct local *local, struct problem *problem)

@@ -31,6 +31,8 @@ static int add_program(json_object *programs, const char *node, const char *dire
     int failed = json_set_string(program, "node", node);
     for (size_t i = 0; i < ARRAY_COUNT(copied); i++)
         failed |= json_set(program, copied[i], json_ref(json_get(service, copied[i])));
+    if (json_says(service, "state", "launching"))
+        failed |= json_set_string(program, "state", "waiting") | json_set_bool(program, "launcher", true);
     AUTO_FREE char *said =
         lines && name ? read_last_lines(directory, name, json_get_string(service, "exit"), lines) : NULL;
     return failed | json_set_string(program, "last_lines", said);
@@ -67,7 +69,9 @@ static int add_node(const struct local *local, const char *node, size_t lines, j
         return MEMORIES_NO_MEMORY;
     struct node_error ignored;
     bool runs = node_is_running(directory);
-    AUTO_FREE char *text = runs ? node_status(directory, STATUS_TIMEOUT_MS, &ignored) : NULL;
+    /* The time is spent for one halted supervisor only. */
+    bool is_asked = runs && !(json_get(result, "silent") && node_is_halted(directory));
+    AUTO_FREE char *text = is_asked ? node_status(directory, STATUS_TIMEOUT_MS, &ignored) : NULL;
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
     if (runs && !status)
         return json_add_string(json_ensure_array(result, "silent"), node);

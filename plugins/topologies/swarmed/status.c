@@ -133,8 +133,15 @@ static json_object *first_bad_service(json_object *services)
     return NULL;
 }
 
+static const char *describe_hung(struct swarm *swarm, const char *healthy, json_object *hung)
+{
+    return swarm_keep(swarm,
+                      plugin_format(swarm->call, "%s; %s runs, and does not answer; restart it with: memories heal %s",
+                                    healthy, json_string_at(hung, 0), swarm->deployment));
+}
+
 static struct judgement judge(struct swarm *swarm, const struct count *count, json_object *services,
-                              const struct api_state *server)
+                              const struct api_state *server, json_object *hung)
 {
     struct memories_call *call = swarm->call;
     if (count->stopped == swarm->count)
@@ -147,6 +154,8 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
     if (node)
         return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s: %s", healthy, node->name,
                                                                                node_problem(swarm, node))) };
+    if (json_count(hung))
+        return (struct judgement){ "degraded", describe_hung(swarm, healthy, hung) };
     json_object *service = first_bad_service(services);
     if (!service && (server->late || server->alone))
         return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s", healthy,
@@ -248,12 +257,12 @@ static int add_server(struct swarm *swarm, json_object *document, const struct a
     return server_add_environment(swarm->call, swarm->spec, authority, document);
 }
 
-static int32_t answer(struct swarm *swarm, const struct api_state *server)
+static int32_t answer(struct swarm *swarm, const struct api_state *server, json_object *hung)
 {
     AUTO_JSON json_object *document = json_object_new_object();
     AUTO_JSON json_object *services = swarm->services_listed ? services_report(swarm) : json_object_new_array();
     struct count count = count_nodes(swarm);
-    struct judgement judgement = judge(swarm, &count, services, server);
+    struct judgement judgement = judge(swarm, &count, services, server, hung);
     int failed = swarm->out_of_memory || !services ? MEMORIES_NO_MEMORY : 0;
     failed |= services_count_endings(swarm, services);
     failed |= json_set_string(document, "status", judgement.status);
@@ -266,6 +275,7 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server)
     for (size_t i = 0; i < swarm->count; i++)
         failed |= add_member(swarm, members, &swarm->nodes[i]);
     failed |= json_set(document, "services", json_ref(services));
+    failed |= json_count(hung) ? json_set(document, "hung", json_ref(hung)) : 0;
     failed |= warn_of_versions(swarm, document);
     failed |= add_environment(swarm, document);
     failed |= add_server(swarm, document, server);
@@ -289,5 +299,8 @@ int32_t swarmed_status(struct memories_call *call, const char *request)
         code = api_state_read(&swarm, &server);
     if (!code)
         code = copies_survey(&swarm, &server);
-    return code ? code : answer(&swarm, &server);
+    AUTO_JSON json_object *hung = json_object_new_array();
+    if (!code && !json_get_bool(swarm.request, "brief", false))
+        code = hung_tasks_name(&swarm, &server, hung);
+    return code ? code : answer(&swarm, &server, hung);
 }

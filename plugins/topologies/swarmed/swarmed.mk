@@ -31,6 +31,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/plan/plan_services.c \
 	plugins/topologies/swarmed/plan/plan_worker.c \
 	plugins/topologies/swarmed/server/server.h \
+	plugins/topologies/swarmed/server/hung_tasks.c \
 	plugins/topologies/swarmed/server/server_api.c \
 	plugins/topologies/swarmed/server/server_copies.c \
 	plugins/topologies/swarmed/server/server_notes.c \

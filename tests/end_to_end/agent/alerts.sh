@@ -60,11 +60,14 @@ supervisor=$(pgrep -o -f "memories-node.*$node")
 workload=$(pgrep -P "$supervisor")
 kill -STOP "$workload"
 wait_until 30 has_told "[web] problem: it has not been well for"
-# Without the supervisor's word the workload is not known to hang, so that incident ends: visits have seen the silence.
+# Without the supervisor's word the workload is not known to work either.
 kill -STOP "$supervisor"
-wait_until 30 notices_are all health/unwell "begun over"
-contains "$(memories status web --json)" '"silent_nodes":["node1"]'
+for _ in 1 2 3; do # so long that visits see the silence
+    contains "$(memories status web --json)" '"silent_nodes":["node1"]'
+done
+equal "$(notices all health/unwell)" begun
 kill -CONT "$supervisor" "$workload"
+wait_until 30 notices_are all health/unwell "begun over"
 equal "$(notices all $memory)" begun
 expect 0 memories stop web
 wait_until 20 notices_are all $memory "begun over"

@@ -112,6 +112,10 @@ kill -KILL "$(cut -d' ' -f1 "$MEMORIES_STATE_DIR/local/$served/balancer/lock")"
 await_remark served "starting balancer, which has been off for"
 await_done "$served" "starting balancer"
 wait_until 30 status_has "Status: running" 1 served
+kill -STOP "$(pgrep -P "$(pgrep -P "$(cut -d' ' -f1 "$MEMORIES_STATE_DIR/local/$served/balancer/lock")")")"
+await_remark served "restarting balancer, which has not answered for"
+await_done "$served" "restarting balancer"
+wait_until 30 status_has "Status: running" 1 served
 expect 0 memories delete served
 
 # ---- A cluster ----

@@ -288,6 +288,11 @@ void api_break(const char *node)
     set_state(node, MEMORIES_STATE_BROKEN);
 }
 
+void api_lose_sight_of(const char *node, bool is_unknown)
+{
+    set_state(node, is_unknown ? MEMORIES_STATE_UNKNOWN : MEMORIES_STATE_READY);
+}
+
 void api_switch_off(const char *node)
 {
     set_state(node, MEMORIES_STATE_STOPPED);

@@ -64,6 +64,8 @@ const char *api_instance(const char *node);
 void api_lose(const char *node);
 void api_break(const char *node);
 void api_switch_off(const char *node);
+/* The cloud can't tell a node's state; or it can again, and the node runs. */
+void api_lose_sight_of(const char *node, bool is_unknown);
 /* The detail of the last entry of this event in the audit trail, as text; valid until the next call. NULL: there is none. */
 const char *api_audit(const char *event);
 

@@ -86,10 +86,17 @@ uint32_t balancer_state(const struct local *local, json_object **record)
     return is_stopping ? MEMORIES_STATE_PENDING : MEMORIES_STATE_READY;
 }
 
-json_object *balancer_see(const struct local *local)
+json_object *balancer_see(const struct local *local, bool *is_late)
 {
     AUTO_FREE char *directory = balancer_directory(local);
-    return directory ? balancer_see_members(directory) : NULL;
+    *is_late = false;
+    return directory ? balancer_see_members(directory, is_late) : NULL;
+}
+
+const char *balancer_hang(const struct local *local)
+{
+    AUTO_FREE char *directory = balancer_directory(local);
+    return directory ? balancer_find_hang(directory) : NULL;
 }
 
 int32_t balancer_check_program(struct problem *problem)
@@ -200,7 +207,7 @@ static int32_t write_text(const char *directory, const char *name, const char *t
 
 static int32_t write_configuration(const char *directory, json_object *record, struct problem *problem)
 {
-    AUTO_JSON json_object *seen = balancer_see_members(directory);
+    AUTO_JSON json_object *seen = balancer_see_members(directory, NULL);
     AUTO_FREE char *configuration = balancer_configuration(record, problem);
     AUTO_FREE char *states = configuration ? balancer_states(record, seen, problem) : NULL;
     if (!states || write_text(directory, "data/" BALANCER_STATES_FILE, states, problem))
@@ -395,7 +402,7 @@ static int32_t take_back(const struct balancer *balancer, struct problem *proble
 
 int32_t balancer_settle(const struct local *local, struct problem *problem)
 {
-    if (!is_changing(local))
+    if (!is_changing(local) || balancer_hang(local))
         return 0;
     AUTO_BALANCER struct balancer balancer;
     return balancer_open(local, &balancer, problem) ? problem->code : take_back(&balancer, problem);

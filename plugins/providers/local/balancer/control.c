@@ -17,19 +17,21 @@
 #include "plugins/providers/local/node/base.h"
 
 #define ANSWER_TIMEOUT_S 10
+/* For a read, which a status waits for. */
+#define LOOK_TIMEOUT_S 2
 #define START_TIMEOUT_S 40
 #define POLL_MS 10
 /* After so many starts in vain, no later one is waited for. */
 #define STARTS_MAX 2
 
 /* The path goes by /proc, because a socket address has room for 107 bytes only. */
-static int connect_to(const char *directory, const char *name)
+static int connect_to(const char *directory, const char *name, int timeout_s)
 {
     AUTO_FD int opened = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
     int fd = opened < 0 ? -1 : socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0)
         return -1;
-    const struct timeval limit = { .tv_sec = ANSWER_TIMEOUT_S };
+    const struct timeval limit = { .tv_sec = timeout_s };
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
     struct sockaddr_un address = { .sun_family = AF_UNIX };
@@ -40,10 +42,19 @@ static int connect_to(const char *directory, const char *name)
     return -1;
 }
 
+struct question {
+    const char *socket_name;
+    const char *command;
+    int timeout_s;
+    bool is_late; /* out: the time has run out */
+};
+
 /* All that comes until HAProxy closes the connection; the caller's (free). NULL: the command was not sent. */
-static char *ask(const char *directory, const char *socket_name, const char *command)
+static char *ask(const char *directory, struct question *question)
 {
-    AUTO_FD int fd = connect_to(directory, socket_name);
+    const char *command = question->command;
+    AUTO_FD int fd = connect_to(directory, question->socket_name, question->timeout_s);
+    question->is_late = fd < 0 && errno == EAGAIN;
     if (fd < 0 || send(fd, command, strlen(command), MSG_NOSIGNAL) < 0)
         return NULL;
     shutdown(fd, SHUT_WR);
@@ -52,8 +63,10 @@ static char *ask(const char *directory, const char *socket_name, const char *com
     FILE *out = open_memstream(&text, &length);
     if (!out)
         return NULL;
-    for (ssize_t got; (got = TEMP_FAILURE_RETRY(recv(fd, chunk, sizeof chunk, 0))) > 0;)
+    ssize_t got;
+    while ((got = TEMP_FAILURE_RETRY(recv(fd, chunk, sizeof chunk, 0))) > 0)
         fwrite(chunk, 1, (size_t)got, out);
+    question->is_late = got < 0 && errno == EAGAIN;
     if (!(ferror(out) | fclose(out)))
         return text;
     free(text);
@@ -61,6 +74,11 @@ static char *ask(const char *directory, const char *socket_name, const char *com
 }
 
 /* ---- The master process ---- */
+
+static char *tell_master(const char *directory, const char *command)
+{
+    return ask(directory, &(struct question){ BALANCER_MASTER_SOCKET, command, .timeout_s = ANSWER_TIMEOUT_S });
+}
 
 static int32_t fail_with_log(const char *directory, int32_t code, const char *message, struct problem *problem)
 {
@@ -84,7 +102,7 @@ static int64_t count_restarts(const char *directory)
  * last good one. */
 static bool ask_master(const char *directory, unsigned *failures)
 {
-    AUTO_FREE char *processes = ask(directory, BALANCER_MASTER_SOCKET, "show proc\n");
+    AUTO_FREE char *processes = tell_master(directory, "show proc\n");
     const char *count = processes ? strstr(processes, "[failed:") : NULL;
     return count && sscanf(count, "[failed: %u]", failures) == 1;
 }
@@ -116,7 +134,7 @@ int32_t balancer_reload(const char *directory, struct problem *problem)
     unsigned failures;
     if (await_master(directory, &failures, problem))
         return problem->code;
-    AUTO_FREE char *answer = ask(directory, BALANCER_MASTER_SOCKET, "reload\n");
+    AUTO_FREE char *answer = tell_master(directory, "reload\n");
     if (!answer)
         return fail_with_log(directory, MEMORIES_TRANSIENT, "the balancer's HAProxy has just ended", problem);
     if (await_master(directory, &failures, problem) || !failures)
@@ -175,19 +193,23 @@ static int add_member(json_object *members, char *line)
 }
 
 /* During a reload the former worker may take the question, and show no backend or end without an answer. */
-static char *ask_for_table(const char *directory)
+static char *ask_for_table(const char *directory, struct question *question)
 {
-    for (int tries = 0; tries < SHOW_TRIES; tries++) {
-        AUTO_FREE char *table = ask(directory, BALANCER_STATS_SOCKET, SHOW_MEMBERS);
+    for (int tries = 0; tries < SHOW_TRIES && !question->is_late; tries++) {
+        AUTO_FREE char *table = ask(directory, question);
         if (!table || strstr(table, "\n" BALANCER_BACKEND ",BACKEND,"))
             return STEAL(table);
     }
     return NULL;
 }
 
-json_object *balancer_see_members(const char *directory)
+json_object *balancer_see_members(const char *directory, bool *is_late)
 {
-    AUTO_FREE char *table = ask_for_table(directory);
+    struct question question = { BALANCER_STATS_SOCKET, SHOW_MEMBERS,
+                                 .timeout_s = is_late ? LOOK_TIMEOUT_S : ANSWER_TIMEOUT_S };
+    AUTO_FREE char *table = ask_for_table(directory, &question);
+    if (is_late)
+        *is_late = question.is_late;
     if (!table)
         return NULL;
     AUTO_JSON json_object *members = json_object_new_object();
@@ -195,4 +217,20 @@ json_object *balancer_see_members(const char *directory)
         if (text_begins_with(line, BALANCER_BACKEND ",") && add_member(members, line))
             return NULL;
     return STEAL(members);
+}
+
+/* ---- Whether it hangs ---- */
+
+const char *balancer_find_hang(const char *directory)
+{
+    struct node_error error;
+    AUTO_FREE char *text = node_status(directory, LOOK_TIMEOUT_S * 1000, &error);
+    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    if (!text && error.code == MEMORIES_TIMEOUT)
+        return "its supervisor does not answer";
+    if (json_says(json_at(json_get_array(status, "services"), 0), "state", "halted"))
+        return "a signal has halted its HAProxy";
+    struct question question = { BALANCER_STATS_SOCKET, "show version\n", .timeout_s = LOOK_TIMEOUT_S };
+    free(ask(directory, &question));
+    return question.is_late ? "its HAProxy does not answer" : NULL;
 }

@@ -3,6 +3,7 @@
 #define LOCAL_BALANCER_CONTROL_H
 
 #include <json-c/json.h>
+#include <stdbool.h>
 
 #include "plugins/providers/local/problem.h"
 
@@ -17,7 +18,11 @@ int32_t balancer_reload(const char *directory, struct problem *problem);
  *
  *     {"node1": {"health": "healthy", "reason": null, "passes": true}}
  *
- * `health` and `reason` are a member's outputs. `passes`: it is healthy, and has not failed its last check either. */
-json_object *balancer_see_members(const char *directory);
+ * `health` and `reason` are a member's outputs. `passes`: it is healthy, and has not failed its last check either.
+ * With `is_late` it waits only briefly, and tells whether that time has run out. */
+json_object *balancer_see_members(const char *directory, bool *is_late);
+
+/* Which part of a running balancer hangs, in words; NULL: none. It takes some seconds at most. */
+const char *balancer_find_hang(const char *directory);
 
 #endif

@@ -54,7 +54,11 @@ static int32_t answer_each(const struct batch *batch, step_function *step)
         }
         AUTO_JSON json_object *record = NULL;
         uint32_t state = balancer_state(batch->local, &record);
-        plugin_operation_result(batch->call, i, state, record ? balancer_outputs(record) : NULL, STOPPING_POLL_MS);
+        json_object *outputs = record ? balancer_outputs(record) : NULL;
+        const char *hang = !step && state == MEMORIES_STATE_READY ? balancer_hang(batch->local) : NULL;
+        if (hang)
+            json_set_string(outputs, "hangs", hang);
+        plugin_operation_result(batch->call, i, state, outputs, STOPPING_POLL_MS);
     }
     return MEMORIES_OK;
 }
@@ -126,16 +130,20 @@ const char *member_of_key(const char *key)
 }
 
 /* Without a balancer that runs no member gets traffic, whatever its check would say. */
-json_object *member_outputs(json_object *record, json_object *seen, const char *node)
+json_object *member_outputs(json_object *record, json_object *seen, bool is_late, const char *node)
 {
     json_object *member = json_get(seen, node);
-    const char *health = member ? json_get_string(member, "health") : seen ? "initial" : "unhealthy";
+    const char *health = member ? json_get_string(member, "health") : "initial";
+    const char *reason = json_get_string(member, "reason");
+    if (!seen) {
+        health = is_late ? "unknown" : "unhealthy";
+        reason = is_late ? "the balancer does not answer" : "the balancer does not run";
+    }
     AUTO_JSON json_object *outputs = json_object_new_object();
     int failed = json_set_string(outputs, "node", node);
     failed |= json_set_string(outputs, "address", json_get_string(json_get(record, "members"), node));
     failed |= json_set_string(outputs, "health", health);
-    failed |=
-        json_set_string(outputs, "reason", seen ? json_get_string(member, "reason") : "the balancer does not run");
+    failed |= json_set_string(outputs, "reason", reason);
     return failed ? NULL : STEAL(outputs);
 }
 
@@ -144,11 +152,13 @@ int32_t members_read(const struct batch *batch)
     settle(batch);
     AUTO_JSON json_object *record = NULL;
     balancer_state(batch->local, &record);
-    AUTO_JSON json_object *seen = balancer_see(batch->local);
+    bool is_late;
+    AUTO_JSON json_object *seen = balancer_see(batch->local, &is_late);
     for (size_t i = 0; i < batch->count; i++) {
         const char *node = member_of_key(batch->operations[i]->key);
         if (node && json_get(json_get(record, "members"), node))
-            plugin_operation_result(batch->call, i, MEMORIES_STATE_READY, member_outputs(record, seen, node), 0);
+            plugin_operation_result(batch->call, i, MEMORIES_STATE_READY, member_outputs(record, seen, is_late, node),
+                                    0);
         else
             plugin_operation_result(batch->call, i, MEMORIES_STATE_ABSENT, NULL, 0);
     }

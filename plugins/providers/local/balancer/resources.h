@@ -20,6 +20,6 @@ const char *member_of_key(const char *key);
 
 /* Out of the balancer's record, and of what balancer_see gave. The caller's; NULL: no memory. */
 json_object *balancer_outputs(json_object *record);
-json_object *member_outputs(json_object *record, json_object *seen, const char *node);
+json_object *member_outputs(json_object *record, json_object *seen, bool is_late, const char *node);
 
 #endif

@@ -55,6 +55,14 @@ bool node_is_stopping(const char *directory)
     return opened >= 0 && is_locked_in(opened, NODE_LOCK_STOPPING);
 }
 
+bool node_is_halted(const char *directory)
+{
+    struct node_record record;
+    AUTO_FD int opened = open_directory(directory);
+    AUTO_FD int lock = opened < 0 ? -1 : openat(opened, NODE_LOCK_FILE, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+    return lock >= 0 && node_record_read(lock, &record) && process_is_halted(record.pid);
+}
+
 /* --- sweep ------------------------------------------------------------------------------------------------------ */
 
 /* One node that is being swept. */
@@ -366,8 +374,10 @@ static void begin_stop(struct node_job *job, struct process *supervisor)
     AUTO_FD int lock = lock_for_stop(directory, job);
     int64_t deadline_ms = clock_monotonic_ms() + KILL_TIMEOUT_MS;
     while (lock >= 0 && node_lock_held(lock, NODE_LOCK_ALIVE)) {
-        if (tell_by_socket(directory, supervisor) || tell_by_signal(lock, supervisor))
+        if (tell_by_socket(directory, supervisor) || tell_by_signal(lock, supervisor)) {
+            process_kill(supervisor, SIGCONT); /* so that the services of a halted one get their time to end */
             return;
+        }
         if (clock_monotonic_ms() > deadline_ms) {
             job->result =
                 node_fail(&job->error, MEMORIES_FAILED, "the supervisor of %s can't be found", job->directory);

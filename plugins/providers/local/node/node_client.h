@@ -93,6 +93,8 @@ size_t node_sweep_all(struct node_job *nodes, size_t count);
 bool node_is_running(const char *directory);
 /* Whether it still runs, but has been told to stop. */
 bool node_is_stopping(const char *directory);
+/* Whether a signal has stopped its supervisor, so that there is no use in waiting for an answer. */
+bool node_is_halted(const char *directory);
 
 /*
  * What the supervisor says about itself, or NULL with the reason in `error`: MEMORIES_NOT_FOUND when the node does not
@@ -110,7 +112,8 @@ bool node_is_stopping(const char *directory);
  * isolation); null when it does not run. A service's state:
  *     waiting  for its start delay, for the commands, or for the next try after it ended (exit says how)
  *     running
- *     halted   its process is there, and a signal has stopped it (SIGSTOP)
+ *     launching  its process is a launcher that waits for the node's shipment
+ *     halted   its process is there, and a signal (SIGSTOP) has stopped it or another one of its process group
  *     exited   ended well, and its policy is not to start it again
  *     failed   ended badly, and its policy is not to start it again
  * restarts counts starts after the first one. exit: how it ended last: "exit 1", "signal 9", "can't execute /x: …".

@@ -13,11 +13,23 @@
 #include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 
-uint64_t process_start_time(pid_t pid)
+static char *read_stat(pid_t pid)
 {
     char path[32];
     snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    AUTO_FREE char *stat = fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
+    return fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
+}
+
+bool process_is_halted(pid_t pid)
+{
+    AUTO_FREE char *stat = read_stat(pid);
+    const char *field = stat ? strrchr(stat, ')') : NULL;
+    return field && !strncmp(field, ") T", 3);
+}
+
+uint64_t process_start_time(pid_t pid)
+{
+    AUTO_FREE char *stat = read_stat(pid);
     /* The second field is the name, in brackets, and may hold anything; the third is the state, the 22nd the time. */
     const char *field = stat ? strrchr(stat, ')') : NULL;
     if (!field || !field[1] || strchr("ZX", field[2]))

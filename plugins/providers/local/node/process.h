@@ -25,6 +25,9 @@ struct process {
 /* The start time of process `pid` in /proc/PID/stat; 0: there is no such process, or it is a zombie. */
 uint64_t process_start_time(pid_t pid);
 
+/* Whether a signal has stopped it. A debugger's stop does not count. */
+bool process_is_halted(pid_t pid);
+
 /* Holds process `pid` if it has this start time; 0: any. False: there is no such process, and none is held. */
 bool process_hold(struct process *process, pid_t pid, uint64_t start_time);
 void process_release(struct process *process);

@@ -10,6 +10,7 @@
 
 #include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/process.h"
 
 static int append(struct process_list *list, pid_t pid)
 {
@@ -82,6 +83,28 @@ static char *read_of(pid_t pid, const char *name)
     char path[64];
     snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
     return fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
+}
+
+bool processes_have_halted(pid_t leader)
+{
+    struct process_list list = { NULL, 0, 0 };
+    bool is_halted = false;
+    int failed = append_children(&list, leader);
+    for (size_t i = 0; !failed && !is_halted && i < list.count; i++) {
+        if (getpgid(list.pids[i]) != leader)
+            continue;
+        is_halted = process_is_halted(list.pids[i]);
+        failed = append_children(&list, list.pids[i]);
+    }
+    processes_free(&list);
+    return is_halted;
+}
+
+char *processes_read_command(pid_t pid, size_t *bytes)
+{
+    char path[32];
+    snprintf(path, sizeof path, "/proc/%d/cmdline", pid);
+    return fs_read(AT_FDCWD, path, SIZE_MAX, bytes);
 }
 
 int64_t processes_cpu_ns(const struct process_list *list)

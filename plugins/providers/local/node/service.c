@@ -10,6 +10,7 @@
 
 #include "common/base/clock.h"
 #include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/processes.h"
 
 #define BACKOFF_MAX_MS 10000
 #define UPTIME_GOOD_MS 10000
@@ -150,6 +151,7 @@ void service_stop(struct service *service)
         return;
     service->kill_at_ms = clock_monotonic_ms() + service->definition->stop_timeout_ms;
     kill(-service->pid, SIGTERM);
+    kill(-service->pid, SIGCONT); /* a halted process would not see it */
 }
 
 void service_restart(struct service *service)
@@ -176,12 +178,31 @@ const char *service_state_name(enum service_state state)
     return names[state];
 }
 
-const char *service_shown_state(const struct service *service)
+static bool is_halted(pid_t pid)
 {
     siginfo_t info = { .si_pid = 0 };
-    bool is_halted = service->state == SERVICE_RUNNING &&
-                     !waitid(P_PID, (id_t)service->pid, &info, WSTOPPED | WNOHANG | WNOWAIT) && info.si_pid;
-    return is_halted ? "halted" : service_state_name(service->state);
+    return (!waitid(P_PID, (id_t)pid, &info, WSTOPPED | WNOHANG | WNOWAIT) && info.si_pid) ||
+           processes_have_halted(pid);
+}
+
+/* The process is still `receiver.py launch CONFIGURATION NAME` (docs/shipping.md). With further words it runs a
+ * stand-in, of which the topology judges. */
+static bool is_launcher(pid_t pid)
+{
+    static const char mark[] = "/shipping/receiver.py\0launch";
+    size_t bytes = 0, words = 0;
+    AUTO_FREE char *command = processes_read_command(pid, &bytes);
+    const char *found = command ? memmem(command, bytes, mark, sizeof mark) : NULL;
+    for (const char *at = found ? found + sizeof mark : NULL; at && at < command + bytes; at++)
+        words += !*at;
+    return words == 2;
+}
+
+const char *service_shown_state(const struct service *service)
+{
+    if (service->state != SERVICE_RUNNING)
+        return service_state_name(service->state);
+    return is_halted(service->pid) ? "halted" : is_launcher(service->pid) ? "launching" : "running";
 }
 
 int64_t service_up_ms(const struct service *service)

@@ -64,7 +64,7 @@ void service_restart(struct service *service);
 void service_kill(struct service *service);
 
 const char *service_state_name(enum service_state state);
-/* The state for the status: as above, or "halted" for a process that a signal has stopped. */
+/* The state for the status: as above, "halted" or "launching" (node_status in node_client.h). */
 const char *service_shown_state(const struct service *service);
 /* How long it has been running; -1 when it does not. */
 int64_t service_up_ms(const struct service *service);

@@ -15,6 +15,7 @@ static void take_report(struct swarm *swarm, struct gateway_report *report,
     const char *state = json_get_string(body, "state"), *message = json_get_string(body, "message");
     if (!state) {
         report->silence = swarm_keep(swarm, http_problem(swarm->call, response));
+        report->hangs = response->error_code == MEMORIES_TIMEOUT && response->sent;
         return;
     }
     report->is_serving = !strcmp(state, "serving");

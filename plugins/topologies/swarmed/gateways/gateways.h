@@ -35,6 +35,7 @@ struct gateway_report {
     const struct swarm_node *node;
     bool is_former;      /* as task_is_former */
     const char *silence; /* why it does not answer; NULL: it does */
+    bool hangs;          /* it has taken the connection, and that is all */
     bool is_serving;
     int64_t since_ms;    /* in its state */
     const char *message; /* what is wrong; or NULL */
@@ -44,7 +45,7 @@ struct gateway_report {
     } routes[GATEWAY_ROUTES_MAX];
     size_t route_count;
 };
-/* Fills swarm->gateways, once in a call. */
+/* Fills swarm->gateways, once in a call, in the order of containers_find. */
 int32_t gateway_reports_read(struct swarm *swarm);
 /* -1: it has no such port. */
 int64_t gateway_report_working(const struct gateway_report *report, int port);

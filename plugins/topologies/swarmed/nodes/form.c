@@ -558,7 +558,10 @@ static int32_t set_services(struct swarm *swarm)
 {
     if (json_get_bool(swarm->request, "release_data", false))
         return volumes_release(swarm);
-    int32_t code = server_secrets_settle(swarm);
+    int32_t code = hung_tasks_end(swarm);
+    if (code || swarm->waiting)
+        return code;
+    code = server_secrets_settle(swarm);
     if (!code)
         code = gateways_settle(swarm);
     if (!code)

@@ -507,7 +507,9 @@ int32_t swarmed_release(struct memories_call *call, const char *request)
     if (release.survivor && (code = check_survivor(&release)))
         return code;
     choose_manager(&release);
-    if (swarm_is_absent(&release.swarm) || leave_all(&release))
+    /* Without a balancer the requests of a node that restarts are lost anyway. */
+    bool is_in_vain = release.is_resting && !json_get(release.swarm.spec, "load_balancer");
+    if (swarm_is_absent(&release.swarm) || leave_all(&release) || is_in_vain)
         memcpy(release.released, release.leaving, release.swarm.count);
     else
         code = release.swarm.manager ? go_on(&release) : go_without_manager(&release);

@@ -39,6 +39,11 @@ int32_t api_await(struct swarm *swarm);
  */
 int32_t api_stop_before_database(struct swarm *swarm, const bool *leaving);
 
+/* hung_tasks.c: adds "memories-db on manager-1" to an array for each task of the gateways and the server that hangs. */
+int32_t hung_tasks_name(struct swarm *swarm, const struct api_state *state, json_object *names);
+/* A step of converge, for a start or a healing: ends these tasks, so that Docker starts others. */
+int32_t hung_tasks_end(struct swarm *swarm);
+
 /* server_copies.c: which notes the tasks have. Servers of an earlier revision do not tell, and take no orders. */
 bool copies_are_told(const struct swarm *swarm);
 /* For `status`: learns what memories-db has. It is asked only if the tasks of memories-api can't speak for it. */

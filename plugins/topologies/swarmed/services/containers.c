@@ -41,7 +41,8 @@ int32_t containers_find(struct swarm *swarm, const char *service, struct contain
         const struct swarm_node *node = swarm_node_of(swarm, task);
         bool runs = task_is_wanted(task) && !strcmp(task_state(task), "running") && container_of(task);
         if (runs && node && node->info && json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")))
-            (*list)[(*count)++] = (struct container){ node, container_of(task), task_is_former(listed, task) };
+            (*list)[(*count)++] =
+                (struct container){ node, container_of(task), task_is_former(listed, task), task_age_ms(swarm, task) };
     }
     qsort(*list, *count, sizeof **list, by_node);
     return MEMORIES_OK;

@@ -120,6 +120,7 @@ struct container {
     const struct swarm_node *node;
     const char *id;
     bool is_former; /* as task_is_former */
+    int64_t age_ms; /* as task_age_ms */
 };
 int32_t containers_find(struct swarm *swarm, const char *service, struct container **list, size_t *count);
 /* Returns when they have ended, or their engines have refused. A program that takes longer is killed. */

@@ -33,6 +33,8 @@ static const struct {
     { "halted", "ready", false, "{'reached':true,'program':'halted'}" },
     { "crashing", "ready", false, "{'reached':true,'program':'crashing'}" },
     { "ended", "ready", false, "{'reached':true,'program':'ended'}" },
+    { "waiting", "ready", false, "{'reached':true,'program':'waiting'}" },
+    { "launching", "ready", false, "{'reached':true,'program':'waiting','starting':true}" },
     { "server", "ready", true, "{'reached':true,'program':'halted'}" }, /* another program than the one that votes */
     { "hung", "ready", false, "{'reached':true}" },
     { "cut", "ready", false, "{'seen_by_peers':false}" },
@@ -154,6 +156,8 @@ static const struct {
     { "ok ok unknown", "wait" },
     { "ok ok starting", "wait" },
     { "ok ok ended", "ended" },
+    { "ok ok waiting", "waiting" },
+    { "ok ok launching", "wait" },
     { "ok ok ok lost lost", "replace replace" },
     { "ok ok ok off cut", "start restart" },
     /* The milder remedy comes first. */

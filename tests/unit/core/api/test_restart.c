@@ -30,6 +30,50 @@ START_TEST(nodes_take_turns)
 }
 END_TEST
 
+START_TEST(a_topology_that_rests_is_told_before_each_turn)
+{
+    setenv("MEMORIES_FAKE_RESTS", "1", 1);
+    api_deploy("{fake_nodes: 2, fake_max_unavailable: 1}");
+    restart(NULL);
+    ck_assert_str_eq(api_events(), "release: start: node1 of node1 node2\n"
+                                   "restart\nstop node/node1\nstart node/node1\nconverge\n"
+                                   "release: start: node2 of node1 node2\n"
+                                   "restart\nstop node/node2\nstart node/node2\nconverge\n");
+    AUTO_ERROR memories_error *error = NULL;
+    memories_config *config = api_config("fake", "{fake_nodes: 2, fake_max_unavailable: 1, fake_content: new}");
+    memories_deployment *updated = memories_update(context, "one", config, 0, &error);
+    memories_config_free(config);
+    api_expect(updated, error, "running");
+    const char *events = api_events();
+    ck_assert_ptr_nonnull(strstr(events, "release: update: node1 of node1 node2\nupdate node/node1\nconverge\n"));
+    ck_assert_ptr_nonnull(strstr(events, "release: update: node2 of node1 node2\nupdate node/node2\nconverge\n"));
+    unsetenv("MEMORIES_FAKE_RESTS");
+}
+END_TEST
+
+static void expect_seen_as(const char *word, const char *part)
+{
+    memories_cluster_status *status = memories_status(context, "one", NULL);
+    memories_deployment_list *list = memories_list(context, NULL);
+    ck_assert_str_eq(memories_cluster_status_status(status), word);
+    ck_assert_ptr_nonnull(strstr(memories_cluster_status_json(status), part));
+    ck_assert_str_eq(memories_deployment_status(memories_deployment_list_at(list, 0)), word);
+    memories_deployment_list_free(list);
+    memories_cluster_status_free(status);
+    api_expect_status(word);
+}
+
+START_TEST(a_node_in_an_unknown_state_is_not_healthy)
+{
+    api_deploy("{fake_nodes: 2}");
+    api_lose_sight_of("node2", true);
+    expect_seen_as("degraded", "\"healthy\":false");
+    expect_seen_as("degraded", "node2 is in an unknown state");
+    api_lose_sight_of("node2", false);
+    expect_seen_as("running", "\"healthy\":true");
+}
+END_TEST
+
 /* A cluster that has lost one member can't spare another. */
 START_TEST(a_node_that_does_not_work_has_its_turn_first)
 {
@@ -367,6 +411,8 @@ int main(void)
     TCase *cases = tcase_create("restart");
     tcase_add_checked_fixture(cases, api_set_up, api_tear_down);
     tcase_add_test(cases, nodes_take_turns);
+    tcase_add_test(cases, a_topology_that_rests_is_told_before_each_turn);
+    tcase_add_test(cases, a_node_in_an_unknown_state_is_not_healthy);
     tcase_add_test(cases, a_node_that_does_not_work_has_its_turn_first);
     tcase_add_test(cases, one_node_is_restarted_alone);
     tcase_add_test(cases, at_once_nothing_else_is_touched_or_waited_for);

@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/node/units.h"
 #include "core/status/due_restarts.h"
+#include "core/status/programs.h"
 
 #define SEEDS 2000
 
@@ -25,6 +26,15 @@ START_TEST(programs_come_with_their_lines)
                      "\"last_lines\":\"db failed 0 0 -1 -1\\ncaf\xEF\xBF\xBD\\n\"},"
                      "{\"node\":\"node1\",\"name\":\"db\",\"state\":\"running\",\"exit\":null,\"restarts\":0,"
                      "\"short_runs\":0,\"up_ms\":12000,\"last_lines\":null}]");
+}
+END_TEST
+
+START_TEST(a_launcher_is_a_program_that_waits)
+{
+    char output[] = "web launching 1 0 1767225600 40 signal 15\n";
+    AUTO_JSON json_object *programs = json_object_new_array();
+    ck_assert_int_eq(units_parse(output, "node1", programs), 0);
+    ck_assert(program_is_waiting(json_at(programs, 0)) && !program_is_in_trouble(json_at(programs, 0)));
 }
 END_TEST
 
@@ -85,6 +95,7 @@ int main(void)
 {
     TCase *test_case = tcase_create("units");
     tcase_add_test(test_case, programs_come_with_their_lines);
+    tcase_add_test(test_case, a_launcher_is_a_program_that_waits);
     tcase_add_test(test_case, restarts_that_are_due_become_one_warning);
     tcase_add_test(test_case, any_output_gives_valid_json);
     Suite *suite = suite_create("units");

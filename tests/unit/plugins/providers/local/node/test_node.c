@@ -227,6 +227,19 @@ START_TEST(a_halted_service_is_told_apart)
 }
 END_TEST
 
+START_TEST(a_service_is_halted_with_any_process_of_its_group)
+{
+    const char *node = node_make("n", SHELL("setsid sleep 1000 & echo $! > job; sleep 1000 & echo $! > child; wait"));
+    node_must_start(node);
+    wait_until(pid_in(node, "data/child") && getpgid(pid_in(node, "data/job")) == pid_in(node, "data/job"));
+    ck_assert_int_eq(kill(pid_in(node, "data/job"), SIGSTOP), 0);
+    wait_until(process_is_halted(pid_in(node, "data/job")));
+    ck_assert_str_eq(service_member(node, 0, "state"), "running");
+    ck_assert_int_eq(kill(pid_in(node, "data/child"), SIGSTOP), 0);
+    wait_until(!strcmp(service_member(node, 0, "state"), "halted"));
+}
+END_TEST
+
 START_TEST(what_a_service_leaves_in_its_group_ends_with_it)
 {
     const char *node = node_make("n", SHELL("sleep 1000 & echo $! > child; wait"));
@@ -893,6 +906,7 @@ int main(void)
     tcase_add_test(test_case, restarts_back_off);
     tcase_add_test(test_case, a_killed_service_comes_back);
     tcase_add_test(test_case, a_halted_service_is_told_apart);
+    tcase_add_test(test_case, a_service_is_halted_with_any_process_of_its_group);
     tcase_add_test(test_case, what_a_service_leaves_in_its_group_ends_with_it);
     tcase_add_loop_test(test_case, a_service_that_cannot_be_executed_fails_the_start, 0, COUNT(unstartable));
     tcase_add_test(test_case, a_missing_program_of_a_delayed_service_is_told_at_once);
