@@ -115,19 +115,6 @@ static void keep_old(const struct swarm *swarm, struct tasks *tasks)
     tasks->count = kept;
 }
 
-/* The copy of the notes that a task of memories-api has ends with it, and may be the last one. */
-static int32_t keep_unless_needed(struct swarm *swarm, struct tasks *copies)
-{
-    struct tasks databases;
-    struct container_run *runs = NULL;
-    int32_t code = find_tasks(swarm, SERVER_DATABASE, &databases);
-    if (!code)
-        code = probe(swarm, SERVER_DATABASE, &databases, &runs);
-    if (code || !databases.count || !runs[0].output || !text_begins_with(runs[0].output, "ready"))
-        copies->count = 0;
-    return code;
-}
-
 static int32_t end_those_of(struct swarm *swarm, const char *service)
 {
     struct tasks tasks;
@@ -135,8 +122,11 @@ static int32_t end_those_of(struct swarm *swarm, const char *service)
     keep_old(swarm, &tasks);
     for (int round = 0; !code && round < 2; round++) /* one late answer is no reason */
         code = keep_hung(swarm, service, &tasks);
+    bool is_spare = true; /* the copy of the notes that a task of memories-api has ends with it */
     if (!code && tasks.count && !strcmp(service, SERVER_API))
-        code = keep_unless_needed(swarm, &tasks);
+        code = copies_are_spare(swarm, &is_spare);
+    if (!is_spare)
+        return code;
     for (size_t i = 0; !code && i < tasks.count; i++) {
         plugin_log(swarm->call, MEMORIES_LOG_WARNING, "ending the task of %s on %s, which does not answer", service,
                    tasks.items[i].node->name);

@@ -56,6 +56,8 @@ int32_t copies_settle(struct swarm *swarm, struct api_state *state, bool *are_st
 /* Before the tasks of memories-api are changed. *are_needed: they may have the last copies, and have to stay. Fails
  * then if that change is what was asked for. */
 int32_t copies_check_change(struct swarm *swarm, bool *are_needed);
+/* Whether memories-db is seen to have the notes that are on record, so that a copy which can't be asked may go. */
+int32_t copies_are_spare(struct swarm *swarm, bool *are_spare);
 /* The task of memories-api whose copy a backup should have; NULL: that of memories-db. has_failed: it gives none. */
 const struct container *copies_choose(const struct swarm *swarm, const struct api_state *state, bool has_failed);
 

@@ -141,6 +141,17 @@ int32_t copies_check_change(struct swarm *swarm, bool *are_needed)
                        "the tasks of " SERVER_API " are not replaced: they may have the last copies of the notes");
 }
 
+int32_t copies_are_spare(struct swarm *swarm, bool *are_spare)
+{
+    struct api_state state = { 0 };
+    int32_t code = api_state_ask_database(swarm, &state);
+    const struct server_health *primary = &state.database_health;
+    *are_spare = !code && state.database.node && primary->state == SERVER_READY && !primary->copy.is_displaced &&
+                 !json_get_bool(server_recorded(swarm->request), "lost", false) &&
+                 (!copies_are_told(swarm) || is_as_recorded(swarm, &primary->copy));
+    return code;
+}
+
 /* ---- Backup ---- */
 
 const struct container *copies_choose(const struct swarm *swarm, const struct api_state *state, bool has_failed)
