@@ -214,6 +214,17 @@ static int warn_of_survivor(const struct cluster *cluster, const struct member *
     return add_warning(result, text);
 }
 
+/* Where nothing is lost, an etcd that has ended is read only if its disk is full: for any other reason its database may
+ * be what is broken, and backups of that would push out the good ones. At each try to start it frees the 64 MB that it
+ * had reserved for its log. */
+static const char *condition_for_reading(const struct cluster *cluster, const struct member *member)
+{
+    if (member->is_mute || cluster_has_lost_majority(cluster) || data_are_lost(cluster))
+        return "";
+    return "[ $(($(stat -f -c '%a * %S' .))) -lt 128000000 ] || { echo 'no member answers, and the disk of this one is "
+           "not full; `memories status` tells why its etcd has ended' >&2; exit 1; }\n";
+}
+
 /* An etcd that has started without a majority answers no client. Its database is a snapshot without the digest, and
  * stands still once the member has applied its log. Which of several such members knows most, none of them tells.
  * Root reads it among files of etcd's account, so it follows no symbolic link. */
@@ -229,7 +240,8 @@ static int32_t name_database(struct cluster *cluster, const struct member *membe
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "member", member->name) | warn_of_survivor(cluster, member, result);
     json_object *read = json_set_new_object(result, "read");
-    failed |= json_set_string(read, "node", member->name) | json_set_string(read, "script", script);
+    const char *whole = plugin_format(cluster->call, "%s%s", condition_for_reading(cluster, member), script);
+    failed |= !whole || json_set_string(read, "node", member->name) || json_set_string(read, "script", whole);
     return plugin_result(cluster->call, failed ? NULL : STEAL(result));
 }
 
@@ -245,8 +257,7 @@ static const struct member *find_silent_source(const struct cluster *cluster)
             return member;
         ended = ended ? ended : member;
     }
-    /* One that has lost only its log still has a database. */
-    return cluster_has_lost_majority(cluster) || data_are_lost(cluster) ? ended : NULL;
+    return ended; /* one that has lost only its log, or has filled its disk, still has a database */
 }
 
 static bool is_better_source(const struct cluster *cluster, const struct member *member, const struct member *other)
