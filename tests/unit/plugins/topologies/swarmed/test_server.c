@@ -183,6 +183,22 @@ START_TEST(clients_are_told_a_managers_address)
 }
 END_TEST
 
+/* One that is still starting, or says what is wrong, does not hang. */
+START_TEST(a_task_that_hangs_is_named)
+{
+    static const char *const failures[] = {
+        "memories-server: no answer from 127.0.0.1 port 8000: Resource temporarily unavailable",
+        "memories-server: no answer from 127.0.0.1 port 8000: Connection refused",
+        "memories-server: 127.0.0.1 port 8000 is not well: HTTP/1.1 503 Service Unavailable",
+    };
+    swarmed_open_formed(1, 1, "");
+    fake_server.failure = failures[_i];
+    json_object *status = swarmed_call(swarmed->status);
+    ck_assert_int_eq(json_has_string(json_get(status, "hung"), "memories-db on worker-1"), !_i);
+    ck_assert(_i || json_says(status, "status", "degraded"));
+}
+END_TEST
+
 START_TEST(tasks_without_the_notes_are_waited_for)
 {
     swarmed_open_formed(1, 2, "");
@@ -422,6 +438,7 @@ int main(void)
     tcase_add_loop_test(tests, another_release_of_memories_comes_by_an_update_only, 0, 2);
     tcase_add_test(tests, an_image_that_no_node_has_gives_way_to_the_installed_one);
     tcase_add_loop_test(tests, clients_are_told_a_managers_address, 0, 2);
+    tcase_add_loop_test(tests, a_task_that_hangs_is_named, 0, 3);
     tcase_add_loop_test(tests, tasks_without_the_notes_are_waited_for, 0, 2);
     tcase_add_test(tests, a_lost_worker_is_noticed_without_the_port);
     tcase_add_loop_test(tests, what_the_image_lacks_is_told, 0, 2);
