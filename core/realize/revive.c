@@ -162,17 +162,34 @@ static json_object *find_hung(json_object *resources)
     return STEAL(keys);
 }
 
+/* Those that hang at each look for some time: a late answer on a busy machine is no reason to cut connections. */
+static json_object *await_hung(struct session *session, memories_error **error)
+{
+    int64_t began_ms = clock_monotonic_ms();
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    for (;;) {
+        AUTO_JSON json_object *hung = resources ? find_hung(resources) : NULL;
+        if (!hung)
+            return error_null(error);
+        if (!json_object_object_length(hung) || clock_monotonic_ms() - began_ms >= SILENCE_MS)
+            return STEAL(hung);
+        session_wait(session, LOOK_EVERY_MS);
+        if (atomic_load(&session->context->cancel)) {
+            session_cancelled(session, error);
+            return NULL;
+        }
+        json_object_put(resources);
+        resources = session_refresh(session, error);
+    }
+}
+
 int session_revive_others(struct session *session, memories_error **error)
 {
-    AUTO_JSON json_object *recorded = session_recorded(session, error);
-    AUTO_JSON json_object *suspects = recorded ? find_hung(recorded) : NULL;
-    if (!suspects || !json_object_object_length(suspects))
-        return suspects ? 0 : error_no_memory(error);
-    /* One late answer is no reason to cut its connections. */
-    AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *hung = resources ? find_hung(resources) : NULL;
-    if (!hung || !json_object_object_length(hung))
-        return hung ? 0 : error_no_memory(error);
+    AUTO_JSON json_object *hung = await_hung(session, error);
+    if (!hung)
+        return atomic_load(&session->context->cancel) ? MEMORIES_CANCELLED : MEMORIES_FAILED;
+    if (!json_object_object_length(hung))
+        return 0;
     tell(session, hung, "restarting what hangs");
     int failed = power_switch_keys(session, hung, true, error);
     return failed ? failed : power_switch_keys(session, hung, false, error);

@@ -47,7 +47,7 @@ agent_start
 await_remark swarm "restarting memories-gateway on worker-1, which has not answered for"
 wait_until 120 is_running
 agent_stop
-equal "$(count_events swarm restart)" 0
+memories events swarm --json | lacks '"event":"restart"'
 
 echo "heal does the same for the server"
 for role in db api worker; do
