@@ -87,16 +87,31 @@ static int weigh_set(const struct session *session, const char *name, json_objec
     return failed;
 }
 
+/* A node that stays, and from which the others might get their data back; or NULL. */
+static json_object *find_survivor(json_object *set, json_object *leaving)
+{
+    json_object *copies = json_get_array(set, "copies"), *best = lineage_best(set, copies);
+    for (size_t i = 0; i < json_count(copies); i++) {
+        json_object *copy = json_at(copies, i);
+        bool may_have = copy == best || (lineage_kind_of(set, copy) == COPY_UNKNOWN && json_count(copies) > 1);
+        if (may_have && !json_get(leaving, json_get_string(copy, "node")) && !json_get_bool(copy, "backup_only", false))
+            return copy;
+    }
+    return NULL;
+}
+
 static int give_up_lost(struct session *session, const char *name, json_object *set, json_object *leaving,
                         struct copies_risk *risk, memories_error **error)
 {
-    json_object *best = lineage_best(set, json_get_array(set, "copies"));
-    const char *node = json_get_string(best, "node");
-    if (!best || json_get(leaving, node) || json_get_bool(best, "backup_only", false))
+    json_object *survivor = find_survivor(set, leaving);
+    if (!survivor)
         return json_set_bool(risk->given_up, name, true) ? error_no_memory(error) : 0;
-    error_set(error, MEMORIES_CONFLICT, "%s of %s still has the data (%s) that the others have lost", node, session->id,
-              name);
-    error_hint(error, "save them with `memories backup %s FILE`, and bring them back with `memories restore %s FILE`",
+    error_set(error, MEMORIES_CONFLICT, "%s of %s %s the data (%s) that the others have lost",
+              json_get_string(survivor, "node"), session->id,
+              lineage_kind_of(set, survivor) == COPY_OWN ? "still has" : "may still have", name);
+    error_hint(error,
+               "save them with `memories backup %s FILE`, and bring them back with `memories restore %s FILE`; or "
+               "replace that node too, with --node",
                session->id, session->id);
     return MEMORIES_CONFLICT;
 }
@@ -215,7 +230,7 @@ int copies_add_emptied(struct session *session, bool with_lost, json_object *nam
     if (!json_get_bool(session->topology->description, "tells_data", false))
         return 0;
     AUTO_JSON json_object *status = look(session, INSPECT_UNITS, error);
-    AUTO_JSON json_object *emptied = with_lost || !find_lost(status) ? survey_emptied_nodes(status) : NULL;
+    AUTO_JSON json_object *emptied = with_lost || !find_lost(status) ? survey_emptied_nodes(session, status) : NULL;
     json_each_member(emptied, node, unused) {
         if (!json_has_string(names, node) && json_add_string(names, node))
             return error_no_memory(error);

@@ -9,6 +9,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/data/survey.h"
 #include "core/node/units.h"
 #include "core/status/programs.h"
 
@@ -61,9 +62,7 @@ static int give_up(const struct watch *watch, json_object *program, memories_err
 /* No waiting brings a program its data back (docs/documents.md, "Data: lineage and revision"). */
 static bool lacks_its_data(const struct watch *watch, json_object *program)
 {
-    const char *exit = json_get_string(program, "exit");
-    return json_get_bool(watch->session->topology->description, "tells_data", false) && exit &&
-           !strcmp(exit, "exit 66") && program_is_waiting(program);
+    return survey_is_emptied(watch->session, program) && program_is_waiting(program);
 }
 
 static int give_up_without_data(const struct watch *watch, json_object *program, memories_error **error)

@@ -10,9 +10,6 @@
 #include "core/record/lineage.h"
 #include "core/session/lineages.h"
 
-/* How a program ends that has had data and finds none: with EX_NOINPUT. */
-#define EXIT_WITHOUT_DATA "exit 66"
-
 static bool tells_data(const struct session *session)
 {
     return json_get_bool(session->topology->description, "tells_data", false);
@@ -26,13 +23,19 @@ bool survey_is_possible(const struct session *session)
 
 /* ---- The copies ---- */
 
-json_object *survey_emptied_nodes(json_object *status)
+/* 66 is EX_NOINPUT. */
+bool survey_is_emptied(const struct session *session, json_object *program)
+{
+    return tells_data(session) && json_says(program, "exit", "exit 66");
+}
+
+json_object *survey_emptied_nodes(const struct session *session, json_object *status)
 {
     AUTO_JSON json_object *emptied = json_object_new_object();
     json_object *programs = json_get_array(status, "programs");
     for (size_t i = 0; i < json_count(programs); i++) {
         const char *node = json_get_string(json_at(programs, i), "node");
-        if (node && json_says(json_at(programs, i), "exit", EXIT_WITHOUT_DATA) && json_set_bool(emptied, node, true))
+        if (node && survey_is_emptied(session, json_at(programs, i)) && json_set_bool(emptied, node, true))
             return NULL;
     }
     return STEAL(emptied);
@@ -41,7 +44,7 @@ json_object *survey_emptied_nodes(json_object *status)
 /* {node: true} of those that can't tell that they have no data. */
 static json_object *find_bare(const struct session *session, json_object *resources, json_object *status)
 {
-    AUTO_JSON json_object *bare = tells_data(session) ? survey_emptied_nodes(status) : json_object_new_object();
+    AUTO_JSON json_object *bare = survey_emptied_nodes(session, status);
     for (size_t i = 0; i < json_count(resources); i++) {
         json_object *resource = json_at(resources, i);
         const char *node = json_get_string(resource, "node");

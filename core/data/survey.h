@@ -18,7 +18,9 @@ bool survey_is_possible(const struct session *session);
 int survey_take(struct session *session, json_object *resources, json_object *status, unsigned flags,
                 memories_error **error);
 
-/* {node: true} of those in a status on which a program refuses to begin without its data. New reference. */
-json_object *survey_emptied_nodes(json_object *status);
+/* Whether the program has last ended because it has had data, and finds none. */
+bool survey_is_emptied(const struct session *session, json_object *program);
+/* {node: true} of those in a status that have such a program. New reference. */
+json_object *survey_emptied_nodes(const struct session *session, json_object *status);
 
 #endif
