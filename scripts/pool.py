@@ -8,8 +8,8 @@ file as under `make check`, and a line of RESULT WALL_S PROCESSOR_S LIST TEST BU
 The long tests, at the head of the queue, wait for much of their time, and are busy in bursts: two for each processor
 always run. The short ones at its end hardly wait. They fill the gaps: one begins whenever processors are idle. A test
 of the list "system" has dozens of processes that get busy all at once: of these, one more than there are processors run
-at most, and one more than twice as many when no others are left to begin. Of those that boot machines ("booted" is
-in their names) one for each processor runs at most: with more, the machines miss the time limits of memories.
+at most, and one more than twice as many when no others are left to begin. Of those that boot machines
+(BOOTING) one for each processor runs at most: with more, the machines miss the time limits of memories.
 With --alone one test runs at a time.
 
 A test that has not ended after MEMORIES_TEST_LIMIT_S seconds (default: 900) is ended, and has failed.
@@ -32,6 +32,7 @@ IDLE_PERIOD_S = 0.25
 LINGER_S = 0.5
 CLEANUP_S = 120
 PR_SET_CHILD_SUBREAPER = 36
+BOOTING = ("booted.sh", "local/machine.sh", "local/accounts.sh")  # how their names end
 RESULTS = {0: "PASS", 77: "SKIP", 99: "ERROR"}
 
 
@@ -154,8 +155,8 @@ def record(test: Test, code: int, processor_s: float, results: TextIO) -> None:
 
 def choose(queue: list[Test], running: list[Test], processors: int, is_idle: bool) -> Test | None:
     """The test that is to begin now, if any."""
-    if sum("booted" in test.name for test in running) >= processors:
-        queue = [test for test in queue if "booted" not in test.name]
+    if sum(test.name.endswith(BOOTING) for test in running) >= processors:
+        queue = [test for test in queue if not test.name.endswith(BOOTING)]
     others = [test for test in queue if test.list_name != "system"]
     fillers = sum(test.is_filler for test in running)
     if len(running) - fillers < PLACES_PER_PROCESSOR * processors + (0 if others else 1):

@@ -135,7 +135,7 @@ end_test() {
     fi
     if [ -s "$failures" ]; then
         test_status=1
-    elif [ $test_status != 0 ] && [ $test_status != 77 ]; then
+    elif [ $test_status != 0 ] && [ $test_status != 77 ] && [ -z "${has_told_why:-}" ]; then
         echo "the test has ended with $test_status, in: $last_command" >>"$failures"
     fi
     report_failures

@@ -154,7 +154,7 @@ static char *list_nodes(struct session *session, json_object *losses)
                                        : ", ",
                       json_get_string(json_object_array_get_idx(losses, i), "node"));
     if (count > shown)
-        buffer_printf(&text, " and %zu more nodes", count - shown);
+        buffer_printf(&text, " and %zu more node%s", count - shown, count - shown == 1 ? "" : "s");
     buffer_printf(&text, " of %s", session->id);
     return buffer_take(&text);
 }

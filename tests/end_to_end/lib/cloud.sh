@@ -27,8 +27,8 @@ in_namespaces() {
     unshare $namespaces sh -c "$1" 2>"$test_dir/err" || skip "no namespaces with a network of their own: $(cat "$test_dir/err")"
     made=$1
     shift
-    unshare $namespaces sh -c "$made"' && exec "$@"' sh /bin/sh "$0" "$@" || exit
-    exit 0
+    unshare $namespaces sh -c "$made"' && exec "$@"' sh /bin/sh "$0" "$@" || has_told_why=$?
+    exit "${has_told_why:-0}"
 }
 
 # With private and public addresses. 169.254.169.254 is where clouds have their metadata service, 168.63.129.16 Azure's host.
