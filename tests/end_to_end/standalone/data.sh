@@ -60,6 +60,16 @@ contains "$err" "can't be undone: what node1 stores is deleted"
 wait_until 10 has_begun 1
 [ ! -e "$node/data/old" ] || fail "a node that was named is not replaced"
 
+# etcd's guard says by 66 that its data are gone. An application says nothing of the kind.
+ends_with_66() { memories status store | grep -F 'keeps ending (exit 66' >/dev/null; }
+expect 0 memories update store "$test_dir/store.yaml" --allow-data-loss \
+    --set 'workload.command=[sh, -c, "until [ -e %d/fail ]; do sleep 0.2; done; exit 66"]'
+touch "$node/data/fail"
+wait_until 30 ends_with_66
+expect 1 memories heal store --timeout 7
+echo "$err" | lacks 'lost its data'
+[ -e "$node/data/fail" ] || fail "the node was replaced"
+
 # A name that is gone is not the beginning of another deployment's id.
 expect 0 memories deploy "$test_dir/store.yaml" --name standalone
 expect 0 memories delete standalone
