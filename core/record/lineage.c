@@ -68,11 +68,12 @@ struct tally {
     size_t whole;    /* current ones that have all that is on record */
     size_t wrong;    /* current ones that lack the recorded data */
     int64_t highest; /* the revision of the furthest current one that has them */
+    int64_t common;  /* that which all whole ones have reached: a single one may be ahead because it is damaged */
 };
 
 static struct tally count(json_object *set, json_object *copies)
 {
-    struct tally tally = { .highest = NO_REVISION };
+    struct tally tally = { .highest = NO_REVISION, .common = NO_REVISION };
     for (size_t i = 0; i < json_count(copies); i++) {
         json_object *copy = json_at(copies, i);
         enum copy_kind kind = lineage_kind_of(set, copy);
@@ -82,7 +83,9 @@ static struct tally count(json_object *set, json_object *copies)
         tally.wrong += is_current(copy) && lacks;
         if (kind != COPY_OWN || !is_current(copy))
             continue;
-        tally.whole += revision_of(copy) == NO_REVISION || revision_of(copy) >= revision_of(set);
+        bool is_whole = revision_of(copy) == NO_REVISION || revision_of(copy) >= revision_of(set);
+        if (is_whole && (!tally.whole++ || revision_of(copy) < tally.common))
+            tally.common = revision_of(copy);
         if (revision_of(copy) > tally.highest)
             tally.highest = revision_of(copy);
     }
@@ -110,7 +113,7 @@ static int note_progress(json_object *set, const struct tally *tally)
         return 0;
     if (tally->whole) {
         json_object_object_del(set, "lost");
-        return tally->highest > revision_of(set) ? json_set_int(set, "revision", tally->highest) : 0;
+        return tally->common > revision_of(set) ? json_set_int(set, "revision", tally->common) : 0;
     }
     if (tally->highest != NO_REVISION)
         return json_set_bool(set, "lost", true) | json_set_int(set, "went_back_to", tally->highest);

@@ -3,7 +3,7 @@
  *
  * docs/documents.md ("Data: lineage and revision") describes a set of data and its copies. On record a set has
  *
- *     "lineage", "revision"  whose they are, and the highest revision that a current copy has had
+ *     "lineage", "revision"  whose they are, and the highest revision that the current copies have had in common
  *     "lost"                 true, with "best": the node with the best copy that was seen last, if there was one
  *     "went_back_to"         the revision at which a current copy was seen; later writes don't undo that
  *     "damaged"              the nodes whose copies differed when they were last compared

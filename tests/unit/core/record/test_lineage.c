@@ -35,7 +35,10 @@ static const struct {
     { "{}", "[" CURRENT("a", "B", 1) "," REPLICA("b", "A", 40) "]", "{}" },
     { "{'given_up': true}", "[" CURRENT("a", "A", 40) "," REPLICA("b", "Z", 90) "]", RECORDED },
     /* progress: only current copies count, and one that was asked a moment earlier has lost nothing */
-    { RECORDED, "[" CURRENT("a", "A", 41) "," CURRENT("b", "A", 45) "]", "{'lineage': 'A', 'revision': 45}" },
+    { RECORDED, "[" CURRENT("a", "A", 41) "," CURRENT("b", "A", 45) "]", "{'lineage': 'A', 'revision': 41}" },
+    { RECORDED, "[" CURRENT("a", "A", 39) "," CURRENT("b", "A", 45) "]", "{'lineage': 'A', 'revision': 45}" },
+    /* the others would seem to have gone back once a member is replaced that has applied writes twice */
+    { RECORDED, "[" CURRENT("a", "A", 47) "," CURRENT("b", "A", 40) "," CURRENT("c", "A", 40) "]", RECORDED },
     { RECORDED, "[" UNKNOWN("a") "," BEHIND("b", "A", 99) "," BEHIND("c", "A", 3) "]", RECORDED },
     { RECORDED, "[" NONE("a") "," CURRENT("b", "A", 40) "," CURRENT("c", "A", 40) "]", RECORDED },
     { RECORDED, "[" NONE("a") "," UNKNOWN("b") "," BEHIND("c", "A", 40) "]", RECORDED },
