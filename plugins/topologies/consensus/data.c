@@ -45,16 +45,27 @@ static const struct member *find_current(const struct cluster *cluster)
     return NULL;
 }
 
+/* A member that shows which cluster has had a majority last. One of an unrecorded cluster does so by answering at all,
+ * also during an election or when its health check is late. */
+static const struct member *find_witness(const struct cluster *cluster)
+{
+    const struct member *witness = find_current(cluster);
+    for (size_t i = 0; !witness && data_record(cluster) && i < cluster->count; i++)
+        if (cluster->members[i].answered && !lineage_has_recorded_id(cluster, &cluster->members[i]))
+            witness = &cluster->members[i];
+    return witness;
+}
+
 /* An etcd that has started without its majority answers nobody, so silence does not speak against a member. Without a
  * record only the answers tell that there are two clusters. */
 const struct member *data_find_outvoted(const struct cluster *cluster)
 {
-    const struct member *current = find_current(cluster), *silent = NULL;
-    if (!current || lineage_has_recorded_id(cluster, current))
+    const struct member *witness = find_witness(cluster), *silent = NULL;
+    if (!witness || lineage_has_recorded_id(cluster, witness))
         return NULL;
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
-        bool is_of_other = member->answered && member->cluster_id != current->cluster_id;
+        bool is_of_other = member->answered && member->cluster_id != witness->cluster_id;
         if (data_record(cluster) ? lineage_has_recorded_id(cluster, member) : is_of_other)
             return member;
         bool is_there = !strcmp(member->state, "ready") || !strcmp(member->state, "stopped");

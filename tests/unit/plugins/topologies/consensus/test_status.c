@@ -657,8 +657,9 @@ END_TEST
 #define RECORD(revision, more) "{\"lineage\":\"" LINEAGE "\",\"revision\":" revision more "}"
 #define LOST ",\"lost\":true"
 /* A member of the cluster 0x2a. */
-#define STRANGER(id) \
-    GOOD("{\"header\":{\"cluster_id\":\"42\",\"member_id\":\"" id "\",\"revision\":\"90\"},\"leader\":\"1\",\"raftIndex\":\"99\"}")
+#define STRANGE(id) \
+    "{\"header\":{\"cluster_id\":\"42\",\"member_id\":\"" id "\",\"revision\":\"90\"},\"leader\":\"1\",\"raftIndex\":\"99\"}"
+#define STRANGER(id) GOOD(STRANGE(id))
 #define SPLIT STRANGER("1"), STRANGER("2"), BAD(LEADERLESS(ID3, "2"))
 
 static const struct {
@@ -714,6 +715,8 @@ static const struct {
     { { SPLIT }, RECORD("7", ""), "node3", false },
     { { SPLIT }, RECORD("7", LOST ",\"best\":\"node3\""), "node3", false },
     { { STRANGER("1"), STRANGER("2"), HANGING }, RECORD("7", LOST), "node3", true },
+    { { BAD(STRANGE("1")), BAD(STRANGE("2")), HANGING }, RECORD("7", LOST), "node3", true },
+    { { BAD(STRANGE("1")), BAD(STRANGE("2")), BAD(LEADERLESS(ID3, "2")) }, RECORD("7", ""), "node3", false },
     { { DOWN, HANGING, DOWN }, RECORD("7", ""), "node2", true },
     { { HANGING, HANGING, HANGING }, RECORD("7", ""), NULL, false },
     { { WHOLE }, RECORD("7", ""), "node2", false },
