@@ -208,7 +208,7 @@ int backup_output_complete(struct backup_output *output, memories_error **error)
         failed = backup_target_commit(&output->target, error);
     output->is_complete = !failed;
     if (!failed && output->lineage.loss)
-        backup_output_warn(output, "this backup lacks data that %s has had: %s", output->session->id,
+        backup_output_warn(output, "this backup may lack data that %s has had: %s", output->session->id,
                            output->lineage.loss);
     if (!failed && !output->is_empty)
         backup_lineage_note(&output->lineage, output->session, output->target.path);

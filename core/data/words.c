@@ -34,6 +34,22 @@ static void add_lacking(struct buffer *text, json_object *set, enum copy_kind ki
     json_object_put(nodes);
 }
 
+/* A restore would overwrite it. An etcd that has started without its majority is such a copy. */
+static void add_silent(struct buffer *text, const char *id, json_object *set)
+{
+    json_object *copies = json_get_array(set, "copies"), *silent = NULL;
+    size_t unknown = 0;
+    for (size_t i = 0; i < json_count(copies); i++) {
+        json_object *copy = json_at(copies, i);
+        unknown += lineage_kind_of(set, copy) == COPY_UNKNOWN;
+        if (!silent && lineage_kind_of(set, copy) == COPY_UNKNOWN && !json_get_bool(copy, "current", false))
+            silent = copy;
+    }
+    if (silent && unknown < json_count(copies))
+        buffer_printf(text, "; %s may still have them, so first try `memories backup %s FILE`, and restore that",
+                      json_get_string(silent, "node"), id);
+}
+
 /* As one word of a shell's command. */
 static void add_path(struct buffer *text, const char *path)
 {
@@ -76,6 +92,7 @@ static void add_loss(struct buffer *text, const char *id, const char *name, json
                       id);
         return;
     }
+    add_silent(text, id, set);
     buffer_add(text, "; ");
     add_restore(text, id, backup);
     buffer_printf(text, "; or go on without them: `memories heal %s --allow-data-loss`", id);

@@ -31,7 +31,7 @@ client put colour green >/dev/null
 echo "beside two without data, the third is not given up"
 empty node1 node2
 expect 1 memories start one
-wait_until 20 says "data are lost"
+wait_until 20 says "node1 and node2 have none; node3 may still have them, so first try"
 expect 1 memories heal one --allow-data-loss
 contains "$err" "memories restore"
 save_and_restore first.backup
