@@ -19,7 +19,8 @@ static bool is_far_smaller(int64_t bytes, const struct series_file *than)
 }
 
 /* Empty backups take no place of those with data, and only the newest is worth anything. Of data that were lost the
- * last backup stays; a restore takes the count of losses back, and so ends that. */
+ * last backup stays; a restore takes the count of losses back, and so ends that. A far smaller backup may
+ * follow a loss that no lineage shows. */
 void thinning_choose(const struct series *series, const struct retention *retention, bool *is_kept)
 {
     const struct series_file *newest = &series->files[series->count - 1];
@@ -32,7 +33,7 @@ void thinning_choose(const struct series *series, const struct retention *retent
         }
         bool ends_lineage = file->losses < fewest_losses;
         bool may_be_needed = newest->is_empty || (retention->are_lost && file->losses < newest->losses) ||
-                             (!retention->are_watched && is_far_smaller(most_bytes, file));
+                             is_far_smaller(most_bytes, file);
         is_kept[i] = newer_with_data++ < retention->keep || file->number == retention->proven_number || ends_lineage ||
                      may_be_needed;
         fewest_losses = MIN(fewest_losses, file->losses);
@@ -85,27 +86,18 @@ static void tell_of_lost_data(const struct visit *visit, const struct series *se
                        visit->id, series->files[end - 1].path);
 }
 
-static void tell_of_shrinking(const struct visit *visit, const struct series *series, const struct retention *retention)
+static void tell_of_shrinking(const struct visit *visit, const struct series *series)
 {
     const struct series_file *newest = &series->files[series->count - 1];
     const struct series_file *before = series->count > 1 ? newest - 1 : newest;
     if (newest->is_empty || newest->losses != before->losses || !is_far_smaller(newest->bytes, before))
         incident_end(visit_subject(visit), SMALLER_INCIDENT);
     else
-        incident_begin(visit_subject(visit), SMALLER_INCIDENT,
-                       "the new backup has %lld bytes, less than half of the one before%s (if data are lost, bring "
-                       "them back with: memories restore %s %s)",
-                       (long long)newest->bytes, retention->are_watched ? "" : ", which is kept", visit->id,
-                       before->path);
-}
-
-static bool have_revisions(json_object *data)
-{
-    json_each_member(data, name, set) {
-        if (!json_get(set, "revision"))
-            return false;
-    }
-    return json_first_entry(data) != NULL;
+        incident_begin(
+            visit_subject(visit), SMALLER_INCIDENT,
+            "the new backup has %lld bytes, less than half of the one before, which is kept (if data are lost, bring "
+            "them back with: memories restore %s %s)",
+            (long long)newest->bytes, visit->id, before->path);
 }
 
 static void remove_files(const struct visit *visit, const struct series *series, const bool *is_kept)
@@ -144,10 +136,9 @@ void thinning_run(struct visit *visit, json_object *result)
         return;
     const struct retention retention = { .keep = json_get_int(backups_wish(visit), "keep", INT64_MAX),
                                          .proven_number = json_get_int(done, "proven_number", 0),
-                                         .are_lost = json_get_bool(result, "lost", false),
-                                         .are_watched = have_revisions(json_get(result, "data")) };
+                                         .are_lost = json_get_bool(result, "lost", false) };
     tell_of_lost_data(visit, &series);
-    tell_of_shrinking(visit, &series, &retention);
+    tell_of_shrinking(visit, &series);
     AUTO_FREE bool *is_kept = calloc(series.count, sizeof *is_kept);
     if (!is_kept)
         return;

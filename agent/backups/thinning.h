@@ -14,7 +14,6 @@ struct retention {
     int64_t keep;
     int64_t proven_number; /* 0 if there is none */
     bool are_lost;         /* the new backup lacks data that are lost, and nobody has given them up */
-    bool are_watched;      /* a revision shows each loss of the data, so a smaller backup is no sign of one */
 };
 
 /* Sets is_kept for each file of a series that ends with the new backup. */

@@ -121,6 +121,16 @@ static bool examine(struct triage *triage, json_object *member, json_object *for
     return true;
 }
 
+static void note_replicas(struct triage *triage, json_object *data)
+{
+    json_each_member(data, name, set) {
+        AUTO_JSON json_object *copies = json_get(set, "lost") ? json_index(json_get(set, "copies"), "node") : NULL;
+        for (size_t i = 0; copies && i < triage->count; i++)
+            triage->patients[i].has_replica |=
+                json_get_bool(json_get(copies, triage->patients[i].name), "backup_only", false);
+    }
+}
+
 static bool examine_all(struct triage *triage, json_object *state, json_object *members, int64_t now_ms)
 {
     int64_t look_ms = MAX(0, MIN(now_ms - json_get_int(state, "looked_ms", now_ms), LOOK_MS_MAX));
@@ -220,6 +230,8 @@ static enum decision judge(struct judging *judging, const struct patient *patien
     case FOUND_CRASHING:
     case FOUND_HUNG:
     case FOUND_CUT_OFF:
+        if (patient->has_replica)
+            return DECISION_UNSAVED;
         return count_of(patient, "restarts") ? judge_last_resort(judging, patient)
                                              : if_spared(judging, patient, DECISION_RESTART);
     case FOUND_ENDED:
@@ -290,6 +302,7 @@ bool triage_make(struct triage *triage, json_object *state, json_object *status,
     *triage = (struct triage){ .census = census_take(status), .due_in_ms = INT64_MAX };
     if (!examine_all(triage, state, json_get_array(status, "members"), now_ms))
         return false;
+    note_replicas(triage, json_get(status, "data"));
     struct judging judging = { triage, now_ms, after_ms, .spare = census_spare(&triage->census) };
     judge_each(&judging);
     /* The majority may come back with the nodes that are still being looked after. */

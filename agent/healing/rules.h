@@ -31,6 +31,7 @@ enum decision {
     DECISION_NO_MAJORITY,
     DECISION_NEEDED, /* for the majority */
     DECISION_ONLY_COPY,
+    DECISION_UNSAVED,
     DECISION_NO_HELP,
     DECISION_ENDED,
     DECISION_UNSTARTED,
@@ -46,6 +47,7 @@ struct patient {
     enum finding finding;
     int64_t for_ms;
     bool is_voting;
+    bool has_replica; /* of data that are lost: a restart may end that copy */
     enum decision decision;
 };
 

@@ -31,6 +31,8 @@ static const struct {
                           "if it may pause, restart it with", "restart", true },
     [DECISION_ONLY_COPY] = { "healing/only-copy", "a new node would lack data of which no other one has a copy",
                              "to give them up, or before `memories restore`, replace it with", "heal", true },
+    [DECISION_UNSAVED] = { "healing/unsaved", "a restart may end the last copy of data that are lost",
+                           "save them as `memories status` says, and then restart it with", "restart", true },
     [DECISION_NO_HELP] = { "healing/no-help", "what the agent may do has not helped", "look for the cause with", "logs",
                            true },
     [DECISION_ENDED] = { "healing/ended", "a program has ended that is not to be started again",

@@ -63,6 +63,10 @@ bool visit_is_undisturbed(const struct visit *visit)
     for (size_t i = 0; i < json_count(members); i++)
         if (!json_get_bool(json_object_array_get_idx(members, i), "healthy", false))
             return false;
+    json_each_member(json_get(visit->status, "data"), name, set) {
+        if (json_get(set, "lost"))
+            return false;
+    }
     return visit->status && visit_is_settled(visit);
 }
 

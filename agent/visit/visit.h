@@ -83,7 +83,7 @@ bool visit_lacks_room(const struct visit *visit);
 
 /* Whether the last work on the deployment has left it running, with nothing to finish. */
 bool visit_is_settled(const struct visit *visit);
-/* Whether it is settled, and the status shows all members healthy. What can wait is done only then. */
+/* Whether it is settled, and the status shows all members healthy and no loss. What can wait is done only then. */
 bool visit_is_undisturbed(const struct visit *visit);
 
 /* Whether it was the agent that has worked on the deployment last. */

@@ -13,6 +13,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/realize/realize.h"
+#include "core/session/lineages.h"
 
 /* Refuses if a node is lost: it would get no data, and the other nodes might go on without it, or not work at all. */
 static int refuse_lost(struct session *session, memories_error **error)
@@ -74,6 +75,8 @@ static int carry_out(struct session *session, const memories_backup_file *source
         failed = state ? restore_check_nodes(session, NULL, source, error) : error_no_memory(error);
     if (!failed)
         failed = method->prepare(session, &file, json_get_string(state, "token"), error);
+    if (!failed && json_says(file.header, "deployment_id", session->id))
+        failed = lineages_count_losses(session, json_get_int(file.header, "losses", 0), error);
     if (!failed)
         failed = put_on_record(session, state, error);
     if (failed)

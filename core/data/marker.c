@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <openssl/rand.h>
@@ -63,13 +64,16 @@ static bool has_files(const char *path)
     return has;
 }
 
-/* One that a crash has left incomplete is replaced. It is on disk before it can be on record. */
+/* One that a crash has left incomplete is replaced. It is on disk before it can be on record. It belongs to the
+ * directory's owner, whose programs may change the mode of all their files. */
 static struct lineage create_here(int directory)
 {
     struct lineage lineage = draw();
     unlinkat(directory, ARCHIVE_MARKER, 0);
     AUTO_FD int fd = openat(directory, ARCHIVE_MARKER, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-    if (fd < 0 || write_all(fd, lineage.text, strlen(lineage.text)) || fsync(fd) || fsync(directory))
+    struct stat info;
+    if (fd < 0 || fstat(directory, &info) || (!geteuid() && fchown(fd, info.st_uid, info.st_gid)) ||
+        write_all(fd, lineage.text, strlen(lineage.text)) || fsync(fd) || fsync(directory))
         lineage.is_known = false;
     return lineage;
 }
@@ -93,7 +97,8 @@ static struct lineage find_there(struct session *session, json_object *resources
 {
     static const char script[] = "m=" ARCHIVE_MARKER "; "
                                  "if [ ! -s $m ] && [ -n \"$1\" ] && ls -A | grep -qvxF -e lost+found -e $m; then "
-                                 "rm -f $m && (set -C && printf %s \"$1\" >$m) && sync $m . || exit; fi; "
+                                 "rm -f $m && (set -C && printf %s \"$1\" >$m) && "
+                                 "chown -h --reference=. $m && sync $m . || exit; fi; "
                                  "if [ -f $m ] && [ ! -L $m ]; then head -c 64 $m; else echo " NONE "; fi";
     const struct lineage offered = may_create ? draw() : (struct lineage){ 0 };
     struct buffer output = { 0 };

@@ -45,28 +45,29 @@ json_object *survey_emptied_nodes(const struct session *session, json_object *st
     return STEAL(emptied);
 }
 
-/* {node: true} of those that can't tell that they have no data. */
-static json_object *find_bare(const struct session *session, json_object *resources, json_object *status)
+/* Adds the nodes whose machines are in this state. */
+static int add_nodes_in(const struct session *session, json_object *resources, const char *state, json_object *nodes)
 {
-    AUTO_JSON json_object *bare = survey_emptied_nodes(session, status);
+    int failed = nodes ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; i < json_count(resources); i++) {
         json_object *resource = json_at(resources, i);
         const char *node = json_get_string(resource, "node");
-        if (node && json_says(resource, "state", "lost") && session_type_is(session, resource, "is_node") &&
-            json_set_bool(bare, node, true))
-            return NULL;
+        if (node && json_says(resource, "state", state) && session_type_is(session, resource, "is_node"))
+            failed |= json_set_bool(nodes, node, true);
     }
-    return STEAL(bare);
+    return failed;
 }
 
 /* The copies of a set that name their nodes, with what the core knows of them. */
-static json_object *complete(json_object *told, json_object *bare)
+static json_object *complete(json_object *told, json_object *bare, json_object *gone)
 {
     AUTO_JSON json_object *copies = json_object_new_array();
     for (size_t i = 0; i < json_count(told); i++) {
         json_object *copy = json_at(told, i);
         const char *node = json_get_string(copy, "node");
         bool is_bare = node && json_get(bare, node) && !json_get_string(copy, "lineage");
+        if (node && json_get(gone, node) && json_set_bool(copy, "needs_machine", true))
+            return NULL;
         if ((is_bare && json_set(copy, "lineage", NULL)) || (node && json_add(copies, json_ref(copy))))
             return NULL;
     }
@@ -89,12 +90,16 @@ static json_object *find_copies(struct session *session, json_object *resources,
     json_object *own = json_get_object(status, "data");
     AUTO_JSON json_object *told =
         own ? json_ref(own) : marker_tell(session, resources, may_create, flags & SURVEY_LOG_IN);
-    AUTO_JSON json_object *bare = find_bare(session, resources, status), *by_name = json_object_new_object();
+    AUTO_JSON json_object *bare = survey_emptied_nodes(session, status); /* they can't tell that they have no data */
+    AUTO_JSON json_object *gone = json_object_new_object(), *by_name = json_object_new_object();
+    if (add_nodes_in(session, resources, "lost", bare) || add_nodes_in(session, resources, "lost", gone) ||
+        add_nodes_in(session, resources, "broken", gone))
+        return NULL;
     json_each_member(told, name, set) {
-        if (json_set_new(by_name, name, complete(json_get_array(set, "copies"), bare)))
+        if (json_set_new(by_name, name, complete(json_get_array(set, "copies"), bare, gone)))
             return NULL;
     }
-    return told && bare ? STEAL(by_name) : NULL;
+    return told ? STEAL(by_name) : NULL;
 }
 
 /* Sets that a change has done away with. A loss ends so only by a person's new configuration. */
@@ -172,7 +177,8 @@ static int report(const struct session *session, json_object *status, json_objec
     json_object *sets = json_get(lineages, "sets");
     AUTO_JSON json_object *data = sets ? json_copy(sets) : json_object_new_object();
     int failed = data ? 0 : MEMORIES_NO_MEMORY;
-    bool is_told = false, is_lost = false;
+    int64_t losses = json_get_int(lineages, "losses", 0);
+    bool is_told = false;
     json_each_member(by_name, seen, copies)
         failed |= json_set(json_ensure_object(data, seen), "copies", json_ref(copies));
     json_each_member(data, name, set) {
@@ -184,9 +190,8 @@ static int report(const struct session *session, json_object *status, json_objec
         failed |= json_set_string(set, "message", message) | blame_members(status, json_get(set, "damaged"));
         failed |= is_told ? 0 : degrade(status, message);
         is_told = true;
-        is_lost = is_lost || lineage_is_lost(set);
+        losses += lineage_is_lost(set);
     }
-    int64_t losses = json_get_int(lineages, "losses", 0) + is_lost;
     failed |= losses ? json_set_int(status, "losses", losses) : 0;
     json_object_object_del(status, "data");
     return failed || !json_first_entry(data) ? failed : json_set(status, "data", STEAL(data));

@@ -14,7 +14,8 @@ bool survey_is_possible(const struct session *session);
 
 /* status: with the topology's answer to this session's last request, and the programs in trouble. Its "data" become
  * {name: set}, each as in core/record/lineage.h and with its "copies"; one that is lost or has damaged copies has a
- * "message", and makes the whole degraded. "losses" counts those that no restore has undone. */
+ * "message", and makes the whole degraded. A copy on a lost or broken machine has "needs_machine". "losses" counts
+ * those that no restore has undone. */
 int survey_take(struct session *session, json_object *resources, json_object *status, unsigned flags,
                 memories_error **error);
 

@@ -60,16 +60,34 @@ static void add_path(struct buffer *text, const char *path)
         buffer_add(text, path);
 }
 
-static void add_restore(struct buffer *text, const char *id, json_object *backup)
+/* `restore` needs all machines. Where several nodes had the data, those that are left may be too few to replace one. */
+static void add_commands(struct buffer *text, const char *id, json_object *set, const char *file)
 {
-    const char *file = json_get_string(backup, "file");
+    json_object *copies = json_get_array(set, "copies"), *gone = NULL;
+    size_t full = 0;
+    for (size_t i = 0; i < json_count(copies); i++) {
+        json_object *copy = json_at(copies, i);
+        full += !json_get(copy, "backup_only");
+        gone = json_get(copy, "needs_machine") && !json_get(copy, "backup_only") ? copy : gone;
+    }
+    if (gone && full == 1)
+        buffer_printf(text, "`memories heal %s --node %s --allow-data-loss`, then ", id, json_get_string(gone, "node"));
+    if (gone && full > 1)
+        buffer_add(text, "`memories deploy --name NEW --from ");
+    else
+        buffer_printf(text, "`memories restore %s ", id);
+    add_path(text, file ? file : "FILE");
+    buffer_add(text, "`");
+}
+
+static void add_restore(struct buffer *text, const char *id, json_object *set)
+{
+    json_object *backup = json_get_object(set, "backup");
     if (backup)
         buffer_printf(text, "the backup of %s has them: ", json_get_string(backup, "at"));
     else
         buffer_add(text, "no backup of them is on record; if you have one: ");
-    buffer_printf(text, "`memories restore %s ", id);
-    add_path(text, file ? file : "FILE");
-    buffer_add(text, "`");
+    add_commands(text, id, set, json_get_string(backup, "file"));
 }
 
 /* A copy that is left is the way back, unless a backup has come further. */
@@ -87,14 +105,14 @@ static void add_loss(struct buffer *text, const char *id, const char *name, json
         buffer_printf(text, "; the best copy is on %s", json_get_string(best, "node"));
         if (left >= 0 && left < revision)
             buffer_printf(text, ", at revision %" PRId64 " of %" PRId64, left, revision);
-        buffer_printf(text,
-                      ": save it with `memories backup %s FILE`, and bring it back with `memories restore %s FILE`", id,
-                      id);
+        buffer_printf(text, ": save it with `memories backup %s FILE`%s, and bring it back with ", id,
+                      json_get(best, "backup_only") ? " before anything restarts" : "");
+        add_commands(text, id, set, NULL);
         return;
     }
     add_silent(text, id, set);
     buffer_add(text, "; ");
-    add_restore(text, id, backup);
+    add_restore(text, id, set);
     buffer_printf(text, "; or go on without them: `memories heal %s --allow-data-loss`", id);
 }
 
@@ -109,7 +127,7 @@ static void add_damage(struct buffer *text, const char *id, const char *name, js
         return;
     }
     buffer_add(text, " differ, and no majority tells which are right; ");
-    add_restore(text, id, json_get_object(set, "backup"));
+    add_restore(text, id, set);
 }
 
 char *words_of_trouble(const char *deployment, const char *name, json_object *set)

@@ -68,6 +68,16 @@ int lineages_forget(struct session *session, bool with_lost, memories_error **er
     return lineages_keep(session, changed, error);
 }
 
+int lineages_count_losses(struct session *session, int64_t losses, memories_error **error)
+{
+    AUTO_JSON json_object *changed = lineages_edit(session, error);
+    if (!changed || losses <= json_get_int(changed, "losses", 0))
+        return changed ? 0 : MEMORIES_FAILED;
+    session_say(session, MEMORIES_EVENT_WARNING, "restore",
+                "this backup was made after a loss of data, and does not bring them back; an earlier one may");
+    return json_set_int(changed, "losses", losses) ? error_no_memory(error) : lineages_keep(session, changed, error);
+}
+
 int lineages_give_up(struct session *session, json_object *names, memories_error **error)
 {
     if (!json_first_entry(names))
@@ -75,7 +85,7 @@ int lineages_give_up(struct session *session, json_object *names, memories_error
     AUTO_JSON json_object *changed = lineages_edit(session, error);
     if (!changed)
         return MEMORIES_FAILED;
-    int failed = json_set_int(changed, "losses", json_get_int(changed, "losses", 0) + 1);
+    int failed = json_set_int(changed, "losses", json_get_int(changed, "losses", 0) + json_object_object_length(names));
     json_each_member(names, name, unused)
         failed |= json_set_bool(json_set_new_object(json_ensure_object(changed, "sets"), name), "given_up", true);
     failed = failed ? error_no_memory(error) : lineages_keep(session, changed, error);

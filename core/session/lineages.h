@@ -1,7 +1,7 @@
 /*
  * lineages.h - reads and changes what is on record of a deployment's data
  *
- * That is {"sets": {name: set}, "losses": how often data were given up}; core/record/lineage.h describes a set. Whoever
+ * That is {"sets": {name: set}, "losses": how many were given up}; core/record/lineage.h describes a set. Whoever
  * looks at the deployment may write it, without a lease, as long as nobody else works on the deployment.
  */
 #ifndef CORE_SESSION_LINEAGES_H
@@ -26,6 +26,8 @@ int lineages_keep(struct session *session, json_object *changed, memories_error 
 
 /* After a restore, whose data the next look adopts. with_lost: also for those sets that were lost. */
 int lineages_forget(struct session *session, bool with_lost, memories_error **error);
+/* Before a backup is restored that was made after so many losses: it undoes none of them. */
+int lineages_count_losses(struct session *session, int64_t losses, memories_error **error);
 /* A person has allowed the loss of these sets. names: {name: anything}. */
 int lineages_give_up(struct session *session, json_object *names, memories_error **error);
 

@@ -60,6 +60,11 @@ wait_until 30 has_numbers 4
 
 echo "so does a person's word, but the last backup of the lost data stays"
 agent_stop
+lose_files grey
+expect 0 memories backup one "$test_dir/late.backup"
+expect 0 memories restore one "$test_dir/late.backup"
+contains "$err" "this backup was made after a loss of data, and does not bring them back"
+equal "$(status_of .losses)" 1
 lose_files blue
 expect 0 memories heal one
 equal "$(status_of .status)" degraded
@@ -81,3 +86,13 @@ await_event "less than half of the one before, which is kept"
 on_day 8
 wait_until 30 has_numbers "4 7 9"
 agent_stop
+
+echo "the way back from a lost disk works as it is printed"
+expect 0 memories stop one
+rm -r "$data"
+equal "$(status_of .data.files.lost)" true
+commands=$(status_of .data.files.message | sed 's/; or go on.*//' | grep -o '`[^`]*`' | tr -d '`')
+contains "$commands" "memories heal $id --node node1 --allow-data-loss"
+expect 1 memories start one
+eval "$commands" </dev/null
+equal "$(cat "$data/colour") $(status_of .status)" "blue running"

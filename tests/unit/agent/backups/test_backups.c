@@ -177,7 +177,6 @@ START_TEST(thinning_spares_the_backups_of_data_that_were_lost)
         { { .keep = 1 }, "0100011", "....0.1" },
         { { .keep = 2 }, "BB000", ".B.00" },
         { { .keep = 2 }, "B000B", "...0B" },
-        { { .keep = 2, .are_watched = true }, "BB000", "...00" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const char *before = cases[i].before;

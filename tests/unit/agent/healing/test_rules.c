@@ -48,12 +48,14 @@ static json_object *state, *status;
 static struct triage triage;
 static int64_t now_ms;
 static bool is_untried;
+static const char *data; /* of the status; or NULL */
 
 static void set_up(void)
 {
     state = json_object_new_object();
     now_ms = 1000 * DAY_MS;
     is_untried = false;
+    data = NULL;
 }
 
 static void drop_look(void)
@@ -110,6 +112,7 @@ static const char *look_after(int64_t ms, const char *cluster)
     state = json_tokener_parse(json_object_to_json_string(former));
     status = json_object_new_object();
     json_set_bool(status, "untried", is_untried);
+    json_set(status, "data", data ? json_tokener_parse(data) : NULL);
     json_object *members = json_set_new_array(status, "members");
     AUTO_FREE char *words = strdup(cluster);
     for (char *rest = words; rest;)
@@ -192,6 +195,15 @@ static const struct {
     { "w:cut", "restart" },
     { "w:lost", "replace" }, /* whose plan tells of its data */
 };
+
+START_TEST(a_node_with_a_replica_of_lost_data_is_not_restarted)
+{
+    data = "{'notes': {'lost': true, 'copies': [{'node': 'n2'}, {'node': 'n3', 'backup_only': true}]}}";
+    EXPECT(2, "ok w:hung w:hung", "restart unsaved");
+    data = "{'notes': {'copies': [{'node': 'n2'}, {'node': 'n3', 'backup_only': true}]}}";
+    EXPECT(0, "ok w:hung w:hung", "restart restart");
+}
+END_TEST
 
 START_TEST(peers_that_hear_nothing_of_a_member_do_not_see_it)
 {
@@ -398,6 +410,7 @@ int main(void)
     tcase_add_checked_fixture(test_case, set_up, tear_down);
     tcase_set_timeout(test_case, 60);
     tcase_add_loop_test(test_case, each_fault_has_its_first_decision, 0, ARRAY_COUNT(first_decisions));
+    tcase_add_test(test_case, a_node_with_a_replica_of_lost_data_is_not_restarted);
     tcase_add_test(test_case, peers_that_hear_nothing_of_a_member_do_not_see_it);
     tcase_add_test(test_case, nothing_is_kept_of_nodes_that_are_well);
     tcase_add_loop_test(test_case, evidence_is_consecutive, 0, 5);
