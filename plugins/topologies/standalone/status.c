@@ -145,7 +145,9 @@ static int add_patience(const struct probe *probe, json_object *document)
 {
     int64_t period_s = probe->start_period_s < 0 ? START_PERIOD_S : probe->start_period_s;
     int failed = json_set_int(document, "start_period_ms", period_s * 1000) | add_watch(probe, period_s, document);
-    return probe->is_asked ? failed : failed | json_set_int(document, "steady_ms", STEADY_MS);
+    /* A database may listen before it reads its files, and end over them. The former data go when this is done. */
+    bool may_yet_end = !probe->is_server && json_get_bool(probe->request, "restored", false);
+    return probe->is_asked && !may_yet_end ? failed : failed | json_set_int(document, "steady_ms", STEADY_MS);
 }
 
 /* The node is known to be up only if it has just got its shipment. */

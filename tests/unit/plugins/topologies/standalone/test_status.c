@@ -153,6 +153,17 @@ START_TEST(an_ipv6_address_stands_in_brackets)
 }
 END_TEST
 
+START_TEST(with_restored_data_a_program_has_to_stay_up_although_it_answers)
+{
+    json_object *request = json_tokener_parse(request_for(HTTP_HEALTH, "ready", "127.9.0.1"));
+    json_object_object_add(request, "restored", json_object_new_boolean(true));
+    answer = (struct fake_response){ .status = 200 };
+    ck_assert_int_eq(ops->converge(call, json_object_to_json_string(request)), MEMORIES_OK);
+    json_object_put(request);
+    ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), "\"steady_ms\":1000"));
+}
+END_TEST
+
 /* Nobody asks it, but people want to reach it. */
 START_TEST(the_first_port_is_told_without_a_health_check)
 {
@@ -244,6 +255,7 @@ int main(void)
     tcase_add_checked_fixture(test_case, setup, teardown);
     tcase_add_loop_test(test_case, converge_and_status, 0, (int)ARRAY_COUNT(cases));
     tcase_add_test(test_case, an_ipv6_address_stands_in_brackets);
+    tcase_add_test(test_case, with_restored_data_a_program_has_to_stay_up_although_it_answers);
     tcase_add_test(test_case, a_tcp_port_is_enough_when_somebody_is_there);
     tcase_add_test(test_case, the_first_port_is_told_without_a_health_check);
     tcase_add_test(test_case, a_start_takes_its_time);
