@@ -70,7 +70,7 @@ static int carry_out(struct session *session, const memories_backup_file *source
     if (!failed)
         failed = refuse_lost(session, error);
     const struct restore_method *method = restore_method_of(session);
-    AUTO_JSON json_object *state = failed ? NULL : restore_new_state(method->first_phase, NULL);
+    AUTO_JSON json_object *state = failed ? NULL : restore_new_state(method->first_phase, NULL, source);
     if (!failed)
         failed = state ? restore_check_nodes(session, NULL, source, error) : error_no_memory(error);
     if (!failed)

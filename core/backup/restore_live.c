@@ -140,7 +140,7 @@ static int put_back(struct session *session, const char *staged, memories_error 
     AUTO_FREE char *former = restore_former_path(session);
     int failed = former ? fill(session, former, staged, error) : error_no_memory(error);
     if (!failed)
-        failed = lineages_forget(session, false, error);
+        failed = lineages_forget(session, false, NULL, error);
     return failed ? failed : restore_finish(session, error);
 }
 

@@ -1,12 +1,16 @@
 /* restore_record.c - what all methods of restoring share, see restore_record.h */
 #include "core/backup/restore_record.h"
 
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <openssl/rand.h>
 
 #include "common/base/hex.h"
 #include "common/base/text.h"
+#include "common/base/utf8.h"
 #include "core/archive/source.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -23,7 +27,20 @@ int restore_refuse_pending(const struct session *session, memories_error **error
     return MEMORIES_CONFLICT;
 }
 
-json_object *restore_new_state(const char *phase, const char *file)
+/* By the name that the user knows, also if a plain copy is read. What comes from a pipe can't be named again. */
+static int note_origin(json_object *state, const memories_backup_file *source)
+{
+    struct stat info;
+    AUTO_JSON json_object *description = json_parse(source->description, "the backup's description", NULL);
+    AUTO_FREE char *path = realpath(source->name, NULL);
+    const char *at = json_get_string(description, "created_at");
+    if (!at || !path || stat(path, &info) || !S_ISREG(info.st_mode) || !utf8_is_valid(path, strlen(path)))
+        return 0;
+    json_object *origin = json_set_new_object(state, "origin");
+    return json_set_string(origin, "file", path) | json_set_string(origin, "at", at);
+}
+
+json_object *restore_new_state(const char *phase, const char *file, const memories_backup_file *source)
 {
     unsigned char random[8];
     char token[2 * sizeof random + 1];
@@ -32,7 +49,7 @@ json_object *restore_new_state(const char *phase, const char *file)
         return NULL;
     hex_write(random, sizeof random, token);
     int failed = json_set_string(state, "phase", phase) || json_set_string(state, "token", token) ||
-                 (file && json_set_string(state, "file", file));
+                 (file && json_set_string(state, "file", file)) || (source && note_origin(state, source));
     return failed ? NULL : STEAL(state);
 }
 
@@ -51,7 +68,7 @@ int restore_put_wanted(struct session *session, json_object *record, const memor
     AUTO_FREE char *path = directory ? backup_source_keep(source, directory, error) : NULL;
     if (!path)
         return directory ? MEMORIES_FAILED : error_no_memory(error);
-    json_object *state = restore_new_state("wanted", path);
+    json_object *state = restore_new_state("wanted", path, source);
     return !state || pending_put(record, record, PENDING_RESTORING, state) ? error_no_memory(error) : 0;
 }
 

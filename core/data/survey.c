@@ -111,6 +111,14 @@ static void drop_unnamed(const struct session *session, json_object *sets, json_
     }
 }
 
+/* The backup from which data were restored is their last one, until another is made. */
+static int add_set(json_object *lineages, const char *name, json_object *set)
+{
+    json_object *origin = json_get(lineages, "origin");
+    return (origin ? json_set(set, "backup", json_ref(origin)) : 0) |
+           json_set(json_ensure_object(lineages, "sets"), name, json_ref(set));
+}
+
 /* What is to be on record after this look. */
 static json_object *observe(const struct session *session, json_object *by_name, unsigned flags)
 {
@@ -120,11 +128,13 @@ static json_object *observe(const struct session *session, json_object *by_name,
         AUTO_JSON json_object *set = known ? json_ref(known) : json_object_new_object();
         if (!set || lineage_observe(set, copies, may_adopt(session, flags)))
             return NULL;
-        if (!known && json_get(set, "lineage") && json_set(json_ensure_object(lineages, "sets"), name, STEAL(set)))
+        if (!known && json_get(set, "lineage") && add_set(lineages, name, set))
             return NULL;
     }
-    if (flags & SURVEY_AFTER_WORK)
+    if (flags & SURVEY_AFTER_WORK) {
         drop_unnamed(session, json_get(lineages, "sets"), by_name);
+        json_object_object_del(lineages, "origin");
+    }
     return STEAL(lineages);
 }
 

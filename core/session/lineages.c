@@ -56,7 +56,7 @@ json_object *lineages_edit(struct session *session, memories_error **error)
     return copy ? copy : error_null(error);
 }
 
-int lineages_forget(struct session *session, bool with_lost, memories_error **error)
+int lineages_forget(struct session *session, bool with_lost, json_object *origin, memories_error **error)
 {
     AUTO_JSON json_object *changed = lineages_edit(session, error);
     if (!changed)
@@ -65,6 +65,9 @@ int lineages_forget(struct session *session, bool with_lost, memories_error **er
         if (with_lost || !lineage_is_lost(set))
             json_object_object_del(json_get(changed, "sets"), name);
     }
+    json_object_object_del(changed, "origin");
+    if (origin && json_set(changed, "origin", json_ref(origin)))
+        return error_no_memory(error);
     return lineages_keep(session, changed, error);
 }
 

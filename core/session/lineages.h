@@ -24,8 +24,9 @@ json_object *lineages_edit(struct session *session, memories_error **error);
  * the deployment since its record was read. MEMORIES_CONFLICT: another process has looked at the same time. */
 int lineages_keep(struct session *session, json_object *changed, memories_error **error);
 
-/* After a restore, whose data the next look adopts. with_lost: also for those sets that were lost. */
-int lineages_forget(struct session *session, bool with_lost, memories_error **error);
+/* After a restore, whose data the next look adopts. with_lost: also for those sets that were lost. origin: the
+ * backup that has the data, or NULL; it is on record as "origin" until that look. */
+int lineages_forget(struct session *session, bool with_lost, json_object *origin, memories_error **error);
 /* Before a backup is restored that was made after so many losses: it undoes none of them. */
 int lineages_count_losses(struct session *session, int64_t losses, memories_error **error);
 /* A person has allowed the loss of these sets. names: {name: anything}. */

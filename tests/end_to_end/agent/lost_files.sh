@@ -54,6 +54,7 @@ echo "a restore ends it"
 expect 0 memories restore one "$good"
 equal "$(cat "$data/colour") $(status_of .status)" "green running"
 different "$(status_of .data.files.lineage)" "$lineage" "restored data have the former lineage"
+equal "$(status_of .data.files.backup.file)" "$good"
 wait_until 30 events_say_over one "data are lost"
 on_day 3
 wait_until 30 has_numbers 4
