@@ -61,7 +61,8 @@ int restore_end(struct session *session, memories_error **error)
     if (!failed && end)
         failed = end(session, error);
     if (!failed && lineages_are_suspended(session))
-        failed = lineages_forget(session, true, json_get(pending_get(session->record, PENDING_RESTORING), "origin"), error);
+        failed =
+            lineages_forget(session, true, json_get(pending_get(session->record, PENDING_RESTORING), "origin"), error);
     return failed ? failed : restore_finish(session, error);
 }
 

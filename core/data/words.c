@@ -83,10 +83,14 @@ static void add_commands(struct buffer *text, const char *id, json_object *set, 
 static void add_restore(struct buffer *text, const char *id, json_object *set)
 {
     json_object *backup = json_get_object(set, "backup");
+    int64_t revision = json_get_int(set, "revision", -1), saved = json_get_int(backup, "revision", revision);
     if (backup)
-        buffer_printf(text, "the backup of %s has them: ", json_get_string(backup, "at"));
+        buffer_printf(text, "the backup of %s has them", json_get_string(backup, "at"));
     else
-        buffer_add(text, "no backup of them is on record; if you have one: ");
+        buffer_add(text, "no backup of them is on record; if you have one");
+    if (saved < revision)
+        buffer_printf(text, ", at revision %" PRId64 " of %" PRId64, saved, revision);
+    buffer_add(text, ": ");
     add_commands(text, id, set, json_get_string(backup, "file"));
 }
 
