@@ -17,10 +17,10 @@ config:
 END
 data() { memories show one --json | python3 -c 'import json, sys
 print(next(r["outputs"]["data_directory"] for r in json.load(sys.stdin)["resources"] if r.get("node")))'; }
-# tree DIRECTORY - everything about the files in it but the times
+# tree DIRECTORY - everything about the files in it but the times; restored files get a new lineage
 tree() {
-    (cd "$1" && find . ! -name starts -printf '%P %y %m %U %G %n %l %s\n' | sort &&
-        find . -type f ! -name starts -exec sha256sum {} + | sort)
+    (cd "$1" && find . ! -name starts ! -name .memories-lineage -printf '%P %y %m %U %G %n %l %s\n' | sort &&
+        find . -type f ! -name starts ! -name .memories-lineage -exec sha256sum {} + | sort)
 }
 runs() { equal "$(memories status one --json | python3 -c 'import json, sys; print(json.load(sys.stdin)["status"])')" running; }
 
