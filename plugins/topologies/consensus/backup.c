@@ -269,10 +269,21 @@ static bool is_better_source(const struct cluster *cluster, const struct member 
     return member->index > other->index || (member->index == other->index && member->term > other->term);
 }
 
+/* Of lost data that no answer shows. The others may have founded the cluster again, with its id. */
+static const struct member *find_mute_survivor(const struct cluster *cluster)
+{
+    for (size_t i = 0; json_get_bool(data_record(cluster), "lost", false) && i < cluster->count; i++)
+        if (cluster->members[i].is_mute && !strcmp(cluster->members[i].state, "ready"))
+            return &cluster->members[i];
+    return NULL;
+}
+
 /* The member whose data are saved, by a snapshot if it answers; NULL: none. */
 static const struct member *find_source(const struct cluster *cluster)
 {
     const struct member *source = data_find_best(cluster) ? data_find_best(cluster) : data_find_outvoted(cluster);
+    if (!source)
+        source = find_mute_survivor(cluster);
     if (source && !data_are_damaged(cluster, source))
         return source;
     source = NULL;

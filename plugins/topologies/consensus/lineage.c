@@ -119,11 +119,16 @@ static int32_t find_lineage(struct cluster *cluster, const struct member *member
     return *lineage ? MEMORIES_OK : read_mark(cluster, member, lineage);
 }
 
+static bool is_unguarded(const struct cluster *cluster)
+{
+    return json_get_int(json_get(cluster->request, "spec"), "revision", 0) < CONSENSUS_REVISION_GUARDED;
+}
+
 /* After a loss, a member without the guard may have founded the cluster again. */
 static bool may_have_founded(const struct cluster *cluster, const struct member *member)
 {
     return json_get_bool(data_record(cluster), "lost", false) && member != data_find_best(cluster) &&
-           json_get_int(json_get(cluster->request, "spec"), "revision", 0) < CONSENSUS_REVISION_GUARDED;
+           is_unguarded(cluster);
 }
 
 /* Roles can't be read without a majority, so the id has to do. speaker: may be NULL. */
@@ -152,6 +157,32 @@ static const struct member *find_speaker(const struct cluster *cluster)
     return NULL;
 }
 
+/* Members that have founded the cluster again have its id, so a survivor follows them in the end. It keeps its keys,
+ * and only its revision gives it away. */
+static bool may_differ(const struct cluster *cluster, const struct member *member, const struct member *speaker)
+{
+    return is_unguarded(cluster) && recorded_mark(cluster) && member->is_current && !member->learner &&
+           member_revision(member) != member_revision(speaker);
+}
+
+static bool has_recorded_lineage(const struct cluster *cluster, const struct member *member)
+{
+    return member->lineage && recorded_lineage(cluster) && !strcmp(member->lineage, recorded_lineage(cluster));
+}
+
+/* The log that such a survivor follows is not that of its data. */
+static void set_survivors_apart(struct cluster *cluster)
+{
+    bool is_split = false;
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        is_split |= member->is_current && member->lineage && !has_recorded_lineage(cluster, member);
+    }
+    for (size_t i = 0; is_split && i < cluster->count; i++)
+        if (has_recorded_lineage(cluster, &cluster->members[i]))
+            cluster->members[i].is_current = false;
+}
+
 int32_t lineage_ask(struct cluster *cluster)
 {
     const struct member *speaker = find_speaker(cluster);
@@ -159,9 +190,15 @@ int32_t lineage_ask(struct cluster *cluster)
     int32_t code = speaker ? find_lineage(cluster, speaker, &lineage) : MEMORIES_OK;
     for (size_t i = 0; !code && i < cluster->count; i++) {
         struct member *member = &cluster->members[i];
-        if (member->answered)
-            member->lineage =
-                speaker && works_with(member, speaker) ? lineage : guess_lineage(cluster, member, speaker);
+        if (!member->answered)
+            continue;
+        if (!speaker || !works_with(member, speaker))
+            member->lineage = guess_lineage(cluster, member, speaker);
+        else if (may_differ(cluster, member, speaker))
+            code = find_lineage(cluster, member, &member->lineage);
+        else
+            member->lineage = lineage;
     }
+    set_survivors_apart(cluster);
     return code;
 }

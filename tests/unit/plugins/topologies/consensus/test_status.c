@@ -660,6 +660,9 @@ END_TEST
 #define STRANGE(id) \
     "{\"header\":{\"cluster_id\":\"42\",\"member_id\":\"" id "\",\"revision\":\"90\"},\"leader\":\"1\",\"raftIndex\":\"99\"}"
 #define STRANGER(id) GOOD(STRANGE(id))
+/* A member that has founded the cluster again, with its id. */
+#define FOUNDER(id) \
+    GOOD("{\"header\":{\"cluster_id\":\"10877577622748254384\",\"member_id\":\"" id "\",\"revision\":\"1\"},\"leader\":\"" ID2 "\"}")
 #define SPLIT STRANGER("1"), STRANGER("2"), BAD(LEADERLESS(ID3, "2"))
 
 static const struct {
@@ -676,6 +679,8 @@ static const struct {
     { { WHOLE }, RECORD("6", ""), "{}", CLUSTER "! " CLUSTER "! " CLUSTER "! ", "running", 6, 1 },
     { { WHOLE }, RECORD("7", LOST), "{}", CLUSTER "! " CLUSTER "! " CLUSTER "! ", "running", 6, 1 },
     { { WHOLE }, RECORD("6", ""), "<html>", "? ? ? ", "running", 6, 1 },
+    { { FOUNDER(ID1), FOUNDER(ID2), GOOD(FOLLOWS(ID3, ID2, "2")) },
+      RECORD("7", ""), "{}", CLUSTER "! " CLUSTER "! " LINEAGE " ", "running", 8, 1 },
     { { DOWN, DOWN, BAD(LEADERLESS(ID3, "2")) }, RECORD("7", ""), NULL, "? ? " LINEAGE " ", "unavailable", 6, 0 },
     { { SPLIT }, NULL, NULL, "2a-" MARK "! 2a-" MARK "! " CLUSTER " ", "unavailable", 6, 1 },
     { { SPLIT }, RECORD("7", ""), NULL, "2a! 2a! " LINEAGE " ", "unavailable", 6, 0 },
@@ -717,6 +722,7 @@ static const struct {
     { { STRANGER("1"), STRANGER("2"), HANGING }, RECORD("7", LOST), "node3", true },
     { { BAD(STRANGE("1")), BAD(STRANGE("2")), HANGING }, RECORD("7", LOST), "node3", true },
     { { BAD(STRANGE("1")), BAD(STRANGE("2")), BAD(LEADERLESS(ID3, "2")) }, RECORD("7", ""), "node3", false },
+    { { FOUNDER(ID1), FOUNDER(ID2), HANGING }, RECORD("7", LOST), "node3", true },
     { { DOWN, HANGING, DOWN }, RECORD("7", ""), "node2", true },
     { { HANGING, HANGING, HANGING }, RECORD("7", ""), NULL, false },
     { { WHOLE }, RECORD("7", ""), "node2", false },
