@@ -41,6 +41,8 @@ class Life:
         os.environ["MEMORIES_STATE_DIR"] = str(self.state)
         if subject.config.get("isolation") == "process":  # these nodes need no cgroups, which would outlive a kill
             run("mount", "-t", "tmpfs", "-o", "ro", "memories", "/sys/fs/cgroup")
+        elif os.path.ismount("/sys/fs/cgroup/cpu"):  # there all nodes of this machine get as much time as one process
+            run("umount", "/sys/fs/cgroup/cpu")
         self.store_disk = machine.Disk(directory / "store.img", self.state)
         self.disks = {"nodes": machine.Disk(directory / "nodes.img", self.state / "local"),
                       "backups": machine.Disk(directory / "backups.img", directory / "vault")}
@@ -195,16 +197,18 @@ class Life:
         self.let_pass(oracle.BACKUP_EVERY_S + 12 * 60, lambda: bool(self.outages.backup_names - before))
         self.wait("1")
 
-    def lose(self, what: str, nodes: str, when: str) -> None:
-        """what: all that is in the data directory, that too (disk), the engine's files, or those for older ones.
-        when: the node is switched off, its programs crash, or they go on running."""
-        victims = nodes.split("+")
+    def lose(self, *words: str) -> None:
+        """WHAT/NODES/WHEN, or several of these at one instant.
+
+        WHAT: all that is in the data directory, that too (disk), the engine's files, or those for older ones.
+        WHEN: the node is switched off, its programs crash, or they go on running."""
+        losses = [(what, node, when) for what, nodes, when in zip(*[iter(words)] * 3) for node in nodes.split("+")]
         with self.between_actions():
             self.copies.check()
-            pids = [pid for node in victims if when != "running"
+            pids = [pid for _, node, when in losses if when != "running"
                     for pid in (machine.supervised(self.data(node).parent) if when == "off" else self.programs(node))]
             with self.halt(pids, signal.SIGKILL):
-                for node in victims:
+                for what, node, _ in losses:
                     self.destroy(what, node)
                 self.copies.after_fault()
         self.outages.may_be_off_disk = True

@@ -11,11 +11,16 @@ from subjects import Subject
 WRITES_MAX = 6
 
 
-def loss(chance: random.Random, subject: Subject) -> list[str]:
+def loss_of(chance: random.Random, subject: Subject, nodes: list[str]) -> str:
     what = chance.choice(["all", "disk"] + (["engine", "engine", "older"] if subject.engine else []))
-    victims = sorted(chance.sample(subject.nodes, chance.randint(1, len(subject.nodes))))
     when = chance.choice(["off", "crash"] + (["running"] if what != "older" else []))
-    return [f"lose/{what}/{'+'.join(victims)}/{when}"]
+    return f"/{what}/{'+'.join(sorted(nodes))}/{when}" if nodes else ""
+
+
+def loss(chance: random.Random, subject: Subject) -> list[str]:
+    victims = chance.sample(subject.nodes, chance.randint(1, len(subject.nodes)))
+    alike = chance.randint(1, len(victims))
+    return ["lose" + loss_of(chance, subject, victims[:alike]) + loss_of(chance, subject, victims[alike:])]
 
 
 def hang(chance: random.Random, subject: Subject) -> list[str]:

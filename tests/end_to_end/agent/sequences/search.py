@@ -42,7 +42,7 @@ def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
     if process.returncode == 0:
         report = "ok " + report
     else:
-        reasons = re.findall(r"VIOLATION (.*)", text) or text.splitlines()[-1:]
+        reasons = re.findall(r"VIOLATION (.*)", text) or re.findall(r"^\w*Error.*", text, re.M)[-1:]
         report = f"FAILED {report}" + "".join(f"    {reason}\n" for reason in reasons)
         report += "" if logs else f"{text}\nagain: tests/run tests/end_to_end/agent/sequences.sh {name}\n"
     print(report, end="", flush=True)
