@@ -4,6 +4,9 @@
 
 #include "server/log/kind.h"
 
+/* A transaction has a few megabytes at most. */
+#define STALL_MS 20000
+
 static int change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem)
 {
     return store_change(log->store, changes, count, revision, problem);
@@ -19,7 +22,7 @@ static int catch_up(struct log *log, int64_t revision, struct problem *problem)
 static struct log_figures figures(struct log *log)
 {
     struct problem problem = { 0 };
-    bool is_well = !store_check_files(log->store, &problem);
+    bool is_well = !store_check_files(log->store, &problem) && !store_check_progress(log->store, STALL_MS, &problem);
     struct log_figures figures = { .is_in_touch = is_well, .can_read = true };
     snprintf(figures.why, sizeof figures.why, "%s", problem.message);
     return figures;

@@ -29,9 +29,10 @@ struct store {
     struct writer writer;
     _Atomic bool refuses_reads_while_loading, is_forked;
 
-    pthread_mutex_t lock; /* for all below */
-    struct state state;   /* as of the last commit that the observer has been told of; only the writer changes it */
-    bool is_committing;   /* the database may be ahead of `state` */
+    pthread_mutex_t lock;     /* for all below */
+    struct state state;       /* as of the last commit that the observer has been told of; only the writer changes it */
+    bool is_committing;       /* the database may be ahead of `state` */
+    int64_t writing_since_ms; /* when the writer took its present work; 0: it waits for some */
     bool is_interrupted, is_closing;
     pthread_cond_t committed;
     commit_observer *observe;

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "server/store/history.h"
 #include "server/store/writer.h"
@@ -130,6 +131,17 @@ int store_check_files(struct store *store, struct problem *problem)
     return problem_set(problem, 503, "store_displaced",
                        "the files of the notes were removed or replaced while the server ran, so it takes no writes; "
                        "make a backup or an export, and then restart it");
+}
+
+int store_check_progress(struct store *store, int64_t limit_ms, struct problem *problem)
+{
+    pthread_mutex_lock(&store->lock);
+    int64_t lasted_ms = store->writing_since_ms ? clock_monotonic_ms() - store->writing_since_ms : 0;
+    pthread_mutex_unlock(&store->lock);
+    if (lasted_ms <= limit_ms)
+        return 0;
+    return problem_set(problem, 503, "store_stalled", "a write to the notes has not ended for %d s; check their disk",
+                       (int)(lasted_ms / 1000));
 }
 
 bool store_await(struct store *store, int64_t revision, int64_t timeout_ms)

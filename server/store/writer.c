@@ -173,8 +173,10 @@ static void *serve(void *context)
     const struct writer *writer = &store->writer;
     pthread_mutex_lock(&store->lock);
     while (store->first_job || !store->is_closing) {
-        int64_t wipe_in_ms = writer->wipe_at_ms - clock_monotonic_ms();
-        if (writer->wipe_at_ms && wipe_in_ms <= 0) {
+        int64_t now_ms = clock_monotonic_ms(), wipe_in_ms = writer->wipe_at_ms - now_ms;
+        bool must_wipe = writer->wipe_at_ms && wipe_in_ms <= 0;
+        store->writing_since_ms = must_wipe || store->first_job ? now_ms : 0;
+        if (must_wipe) {
             wipe_log(store);
         } else if (store->first_job) {
             serve_group(store);

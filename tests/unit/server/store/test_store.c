@@ -243,6 +243,25 @@ START_TEST(changes_that_wait_together_share_a_commit)
     store_close(shared.store);
 }
 
+START_TEST(a_write_that_hangs_is_told_until_it_ends)
+{
+    struct shared shared = { open_store("store", STORE_PRIMARY), .is_held = true };
+    store_observe(shared.store, observe, &shared);
+    struct problem stall;
+    OK(store_check_progress(shared.store, 0, &stall));
+    pthread_t thread;
+    start_threads(&thread, 1, create_note, &shared);
+    while (!store_check_progress(shared.store, 10, &stall))
+        usleep(1000);
+    ck_assert_ptr_nonnull(strstr(stall.message, "check their disk"));
+    OK(store_check_progress(shared.store, INT64_MAX, &stall));
+    shared.is_held = false;
+    join_threads(&thread, 1);
+    while (store_check_progress(shared.store, 0, &stall))
+        usleep(1000);
+    store_close(shared.store);
+}
+
 static void *read_steadily(void *context)
 {
     struct shared *shared = context;
@@ -312,6 +331,7 @@ int main(void)
     tcase_add_test(tests, a_replica_does_not_vouch_for_the_time_before_its_copy);
     tcase_add_test(tests, pages_end_at_4_mib_or_when_their_taker_says);
     tcase_add_test(tests, changes_that_wait_together_share_a_commit);
+    tcase_add_test(tests, a_write_that_hangs_is_told_until_it_ends);
     tcase_add_test(tests, steady_readers_see_one_revision_and_leave_the_log_short);
     tcase_add_test(tests, a_wait_ends_with_its_revision_its_time_or_the_server);
     return run_case("store", tests);
