@@ -253,8 +253,9 @@ static bool take_file(struct visit *visit, struct draft *draft, const struct mak
     json_set_int(visit->state, "took_ms", took_ms);
     json_object_object_del(visit->state, "writing");
     json_object_object_del(visit->state, "timeouts");
-    /* The data may be what makes a program crash, so such backups push out only each other. */
-    if (making->end == MAKING_DONE)
+    /* The data may be what makes a program crash, or be those of a copy that is behind. Such backups push out only
+     * each other. */
+    if (making->end == MAKING_DONE && !json_get_bool(content, "unconfirmed", false))
         json_object_object_del(visit->state, "ailing_number");
     else if (!json_get(visit->state, "ailing_number"))
         json_set_int(visit->state, "ailing_number", draft->number);

@@ -8,7 +8,7 @@
  *     "last_ms", "last_file", "last_bytes"         that backup: when it began, its path, and its size
  *     "last_number", "last_is_empty"
  *     "took_ms"                                    how long it took, in real time
- *     "ailing_number"                              the first of those in a row after which the services did not work
+ *     "ailing_number"                              the first of those in a row that push out only each other
  *     "copied_ms", "sent_number"                   when a copy has last ended well, and of which backup
  *     "copied_number"                              up to which backup none waits for its copy
  *     "proven_ms", "proven_number", "proven_of_ms" when a proof has last ended well, of which backup, and when that

@@ -28,9 +28,29 @@ static bool carries_on(json_object *set, json_object *source)
            json_get_int(source, "revision", 0) >= json_get_int(json_get(set, "backup"), "revision", 0);
 }
 
+/* A copy may be behind the last backup although nothing counts as lost: it has lagged, and the others are away. */
+static int weigh_source(struct backup_lineage *lineage, const char *name, json_object *set)
+{
+    json_object *source = find_source(set);
+    bool is_lost = lineage_is_lost(set);
+    lineage->is_unconfirmed |= json_get(set, "revision") && !json_get_bool(source, "current", false);
+    if (!lineage->loss && (is_lost || json_get(source, "revision")) && json_get(set, "lineage") &&
+        !carries_on(set, source)) {
+        lineage->loss = is_lost ? text_format("%s", json_get_string(set, "message"))
+                                : text_format("the copy on %s is behind the last backup (%s)",
+                                              json_get_string(source, "node"), name);
+        if (!lineage->loss)
+            return MEMORIES_NO_MEMORY;
+    }
+    static const char *const seen[] = { "lineage", "revision", NULL }, *const presumed[] = { "lineage", NULL };
+    json_object *known = source || is_lost ? source : set;
+    if (!json_get_string(known, "lineage"))
+        return 0;
+    return json_take_members(json_set_new_object(lineage->data, name), known, source ? seen : presumed);
+}
+
 int backup_lineage_find(struct backup_lineage *lineage, struct session *session, memories_error **error)
 {
-    static const char *const members[] = { "lineage", "revision", NULL };
     *lineage = (struct backup_lineage){ 0 };
     if (!survey_is_possible(session))
         return 0;
@@ -41,15 +61,8 @@ int backup_lineage_find(struct backup_lineage *lineage, struct session *session,
         return MEMORIES_FAILED;
     lineage->data = json_object_new_object();
     int failed = !lineage->data;
-    json_each_member(json_get_object(status, "data"), name, set) {
-        json_object *source = find_source(set);
-        if (lineage_is_lost(set) && !carries_on(set, source) && !lineage->loss)
-            failed |= !text_keep(&lineage->loss, json_get_string(set, "message"));
-        if (!source && !lineage_is_lost(set))
-            source = set;
-        if (json_get_string(source, "lineage"))
-            failed |= json_take_members(json_set_new_object(lineage->data, name), source, members);
-    }
+    json_each_member(json_get_object(status, "data"), name, set)
+        failed |= weigh_source(lineage, name, set);
     lineage->losses = json_get_int(session->lineages, "losses", 0) + (lineage->loss != NULL);
     return failed ? error_no_memory(error) : 0;
 }
@@ -83,7 +96,8 @@ void backup_lineage_note(const struct backup_lineage *lineage, struct session *s
     AUTO_FREE char *whole_path = path ? realpath(path, NULL) : NULL;
     json_each_member(json_get(changed, "sets"), name, set) {
         json_object *saved = json_get(lineage->data, name);
-        bool has_them = json_says(saved, "lineage", json_get_string(set, "lineage"));
+        bool has_them = json_says(saved, "lineage", json_get_string(set, "lineage")) &&
+                        json_get_int(saved, "revision", 0) >= json_get_int(json_get(set, "backup"), "revision", 0);
         if (has_them && !(lineage->loss && lineage_is_lost(set)) && note_in(set, saved, whole_path))
             return;
     }

@@ -242,6 +242,7 @@ static json_object *describe(const struct backup_output *output, int64_t bytes)
         json_set_bool(result, "sealed", output->options->passphrase != NULL) ||
         json_set_new(result, "keep", list_kept(output)) || json_set(result, "warnings", json_ref(output->warnings)) ||
         (output->is_empty && json_set_bool(result, "empty", true)) ||
+        (output->lineage.is_unconfirmed && json_set_bool(result, "unconfirmed", true)) ||
         (output->lineage.loss && json_set_bool(result, "lost", true)) || backup_lineage_put(&output->lineage, result);
     if (output->told) {
         json_each_member(output->told, name, value) {

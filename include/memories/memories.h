@@ -577,10 +577,10 @@ static inline struct memories_backup_options memories_backup_options_init(void)
  * data that the deployment has lost. If the data were read and the deployment does not start again, the call fails, but
  * the file is written. options may be NULL.
  * Returns {"deployment_id", "file", "bytes", "sealed", "keep": [{"path", "why"}], "warnings": [text]}, with "empty":
- * true if the deployment has no data, "lost": true if the backup lacks data that are lost, "data" and "losses" as in
- * the file's header (docs/formats.md), and what the topology says about the data, such as etcd's "revision". "keep" has
- * the other files that a restoration needs. The caller frees it with memories_free. MEMORIES_UNSUPPORTED: this topology
- * has no backups. Since 1.2. */
+ * true if the deployment has no data, "lost": true if the backup lacks data that are lost, "unconfirmed": true if
+ * it is of a copy that may lack the latest writes, "data" and "losses" as in the file's header (docs/formats.md), and
+ * what the topology says about the data, such as etcd's "revision". "keep" has the other files that a restoration
+ * needs. The caller frees it with memories_free. MEMORIES_UNSUPPORTED: this topology has no backups. Since 1.2. */
 MEMORIES_API char *memories_backup(memories_context *context, const char *id, const char *file,
                                    const struct memories_backup_options *options, memories_error **error);
 
