@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -64,15 +65,26 @@ static bool has_files(const char *path)
     return has;
 }
 
-/* One that a crash has left incomplete is replaced. It is on disk before it can be on record. It belongs to the
- * directory's owner, whose programs may change the mode of all their files. */
+static struct lineage read_from(int fd)
+{
+    char text[LINEAGE_DIGITS + 1] = "";
+    return pread(fd, text, LINEAGE_DIGITS, 0) < 0 ? (struct lineage){ 0 } : parse(text);
+}
+
+/* Several looks may come at once, without a lease: the lock lets only one of them draw. One that a crash has left
+ * incomplete is written again. It is on disk before it can be on record. It belongs to the directory's owner, whose
+ * programs may change the mode of all their files. */
 static struct lineage create_here(int directory)
 {
-    struct lineage lineage = draw();
-    unlinkat(directory, ARCHIVE_MARKER, 0);
-    AUTO_FD int fd = openat(directory, ARCHIVE_MARKER, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+    AUTO_FD int fd = openat(directory, ARCHIVE_MARKER, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
     struct stat info;
-    if (fd < 0 || fstat(directory, &info) || (!geteuid() && fchown(fd, info.st_uid, info.st_gid)) ||
+    if (fd < 0 || fstat(fd, &info) || !S_ISREG(info.st_mode) || info.st_nlink != 1 || flock(fd, LOCK_EX | LOCK_NB))
+        return (struct lineage){ 0 };
+    struct lineage lineage = read_from(fd);
+    if (!lineage.is_known || *lineage.text)
+        return lineage;
+    lineage = draw();
+    if (fstat(directory, &info) || (!geteuid() && fchown(fd, info.st_uid, info.st_gid)) || ftruncate(fd, 0) ||
         write_all(fd, lineage.text, strlen(lineage.text)) || fsync(fd) || fsync(directory))
         lineage.is_known = false;
     return lineage;
@@ -83,12 +95,9 @@ static struct lineage find_here(const char *path, bool may_create)
     AUTO_FD int directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (directory < 0)
         return (struct lineage){ .is_known = errno == ENOENT };
-    char text[LINEAGE_DIGITS + 1] = "";
     AUTO_FD int fd = openat(directory, ARCHIVE_MARKER, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-    if (fd < 0 ? errno != ENOENT : read(fd, text, LINEAGE_DIGITS) < 0)
-        return (struct lineage){ 0 };
-    struct lineage lineage = parse(text);
-    return !*lineage.text && may_create && has_files(path) ? create_here(directory) : lineage;
+    struct lineage lineage = fd < 0 ? (struct lineage){ .is_known = errno == ENOENT } : read_from(fd);
+    return lineage.is_known && !*lineage.text && may_create && has_files(path) ? create_here(directory) : lineage;
 }
 
 /* ---- On another machine, where programs begin in the data directory ---- */

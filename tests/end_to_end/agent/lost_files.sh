@@ -97,3 +97,11 @@ contains "$commands" "memories heal $id --node node1 --allow-data-loss"
 expect 1 memories start one
 eval "$commands" </dev/null
 equal "$(cat "$data/colour") $(status_of .status)" "blue running"
+
+echo "looks that come at once agree on one lineage"
+echo "{topology: standalone, config: {isolation: process, workload: {command: [sleep, infinity]}}}" >"$test_dir/two.yaml"
+expect 0 memories deploy "$test_dir/two.yaml" --name two
+data=$MEMORIES_STATE_DIR/local/$(id_of two)/nodes/node1/data
+echo green >"$data/colour"
+seq 8 | xargs -P 8 -I {} memories status two >/dev/null
+equal "$(memories status two --json | jq -r .data.files.lineage)" "$(cat "$data/.memories-lineage")"
