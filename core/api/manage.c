@@ -7,6 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/change/rollback.h"
+#include "core/converge/copies.h"
 #include "core/converge/replacement.h"
 #include "core/realize/deletion.h"
 #include "core/realize/forget_secrets.h"
@@ -69,6 +70,8 @@ static int carry_out(struct session *session, const struct change *change, uint3
         failed = session_lock(session, error);
     if (!failed)
         failed = refuse_undelete(session, change, error);
+    if (!failed && change->reason == FOR_STOP)
+        failed = copies_require_saved(session, NULL, error);
     if (failed)
         return failed;
     const char *goal = change->goal ? change->goal : record_goal(session->record);

@@ -7,6 +7,7 @@
 #include "core/base/json.h"
 #include "core/blueprint/blueprint.h"
 #include "core/change/service_restart.h"
+#include "core/converge/copies.h"
 #include "core/realize/realize.h"
 #include "core/realize/restarts.h"
 #include "core/realize/revive.h"
@@ -90,6 +91,8 @@ static int restart(struct session *session, const struct memories_restart_option
     int failed = session_lock(session, error);
     if (!failed)
         failed = session_refuse_deleted(session, error) || session_require_running(session, error);
+    if (!failed && !options->service)
+        failed = copies_require_saved(session, options->nodes, error);
     if (!failed && options->flags & MEMORIES_RESTART_AT_ONCE)
         return restart_at_once(session, options->nodes, error);
     if (!failed && !options->service)

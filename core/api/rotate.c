@@ -8,6 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/blueprint/certificates.h"
+#include "core/converge/copies.h"
 #include "core/realize/power.h"
 #include "core/realize/realize.h"
 #include "core/session/secrets.h"
@@ -149,6 +150,7 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
     int failed = session_lock(session, error);
     if (!failed)
         failed = session_refuse_deleted(session, error) || restore_refuse_pending(session, error) ||
+                 copies_require_saved(session, NULL, error) ||
                  check(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error) ||
                  begin(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error);
     /* Each step has to wait until the deployment works, so MEMORIES_NO_WAIT leaves all steps to memories_resume. */

@@ -34,8 +34,9 @@ static int weigh_source(struct backup_lineage *lineage, const char *name, json_o
     json_object *source = find_source(set);
     bool is_lost = lineage_is_lost(set);
     lineage->is_unconfirmed |= json_get(set, "revision") && !json_get_bool(source, "current", false);
-    if (!lineage->loss && (is_lost || json_get(source, "revision")) && json_get(set, "lineage") &&
-        !carries_on(set, source)) {
+    bool lacks = (is_lost || json_get(source, "revision")) && json_get(set, "lineage") && !carries_on(set, source);
+    lineage->losses += lacks;
+    if (lacks && !lineage->loss) {
         lineage->loss = is_lost ? text_format("%s", json_get_string(set, "message"))
                                 : text_format("the copy on %s is behind the last backup (%s)",
                                               json_get_string(source, "node"), name);
@@ -60,10 +61,10 @@ int backup_lineage_find(struct backup_lineage *lineage, struct session *session,
     if (!status)
         return MEMORIES_FAILED;
     lineage->data = json_object_new_object();
+    lineage->losses = json_get_int(session->lineages, "losses", 0);
     int failed = !lineage->data;
     json_each_member(json_get_object(status, "data"), name, set)
         failed |= weigh_source(lineage, name, set);
-    lineage->losses = json_get_int(session->lineages, "losses", 0) + (lineage->loss != NULL);
     return failed ? error_no_memory(error) : 0;
 }
 

@@ -238,6 +238,31 @@ int copies_add_emptied(struct session *session, bool with_lost, json_object *nam
     return status ? 0 : MEMORIES_FAILED;
 }
 
+/* Only a loss that is on record is worth a look: to stop must work when nothing answers. */
+int copies_require_saved(struct session *session, const char *const *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = lineages_edit(session, NULL);
+    bool has_best = false;
+    json_each_member(json_get(recorded, "sets"), key, known)
+        has_best = has_best || json_get(known, "best");
+    AUTO_JSON json_object *status = has_best ? look(session, 0, NULL) : NULL;
+    json_each_member(json_get_object(status, "data"), name, set) {
+        json_object *best = lineage_is_lost(set) ? lineage_best(set, json_get_array(set, "copies")) : NULL;
+        const char *node = json_get_string(best, "node");
+        if (!json_get_bool(best, "backup_only", false) || (nodes && !text_is_listed(node, nodes)) ||
+            json_get_int(best, "revision", 0) <= json_get_int(json_get(set, "backup"), "revision", -1))
+            continue;
+        error_set(error, MEMORIES_CONFLICT, "the last copy of lost data (%s) would end with %s of %s", name, node,
+                  session->id);
+        error_hint(
+            error,
+            "save them with `memories backup %s FILE`, or give them up with `memories heal %s --allow-data-loss`",
+            session->id, session->id);
+        return MEMORIES_CONFLICT;
+    }
+    return 0;
+}
+
 bool copies_note(struct session *session)
 {
     AUTO_JSON json_object *status =

@@ -36,6 +36,10 @@ int copies_add_doubts(struct session *session, json_object *replaced, json_objec
  * can give them back. */
 int copies_add_emptied(struct session *session, bool with_lost, json_object *names, memories_error **error);
 
+/* Before nodes are switched off: refuses that while lost data are left only with a replica, which may have no disk, and
+ * in no backup. nodes: the last one is NULL; NULL: all. */
+int copies_require_saved(struct session *session, const char *const *nodes, memories_error **error);
+
 /* To be called when work has brought the deployment to run: records which data it has, and warns of what is wrong with
  * them. Returns whether nothing is. */
 bool copies_note(struct session *session);

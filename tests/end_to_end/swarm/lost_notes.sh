@@ -61,6 +61,11 @@ wait_until 20 is_running
 echo "a person may give them up"
 lose_database
 expect 0 memories resume "$id"
+wait_until 20 has_status "the best copy is on"
+for verb in stop restart rotate; do
+    expect 1 memories $verb "$id"
+    contains "$err" "the last copy of lost data (notes) would end with"
+done
 expect 0 memories heal "$id" --allow-data-loss
 notes_work anew
 replicas_answer /v1/memories/frost 404
