@@ -32,7 +32,7 @@ IDLE_PERIOD_S = 0.25
 LINGER_S = 0.5
 CLEANUP_S = 120
 PR_SET_CHILD_SUBREAPER = 36
-BOOTING = ("booted.sh", "local/machine.sh", "local/accounts.sh")  # how their names end
+BOOTING = ("booted", "local/machine.sh", "local/accounts.sh")  # parts of their names
 RESULTS = {0: "PASS", 77: "SKIP", 99: "ERROR"}
 
 
@@ -46,6 +46,9 @@ class Test:
 
     def path(self, suffix: str) -> str:
         return os.path.join(self.directory, self.name.removesuffix(".sh") + suffix)
+
+    def boots(self) -> bool:
+        return any(part in self.name for part in BOOTING)
 
 
 class IdleMeter:
@@ -155,8 +158,8 @@ def record(test: Test, code: int, processor_s: float, results: TextIO) -> None:
 
 def choose(queue: list[Test], running: list[Test], processors: int, is_idle: bool) -> Test | None:
     """The test that is to begin now, if any."""
-    if sum(test.name.endswith(BOOTING) for test in running) >= processors:
-        queue = [test for test in queue if not test.name.endswith(BOOTING)]
+    if sum(test.boots() for test in running) >= processors:
+        queue = [test for test in queue if not test.boots()]
     others = [test for test in queue if test.list_name != "system"]
     fillers = sum(test.is_filler for test in running)
     if len(running) - fillers < PLACES_PER_PROCESSOR * processors + (0 if others else 1):

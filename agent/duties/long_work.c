@@ -1,7 +1,10 @@
 /*
  * long_work.c - the duty that tells of work that has held a deployment for so long that it may hang
  *
- * State, only if that work seems to begin in the future: "noticed_s", when it has first seen that.
+ * The health lane waits meanwhile. So this duty also tells if the agent's own work leaves the deployment unhealthy.
+ *
+ * State: "asked_ms", when it has last asked for the status; and only if that work seems to begin in the future,
+ * "noticed_s", when it has first seen that.
  */
 #include <inttypes.h>
 #include <sys/param.h>
@@ -12,6 +15,8 @@
 #define KEY "long-work"
 /* In real time, as the library keeps it. */
 #define LONGEST_USUAL_MS HOUR_MS
+#define LONGEST_UNWATCHED_MS (5 * MINUTE_MS)
+#define UNWELL_KEY "health/at-work"
 
 static int64_t find_lasted_ms(struct visit *visit, json_object *holder)
 {
@@ -22,15 +27,34 @@ static int64_t find_lasted_ms(struct visit *visit, json_object *holder)
     return since_s < 0 ? 0 : (now_s - MIN(noticed_s, now_s)) * SECOND_MS;
 }
 
+static void judge_own_work(struct visit *visit, json_object *holder, int64_t lasted_ms)
+{
+    if (!clock_has_passed(json_get_int(visit->state, "asked_ms", 0), visit->now_ms, MINUTE_MS))
+        return;
+    json_set_int(visit->state, "asked_ms", visit->now_ms);
+    memories_cluster_status *status = memories_status(visit->context, visit->id, NULL);
+    const char *word = status ? memories_cluster_status_status(status) : NULL;
+    if (!text_equals(word, "running"))
+        incident_begin(visit_subject(visit), UNWELL_KEY,
+                       "it is %s, and the agent has been %s for %s (see memories status %s)",
+                       word ? word : "in an unknown state", json_get_string(holder, "reason"),
+                       clock_duration_text(lasted_ms).text, visit->id);
+    memories_cluster_status_free(status);
+}
+
 void long_work_run(struct visit *visit)
 {
     json_object *holder = json_get(visit->record, "holder");
     if (!holder) {
         json_object_object_del(visit->state, "noticed_s");
+        json_object_object_del(visit->state, "asked_ms");
         incident_end(visit_subject(visit), KEY);
+        incident_end(visit_subject(visit), UNWELL_KEY);
         return;
     }
     int64_t lasted_ms = find_lasted_ms(visit, holder);
+    if (lasted_ms >= LONGEST_UNWATCHED_MS && json_says(holder, "program", AGENT_PROGRAM))
+        judge_own_work(visit, holder, lasted_ms);
     if (lasted_ms >= LONGEST_USUAL_MS)
         incident_begin(visit_subject(visit), KEY,
                        "process %" PRId64 " of %s@%s has worked on it for %s, and meanwhile it is neither healed nor "

@@ -35,7 +35,7 @@ static int weigh_source(struct backup_lineage *lineage, const char *name, json_o
     bool is_lost = lineage_is_lost(set);
     lineage->is_unconfirmed |= json_get(set, "revision") && !json_get_bool(source, "current", false);
     bool lacks = (is_lost || json_get(source, "revision")) && json_get(set, "lineage") && !carries_on(set, source);
-    lineage->losses += lacks;
+    lineage->losses += lacks ? lineage_losses(set) : 0;
     if (lacks && !lineage->loss) {
         lineage->loss = is_lost ? text_format("%s", json_get_string(set, "message"))
                                 : text_format("the copy on %s is behind the last backup (%s)",

@@ -86,7 +86,8 @@ static bool may_adopt(const struct session *session, unsigned flags)
 /* {name: copies}, as the topology tells them or else the marker. */
 static json_object *find_copies(struct session *session, json_object *resources, json_object *status, unsigned flags)
 {
-    bool may_create = may_adopt(session, flags) && !json_get(json_get(lineages_sets(session), MARKER_SET), "lineage");
+    json_object *files = json_get(lineages_sets(session), MARKER_SET);
+    bool may_create = may_adopt(session, flags) && (!json_get(files, "lineage") || lineage_is_lost(files));
     json_object *own = json_get_object(status, "data");
     AUTO_JSON json_object *told =
         own ? json_ref(own) : marker_tell(session, resources, may_create, flags & SURVEY_LOG_IN);
@@ -200,7 +201,7 @@ static int report(const struct session *session, json_object *status, json_objec
         failed |= json_set_string(set, "message", message) | blame_members(status, json_get(set, "damaged"));
         failed |= is_told ? 0 : degrade(status, message);
         is_told = true;
-        losses += lineage_is_lost(set);
+        losses += lineage_is_lost(set) ? lineage_losses(set) : 0;
     }
     failed |= losses ? json_set_int(status, "losses", losses) : 0;
     json_object_object_del(status, "data");

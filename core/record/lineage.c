@@ -38,6 +38,11 @@ bool lineage_is_lost(json_object *set)
     return json_get_bool(set, "lost", false);
 }
 
+int64_t lineage_losses(json_object *set)
+{
+    return 1 + json_get_int(set, "relapses", 0);
+}
+
 bool lineage_is_damaged(json_object *set, json_object *copy)
 {
     return json_has_string(json_get_array(set, "damaged"), json_get_string(copy, "node"));
@@ -120,6 +125,27 @@ static int note_progress(json_object *set, const struct tally *tally)
     return tally->wrong || (tally->gone && 2 * tally->gone >= tally->full) ? json_set_bool(set, "lost", true) : 0;
 }
 
+/* What is written after a loss can be lost too. */
+static int note_successor(json_object *set, json_object *copies)
+{
+    static const char *const members[] = { "lineage", "revision", NULL };
+    json_object *known = json_get(set, "successor"), *current = NULL;
+    if (!lineage_is_lost(set)) {
+        json_object_object_del(set, "successor");
+        json_object_object_del(set, "relapses");
+        return 0;
+    }
+    for (size_t i = 0; !current && i < json_count(copies); i++)
+        if (is_current(json_at(copies, i)) && lineage_kind_of(set, json_at(copies, i)) != COPY_UNKNOWN)
+            current = json_at(copies, i);
+    if (!current)
+        return 0;
+    bool relapses = known && (lineage_kind_of(known, current) != COPY_OWN || revision_of(current) < revision_of(known));
+    json_object_object_del(set, "successor");
+    return (relapses ? json_set_int(set, "relapses", json_get_int(set, "relapses", 0) + 1) : 0) |
+           (lineage_of(current) ? json_take_members(json_set_new_object(set, "successor"), current, members) : 0);
+}
+
 int lineage_observe(json_object *set, json_object *copies, bool may_adopt)
 {
     json_object *adopted = may_adopt && !lineage_of(set) ? find_undisputed(set, copies) : NULL;
@@ -131,6 +157,7 @@ int lineage_observe(json_object *set, json_object *copies, bool may_adopt)
     json_object_object_del(set, "best");
     const struct tally tally = count(set, copies);
     int failed = note_damage(set, copies) | note_progress(set, &tally);
+    failed |= note_successor(set, copies);
     json_object *best = lineage_is_lost(set) ? lineage_best(set, copies) : NULL;
     return failed | (best ? json_set_string(set, "best", json_get_string(best, "node")) : 0);
 }

@@ -6,6 +6,8 @@
  *     "lineage", "revision"  whose they are, and the highest revision that the current copies have had in common
  *     "lost"                 true, with "best": the node with the best copy that was seen last, if there was one
  *     "went_back_to"         the revision at which a current copy was seen; later writes don't undo that
+ *     "successor"            while it is lost: {"lineage", "revision"} of the data that have taken its place
+ *     "relapses"             how often these were lost too
  *     "damaged"              the nodes whose copies differed when they were last compared
  *     "backup"               {"file", "at", "revision"}: the last one that has these data
  *
@@ -15,6 +17,7 @@
 #define CORE_RECORD_LINEAGE_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include <json-c/json.h>
 
@@ -27,6 +30,8 @@ enum copy_kind {
 
 enum copy_kind lineage_kind_of(json_object *set, json_object *copy);
 bool lineage_is_lost(json_object *set);
+/* Of a set that is lost or given up: how many losses that stands for. */
+int64_t lineage_losses(json_object *set);
 bool lineage_is_damaged(json_object *set, json_object *copy);
 
 /* Updates the set by what its copies are now. may_adopt: a set without a lineage gets that of its copies, if they all

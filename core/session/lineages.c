@@ -88,9 +88,12 @@ int lineages_give_up(struct session *session, json_object *names, memories_error
     AUTO_JSON json_object *changed = lineages_edit(session, error);
     if (!changed)
         return MEMORIES_FAILED;
-    int failed = json_set_int(changed, "losses", json_get_int(changed, "losses", 0) + json_object_object_length(names));
-    json_each_member(names, name, unused)
-        failed |= json_set_bool(json_set_new_object(json_ensure_object(changed, "sets"), name), "given_up", true);
+    int failed = 0;
+    json_each_member(names, name, unused) {
+        int64_t losses = json_get_int(changed, "losses", 0) + lineage_losses(json_get(lineages_sets(session), name));
+        failed |= json_set_int(changed, "losses", losses) |
+                  json_set_bool(json_set_new_object(json_ensure_object(changed, "sets"), name), "given_up", true);
+    }
     failed = failed ? error_no_memory(error) : lineages_keep(session, changed, error);
     if (!failed)
         session_audit(session, "data given up", json_keys(names));

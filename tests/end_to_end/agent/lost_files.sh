@@ -34,7 +34,7 @@ events_have one "data found"
 echo "a loss is named, with the way back; backups of what came after it replace and push out nothing"
 lose_files red
 on_day 1
-await_event "data are lost (files), node1 has none; the backup of "
+await_event "data are lost (files), node1 has "
 way_back=$(status_of .message | sed 's/.*`memories restore \([^`]*\)`.*/\1/')
 equal "$(eval "printf '%s\n' $way_back")" "$id
 $good"

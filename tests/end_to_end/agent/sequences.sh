@@ -13,6 +13,6 @@ done
 need_swarm
 losetup --find >/dev/null 2>&1 || skip "there is no loop device"
 
-[ $# -gt 0 ] || set -- 54 15 3-14 16-19 21 24 25 27 28 30-38
+[ $# -gt 0 ] || set -- 54 15 3-14 16-19 21 24 25 27-38 116 165
 export test_dir
 PYTHONPATH=$srcdir/tests/end_to_end/agent/day python3 -B "$srcdir/tests/end_to_end/agent/sequences/search.py" "$@"

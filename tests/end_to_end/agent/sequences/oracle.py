@@ -89,10 +89,7 @@ class Silence:
         if self.lasted_s() < REAL_GRACE_S:
             self.grace_ended_s = self.passes.seconds
         passed_s = self.passes.seconds - self.grace_ended_s
-        if passed_s <= STATED_S and self.lasted_s() > REAL_STATED_S and self.passes.is_busy:
-            trace("    excused: while somebody works on a deployment, the stated time is an hour")
-            self.began = None
-        elif (passed_s > STATED_S or self.lasted_s() > REAL_STATED_S) and not self.is_told():
+        if (passed_s > STATED_S or self.lasted_s() > REAL_STATED_S) and not self.is_told():
             violate("silent", f"{trouble}; for {self.lasted_s():.0f} real seconds, and nobody is told")
 
 

@@ -120,8 +120,7 @@ START_TEST(a_cluster_that_loses_all_begins_again)
 {
     api_deploy("{fake_nodes: 3, fake_replace: false}");
     AUTO_FREE char *first = strdup(api_instance("node1"));
-    expect_refused("fake", "{fake_nodes: 3, fake_replace: false, fake_machine: large}",
-                   "node1, node2 and 1 more node of");
+    expect_refused("fake", "{fake_nodes: 3, fake_replace: false, fake_machine: large}", "node1, node2 and 1 more node");
     expect_updated("fake", "{fake_nodes: 3, fake_replace: false, fake_machine: large}", MEMORIES_ALLOW_DATA_LOSS);
     ck_assert_str_ne(api_instance("node1"), first);
     ck_assert_str_eq(api_nodes(), "node1 node2 node3");

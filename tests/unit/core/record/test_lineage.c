@@ -64,7 +64,26 @@ START_TEST(a_look_updates_the_record)
     AUTO_JSON json_object *set = parse(looks[_i].before), *copies = parse(looks[_i].copies);
     AUTO_JSON json_object *expected = parse(looks[_i].after);
     ck_assert_int_eq(lineage_observe(set, copies, true), 0);
+    json_object_object_del(set, "successor");
     ck_assert_msg(json_equal(set, expected), "%s", json_object_to_json_string(set));
+}
+END_TEST
+
+START_TEST(what_follows_a_loss_can_be_lost_too)
+{
+    static const struct {
+        const char *copies;
+        int64_t losses;
+    } steps[] = {
+        { "[" CURRENT("a", "A", 2) "]", 1 }, { "[" CURRENT("a", "A", 9) "]", 1 }, { "[" UNKNOWN("a") "]", 1 },
+        { "[" CURRENT("a", "A", 2) "]", 2 }, { "[" CURRENT("a", "B", 7) "]", 3 }, { "[" CURRENT("a", "B", 8) "]", 3 },
+    };
+    AUTO_JSON json_object *set = parse(RECORDED);
+    for (size_t i = 0; i < ARRAY_COUNT(steps); i++) {
+        AUTO_JSON json_object *copies = parse(steps[i].copies);
+        ck_assert_int_eq(lineage_observe(set, copies, true), 0);
+        ck_assert_int_eq(lineage_losses(set), steps[i].losses);
+    }
 }
 END_TEST
 
@@ -113,6 +132,7 @@ int main(void)
 {
     TCase *tests = tcase_create("lineage");
     tcase_add_loop_test(tests, a_look_updates_the_record, 0, ARRAY_COUNT(looks));
+    tcase_add_test(tests, what_follows_a_loss_can_be_lost_too);
     tcase_add_test(tests, nothing_is_adopted_before_work_has_ended);
     tcase_add_loop_test(tests, a_copy_is_spared_only_for_one_that_is_as_good, 0, ARRAY_COUNT(departures));
     Suite *suite = suite_create("record");
