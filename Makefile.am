@@ -80,7 +80,7 @@ coverage:
 	$(MKDIR_P) coverage/html
 	cd coverage && { test -f Makefile || '$(abs_srcdir)/configure' -q CFLAGS='-O0 -g1 --coverage -fprofile-update=atomic'; }
 	$(MAKE) -C coverage
-	find coverage -name '*.gcda' -delete
+	find coverage -name '*.gcda' -delete -o -name '*conftest.gcno' -delete
 	-$(MAKE) -C coverage check
 	cd coverage && gcovr --root '$(abs_srcdir)' --exclude '.*/(tests|bench|examples)/[^.]*\.[ch]$$' --gcov-ignore-parse-errors \
 	  --sort-uncovered --txt missed.txt --html-details html/index.html --print-summary .

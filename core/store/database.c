@@ -82,11 +82,11 @@ static const char *const migrations[] = {
 };
 static_assert(ARRAY_COUNT(migrations) == FORMAT_SEALED, "FORMAT_NEWEST is the same without old pages");
 
-#ifdef MEMORIES_CRASH_POINTS
 /* Only in test builds (tests/tests.mk): kills the process at the n-th point. There is a point before and after each
  * commit. MEMORIES_CRASH_COUNT=FILE gets the number of points so far. */
 static void crash_point(void)
 {
+#ifdef MEMORIES_CRASH_POINTS
     static int passed;
     const char *at = getenv("MEMORIES_CRASH_AT"), *file = getenv("MEMORIES_CRASH_COUNT");
     if (!at && !file)
@@ -99,12 +99,8 @@ static void crash_point(void)
     }
     if (at && strtol(at, NULL, 10) == passed)
         kill(getpid(), SIGKILL);
-}
-#else
-static void crash_point(void)
-{
-}
 #endif
+}
 
 /* SQLite reports a full disk for the database file only; growing its shared-memory file fails with an I/O error. */
 static bool is_out_of_space(const struct store *store, int code)
