@@ -820,7 +820,7 @@ MEMORIES_API char *memories_exec_command(memories_context *context, const char *
 MEMORIES_API memories_cluster_status *memories_status(memories_context *context, const char *id,
                                                       memories_error **error);
 /* The same after the members have compared their data, for which each reads all of it. One whose data differ is not
- * healthy, also in later calls of memories_status. */
+ * healthy, also in later calls of memories_status. Since 1.3. */
 MEMORIES_API memories_cluster_status *memories_verify(memories_context *context, const char *id,
                                                       memories_error **error);
 /* The deployment's id. */
