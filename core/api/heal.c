@@ -10,7 +10,7 @@
 #include "core/change/update.h"
 #include "core/converge/copies.h"
 #include "core/converge/replacement.h"
-#include "core/realize/give_up.h"
+#include "core/realize/forget_resources.h"
 #include "core/realize/power.h"
 #include "core/realize/release.h"
 #include "core/record/names.h"
@@ -137,7 +137,7 @@ static int healing_open(struct healing *healing, memories_context *context, cons
         error_hint(error, "name them with --node NODE");
         return MEMORIES_INVALID;
     }
-    healing->session = give_up_find_session(context, id, flags, error);
+    healing->session = forget_find_session(context, id, flags, error);
     return healing->session ? session_require_open(healing->session, true, error) : MEMORIES_FAILED;
 }
 
@@ -190,7 +190,7 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
                                    uint32_t flags, memories_error **error)
 {
     AUTO_HEALING struct healing healing = { 0 };
-    if (give_up_begin_change(context, flags, error) || healing_open(&healing, context, id, given, flags, error) ||
+    if (forget_begin_change(context, flags, error) || healing_open(&healing, context, id, given, flags, error) ||
         session_lock(healing.session, error) || healing_choose(&healing, flags, error))
         return NULL;
     AUTO_JSON json_object *config = json_ref(record_config(healing.session->record));
@@ -198,12 +198,12 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
                                    .config = config,
                                    .replaced = json_count(healing.names) ? healing.names : NULL,
                                    .losses = healing.losses,
-                                   .gives_up = flags & MEMORIES_FORGET,
+                                   .forgets = flags & MEMORIES_FORGET,
                                    .force_new_cluster = healing.options.force_new_cluster,
                                    .detail = healing.names };
     if (!change_carry_out(healing.session, &update, flags, error))
         return outcome_of(healing.session->record, error);
-    if (!update.gives_up)
+    if (!update.forgets)
         offer_way_out(&healing, error);
     return NULL;
 }

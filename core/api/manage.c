@@ -11,7 +11,7 @@
 #include "core/converge/replacement.h"
 #include "core/realize/deletion.h"
 #include "core/realize/forget_secrets.h"
-#include "core/realize/give_up.h"
+#include "core/realize/forget_resources.h"
 #include "core/realize/realize.h"
 
 struct change {
@@ -49,14 +49,14 @@ static int require_power(struct session *session, const struct change *change, m
 }
 
 /* The last deletion that was asked for counts, also against a heal that gives nodes up. */
-static int note_giving_up(struct session *session, uint32_t flags, memories_error **error)
+static int note_forgetting(struct session *session, uint32_t flags, memories_error **error)
 {
     if (!(flags & MEMORIES_FORGET))
-        return pending_get(session->record, PENDING_GIVING_UP)
-                   ? session_set_pending(session, PENDING_GIVING_UP, NULL, error)
+        return pending_get(session->record, PENDING_FORGETTING)
+                   ? session_set_pending(session, PENDING_FORGETTING, NULL, error)
                    : 0;
     json_object *all = json_object_new_boolean(true);
-    return all ? session_set_pending(session, PENDING_GIVING_UP, all, error) : error_no_memory(error);
+    return all ? session_set_pending(session, PENDING_FORGETTING, all, error) : error_no_memory(error);
 }
 
 static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
@@ -82,7 +82,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
     if (!failed && !strcmp(goal, "stopped") && !strcmp(record_status(session->record), "running"))
         forget_learn(session, true);
     if (!failed && change->reason == FOR_DELETE)
-        failed = note_giving_up(session, flags, error);
+        failed = note_forgetting(session, flags, error);
     if (!failed)
         failed = session_set_goal(session, goal, status_under_way(change, session->record), error);
     if (failed)
@@ -118,10 +118,10 @@ static struct session *open_session(memories_context *context, const char *id, c
                                     uint32_t flags, memories_error **error)
 {
     bool deletes = change->reason == FOR_DELETE;
-    if ((deletes ? give_up_begin_change : context_begin_change)(context, flags, error))
+    if ((deletes ? forget_begin_change : context_begin_change)(context, flags, error))
         return NULL;
     AUTO_ERROR memories_error *problem = NULL;
-    struct session *session = give_up_find_session(context, id, flags, &problem);
+    struct session *session = forget_find_session(context, id, flags, &problem);
     AUTO_JSON json_object *record = !session && deletes ? context_find_record(context, id, NULL) : NULL;
     if (record && memories_error_code(problem) != MEMORIES_CANCELLED)
         deletion_offer_way_out(record_id(record), &problem);

@@ -242,7 +242,7 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            (redesign->is_abandoned ? pending_put(changes, record, PENDING_ABANDONED, json_ref(yes))
                                    : pending_carry_over(changes, record)) ||
            pending_put(changes, record, PENDING_REPLACING, json_ref(update->replaced)) ||
-           pending_put(changes, record, PENDING_GIVING_UP, json_ref(redesign->session->giving_up)) ||
+           pending_put(changes, record, PENDING_FORGETTING, json_ref(redesign->session->forgetting)) ||
            pending_put(changes, record, PENDING_SURVIVOR, json_ref(survivor)) ||
            session_put_sources(redesign->session, changes);
 }
@@ -301,7 +301,7 @@ static int check_leaving(struct redesign *redesign, bool is_allowed, memories_er
     if (failed || is_allowed)
         return failed;
     /* A node that is given up may only be out of reach for a while, so none of its data go without consent. */
-    const char *rescue = update->gives_up && !update->force_new_cluster
+    const char *rescue = update->forgets && !update->force_new_cluster
                              ? "if the node may come back, wait for it; if not, see that you have a backup"
                              : NULL;
     failed = copies_require_consent(redesign->losses, rescue, error);
@@ -336,7 +336,7 @@ int redesign_record(struct session *session, const struct update *update, uint32
     struct redesign redesign = { .session = session, .update = *update };
     bool runs = record_has_goal(session->record, "running");
     bool is_allowed = flags & MEMORIES_ALLOW_DATA_LOSS;
-    session->giving_up = update->gives_up ? update->replaced : NULL;
+    session->forgetting = update->forgets ? update->replaced : NULL;
     int failed = restore_refuse_pending(session, error);
     if (!failed && runs)
         failed = session_refuse_lost_secrets(session, error);
@@ -361,7 +361,7 @@ int redesign_record(struct session *session, const struct update *update, uint32
         failed = prepare_certificates(&redesign, error);
     if (!failed)
         failed = put_on_record(&redesign, error);
-    session->giving_up = NULL;
+    session->forgetting = NULL;
     redesign_clear(&redesign);
     return failed;
 }

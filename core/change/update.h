@@ -16,7 +16,7 @@ struct update {
     const char *file;              /* where the configuration comes from, for errors; NULL: from the record */
     json_object *replaced;         /* names of nodes to be replaced, or NULL; borrowed */
     json_object *losses;           /* [{"node", "reason"}]: what is known to be lost with them, or NULL; borrowed */
-    bool gives_up;                 /* those that can't be deleted are given up: MEMORIES_FORGET */
+    bool forgets;                  /* those that can't be deleted are given up: MEMORIES_FORGET */
     const char *force_new_cluster; /* see memories_heal */
     uint32_t roll_back;            /* MEMORIES_ROLL_BACK, MEMORIES_ROLL_BACK_UNHEALTHY, or 0 */
     const char *failure;           /* if this change rolls an update back: why that has failed; else NULL */

@@ -68,7 +68,7 @@ struct engine {
     bool winds_down;
     /* Not NULL: what fails will be given up, so each operation has a call of its own. If these are names of nodes, a
      * refresh does not read their resources, and returns them as "lost". */
-    json_object *given_up;
+    json_object *forgetting;
     struct engine_exceptions except;
     /* For a trial: loses the first answer about each type that is created; NULL: no answer is lost. */
     struct losses *losses;

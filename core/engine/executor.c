@@ -273,7 +273,7 @@ static int start_batch(struct executor *executor, size_t first, int64_t now)
     struct task *leader = &executor->tasks[first];
     int64_t limit = json_get_int(type_description(executor->engine, leader->type), "batch_max", 0);
     bool poll = leader->state == TASK_POLLING || !executor->plan;
-    if (executor->engine->given_up && !poll)
+    if (executor->engine->forgetting && !poll)
         limit = 1; /* a call that fails or hangs as a whole must not take others with it */
     struct task **batch = calloc(executor->count - first, sizeof *batch);
     size_t count = 0;

@@ -281,11 +281,11 @@ static void prepare_read(struct refresh *refresh, size_t at)
 }
 
 /* The record keeps its state: giving it up may still be refused. */
-static int pass_over_given_up(struct refresh *refresh, size_t at)
+static int pass_over_forgotten(struct refresh *refresh, size_t at)
 {
     json_object *resource = json_object_array_get_idx(refresh->resources, at);
     const char *node = json_get_string(resource, "node");
-    if (!node || !json_has_string(refresh->executor.engine->given_up, node))
+    if (!node || !json_has_string(refresh->executor.engine->forgetting, node))
         return 0;
     refresh->executor.tasks[at].state = TASK_DONE;
     return json_set_string(resource, "state", "lost") ? error_no_memory(refresh->error) : 0;
@@ -321,7 +321,7 @@ json_object *engine_refresh_awaiting(struct engine *engine, json_object *wanted,
         failed = error_no_memory(error);
     for (size_t i = 0; !failed && i < count; i++) {
         prepare_read(&refresh, i);
-        failed = pass_over_given_up(&refresh, i);
+        failed = pass_over_forgotten(&refresh, i);
     }
     if (!failed)
         failed = read_all(&refresh);

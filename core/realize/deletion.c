@@ -8,7 +8,7 @@
 #include "core/base/json.h"
 #include "core/context/packing.h"
 #include "core/converge/run.h"
-#include "core/realize/give_up.h"
+#include "core/realize/forget_resources.h"
 #include "core/realize/orphans.h"
 #include "core/realize/power.h"
 #include "core/record/unwell.h"
@@ -71,7 +71,7 @@ static int delete_or_stop(struct session *session, memories_error **error)
 
 int deletion_remove_resources(struct session *session, memories_error **error)
 {
-    return give_up_is_for_all(session) ? give_up_all(session, delete_or_stop, error) : delete_or_stop(session, error);
+    return forget_is_for_all(session) ? forget_all(session, delete_or_stop, error) : delete_or_stop(session, error);
 }
 
 int deletion_remove_record(struct session *session, memories_error **error)

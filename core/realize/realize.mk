@@ -2,7 +2,7 @@ core_sources += \
 	core/realize/create.c core/realize/create.h \
 	core/realize/deletion.c core/realize/deletion.h \
 	core/realize/forget_secrets.c core/realize/forget_secrets.h \
-	core/realize/give_up.c core/realize/give_up.h \
+	core/realize/forget_resources.c core/realize/forget_resources.h \
 	core/realize/old_keys.c core/realize/old_keys.h \
 	core/realize/orphans.c core/realize/orphans.h \
 	core/realize/own_programs.c core/realize/own_programs.h \

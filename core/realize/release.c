@@ -17,7 +17,7 @@
 #include "core/converge/repeat.h"
 #include "core/converge/run.h"
 #include "core/converge/traffic.h"
-#include "core/realize/give_up.h"
+#include "core/realize/forget_resources.h"
 #include "core/realize/old_keys.h"
 #include "core/realize/power.h"
 #include "core/session/topology_request.h"
@@ -178,15 +178,15 @@ static json_object *find_going_now(json_object *recorded, json_object *leaving)
 }
 
 /* Deletes or gives up those of the nodes in `going` for which that was asked, with what depends on them. */
-static int give_up_going(struct session *session, json_object *recorded, json_object *going, memories_error **error)
+static int forget_going(struct session *session, json_object *recorded, json_object *going, memories_error **error)
 {
-    json_object *names = session_giving_up(session);
+    json_object *names = session_forgetting(session);
     AUTO_JSON json_object *released = json_object_new_object();
     for (size_t i = 0; i < json_count(names); i++)
         if (json_get(going, json_string_at(names, i)) && json_set_bool(released, json_string_at(names, i), false))
             return error_no_memory(error);
     AUTO_JSON json_object *remaining = released ? session_remaining(recorded, released) : NULL;
-    return remaining ? give_up_others(session, remaining, error) : error_no_memory(error);
+    return remaining ? forget_others(session, remaining, error) : error_no_memory(error);
 }
 
 static int destroy_released(struct session *session, json_object *recorded, json_object *leaving,
@@ -195,8 +195,8 @@ static int destroy_released(struct session *session, json_object *recorded, json
     AUTO_JSON json_object *going = find_going_now(recorded, leaving);
     AUTO_JSON json_object *target = session_remaining(recorded, leaving);
     int failed = going && target ? old_keys_revoke(session, going, error) : error_no_memory(error);
-    if (!failed && json_count(session_giving_up(session)))
-        failed = give_up_going(session, recorded, going, error);
+    if (!failed && json_count(session_forgetting(session)))
+        failed = forget_going(session, recorded, going, error);
     return failed ? failed : session_run_engine(session, target, false, error);
 }
 

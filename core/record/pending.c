@@ -12,13 +12,13 @@ static const struct {
     const char *name;
     bool outlives_design, outlives_replacement;
 } kinds[] = {
-    [PENDING_REPLACING] = { "replacing", false, false }, [PENDING_SURVIVOR] = { "force_new_cluster", false, false },
-    [PENDING_ABANDONED] = { "abandoned", false, false }, [PENDING_HELD] = { "held", true, false },
-    [PENDING_RESTORING] = { "restoring", true, false },  [PENDING_RESTART] = { "restart", true, true },
-    [PENDING_UNTRIED] = { "untried", false, true },      [PENDING_ROLLED_BACK] = { "rolled_back", false, false },
-    [PENDING_SOURCES] = { "sources", true, true },       [PENDING_SHIPPED] = { "shipped", false, false },
-    [PENDING_GIVING_UP] = { "giving_up", false, false }, [PENDING_FORGOTTEN] = { "forgotten", false, true },
-    [PENDING_ORIGIN] = { "origin", false, true },        [PENDING_SERVER_ARRIVED] = { "server_arrived", true, true },
+    [PENDING_REPLACING] = { "replacing", false, false },  [PENDING_SURVIVOR] = { "force_new_cluster", false, false },
+    [PENDING_ABANDONED] = { "abandoned", false, false },  [PENDING_HELD] = { "held", true, false },
+    [PENDING_RESTORING] = { "restoring", true, false },   [PENDING_RESTART] = { "restart", true, true },
+    [PENDING_UNTRIED] = { "untried", false, true },       [PENDING_ROLLED_BACK] = { "rolled_back", false, false },
+    [PENDING_SOURCES] = { "sources", true, true },        [PENDING_SHIPPED] = { "shipped", false, false },
+    [PENDING_FORGETTING] = { "giving_up", false, false }, [PENDING_FORGOTTEN] = { "forgotten", false, true },
+    [PENDING_ORIGIN] = { "origin", false, true },         [PENDING_SERVER_ARRIVED] = { "server_arrived", true, true },
 };
 
 json_object *pending_get(json_object *record, enum pending work)

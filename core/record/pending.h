@@ -15,7 +15,7 @@ enum pending {
     PENDING_REPLACING,      /* [names] of nodes to be deleted and created again (core/realize/release.h) */
     PENDING_SURVIVOR,       /* the name of the node with which a new cluster begins, as memories_heal has it */
     PENDING_ABANDONED,      /* true: all nodes are replaced and lose their data, so none of them can take over */
-    PENDING_GIVING_UP,      /* [names] of nodes, or true for all resources: see core/realize/give_up.h */
+    PENDING_FORGETTING,     /* [names] of nodes, or true for all resources: see core/realize/forget_resources.h */
     PENDING_FORGOTTEN,      /* [{"key", "message", …}] of what was given up: to be told until the next change */
     PENDING_HELD,           /* true: the workload holds its files still for a backup (core/backup/hooks.h) */
     PENDING_RESTORING,      /* {"phase", …}, see core/backup/restoration.h */

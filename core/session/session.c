@@ -310,11 +310,11 @@ int session_require_open(struct session *session, bool needs_topology, memories_
     return topology ? 0 : MEMORIES_FAILED;
 }
 
-json_object *session_giving_up(const struct session *session)
+json_object *session_forgetting(const struct session *session)
 {
     if (session->context->purpose.remark)
         return NULL;
-    return session->giving_up ? session->giving_up : pending_get(session->record, PENDING_GIVING_UP);
+    return session->forgetting ? session->forgetting : pending_get(session->record, PENDING_FORGETTING);
 }
 
 void session_free(struct session *session)
@@ -541,7 +541,7 @@ static struct engine engine_of(struct session *session)
                             .user_data = session,
                             .timeout_ms = session->context->operation_timeout_ms,
                             .winds_down = session->winds_down,
-                            .given_up = session_giving_up(session),
+                            .forgetting = session_forgetting(session),
                             .patience_ms = session->timeout_ms,
                             .generation_floor = generation_floor(session->record),
                             .losses = session->context->losses,
@@ -574,7 +574,7 @@ json_object *session_recorded(struct session *session, memories_error **error)
 
 json_object *session_refresh(struct session *session, memories_error **error)
 {
-    if (session_has_seen(session) && !session_giving_up(session))
+    if (session_has_seen(session) && !session_forgetting(session))
         return session_recorded(session, error);
     session_fill_engine(session);
     int64_t now_ms = clock_monotonic_ms();

@@ -26,7 +26,7 @@ struct session {
     const struct plugin *provider;
     void *instance;
     memories_error *unopened; /* of session_salvage: why there is no instance; else NULL */
-    json_object *giving_up;   /* PENDING_GIVING_UP of a change that is not on record yet, or NULL; borrowed */
+    json_object *forgetting;  /* PENDING_FORGETTING of a change that is not on record yet, or NULL; borrowed */
     bool follows_record;      /* the instance was opened with the configuration on record */
     struct store *store;
     struct secrets *secrets;
@@ -70,8 +70,8 @@ struct session *session_for_record(memories_context *context, json_object *recor
 struct session *session_salvage(memories_context *context, json_object *record, memories_error **error);
 /* Whether calls of such a provider are ended when they hang. */
 void session_limit_silence(struct session *session, bool is_limited);
-/* PENDING_GIVING_UP, unless a program works of its own accord. Borrowed. */
-json_object *session_giving_up(const struct session *session);
+/* PENDING_FORGETTING, unless a program works of its own accord. Borrowed. */
+json_object *session_forgetting(const struct session *session);
 /* Fails if the provider of such a session is not open, or if its topology is needed and missing. */
 int session_require_open(struct session *session, bool needs_topology, memories_error **error);
 /* A session for a deployment that gets another configuration: the provider is opened with that one. */

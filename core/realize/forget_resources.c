@@ -1,5 +1,5 @@
-/* give_up.c - removes resources from the record that can't be deleted, see give_up.h */
-#include "core/realize/give_up.h"
+/* forget_resources.c - removes resources from the record that can't be deleted, see forget_resources.h */
+#include "core/realize/forget_resources.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +13,7 @@
 
 /* ---- Who may ---- */
 
-int give_up_begin_change(memories_context *context, uint32_t flags, memories_error **error)
+int forget_begin_change(memories_context *context, uint32_t flags, memories_error **error)
 {
     int failed = context_begin_change(context, flags & ~MEMORIES_FORGET, error);
     if (failed || !(flags & MEMORIES_FORGET) || !context->purpose.remark)
@@ -23,30 +23,30 @@ int give_up_begin_change(memories_context *context, uint32_t flags, memories_err
     return MEMORIES_INVALID;
 }
 
-struct session *give_up_find_session(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+struct session *forget_find_session(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
     AUTO_JSON json_object *record = context_find_record(context, id, error);
     if (!record)
         return NULL;
-    bool gives_up = flags & MEMORIES_FORGET || (pending_get(record, PENDING_GIVING_UP) && !context->purpose.remark);
-    return gives_up ? session_salvage(context, record, error) : session_for_record(context, record, error);
+    bool forgets = flags & MEMORIES_FORGET || (pending_get(record, PENDING_FORGETTING) && !context->purpose.remark);
+    return forgets ? session_salvage(context, record, error) : session_for_record(context, record, error);
 }
 
-bool give_up_is_for_all(const struct session *session)
+bool forget_is_for_all(const struct session *session)
 {
-    return json_object_is_type(session_giving_up(session), json_type_boolean);
+    return json_object_is_type(session_forgetting(session), json_type_boolean);
 }
 
-/* ---- Giving up ---- */
+/* ---- Forgetting ---- */
 
-struct giving_up {
+struct forgetting {
     struct session *session;
     json_object *kept; /* {key: anything} of the recorded resources that stay; NULL: none */
     int64_t sequence;  /* of the journal's last line before the present attempt */
 };
 
 /* The resources that have yet to go. New reference. */
-static json_object *find_left(const struct giving_up *work, memories_error **error)
+static json_object *find_left(const struct forgetting *work, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_recorded(work->session, error);
     AUTO_JSON json_object *left = json_object_new_array();
@@ -70,7 +70,7 @@ static json_object *reason_of(json_object *line)
 }
 
 /* {key: why it has failed} of the deletions that the present attempt has begun. New reference. */
-static json_object *find_tried(const struct giving_up *work, memories_error **error)
+static json_object *find_tried(const struct forgetting *work, memories_error **error)
 {
     struct session *session = work->session;
     AUTO_JSON json_object *lines = store_journal_from(session->store, session->id, work->sequence + 1, error);
@@ -129,8 +129,8 @@ static int add_remains(struct session *session, json_object *entries, json_objec
 
 /* After an attempt has failed: gives up the resources whose own deletion has failed. Those that only waited for them
  * get another attempt, unless the provider can't be asked at all, or even a further attempt has begun nothing. */
-static int give_up_failed(const struct giving_up *work, const memories_error *problem, bool is_first, bool *is_done,
-                          memories_error **error)
+static int forget_failed(const struct forgetting *work, const memories_error *problem, bool is_first, bool *is_done,
+                         memories_error **error)
 {
     struct session *session = work->session;
     AUTO_JSON json_object *left = find_left(work, error), *entries = json_object_new_array();
@@ -159,7 +159,7 @@ static void renew_time(struct session *session)
         session_set_timeout(session, clock_monotonic_ms() - session->began_ms + session->context->patience_ms);
 }
 
-static int begin_attempt(struct giving_up *work, memories_error **error)
+static int begin_attempt(struct forgetting *work, memories_error **error)
 {
     AUTO_JSON json_object *last = store_journal_list(work->session->store, work->session->id, 1, error);
     work->sequence = json_get_int(json_at(last, 0), "sequence", 0);
@@ -167,7 +167,7 @@ static int begin_attempt(struct giving_up *work, memories_error **error)
 }
 
 /* Without a refresh, which may be what hangs. */
-static int delete_left(const struct giving_up *work, memories_error **error)
+static int delete_left(const struct forgetting *work, memories_error **error)
 {
     const struct engine_exceptions exceptions = { .keys = work->kept, .reads_nothing = true };
     return session_run_engine_except(work->session, NULL, false, &exceptions, error);
@@ -184,7 +184,7 @@ static bool is_stopped(const memories_error *problem)
 }
 
 /* Each attempt after the first deletes or gives up at least one resource. first: NULL if it is like the others. */
-static int attempt_until_gone(struct giving_up *work, session_step *first, memories_error **error)
+static int attempt_until_gone(struct forgetting *work, session_step *first, memories_error **error)
 {
     int failed = 0;
     for (bool is_done = false; !failed && !is_done; first = NULL) {
@@ -194,13 +194,13 @@ static int attempt_until_gone(struct giving_up *work, session_step *first, memor
             break;
         if (!problem || is_stopped(problem))
             return problem ? error_move(error, STEAL(problem)) : error_no_memory(error);
-        failed = give_up_failed(work, problem, first, &is_done, error);
+        failed = forget_failed(work, problem, first, &is_done, error);
         renew_time(work->session);
     }
     return failed;
 }
 
-static int give_up(struct giving_up *work, session_step *first, memories_error **error)
+static int forget(struct forgetting *work, session_step *first, memories_error **error)
 {
     session_limit_silence(work->session, true);
     int failed = attempt_until_gone(work, first, error);
@@ -208,13 +208,13 @@ static int give_up(struct giving_up *work, session_step *first, memories_error *
     return failed;
 }
 
-int give_up_all(struct session *session, session_step *deletion, memories_error **error)
+int forget_all(struct session *session, session_step *deletion, memories_error **error)
 {
-    return give_up(&(struct giving_up){ .session = session }, deletion, error);
+    return forget(&(struct forgetting){ .session = session }, deletion, error);
 }
 
-int give_up_others(struct session *session, json_object *remaining, memories_error **error)
+int forget_others(struct session *session, json_object *remaining, memories_error **error)
 {
     AUTO_JSON json_object *kept = json_index(remaining, "key");
-    return kept ? give_up(&(struct giving_up){ session, kept, 0 }, NULL, error) : error_no_memory(error);
+    return kept ? forget(&(struct forgetting){ session, kept, 0 }, NULL, error) : error_no_memory(error);
 }
