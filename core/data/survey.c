@@ -9,6 +9,7 @@
 #include "core/data/words.h"
 #include "core/record/lineage.h"
 #include "core/session/lineages.h"
+#include "core/session/verdict.h"
 
 static bool tells_data(const struct session *session)
 {
@@ -161,23 +162,14 @@ static json_object *record(struct session *session, json_object *observed)
 
 /* ---- The status ---- */
 
-static int degrade(json_object *status, const char *message)
-{
-    const char *known = json_get_string(status, "message");
-    AUTO_FREE char *text = known ? text_format("%s; %s", message, known) : strdup(message);
-    if (!text || json_set_string(status, "message", text))
-        return MEMORIES_NO_MEMORY;
-    return json_says(status, "status", "running") ? json_set_string(status, "status", "degraded") : 0;
-}
-
 static int blame_members(json_object *status, json_object *damaged)
 {
     int failed = 0;
     for (size_t i = 0; i < json_count(damaged); i++) {
         json_object *member = json_find(json_get_array(status, "members"), "name", json_string_at(damaged, i));
         if (json_get_bool(member, "healthy", false))
-            failed |= json_set_bool(member, "healthy", false) | json_set_bool(member, "reached", true) |
-                      json_set_string(member, "message", "its data differ from those of other members");
+            failed |= json_set_bool(member, "reached", true) |
+                      verdict_blame(member, "its data differ from those of other members");
     }
     return failed;
 }
@@ -199,7 +191,7 @@ static int report(const struct session *session, json_object *status, json_objec
         if (!message)
             return MEMORIES_NO_MEMORY;
         failed |= json_set_string(set, "message", message) | blame_members(status, json_get(set, "damaged"));
-        failed |= is_told ? 0 : degrade(status, message);
+        failed |= is_told ? 0 : verdict_lower(status, "degraded", message);
         is_told = true;
         losses += lineage_is_lost(set) ? lineage_losses(set) : 0;
     }

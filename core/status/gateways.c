@@ -12,8 +12,8 @@
 #include "core/bootstrap/shipment.h"
 #include "core/record/names.h"
 #include "core/session/balancer.h"
+#include "core/session/verdict.h"
 #include "core/status/members.h"
-#include "core/status/verdict.h"
 
 #define ANSWER_MS 3000
 #define ANSWER_BYTES_MAX 16384

@@ -4,8 +4,8 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/session/verdict.h"
 #include "core/status/programs.h"
-#include "core/status/verdict.h"
 
 static bool is_unhealthy(json_object *member)
 {

@@ -10,9 +10,9 @@
 #include "core/context/keeper.h"
 #include "core/node/units.h"
 #include "core/session/topology_request.h"
+#include "core/session/verdict.h"
 #include "core/status/due_restarts.h"
 #include "core/status/members.h"
-#include "core/status/verdict.h"
 
 /* The last lines of this many programs are shown, and this many lines of each. */
 #define SHOWN_MAX 3

@@ -5,5 +5,4 @@ core_sources += \
 	core/status/inspect.c core/status/inspect.h \
 	core/status/members.c core/status/members.h \
 	core/status/programs.c core/status/programs.h \
-	core/status/unattended.c core/status/unattended.h \
-	core/status/verdict.c core/status/verdict.h
+	core/status/unattended.c core/status/unattended.h

@@ -1,6 +1,6 @@
 /* verdict.h - lowers what a topology has said in a status, where the core knows better; 0 or MEMORIES_NO_MEMORY */
-#ifndef CORE_STATUS_VERDICT_H
-#define CORE_STATUS_VERDICT_H
+#ifndef CORE_SESSION_VERDICT_H
+#define CORE_SESSION_VERDICT_H
 
 #include <json-c/json.h>
 

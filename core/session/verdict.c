@@ -1,5 +1,5 @@
 /* verdict.c - lowers what a topology has said in a status, see verdict.h */
-#include "core/status/verdict.h"
+#include "core/session/verdict.h"
 
 #include <memories/plugin.h>
 
