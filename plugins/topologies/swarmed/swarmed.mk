@@ -2,6 +2,7 @@ swarmed_json = plugins/topologies/swarmed/swarmed.json
 noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la
 plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/check.c \
+	plugins/topologies/swarmed/converge.c \
 	plugins/topologies/swarmed/encode.c \
 	plugins/topologies/swarmed/gateways/gateways.h \
 	plugins/topologies/swarmed/gateways/gateway_reports.c \

@@ -1,9 +1,4 @@
-/*
- * form.c - `converge`: from engines that run to a swarm that works
- *
- * Nothing is remembered between calls. Each step looks at what is there, does what is missing, and says what it waits
- * for; the steps after it have their turn when nothing is left to wait for.
- */
+/* form.c - the steps of `converge` by which engines that run become the nodes of one swarm, see nodes.h */
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -12,15 +7,7 @@
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
-#include "plugins/topologies/swarmed/plan/plan.h"
-#include "plugins/topologies/swarmed/server/server.h"
-#include "plugins/topologies/swarmed/services/services.h"
-#include "plugins/topologies/swarmed/volumes/volumes.h"
 
-#define POLL_MS 100
-#define POLL_MAX_MS 2000
-/* The effect of a request that was just sent can be seen at once. */
-#define POLL_SOON_MS 10
 /* How many tasks of a replica Docker remembers: the present one, and the one before, which tells why it failed. */
 #define TASK_HISTORY 2
 /* An engine that runs finds its managers again within seconds. A worker that has not done so by then leaves the swarm
@@ -102,7 +89,7 @@ static int32_t give_up(struct swarm *swarm, const struct swarm_node *silent)
                        "the engine of %s does not answer, although the node runs: %s", silent->name, silent->problem);
 }
 
-static int32_t await_engines(struct swarm *swarm)
+int32_t form_await_engines(struct swarm *swarm)
 {
     size_t wanted = 0, answering = 0;
     const struct swarm_node *silent = NULL;
@@ -163,7 +150,7 @@ static json_object *init_request(struct swarm *swarm, const struct swarm_node *n
     return failed ? NULL : STEAL(body);
 }
 
-static int32_t form(struct swarm *swarm)
+int32_t form_swarm(struct swarm *swarm)
 {
     if (swarm->manager)
         return MEMORIES_OK;
@@ -188,7 +175,7 @@ static int32_t form(struct swarm *swarm)
     return MEMORIES_OK;
 }
 
-static int32_t set_heartbeat(struct swarm *swarm)
+int32_t form_set_heartbeat(struct swarm *swarm)
 {
     json_object *cluster = swarm_find_cluster(swarm);
     json_object *dispatcher = json_get_object(json_get_object(cluster, "Spec"), "Dispatcher");
@@ -315,7 +302,7 @@ static int32_t await_joins(struct swarm *swarm, size_t in_swarm, size_t wanted, 
         "%s does not get into the swarm%s", missing->name, swarm->waiting + strlen(what));
 }
 
-static int32_t join(struct swarm *swarm)
+int32_t form_join(struct swarm *swarm)
 {
     const struct swarm_node **joiners = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *joiners);
     if (!joiners)
@@ -349,7 +336,7 @@ static int32_t join(struct swarm *swarm)
 
 /* ---- the swarm's list of nodes ---- */
 
-static int32_t read_lists(struct swarm *swarm)
+int32_t form_read_lists(struct swarm *swarm)
 {
     int32_t code = swarm_read(swarm);
     if (!code && swarm->problem)
@@ -480,191 +467,10 @@ static int32_t await_nodes(struct swarm *swarm)
         "%s does not find back into the swarm, although its engine runs: the managers count it as down", missing->name);
 }
 
-static int32_t tidy(struct swarm *swarm)
+int32_t form_tidy(struct swarm *swarm)
 {
     int32_t code = forget_lost(swarm);
     if (!code)
         code = correct(swarm);
     return code ? code : (swarm->waiting ? MEMORIES_OK : await_nodes(swarm));
-}
-
-/* ---- the slot ---- */
-
-static int add_names(struct swarm *swarm, json_object *result, const char *key, const char *role)
-{
-    json_object *names = json_set_new_array(result, key);
-    int failed = names ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].role && !strcmp(swarm->nodes[i].role, role))
-            failed |= json_add_string(names, swarm->nodes[i].name);
-    return failed;
-}
-
-/* Where clients reach the load balancer, or else the managers' engines. */
-static int add_endpoints(struct swarm *swarm, json_object *result)
-{
-    json_object *endpoints = json_set_new_array(result, "endpoints");
-    if (gateways_service(swarm))
-        return balancer_add_endpoints(swarm->call, swarm->request, endpoints);
-    int failed = endpoints ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
-        if (!node->connect || !node->role || strcmp(node->role, "manager") != 0)
-            continue;
-        const char *endpoint = plugin_format(swarm->call, "https://%s", node->connect);
-        failed |= endpoint ? json_add_string(endpoints, endpoint) : MEMORIES_NO_MEMORY;
-    }
-    return failed;
-}
-
-/* Each call asks every engine: a large swarm, and one that does not move, are asked less often. */
-static int64_t poll_after_ms(const struct swarm *swarm)
-{
-    int64_t still_ms = swarm_waits_for_ms(swarm), more_ms = still_ms / 10;
-    if (swarm->manager && !swarm->nodes_listed && still_ms < POLL_MS)
-        return POLL_SOON_MS;
-    return POLL_MS + (int64_t)swarm->count + (more_ms < POLL_MAX_MS ? more_ms : POLL_MAX_MS);
-}
-
-static int32_t answer(struct swarm *swarm)
-{
-    AUTO_JSON json_object *document = json_object_new_object();
-    int failed = swarm->out_of_memory ? MEMORIES_NO_MEMORY : 0;
-    failed |= json_set_bool(document, "done", !swarm->waiting);
-    if (swarm->waiting) {
-        failed |= json_set_string(document, "message", swarm->waiting);
-        failed |= json_set_int(document, "poll_after_ms", poll_after_ms(swarm));
-        if (swarm->former_tasks) /* each task has the usual time */
-            failed |= json_set_int(json_set_new_object(document, "progress"), "former_tasks", swarm->former_tasks);
-        if (swarm->stopped)
-            failed |= json_set(json_ensure_object(document, "progress"), "stopped", json_ref(swarm->stopped));
-        return plugin_result(swarm->call, failed ? NULL : STEAL(document));
-    }
-    if (swarm->stopped)
-        failed |= json_set(document, "stopped", json_ref(swarm->stopped));
-    json_object *result = json_set_new_object(document, "result");
-    failed |= add_names(swarm, result, "manager_nodes", "manager");
-    failed |= add_names(swarm, result, "worker_nodes", "worker");
-    failed |= add_endpoints(swarm, result);
-    json_object *services = services_report(swarm);
-    for (size_t i = 0; i < json_count(services); i++) /* containers come and go: they are no result */
-        json_object_object_del(json_at(services, i), "tasks");
-    failed |= services ? json_set(result, "services", services) : MEMORIES_NO_MEMORY;
-    return plugin_result(swarm->call, failed ? NULL : STEAL(document));
-}
-
-/* Starts and updates the services, or removes those with volumes if a backup or a restoration needs their data. */
-static int32_t set_services(struct swarm *swarm)
-{
-    if (json_get_bool(swarm->request, "release_data", false))
-        return volumes_release(swarm);
-    int32_t code = hung_tasks_end(swarm);
-    if (code || swarm->waiting)
-        return code;
-    code = server_secrets_settle(swarm);
-    if (!code)
-        code = gateways_settle(swarm);
-    if (!code)
-        code = services_apply(swarm);
-    if (!code && !swarm->waiting)
-        code = pace_advance(swarm);
-    if (!code && !swarm->waiting)
-        code = api_pace(swarm);
-    if (code || swarm->waiting)
-        return code;
-    code = services_await(swarm);
-    if (!code && !swarm->waiting)
-        code = services_apply_gateways(swarm);
-    if (!code)
-        code = old_images_tidy(swarm);
-    if (!code && !swarm->waiting)
-        code = services_leave_network(swarm);
-    if (!code && !swarm->waiting)
-        code = files_sweep(swarm);
-    if (!code && !swarm->waiting)
-        code = api_await(swarm);
-    return code || swarm->waiting ? code : backup_sweep(swarm);
-}
-
-/* ---- Around a backup, which repairs nothing ---- */
-
-/* Only nodes with volumes are needed. That of memories-db is not: other tasks have copies of its notes. */
-static int32_t await_holders(struct swarm *swarm)
-{
-    AUTO_JSON json_object *places = volumes_find_own(swarm);
-    if (!places)
-        return plugin_no_memory(swarm->call);
-    bool is_needed = !copies_are_told(swarm);
-    json_object_object_foreach(places, volume, nodes) {
-        (void)volume;
-        for (size_t i = 0; i < swarm->count; i++)
-            is_needed |= !swarm->nodes[i].swarm_state && json_get(nodes, swarm->nodes[i].name);
-    }
-    return is_needed ? await_engines(swarm) : MEMORIES_OK;
-}
-
-static int32_t need_manager(struct swarm *swarm)
-{
-    if (swarm->manager)
-        return MEMORIES_OK;
-    if (swarm_is_absent(swarm))
-        return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL,
-                           plugin_format(swarm->call, "form it with: memories resume %s", swarm->deployment),
-                           "no engine is in a swarm");
-    swarm_wait(swarm, "waiting for a manager of the swarm");
-    return MEMORIES_OK;
-}
-
-static int32_t start_stopped(struct swarm *swarm)
-{
-    json_object *stopped = json_get_object(swarm->request, "stopped");
-    if (!json_object_object_length(stopped))
-        return MEMORIES_OK;
-    int32_t code = server_secrets_settle(swarm);
-    if (!code)
-        code = gateways_settle(swarm);
-    if (!code)
-        code = services_apply(swarm);
-    json_object_object_foreach(stopped, name, value) {
-        (void)value;
-        if (!code && !swarm->waiting)
-            code = service_await(swarm, name);
-    }
-    return code;
-}
-
-/* ---- All of it ---- */
-
-typedef int32_t converge_step(struct swarm *swarm);
-
-static converge_step *const *choose_steps(json_object *request)
-{
-    static converge_step *const before_backup[] = {
-        swarm_ask, await_holders, need_manager, read_lists, volumes_release, NULL,
-    };
-    static converge_step *const after_backup[] = {
-        swarm_ask, need_manager, read_lists, start_stopped, backup_sweep, NULL,
-    };
-    static converge_step *const all[] = {
-        swarm_ask,    await_engines, form,
-        join,         read_lists,    gateways_await_gossip,
-        tidy,         set_heartbeat, credentials_rotate_authority,
-        set_services, NULL,
-    };
-    if (json_get_bool(request, "for_backup", false))
-        return before_backup;
-    return json_get_object(request, "stopped") ? after_backup : all;
-}
-
-int32_t swarmed_converge(struct memories_call *call, const char *request)
-{
-    AUTO_SWARM struct swarm swarm;
-    int32_t code = swarm_begin(&swarm, call, request);
-    if (!code && json_get_bool(swarm.request, "pin", false))
-        return swarm_pin(call, swarm.request);
-    if (!code && json_get_bool(swarm.request, "check", false))
-        return swarm_check_update(&swarm);
-    for (converge_step *const *step = choose_steps(swarm.request); !code && !swarm.waiting && *step; step++)
-        code = (*step)(&swarm);
-    return code ? code : answer(&swarm);
 }

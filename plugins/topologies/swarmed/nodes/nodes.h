@@ -4,6 +4,15 @@
 
 #include "plugins/topologies/swarmed/swarmed.h"
 
+/* form.c: steps of converge, in their order. Each does what is missing, and sets swarm->waiting until it is done. */
+int32_t form_await_engines(struct swarm *swarm);
+int32_t form_swarm(struct swarm *swarm);
+int32_t form_join(struct swarm *swarm);
+int32_t form_read_lists(struct swarm *swarm);
+/* Removes lost nodes from the managers' list, corrects roles and labels, and waits until all nodes are ready. */
+int32_t form_tidy(struct swarm *swarm);
+int32_t form_set_heartbeat(struct swarm *swarm);
+
 /* release_check.c: fails if the nodes can't leave. leaving: by position in swarm->nodes. *losses: [{"node", "reason"}],
  * the data that go with them; to be put. */
 int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **losses);
