@@ -100,6 +100,7 @@ struct load {
     int64_t leaving;
     int64_t youngest_ms; /* for how long all of them have been running */
     bool has_no_room;    /* Docker finds no node for another one */
+    bool keeps_ending;   /* one has ended by itself since this work began */
 };
 
 static void count_task(struct release *release, struct load *load, json_object *task, const struct swarm_node *node)
@@ -108,6 +109,8 @@ static void count_task(struct release *release, struct load *load, json_object *
     size_t at = node ? (size_t)(node - release->swarm.nodes) : 0;
     if (node)
         release->remains[at] += !task_has_ended(task);
+    if (!strcmp(state, "failed") || !strcmp(state, "complete"))
+        load->keeps_ending |= task_age_ms(&release->swarm, task) < release->swarm.elapsed_ms;
     if (!task_is_wanted(task))
         return;
     if (!strcmp(state, "running") && node) {
@@ -130,14 +133,22 @@ static int32_t set_replicas(struct release *release, const struct load *load, in
     return service_update(&release->swarm, load->listed, spec);
 }
 
-/* Behind a load balancer they must also pass the gateways' check, unless they never do. */
+/* Docker calls a task running before its program listens. So new tasks have to pass the gateways' check, or else to
+ * keep running for as long as after an update; unless they never do. */
+static bool are_starting(const struct swarm *swarm, const struct load *load, const struct verdict *verdict)
+{
+    if (!verdict->node)
+        return !load->keeps_ending && load->youngest_ms < services_watch_ms(swarm);
+    return verdict->working < load->staying + load->leaving &&
+           load->youngest_ms <= pace_patience_ms(swarm, load->service);
+}
+
 static int32_t await_working(struct release *release, const struct load *load)
 {
     struct swarm *swarm = &release->swarm;
     struct verdict verdict;
     int32_t code = gateway_reports_judge(swarm, load->service, &verdict);
-    if (code || !verdict.node || verdict.working >= load->staying + load->leaving ||
-        load->youngest_ms > pace_patience_ms(swarm, load->service))
+    if (code || !are_starting(swarm, load, &verdict))
         return code;
     swarm_wait(swarm, "waiting for the new tasks of %s to work", json_get_string(load->service, "name"));
     release->settled = false;

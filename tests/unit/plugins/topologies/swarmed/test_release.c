@@ -92,6 +92,29 @@ START_TEST(others_take_over_before_a_node_is_emptied)
 }
 END_TEST
 
+START_TEST(new_tasks_get_time_to_listen_unless_they_keep_ending)
+{
+    static const int64_t started_ms = 1772022896000;
+    swarmed_open_formed(1, 1, WEB(2));
+    swarmed_set_request("{'leaving':['worker-1']}");
+    expect_step("other nodes take over web: 1 of 2 tasks", "update web\nchange worker-1 pause marked\n");
+    fake_swarm_pass();
+    json_object *newest = json_at(fake_swarm.tasks, json_count(fake_swarm.tasks) - 1);
+    ck_assert(!json_set_string(json_get(newest, "Status"), "Timestamp", "2026-02-25T12:34:56Z"));
+    swarmed_elapsed_ms = 5000;
+    fake_host_set_now(started_ms + 1999);
+    expect_step("waiting for the new tasks of web to work", "");
+    if (_i) {
+        json_object *ended = json_copy(newest);
+        ck_assert(!json_set_string(json_get(ended, "Status"), "State", "failed"));
+        ck_assert(!json_set_string(ended, "DesiredState", "shutdown") && !json_add(fake_swarm.tasks, ended));
+    } else {
+        fake_host_set_now(started_ms + 2000);
+    }
+    expect_step("0 of 1 nodes are empty and gone", "change worker-1 drain\n");
+}
+END_TEST
+
 START_TEST(no_node_goes_with_a_join_token_that_works)
 {
     swarmed_open_formed(1, 2, NO_SERVICES);
@@ -709,6 +732,7 @@ int main(void)
     tcase_add_checked_fixture(test_case, swarmed_set_up, swarmed_tear_down);
     tcase_set_timeout(test_case, 60);
     tcase_add_test(test_case, others_take_over_before_a_node_is_emptied);
+    tcase_add_loop_test(test_case, new_tasks_get_time_to_listen_unless_they_keep_ending, 0, 2);
     tcase_add_loop_test(test_case, nothing_is_missing_at_any_time, 0, 4);
     tcase_add_test(test_case, a_service_without_room_does_with_fewer);
     tcase_add_test(test_case, global_services_end_with_their_node);
