@@ -72,20 +72,12 @@ enum readiness backup_readiness(const char *recorded, const char *seen, bool has
     return is_settled && !(seen && strcmp(seen, "stopped") == 0) ? BACKUP_NOW : BACKUP_IMPOSSIBLE;
 }
 
-static json_object *ask_status(const struct visit *visit)
-{
-    memories_cluster_status *status = memories_status(visit->context, visit->id, NULL);
-    json_object *document = status ? json_tokener_parse(memories_cluster_status_json(status)) : NULL;
-    memories_cluster_status_free(status);
-    return document;
-}
-
 static bool is_ready(struct visit *visit)
 {
     int64_t unwell_ms = json_get_int(visit->state, "unwell_ms", visit->now_ms);
     if (!clock_has_passed(json_get_int(visit->state, "asked_ms", 0), visit->now_ms, GRACE_MS))
         return false;
-    AUTO_JSON json_object *status = ask_status(visit);
+    AUTO_JSON json_object *status = visit_ask_status(visit, memories_status);
     if (json_get(status, "holder") || *visit->is_ending)
         return false;
     const char *recorded = json_get_string(visit->record, "status"), *seen = json_get_string(status, "status");
@@ -233,7 +225,7 @@ static int64_t limit_of(json_object *state)
 /* A backup after which the services did not start has no result. The status tells as much of its data. */
 static json_object *guess_content(const struct visit *visit, const struct draft *draft)
 {
-    AUTO_JSON json_object *status = *visit->is_ending ? NULL : ask_status(visit);
+    AUTO_JSON json_object *status = *visit->is_ending ? NULL : visit_ask_status(visit, memories_status);
     json_object *content = json_object_new_object();
     json_set_int(content, "losses", status ? json_get_int(status, "losses", 0) : draft->losses);
     json_set_bool(content, "lost", true); /* as far as is known: so no backup of earlier data goes */

@@ -35,9 +35,7 @@ static json_object *verify(struct visit *visit)
 {
     if (!has_copies(json_get(visit->status, "data")) || !visit_has_lasted(visit, "verified_ms", VERIFY_EVERY_MS))
         return NULL;
-    memories_cluster_status *status = memories_verify(visit->context, visit->id, NULL);
-    json_object *document = status ? json_tokener_parse(memories_cluster_status_json(status)) : NULL;
-    memories_cluster_status_free(status);
+    json_object *document = visit_ask_status(visit, memories_verify);
     if (document && !json_get(document, "holder"))
         json_set_int(visit->state, "verified_ms", visit->now_ms);
     return document;

@@ -32,14 +32,13 @@ static void judge_own_work(struct visit *visit, json_object *holder, int64_t las
     if (!clock_has_passed(json_get_int(visit->state, "asked_ms", 0), visit->now_ms, MINUTE_MS))
         return;
     json_set_int(visit->state, "asked_ms", visit->now_ms);
-    memories_cluster_status *status = memories_status(visit->context, visit->id, NULL);
-    const char *word = status ? memories_cluster_status_status(status) : NULL;
+    AUTO_JSON json_object *status = visit_ask_status(visit, memories_status);
+    const char *word = json_get_string(status, "status");
     if (!text_equals(word, "running"))
         incident_begin(visit_subject(visit), UNWELL_KEY,
                        "it is %s, and the agent has been %s for %s (see memories status %s)",
                        word ? word : "in an unknown state", json_get_string(holder, "reason"),
                        clock_duration_text(lasted_ms).text, visit->id);
-    memories_cluster_status_free(status);
 }
 
 void long_work_run(struct visit *visit)

@@ -40,6 +40,15 @@ void visit_remark(const struct visit *visit, const char *format, ...)
         log_error(visit->id, error);
 }
 
+json_object *visit_ask_status(const struct visit *visit,
+                              memories_cluster_status *(*ask)(memories_context *, const char *, memories_error **))
+{
+    memories_cluster_status *status = ask(visit->context, visit->id, NULL);
+    json_object *document = status ? json_tokener_parse(memories_cluster_status_json(status)) : NULL;
+    memories_cluster_status_free(status);
+    return document;
+}
+
 bool visit_has_goal(const struct visit *visit, const char *goal)
 {
     return json_says(visit->record, "goal", goal);

@@ -69,6 +69,10 @@ void visit_expect(const struct visit *visit, int64_t ms);
 /* Writes a line to the deployment's events, and to the log. */
 void visit_remark(const struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 
+/* Asks for the status now. ask: memories_status or memories_verify. New reference; NULL: it is not known. */
+json_object *visit_ask_status(const struct visit *visit,
+                              memories_cluster_status *(*ask)(memories_context *, const char *, memories_error **));
+
 /* The deployment, for its incidents. */
 static inline struct subject visit_subject(const struct visit *visit)
 {
