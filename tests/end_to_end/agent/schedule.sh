@@ -25,6 +25,23 @@ switch_off quick
 wait_until 30 agent_has_logged "$(id_of quick): done: starting the nodes"
 is_at_work || fail "the slow one is not at work any more: $(memories list)"
 
+# ---- Its own work that leaves a deployment unhealthy is told of ----
+
+# backdate_work MINUTES - leases keep real time
+backdate_work() {
+    python3 -Sc 'import sqlite3, sys
+with sqlite3.connect(sys.argv[1], timeout=30) as store:
+    store.execute("UPDATE deployments SET lease_since_ms = lease_since_ms - 60000 * ? WHERE id = ?", sys.argv[2:])' \
+        "$MEMORIES_STATE_DIR/memories.db" "$1" "$slow"
+}
+
+at_work="and the agent has been starting the nodes"
+equal "$(count_events slow "$at_work")" 0
+backdate_work 5
+wait_until 20 events_have slow "$at_work"
+is_shown() { memories status slow --json | finds "incident since [^\"]*$at_work"; }
+wait_until 20 is_shown
+
 # ---- A person's command waits, and has the last word ----
 
 memories restart slow >"$test_dir/restart" 2>&1 &
@@ -32,6 +49,7 @@ restart=$!
 wait_until 20 grep -q "waiting for the agent, which is starting the nodes" "$test_dir/restart"
 touch "$gate"
 wait $restart || fail "restart: $(cat "$test_dir/restart")"
+wait_until 20 events_say_over slow "$at_work"
 
 rm "$gate"
 switch_off slow
@@ -52,10 +70,7 @@ memories start slow >"$test_dir/start" 2>&1 &
 start=$!
 is_held() { memories list --json --name slow | finds '"holder"'; }
 wait_until 20 is_held
-python3 -Sc 'import sqlite3, sys
-with sqlite3.connect(sys.argv[1], timeout=30) as store:
-    store.execute("UPDATE deployments SET lease_since_ms = lease_since_ms - 7200000 WHERE id = ?", sys.argv[2:])' \
-    "$MEMORIES_STATE_DIR/memories.db" "$slow"
+backdate_work 120
 wait_until 20 events_have slow "process $start of $(id -un)@"
 events_have slow "has worked on it for 2h" || fail "not for how long: $(memories events slow)"
 touch "$gate"
