@@ -377,8 +377,8 @@ int database_end(struct store *store, int failed, memories_error **error)
 
 int database_has_table(struct store *store, const char *name, bool *exists, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1", error);
+    AUTO_RESET sqlite3_stmt *statement =
+        database_prepare_kept(store, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1", error);
     if (!statement)
         return MEMORIES_FAILED;
     bind_text(statement, 1, name);

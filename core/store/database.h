@@ -46,8 +46,13 @@ static inline void cleanup_statement(sqlite3_stmt **statement)
 }
 #define AUTO_STATEMENT __attribute__((cleanup(cleanup_statement)))
 /* For a frequent query, which takes longer to prepare than to run: the statement lasts as long as the store. The caller
- * resets it before it gives the lock back. */
+ * resets it before it gives the lock back, as AUTO_RESET does. */
 sqlite3_stmt *database_prepare_kept(struct store *store, const char *sql, memories_error **error);
+static inline void cleanup_kept(sqlite3_stmt **statement)
+{
+    sqlite3_reset(*statement);
+}
+#define AUTO_RESET __attribute__((cleanup(cleanup_kept)))
 
 /* Sets the parameters of a statement, which are numbered from 1. NULL stands for SQL's NULL. JSON is stored as text. */
 void bind_text(sqlite3_stmt *statement, int number, const char *text);

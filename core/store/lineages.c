@@ -19,8 +19,8 @@ static json_object *find(struct store *store, const char *deployment, memories_e
         return NULL;
     if (!has_table)
         return STEAL(none);
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "SELECT content FROM lineages WHERE deployment = ?1", error);
+    AUTO_RESET sqlite3_stmt *statement =
+        database_prepare_kept(store, "SELECT content FROM lineages WHERE deployment = ?1", error);
     if (!statement)
         return NULL;
     bind_text(statement, 1, deployment);
