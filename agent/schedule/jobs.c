@@ -8,12 +8,13 @@
 #include <sys/eventfd.h>
 
 #include "agent/schedule/board.h"
+#include "agent/schedule/pool.h"
 #include "common/base/clock.h"
 
 /* A visit that has taken this long is waiting for something, and the next may begin. */
 #define SLOW_MS 200
 /* In one lane. Each has a context, with some files and a megabyte or two. */
-#define RUNNING_MAX 64
+#define RUNNING_MAX (POOL_SLOTS / LANE_COUNT)
 /* Contexts keep connections open, so one that has served lately is worth its memory. */
 #define CONTEXT_IDLE_MS (2 * MINUTE_MS)
 /* A cancellation counts only for the call that is under way, so it is repeated. */
@@ -26,11 +27,7 @@ struct jobs {
     int wake_fd;
     struct job *running; /* the youngest first */
     size_t running_counts[LANE_COUNT];
-    struct {
-        memories_context *context;
-        int64_t since_ms;
-    } idle[LANE_COUNT * RUNNING_MAX]; /* the one that has served last is at the end */
-    size_t idle_count;
+    struct pool pool;
 };
 
 struct jobs *jobs_new(const struct settings *settings, int wake_fd)
@@ -72,21 +69,10 @@ static void *run(void *argument)
     return NULL;
 }
 
-static memories_context *take_context(struct jobs *jobs, const char *id)
-{
-    if (jobs->idle_count)
-        return jobs->idle[--jobs->idle_count].context;
-    AUTO_ERROR memories_error *error = NULL;
-    memories_context *context = settings_new_context(jobs->settings, &error);
-    if (!context)
-        log_error(id, error);
-    return context;
-}
-
 static void take_back(struct jobs *jobs, struct job *job)
 {
-    jobs->idle[jobs->idle_count].context = STEAL(job->context);
-    jobs->idle[jobs->idle_count++].since_ms = clock_monotonic_ms();
+    pool_give_back(&jobs->pool, job->slot, clock_monotonic_ms());
+    job->context = NULL;
     json_object_put(STEAL(job->record));
     job->is_running = false;
 }
@@ -94,9 +80,12 @@ static void take_back(struct jobs *jobs, struct job *job)
 bool jobs_begin(struct jobs *jobs, struct job *job, json_object *record)
 {
     job->began_ms = clock_monotonic_ms();
-    job->context = take_context(jobs, job->id);
-    if (!job->context)
+    AUTO_ERROR memories_error *error = NULL;
+    job->context = pool_take(&jobs->pool, jobs->settings, &job->slot, &error);
+    if (!job->context) {
+        log_error(job->id, error);
         return false;
+    }
     job->jobs = jobs;
     job->is_ending = false;
     job->has_ended = false;
@@ -123,18 +112,6 @@ void job_call_off(struct job *job, const char *why)
     job->is_ending = true;
 }
 
-static void free_idle_contexts(struct jobs *jobs, int64_t before_ms)
-{
-    size_t count = 0;
-    while (count < jobs->idle_count && jobs->idle[count].since_ms < before_ms)
-        memories_context_free(jobs->idle[count++].context);
-    if (!count)
-        return;
-    jobs->idle_count -= count;
-    memmove(jobs->idle, jobs->idle + count, jobs->idle_count * sizeof *jobs->idle);
-    malloc_trim(0);
-}
-
 void jobs_collect(struct jobs *jobs)
 {
     for (struct job **link = &jobs->running; *link;) {
@@ -149,7 +126,8 @@ void jobs_collect(struct jobs *jobs)
         take_back(jobs, job);
         board_put_visit(job->id, job->lane, &job->memory);
     }
-    free_idle_contexts(jobs, clock_monotonic_ms() - CONTEXT_IDLE_MS);
+    if (pool_trim(&jobs->pool, clock_monotonic_ms() - CONTEXT_IDLE_MS))
+        malloc_trim(0);
 }
 
 bool jobs_end(struct jobs *jobs)
@@ -169,6 +147,6 @@ bool jobs_end(struct jobs *jobs)
 
 void jobs_free(struct jobs *jobs)
 {
-    free_idle_contexts(jobs, INT64_MAX);
+    pool_trim(&jobs->pool, INT64_MAX);
     free(jobs);
 }

@@ -27,6 +27,7 @@ struct job {
     struct job *next; /* of those that run */
     pthread_t thread;
     memories_context *context;
+    size_t slot; /* of that context in the pool, or of the last one */
     json_object *record;
     const char *why_ending;
     atomic_bool is_ending;

@@ -4,5 +4,7 @@ agent_sources += %D%/jobs.c
 agent_sources += %D%/jobs.h
 agent_sources += %D%/lanes.c
 agent_sources += %D%/lanes.h
+agent_sources += %D%/pool.c
+agent_sources += %D%/pool.h
 agent_sources += %D%/schedule.c
 agent_sources += %D%/schedule.h

@@ -1,4 +1,6 @@
 # The schedule
+check_PROGRAMS += %D%/schedule/test_pool
+%C%_schedule_test_pool_LDADD = $(agent_libs) $(CHECK_LIBS)
 
 # Repairs
 check_PROGRAMS += %D%/duties/test_resume_rules
