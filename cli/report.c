@@ -12,6 +12,7 @@
 
 #include "cli/interrupt.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "common/product/wrap.h"
@@ -255,6 +256,14 @@ static void print_value(FILE *out, json_object *value)
     text_put(out, json_object_is_type(value, json_type_string)
                       ? json_object_get_string(value)
                       : json_object_to_json_string_ext(value, JSON_C_TO_STRING_NOSLASHESCAPE));
+}
+
+void print_unchecked_addresses(json_object *json)
+{
+    json_object *checks = json_get_array(json, "address_checks");
+    for (size_t i = 0; i < json_count(checks); i++)
+        if (!json_says(json_at(checks, i), "result", "failed"))
+            print_field("Address Check", json_get_string(json_at(checks, i), "message"));
 }
 
 void print_other_fields(json_object *json, const char *const *known)

@@ -28,6 +28,8 @@ void report_advice(const struct program *program, const char *format, ...) PRINT
 bool print_is_for_person(void);
 /* Prints "Label: value" to standard output; nothing if value is NULL. */
 void print_field(const char *label, const char *value);
+/* Prints which addresses of a status or a result are unchecked. */
+void print_unchecked_addresses(json_object *json);
 /* Prints each line of a text, indented. */
 void print_lines(FILE *stream, const char *lines);
 void print_count(const char *label, uint64_t value);

@@ -435,6 +435,7 @@ static int print_status(const struct program *program, const memories_cluster_st
         "alerts",
         "warnings",
         "load_balancer",
+        "address_checks",
         "room",
         "site_certificates",
         NULL,
@@ -463,6 +464,7 @@ static int print_status(const struct program *program, const memories_cluster_st
     print_field("Address", json_get_string(json, "address"));
     json_object *balancer = json_object_object_get(json, "load_balancer");
     print_balancer(balancer);
+    print_unchecked_addresses(json);
     print_other_fields(json, known);
     json_object *members = json_get_array(json, "members"), *services = json_get_array(json, "services");
     int code = members && json_object_array_length(members) ? print_members(program, members) : EXIT_OK;

@@ -34,21 +34,34 @@ static void print_nodes(const char *label, const memories_deployment *deployment
 /* Prints the fields of the topology that print_deployment does not print. */
 static int print_topology_fields(struct program *program, const memories_deployment *deployment)
 {
-    static const char *const known[] = { "deployment_id", "id",
-                                         "name",          "type",
-                                         "provider",      "status",
-                                         "created_at",    "notes",
-                                         "client",        "holder",
-                                         "instance_id",   "public_ip",
-                                         "leader_node",   "follower_nodes",
-                                         "manager_nodes", "worker_nodes",
-                                         "manager_count", "worker_count",
-                                         "services",      "topology",
-                                         "forgotten",     NULL };
+    static const char *const known[] = { "deployment_id",
+                                         "id",
+                                         "name",
+                                         "type",
+                                         "provider",
+                                         "status",
+                                         "created_at",
+                                         "notes",
+                                         "client",
+                                         "holder",
+                                         "instance_id",
+                                         "public_ip",
+                                         "leader_node",
+                                         "follower_nodes",
+                                         "manager_nodes",
+                                         "worker_nodes",
+                                         "manager_count",
+                                         "worker_count",
+                                         "services",
+                                         "topology",
+                                         "forgotten",
+                                         "address_checks",
+                                         NULL };
     json_object *json = document_read(program, memories_deployment_json(deployment));
     if (!json)
         return EXIT_FAILED;
     print_other_fields(json, known);
+    print_unchecked_addresses(json);
     json_object_put(json);
     return EXIT_OK;
 }
@@ -71,13 +84,14 @@ static int print_deployment(struct program *program, const memories_deployment *
     return code;
 }
 
-/* The warnings have told more of each. */
-static void print_forgotten(const memories_deployment *deployment)
+/* What a result in one line must not hide. */
+static void print_caveats(const memories_deployment *deployment)
 {
     json_object *json = json_tokener_parse(memories_deployment_json(deployment));
     json_object *forgotten = json_get_array(json, "forgotten");
     for (size_t i = 0; i < json_count(forgotten); i++)
         print_field("Forgotten, may still exist", json_get_string(json_at(forgotten, i), "key"));
+    print_unchecked_addresses(json);
     json_object_put(json);
 }
 
@@ -95,7 +109,7 @@ static int print_outcome(struct program *program, const memories_deployment *dep
         wrap_printf(stdout, "%s deployment %s\n", done, id);
     else
         wrap_printf(stdout, "%s deployment %s: %s\n", done, id, status);
-    print_forgotten(deployment);
+    print_caveats(deployment);
     return EXIT_OK;
 }
 

@@ -15,6 +15,7 @@
 #include "core/context/keeper.h"
 #include "core/logs/service_tail.h"
 #include "core/record/unwell.h"
+#include "core/status/addresses.h"
 #include "core/status/gateways.h"
 #include "core/status/inspect.h"
 #include "core/status/members.h"
@@ -88,11 +89,12 @@ static json_object *ask_provider(struct session *session, memories_error **error
     return resources;
 }
 
-/* The status of the members and of their gateways. */
+/* The status of the members, of their gateways, and of the addresses for clients. */
 static json_object *ask_members(struct session *session, json_object *resources, unsigned flags, memories_error **error)
 {
     AUTO_JSON json_object *status = inspect_status_with(session, resources, flags, error);
-    if (!status || gateways_report(session, resources, status, error))
+    if (!status || gateways_report(session, resources, status, error) ||
+        addresses_report(session, resources, status, error))
         return NULL;
     if (is_cheap(session))
         note_status(session, json_get_string(status, "status"));

@@ -105,7 +105,8 @@ int session_converge_except(struct session *session, json_object *unchanged, mem
     int failed = session->topology->ops.topology.converge ? converge(session, false, unchanged, &answer, error) : 0;
     if (failed && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY && failed != MEMORIES_NO_MEMORY)
         error_from_converge(error, failed != MEMORIES_TIMEOUT || !session_is_out_of_time(session));
-    session->has_server = json_get_bool(answer, "has_server", false);
+    json_object_put(session->converged);
+    session->converged = json_ref(answer);
     return failed ? failed : store_result(session, answer, error);
 }
 

@@ -14,17 +14,20 @@
 #include "core/node/receiver.h"
 #include "core/session/balancer.h"
 #include "core/session/topology_request.h"
+#include "core/status/addresses.h"
 #include "core/status/gateways.h"
 
 #define POLL_MS 200
 /* For a provider whose reading costs calls. */
 #define POLL_SLOWLY_MS 2000
-/* How long a gateway may take to start, beside the time that the balancer needs to notice it. */
+/* How long a gateway or a program may take to listen, beside the time that the balancer needs to notice it. */
 #define START_MS 30000
 /* How long a change waits for each of them to listen, although another may serve. */
 #define LISTEN_MS 10000
 /* A cloud may take minutes to begin with a new balancer or member. */
 #define INITIAL_MS 600000
+/* How long its rules and its name may take to spread after that. */
+#define SPREAD_MS 300000
 /* A gateway waits for open requests, beside the drain itself. */
 #define LINGER_MS 60000
 
@@ -370,4 +373,40 @@ int traffic_await(struct session *session, memories_error **error)
     AUTO_JSON json_object *members = json_ref(json_get_array(balancer_of(session->record), "nodes"));
     int failed = members ? repeat(session, members, "asking the gateways", await_programs, error) : 0;
     return failed || !members ? failed : repeat(session, members, "waiting for the load balancer", await_member, error);
+}
+
+static int64_t address_patience_ms(const struct session *session)
+{
+    bool is_near = json_get_bool(session->provider->description, "cheap_read", false);
+    bool may_be_new = !is_near && (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE);
+    return !balancer_of(session->record) ? START_MS : may_be_new ? SPREAD_MS : START_MS + drain_ms(session);
+}
+
+json_object *traffic_await_addresses(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *resources = NULL;
+    if (balancer_of(session->record) && !(resources = session_recorded(session, error)))
+        return NULL;
+    AUTO_JSON json_object *ports = addresses_list(session, resources, session->converged);
+    int64_t deadline_ms = clock_monotonic_ms() + address_patience_ms(session);
+    if (!ports)
+        return error_null(error);
+    for (int64_t round = 1;; round++) {
+        AUTO_JSON json_object *checks = addresses_check(session, ports, error);
+        json_object *dead = json_find(checks, "result", "failed");
+        if (!dead)
+            return STEAL(checks);
+        if (clock_monotonic_ms() >= deadline_ms || session_is_out_of_time(session)) {
+            session_say(session, MEMORIES_EVENT_WARNING, "connect", json_get_string(dead, "message"));
+            return STEAL(checks);
+        }
+        if (round == 1)
+            session_printf(session, MEMORIES_EVENT_PHASE, "connect", "waiting until %s takes connections",
+                           json_get_string(dead, "endpoint"));
+        session_wait(session, round * POLL_MS < POLL_SLOWLY_MS ? round * POLL_MS : POLL_SLOWLY_MS);
+        if (atomic_load(&session->context->cancel)) {
+            session_cancelled(session, error);
+            return NULL;
+        }
+    }
 }

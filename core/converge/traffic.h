@@ -2,7 +2,8 @@
  * traffic.h - leads a load balancer's requests away from nodes, and waits until they reach the programs
  *
  * Nothing of this is on record: a drain ends with the node's restart, before that of another node, or with the next
- * traffic_await. Without a balancer in the spec these functions do nothing, except for traffic_hand_over.
+ * traffic_await. Without a balancer in the spec these functions do nothing, except for traffic_hand_over
+ * and traffic_await_addresses.
  */
 #ifndef CORE_CONVERGE_TRAFFIC_H
 #define CORE_CONVERGE_TRAFFIC_H
@@ -23,8 +24,13 @@ int traffic_rest(struct session *session, json_object *nodes, memories_error **e
  * again. If the service is the gateway, the node is drained. */
 int traffic_hold(struct session *session, const char *node, const char *service, memories_error **error);
 
-/* After the topology has converged: waits until the balancer's address works. An update fails if a port has no program
+/* After the topology has converged: waits until the balancer has a member. An update fails if a port has no program
  * that passes its check. */
 int traffic_await(struct session *session, memories_error **error);
+
+/* At the end of the work: waits until the addresses for clients take connections, and returns the last answer of
+ * addresses_check. One that stays dead is a warning, also when the caller's time is over: what has to be looked at must
+ * not be removed. New reference. */
+json_object *traffic_await_addresses(struct session *session, memories_error **error);
 
 #endif

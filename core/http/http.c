@@ -12,6 +12,8 @@
 #include <stdlib.h>
 
 #include "common/base/condition.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/http/sockets.h"
 #include "core/http/transfer.h"
@@ -214,9 +216,9 @@ static bool wait_for(struct http_client *client, struct batch *batch, const atom
     return cancelled;
 }
 
-int http_send(struct http_client *client, const struct memories_http_request *const *requests, size_t count,
-              const struct http_identity *identity, const atomic_int *cancel, struct http_responses *responses,
-              memories_error **error)
+static int run_batch(struct http_client *client, const struct memories_http_request *const *requests, size_t count,
+                     bool only_connects, const struct http_identity *identity, const atomic_int *cancel,
+                     struct http_responses *responses, memories_error **error)
 {
     *responses = (struct http_responses){ 0 };
     int failed = start(client, error);
@@ -232,6 +234,8 @@ int http_send(struct http_client *client, const struct memories_http_request *co
         transfers[i].batch = &batch;
         transfers[i].response = &responses->items[i];
         failed = transfer_set_up(&transfers[i], requests[i], identity, error);
+        if (!failed && only_connects)
+            transfer_only_connect(&transfers[i]);
     }
     if (!failed) {
         queue_all(client, transfers, count);
@@ -243,6 +247,35 @@ int http_send(struct http_client *client, const struct memories_http_request *co
     free(transfers);
     if (failed)
         http_responses_free(responses);
+    return failed;
+}
+
+int http_send(struct http_client *client, const struct memories_http_request *const *requests, size_t count,
+              const struct http_identity *identity, const atomic_int *cancel, struct http_responses *responses,
+              memories_error **error)
+{
+    return run_batch(client, requests, count, false, identity, cancel, responses, error);
+}
+
+int http_connect(struct http_client *client, json_object *endpoints, uint32_t timeout_ms, const atomic_int *cancel,
+                 struct http_responses *responses, memories_error **error)
+{
+    size_t count = json_count(endpoints);
+    struct memories_http_request *requests = calloc(count + 1, sizeof *requests);
+    const struct memories_http_request **pointers = calloc(count + 1, sizeof *pointers);
+    int failed = !requests || !pointers;
+    *responses = (struct http_responses){ 0 };
+    for (size_t i = 0; !failed && i < count; i++) {
+        requests[i].url = text_format("http://%s", json_string_at(endpoints, i));
+        requests[i].timeout_ms = timeout_ms;
+        pointers[i] = &requests[i];
+        failed = !requests[i].url;
+    }
+    failed = failed ? error_no_memory(error) : run_batch(client, pointers, count, true, NULL, cancel, responses, error);
+    for (size_t i = 0; requests && i < count; i++)
+        free((void *)(uintptr_t)requests[i].url);
+    free(requests);
+    free(pointers);
     return failed;
 }
 

@@ -7,6 +7,7 @@
 #ifndef CORE_HTTP_HTTP_H
 #define CORE_HTTP_HTTP_H
 
+#include <json-c/json.h>
 #include <stdatomic.h>
 
 #include <memories/memories.h>
@@ -37,6 +38,10 @@ struct http_responses {
 int http_send(struct http_client *client, const struct memories_http_request *const *requests, size_t count,
               const struct http_identity *identity, const atomic_int *cancel, struct http_responses *responses,
               memories_error **error);
+/* The same, but it only opens a new TCP connection to each "HOST:PORT" of an array, without a proxy, and closes it.
+ * Where that has worked, the response's error_code is 0. */
+int http_connect(struct http_client *client, json_object *endpoints, uint32_t timeout_ms, const atomic_int *cancel,
+                 struct http_responses *responses, memories_error **error);
 void http_responses_free(struct http_responses *responses);
 
 #endif

@@ -245,6 +245,14 @@ int transfer_set_up(struct transfer *transfer, const struct memories_http_reques
     return set_identity(transfer, request, identity, error);
 }
 
+void transfer_only_connect(struct transfer *transfer)
+{
+    curl.easy_setopt(transfer->easy, CURLOPT_CONNECT_ONLY, 1L);
+    curl.easy_setopt(transfer->easy, CURLOPT_FRESH_CONNECT, 1L);
+    curl.easy_setopt(transfer->easy, CURLOPT_FORBID_REUSE, 1L);
+    curl.easy_setopt(transfer->easy, CURLOPT_PROXY, "");
+}
+
 void transfer_clear(struct transfer *transfer)
 {
     curl.easy_cleanup(transfer->easy);

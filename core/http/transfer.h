@@ -30,6 +30,8 @@ struct transfer {
 /* Creates `easy` for the request, in a transfer that is zeroed but for `response` and the client's members. */
 int transfer_set_up(struct transfer *transfer, const struct memories_http_request *request,
                     const struct http_identity *identity, memories_error **error);
+/* After that: the transfer is over when it has a connection of its own. */
+void transfer_only_connect(struct transfer *transfer);
 /* Fills `response` when curl has ended the transfer with `result`, or when it is cancelled. */
 void transfer_fill_response(struct transfer *transfer, CURLcode result, bool cancelled);
 /* Frees all but the response, also after a set-up that has failed. */

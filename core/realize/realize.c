@@ -81,16 +81,23 @@ static int certify_gateways(struct session *session, memories_error **error)
     return server_secrets_certify(session, RENEW_NOTHING, error);
 }
 
-/* Data that are lost leave no work to finish, so the record says "running". The result must not. */
+/* Lost data and dead addresses leave no work to finish, so the record says "running". The result must not. */
 static int settle_running(struct session *session, memories_error **error)
 {
     bool has_its_data = copies_note(session);
     forget_learn(session, false);
     forget_secrets(session, false);
+    AUTO_JSON json_object *checks = traffic_await_addresses(session, error);
+    if (!checks)
+        return atomic_load(&session->context->cancel) ? MEMORIES_CANCELLED : MEMORIES_FAILED;
+    bool is_well =
+        has_its_data && !json_find(checks, "result", "failed") && !json_get_bool(session->converged, "degraded", false);
     session_audit(session, "running", NULL);
-    unwell_note(session->context->state_dir, session->id, !has_its_data);
+    unwell_note(session->context->state_dir, session->id, !is_well);
     int failed = session_settle(session, "running", error);
-    return !failed && !has_its_data && record_set_status(session->record, "degraded") ? error_no_memory(error) : failed;
+    if (!failed && json_count(checks) && json_set(record_result(session->record), "address_checks", STEAL(checks)))
+        return error_no_memory(error);
+    return !failed && !is_well && record_set_status(session->record, "degraded") ? error_no_memory(error) : failed;
 }
 
 /* The next start restarts all nodes. */

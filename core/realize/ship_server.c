@@ -81,7 +81,7 @@ int ship_server(struct session *session, memories_error **error)
     if (!shipment_in(session->record) || session->shipped)
         return 0;
     /* The record may not know of it: it was recovered, or the node went on when its sender was interrupted. */
-    int failed = session->has_server ? note_arrival(session, error) : 0;
+    int failed = json_get_bool(session->converged, "has_server", false) ? note_arrival(session, error) : 0;
     bool is_required = replaces_server(session->record) || shipment_has_gateway(shipment_in(session->record));
     if (!failed)
         failed = bring(session, is_required, error);

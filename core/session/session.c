@@ -327,6 +327,7 @@ void session_free(struct session *session)
     json_object_put(session->record);
     json_object_put(session->bootstrapped);
     json_object_put(session->shipped);
+    json_object_put(session->converged);
     json_object_put(session->stopped);
     json_object_put(session->warned);
     json_object_put(session->lineages);

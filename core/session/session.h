@@ -42,12 +42,13 @@ struct session {
     json_object *bootstrapped;
     /* {node: true} of the nodes that have got their shipments in this run of the main path; NULL: not tried yet */
     json_object *shipped;
+    /* the topology's answer when it last converged; or NULL */
+    json_object *converged;
     json_object *stopped; /* what the topology has stopped for a backup, in its own words; or NULL */
     /* {text: true} of the plugins' warnings, which are told once; under the context's event_lock */
     json_object *warned;
     json_object *lineages; /* as they were on record before the last request to the topology (lineages.h); or NULL */
     bool has_weighed;   /* this command has found that the nodes which leave can be spared (core/converge/copies.h) */
-    bool has_server;    /* when the topology last converged, a Memories Server answered on a node */
     enum reason reason; /* has to be set before the work begins */
     int64_t began_ms;
     int64_t timeout_ms;          /* the time limit of the whole call, counted from began_ms; 0: none */

@@ -1,4 +1,5 @@
 core_sources += \
+	core/status/addresses.c core/status/addresses.h \
 	core/status/alerts.c core/status/alerts.h \
 	core/status/due_restarts.c core/status/due_restarts.h \
 	core/status/gateways.c core/status/gateways.h \

@@ -106,6 +106,7 @@ struct cluster {
     bool is_denied;       /* it has refused a request, because of the client's role */
     bool awaits_server;   /* set by servers_await: etcd works, and a server does not */
     bool has_server;      /* set by servers_await: a Memories Server has answered, not its stand-in */
+    bool has_stand_in;    /* the same: a node has only that */
     bool out_of_memory;   /* set by cluster_keep */
 };
 

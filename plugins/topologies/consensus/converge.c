@@ -97,6 +97,8 @@ static int32_t done(const struct cluster *cluster)
     int failed = json_set_bool(document, "done", true);
     if (cluster->has_server)
         failed |= json_set_bool(document, "has_server", true);
+    if (cluster->has_stand_in)
+        failed |= json_set_bool(document, "degraded", true);
     json_object *result = json_set_new_object(document, "result");
     failed |= json_set_string(result, "leader_node", cluster->leader->name);
     json_object *followers = json_set_new_array(result, "follower_nodes");

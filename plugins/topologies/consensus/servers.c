@@ -98,6 +98,7 @@ int32_t servers_await(struct cluster *cluster, const char **waiting)
     for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
         server_log_lack(cluster->call, cluster->request, servers.names[i], &servers.health[i]);
         cluster->has_server |= servers.health[i].state != SERVER_STAND_IN;
+        cluster->has_stand_in |= servers.health[i].state == SERVER_STAND_IN;
     }
     return code;
 }
@@ -117,7 +118,7 @@ int32_t servers_report(struct cluster *cluster, json_object *document, const cha
         first = first ? first : servers.authorities[i];
         if (!ready && servers.health[i].state == SERVER_READY)
             ready = servers.authorities[i];
-        if (!*problem && servers.health[i].state == SERVER_WAITING)
+        if (!*problem && (servers.health[i].state == SERVER_WAITING || servers.health[i].state == SERVER_STAND_IN))
             *problem = describe(cluster, servers.names[i], servers.health[i].reason);
         if (!*problem && servers.health[i].worker)
             *problem = describe(cluster, servers.names[i], servers.health[i].worker);

@@ -31,6 +31,7 @@ struct probe {
     bool is_server;         /* the workload is the Memories Server */
     struct server_health server;
     const char *authority; /* of the health check; or NULL */
+    int unasked_port;      /* that of `address`, if there is no health check; or 0 */
 };
 
 static void probe_release(struct probe *probe)
@@ -75,7 +76,8 @@ static int32_t name_first_port(struct probe *probe)
     json_object *port = json_at(json_get_array(json_get_object(node, "bootstrap"), "ports"), 0);
     if (!port || !probe->address)
         return MEMORIES_OK;
-    probe->address = http_authority(probe->call, probe->address, json_object_get_int(port));
+    probe->unasked_port = json_object_get_int(port);
+    probe->address = http_authority(probe->call, probe->address, probe->unasked_port);
     return probe->address ? MEMORIES_OK : plugin_no_memory(probe->call);
 }
 
@@ -122,6 +124,26 @@ static int32_t probe_node(struct probe *probe, struct memories_call *call, const
     if (!probe->name || !probe->state)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has no node with name and state");
     return probe_workload(probe);
+}
+
+/* The node is healthy, since no restart would help it, but the deployment is not. */
+static bool has_stand_in(const struct probe *probe)
+{
+    return probe->is_server && probe->server.state == SERVER_STAND_IN;
+}
+
+/* Behind a balancer, clients are given its address instead. */
+static int add_port_to_check(const struct probe *probe, json_object *document)
+{
+    if (!probe->unasked_port || json_get(json_get(probe->request, "spec"), "load_balancer"))
+        return 0;
+    json_object *entry = json_add_new_object(json_set_new_array(document, "ports_to_check"));
+    return json_set_int(entry, "port", probe->unasked_port) ||
+           json_add_string(json_set_new_array(entry, "hosts"), json_get_string(probe->outputs, "address")) ||
+           (json_get_string(probe->outputs, "public_ip")
+                ? json_set_string(entry, "hint",
+                                  "see that the workload listens there, and that no firewall is in the way")
+                : json_set_string(entry, "unchecked", "the node has no public address, and no health check"));
 }
 
 /* A new version that has begun to work must not end. But a program that was given a start period may, and so may one
@@ -213,8 +235,9 @@ int32_t standalone_converge(struct memories_call *call, const char *request)
     server_log_lack(call, probe.request, probe.name, &probe.server);
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_bool(document, "done", true) | add_patience(&probe, document);
-    if (probe.is_server && probe.server.state != SERVER_STAND_IN)
-        failed |= json_set_bool(document, "has_server", true);
+    if (probe.is_server)
+        failed |= json_set_bool(document, has_stand_in(&probe) ? "degraded" : "has_server", true);
+    failed |= add_port_to_check(&probe, document);
     json_object *result = json_set_new_object(document, "result");
     failed |= json_set_string(result, "instance_id", json_get_string(probe.outputs, "instance_id"));
     failed |= json_set_string(result, "public_ip", json_get_string(probe.outputs, "public_ip"));
@@ -233,7 +256,7 @@ static const char *judge(const struct probe *probe)
     if (strcmp(probe->state, "ready"))
         return "unavailable";
     if (!probe->problem)
-        return "running";
+        return has_stand_in(probe) ? "degraded" : "running";
     return probe->up_ms >= 0 && probe->up_ms < probe->start_period_s * 1000 ? "starting" : "degraded";
 }
 
@@ -248,7 +271,9 @@ int32_t standalone_status(struct memories_call *call, const char *request)
         probe.problem = probe.server.worker;
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_string(document, "status", judge(&probe));
-    failed |= json_set_string(document, "message", probe.problem ? probe.problem : "the workload runs");
+    const char *what_runs = has_stand_in(&probe) ? probe.server.reason : "the workload runs";
+    failed |= json_set_string(document, "message", probe.problem ? probe.problem : what_runs);
+    failed |= add_port_to_check(&probe, document);
     json_object *member = json_add_new_object(json_set_new_array(document, "members"));
     failed |= json_set_string(member, "name", probe.name);
     failed |= json_set_string(member, "role", "standalone");

@@ -83,6 +83,7 @@ static int32_t answer(struct swarm *swarm)
     for (size_t i = 0; i < json_count(services); i++) /* containers come and go: they are no result */
         json_object_object_del(json_at(services, i), "tasks");
     failed |= services ? json_set(result, "services", services) : MEMORIES_NO_MEMORY;
+    failed |= services_add_published(swarm, NULL, document);
     return plugin_result(swarm->call, failed ? NULL : STEAL(document));
 }
 

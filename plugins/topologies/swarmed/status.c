@@ -280,6 +280,7 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     failed |= add_environment(swarm, document);
     failed |= add_server(swarm, document, server);
     failed |= add_exec(document);
+    failed |= services_add_published(swarm, server->is_reached ? SERVER_API : NULL, document);
     failed |= copies_report(swarm, server, document);
     int32_t code = failed ? MEMORIES_OK : volumes_report(swarm, document);
     if (code)

@@ -41,6 +41,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/services/containers.c \
 	plugins/topologies/swarmed/services/definition.c \
 	plugins/topologies/swarmed/services/endings.c \
+	plugins/topologies/swarmed/services/published.c \
 	plugins/topologies/swarmed/services/files.c \
 	plugins/topologies/swarmed/services/logs.c \
 	plugins/topologies/swarmed/services/placement.c \

@@ -30,7 +30,10 @@ printf "$machine" | dd of=other/memories-server bs=1 seek=18 conv=notrunc 2>/dev
 expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/other" memories start one
 contains "$err" "could not be brought to node1, which answers only /healthz and /v1/info"
 contains "$err" "is for another processor"
+contains "$out" ": degraded"
 stands_in || fail "nothing stands in"
+expect 0 memories status one
+contains "$out" "Status: degraded"
 
 echo "a server that is not installed"
 expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/none" memories start one
@@ -40,6 +43,7 @@ echo "the real one from the directory of the node's processor, with a certificat
 mkdir other/x86_64
 cp "$MEMORIES_IMAGE_DIR/memories-server" other/x86_64
 expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/other" memories start one
+contains "$out" ": running"
 connect one
 remember hail 'Hail on the maize'
 contains "$(plainly /v1/info)" '"node":"node1","role":"standalone"'

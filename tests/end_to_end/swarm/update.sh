@@ -28,6 +28,15 @@ all_answer() {
 }
 wait_until 30 all_answer
 
+# A node that forwards no packets is healthy, and so are its tasks, but no client reaches them.
+forward() { nsenter --target "$(engine_pid manager-1)" --net sh -c "echo $1 >/proc/sys/net/ipv4/ip_forward"; }
+forward 0
+expect 0 memories status update
+contains "$out" "Status: degraded"
+contains "$out" ":8000 takes no connection"
+forward 1
+holds 'd["status"] == "running" and d["address_checks"][0]["reached"] == 3' status || fail "not reached: $(status)"
+
 containers="sorted(t['container'] for s in d if s['name'] == '%s' for t in s['tasks'])"
 # shellcheck disable=SC2059 # the name goes into the expression
 containers_of() { pick "$(printf "$containers" "$1")" "$(services)"; }
@@ -107,6 +116,9 @@ expect 0 memories update update --set swarm.heartbeat_period_s=3 --set "services
         secrets: [{name: key, content: 'secret:key', mode: '0400', uid: 7}]}" --secret "key=$test_dir/password"
 contains "$err" "change swarm.heartbeat_period_s: 2 -> 3"
 contains "$err" "the addresses of service bare have changed from none to "
+# Nothing listens at its port. The update stays, and does not count as running.
+contains "$err" ":8001 takes no connection"
+contains "$out" "Status: degraded"
 equal "$(engine_pid manager-1)" "$manager"
 equal "$(heartbeat)" 3
 equal "$(told app 'd["TaskTemplate"]["Placement"]')" "{}"

@@ -102,6 +102,9 @@ check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize
 %C%_realize_test_static_ips_LDADD = $(api_test_libs)
 %C%_realize_test_orphans_LDADD = $(api_test_libs)
 
+check_PROGRAMS += %D%/status/test_addresses
+%C%_status_test_addresses_LDADD = $(unit_libs)
+
 check_PROGRAMS += %D%/record/test_lineage
 %C%_record_test_lineage_LDADD = $(unit_libs)
 

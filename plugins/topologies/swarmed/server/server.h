@@ -20,6 +20,7 @@ struct api_state {
     const struct container *tasks;
     const struct server_health *healths; /* of each */
     size_t count;
+    bool is_reached; /* each has answered at its published port */
 
     struct container database;            /* its node is NULL if it does not run */
     struct server_health database_health; /* all zero unless it was asked */

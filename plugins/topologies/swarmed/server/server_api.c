@@ -68,7 +68,7 @@ static int32_t probe(struct swarm *swarm, const struct container *tasks, size_t 
 }
 
 static int32_t ask_tasks(struct swarm *swarm, const struct container *tasks, size_t count,
-                         struct server_health *healths)
+                         struct server_health *healths, bool *is_reached)
 {
     const struct memories_http_response **responses = plugin_allocate(swarm->call, count * sizeof *responses);
     struct container *silent = plugin_allocate(swarm->call, count * sizeof *silent);
@@ -80,6 +80,7 @@ static int32_t ask_tasks(struct swarm *swarm, const struct container *tasks, siz
     for (size_t i = 0; !code && i < count; i++)
         if (!responses[i]->status)
             silent[probed++] = tasks[i];
+    *is_reached = !probed;
     if (!code)
         code = probe(swarm, silent, probed, runs);
     for (size_t i = 0; !code && i < count; i++)
@@ -113,7 +114,7 @@ static int32_t read_state(struct swarm *swarm, const struct container *tasks, si
     if (!healths)
         return plugin_no_memory(swarm->call);
     *state = (struct api_state){ .first = state->first, .tasks = tasks, .healths = healths, .count = count };
-    int32_t code = ask_tasks(swarm, tasks, count, healths);
+    int32_t code = ask_tasks(swarm, tasks, count, healths, &state->is_reached);
     for (size_t i = 0; !code && i < count; i++)
         take_health(swarm, state, tasks[i].node, &healths[i]);
     return code;

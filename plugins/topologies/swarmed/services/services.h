@@ -112,6 +112,10 @@ json_object *service_of_spec(const struct swarm *swarm, const char *name);
 /* Of a listed service: "updating", "paused", …; "" if Docker tells none. */
 const char *service_update_state(json_object *listed);
 
+/* published.c: adds "ports_to_check" to an answer. reached: a service whose port has just answered on all of its nodes;
+ * or NULL. Non-zero if that fails. */
+int services_add_published(struct swarm *swarm, const char *reached, json_object *document);
+
 /* endings.c: adds "endings" to the entries of services_report that have "failed_ms". Non-zero if that fails. */
 int services_count_endings(struct swarm *swarm, json_object *services);
 

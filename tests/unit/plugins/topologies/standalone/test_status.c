@@ -172,6 +172,8 @@ START_TEST(the_first_port_is_told_without_a_health_check)
         "[{\"name\":\"node1\",\"state\":\"ready\",\"outputs\":{\"instance_id\":\"i-1\",\"address\":\"127.9.0.1\"}}]}";
     ck_assert_int_eq(ops->converge(call, request), MEMORIES_OK);
     ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), "\"endpoints\":[\"127.9.0.1:8123\"]"));
+    ck_assert_ptr_nonnull(strstr(fake_call_result_text(call),
+                                 "\"ports_to_check\":[{\"port\":8123,\"hosts\":[\"127.9.0.1\"],\"unchecked\":"));
     ck_assert_str_eq(asked, "");
 }
 END_TEST

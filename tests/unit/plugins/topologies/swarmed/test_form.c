@@ -75,7 +75,10 @@ START_TEST(a_swarm_is_formed_step_by_step)
                      "{\"name\":\"memories-db\",\"replicas\":1,\"running\":1,\"status\":\"running\",\"message\":null,"
                      "\"addresses\":[]},"
                      "{\"name\":\"memories-worker\",\"replicas\":2,\"running\":2,\"status\":\"running\","
-                     "\"message\":null,\"addresses\":[]}]}}");
+                     "\"message\":null,\"addresses\":[]}]},"
+                     "\"ports_to_check\":[{\"port\":8000,\"hosts\":[\"10.0.0.1\",\"10.0.0.2\",\"10.0.0.4\"],"
+                     "\"hint\":\"see that service memories-api listens at 0.0.0.0:8000, that net.ipv4.ip_forward is 1 "
+                     "on the node, and that no firewall is in the way\"}]}");
     expect_log("");
 }
 END_TEST

@@ -180,6 +180,8 @@ START_TEST(clients_are_told_a_managers_address)
     ck_assert_str_eq(variable(status, "MEMORIES_SERVER_URL"), "https://10.0.0.1:8000");
     ck_assert_str_eq(variable(status, "MEMORIES_SERVER_TOKEN"), "secret:token/first");
     ck_assert_int_eq(fake_server.executions, _i ? 6 : 3); /* memories-db and memories-worker have no port */
+    /* A port that has just answered needs no second connection. */
+    ck_assert_int_eq(json_count(json_get(status, "ports_to_check")), _i);
 }
 END_TEST
 

@@ -274,10 +274,14 @@ START_TEST(services_tell_where_they_answer)
 {
     swarmed_open_formed(1, 2,
                         "'services':[{'name':'quiet','image':'q:1'},{'name':'web','image':'web:1','replicas':2,"
-                        "'placement':{'role':'worker'},'ports':[{'published':80},{'published':81,'target':8081}]},"
+                        "'placement':{'role':'worker'},'ports':[{'published':80},{'published':81,'protocol':'udp'}]},"
                         "{'name':'off','image':'o:1','replicas':0}]");
     json_object *result = swarmed_call(swarmed->status), *services = json_get_array(result, "services");
     ck_assert_str_eq(json_get_string(result, "address"), "10.0.0.2:80");
+    json_object *ports = json_get_array(result, "ports_to_check");
+    ck_assert_uint_eq(json_count(ports), 2);
+    ck_assert_ptr_null(json_get(json_at(ports, 0), "unchecked"));
+    ck_assert_pstr_eq(json_get_string(json_at(ports, 1), "unchecked"), "UDP has no connections");
     /* Programs can be run in the containers that run. */
     json_object *tasks = json_get_array(json_at(services, 2), "tasks");
     ck_assert_uint_eq(json_count(tasks), 2);
