@@ -320,6 +320,8 @@ static int check_copies(struct redesign *redesign, bool is_allowed, memories_err
         failed = copies_require_consent(redesign->risk.losses, NULL, error);
     if (!failed && !is_allowed && session->context->purpose.remark)
         failed = replacement_refuse(session, redesign->risk.losses, error);
+    if (!failed && !is_allowed && update->reason == FOR_UPDATE)
+        failed = copies_require_saved(session, NULL, error);
     return failed;
 }
 

@@ -8,6 +8,7 @@
 #include "core/data/survey.h"
 #include "core/record/lineage.h"
 #include "core/session/lineages.h"
+#include "core/session/topology_request.h"
 #include "core/status/inspect.h"
 
 /* How long no copy may be current: during an election, and after the nodes were started. */
@@ -21,6 +22,27 @@ static json_object *look(struct session *session, unsigned flags, memories_error
     AUTO_JSON json_object *resources =
         session->lease ? session_recorded(session, error) : session_refresh(session, error);
     return resources ? inspect_status_with(session, resources, flags, error) : NULL;
+}
+
+/* Asks only the topology, and gives it the few seconds that requests get after a time limit. NULL: it has failed. */
+static json_object *look_briefly(struct session *session)
+{
+    AUTO_JSON json_object *resources = session_recorded(session, NULL), *programs = json_object_new_array();
+    int64_t deadline_ms = session->environment.deadline_ms;
+    session->environment.deadline_ms = clock_monotonic_ms();
+    AUTO_JSON json_object *status = session_topology_status(session, resources, programs, NULL);
+    session->environment.deadline_ms = deadline_ms;
+    return status && !survey_take(session, resources, status, 0, NULL) ? STEAL(status) : NULL;
+}
+
+/* Whether a set on record has this member (core/record/lineage.h). */
+static bool any_set_has(struct session *session, const char *member)
+{
+    AUTO_JSON json_object *recorded = lineages_edit(session, NULL);
+    bool has = false;
+    json_each_member(json_get(recorded, "sets"), name, set)
+        has = has || json_get(set, member);
+    return has;
 }
 
 /* ---- Nodes that leave ---- */
@@ -126,7 +148,7 @@ static int weigh_once(struct session *session, json_object *leaving, bool gives_
     if (!risk->losses || !risk->given_up)
         return error_no_memory(error);
     if (!survey_is_possible(session) || !record_has_worked(session->record) ||
-        (!json_first_entry(leaving) && !gives_up_lost))
+        (!json_first_entry(leaving) && !(gives_up_lost && any_set_has(session, "lost"))))
         return 0;
     AUTO_JSON json_object *status = look(session, INSPECT_UNITS, error);
     int failed = status ? 0 : MEMORIES_FAILED;
@@ -227,7 +249,7 @@ static json_object *find_lost(json_object *status)
 
 int copies_add_emptied(struct session *session, bool with_lost, json_object *names, memories_error **error)
 {
-    if (!json_get_bool(session->topology->description, "tells_data", false))
+    if (!survey_is_possible(session))
         return 0;
     AUTO_JSON json_object *status = look(session, INSPECT_UNITS, error);
     AUTO_JSON json_object *emptied = with_lost || !find_lost(status) ? survey_emptied_nodes(session, status) : NULL;
@@ -238,14 +260,20 @@ int copies_add_emptied(struct session *session, bool with_lost, json_object *nam
     return status ? 0 : MEMORIES_FAILED;
 }
 
-/* Only a loss that is on record is worth a look: to stop must work when nothing answers. */
+/* A stop records the revision, to which the next start is held; the server's replicas may hide a loss that nobody has
+ * seen yet. Only a loss that is on record is worth waiting for: to stop must work when nothing answers. */
+static json_object *look_before_switching_off(struct session *session)
+{
+    if (any_set_has(session, "best"))
+        return look(session, 0, NULL);
+    bool matters = session->reason == FOR_STOP || json_get(record_spec(session->record), "memories_server");
+    bool runs = record_has_goal(session->record, "running");
+    return matters && runs && any_set_has(session, "revision") ? look_briefly(session) : NULL;
+}
+
 int copies_require_saved(struct session *session, const char *const *nodes, memories_error **error)
 {
-    AUTO_JSON json_object *recorded = lineages_edit(session, NULL);
-    bool has_best = false;
-    json_each_member(json_get(recorded, "sets"), key, known)
-        has_best = has_best || json_get(known, "best");
-    AUTO_JSON json_object *status = has_best ? look(session, 0, NULL) : NULL;
+    AUTO_JSON json_object *status = look_before_switching_off(session);
     json_each_member(json_get_object(status, "data"), name, set) {
         json_object *best = lineage_is_lost(set) ? lineage_best(set, json_get_array(set, "copies")) : NULL;
         const char *node = json_get_string(best, "node");

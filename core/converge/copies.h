@@ -21,7 +21,8 @@ void copies_risk_clear(struct copies_risk *risk);
 #define AUTO_COPIES_RISK __attribute__((cleanup(copies_risk_clear)))
 
 /* For the recorded nodes that `spec` lacks, and those in `replaced` (names, or NULL). gives_up_lost: sets that are lost
- * are given up too; that is refused if a node that stays could bring them back. */
+ * are given up too; that is refused if a node that stays could bring them back. If no node leaves, the loss has to be
+ * on record, as it is after copies_add_emptied. */
 int copies_weigh(struct session *session, json_object *spec, json_object *replaced, bool gives_up_lost,
                  struct copies_risk *risk, memories_error **error);
 /* 0, or the error for the first of `losses` that has a "rescue". otherwise: that of those without one, or NULL. */
@@ -36,8 +37,8 @@ int copies_add_doubts(struct session *session, json_object *replaced, json_objec
  * can give them back. */
 int copies_add_emptied(struct session *session, bool with_lost, json_object *names, memories_error **error);
 
-/* Before nodes are switched off: refuses that while lost data are left only with a replica, which may have no disk, and
- * in no backup. nodes: the last one is NULL; NULL: all. */
+/* Before nodes are switched off: records how far the data have come, and refuses while lost data are left only with a
+ * replica, which may have no disk, and in no backup. nodes: the last one is NULL; NULL: all. */
 int copies_require_saved(struct session *session, const char *const *nodes, memories_error **error);
 
 /* To be called when work has brought the deployment to run: records which data it has, and warns of what is wrong with

@@ -23,6 +23,14 @@ lose_database() {
     wait_until 60 has_no_container
     find "$volume" -mindepth 1 -delete
 }
+# As if nobody had looked since the loss.
+forget_loss() {
+    python3 - "$MEMORIES_STATE_DIR/memories.db" <<'END'
+import sqlite3, sys
+with sqlite3.connect(sys.argv[1]) as store:
+    store.execute("UPDATE lineages SET content = json_remove(content, '$.sets.notes.lost', '$.sets.notes.best')")
+END
+}
 # backs_up NAME NOTES
 backs_up() {
     expect 0 memories backup "$id" "$test_dir/$1" --json
@@ -63,6 +71,12 @@ lose_database
 expect 0 memories resume "$id"
 wait_until 20 has_status "the best copy is on"
 for verb in stop restart rotate; do
+    expect 1 memories $verb "$id"
+    contains "$err" "the last copy of lost data (notes) would end with"
+done
+echo "an update is refused too, and none of them needs the loss to be on record"
+for verb in stop restart rotate update; do
+    forget_loss
     expect 1 memories $verb "$id"
     contains "$err" "the last copy of lost data (notes) would end with"
 done
