@@ -19,6 +19,7 @@
 
 /* How many of the files that have changed while they were read are named. */
 #define CHANGES_TOLD 10
+#define PROBE_MS 30000
 
 /* ---- Data that the topology sends ---- */
 
@@ -62,6 +63,24 @@ static int read_from_node(struct session *session, struct backup_output *output,
     return node_command_run(session, &command, error);
 }
 
+/* {node: what its script has printed}, without those on which it fails. NULL without memory. */
+static json_object *run_probes(struct session *session, json_object *probes)
+{
+    AUTO_JSON json_object *probed = json_object_new_object();
+    json_each_member(probes, node, script) {
+        struct buffer output = { 0 };
+        const char *const words[] = { "sh", "-c", json_object_get_string(script), NULL };
+        const struct node_command command = {
+            .node = node, .words = words, .doing = "tell of its data", .output = &output, .timeout_ms = PROBE_MS
+        };
+        int failed = node_command_run(session, &command, NULL);
+        AUTO_FREE char *text = buffer_take(&output);
+        if (!failed && json_set_string(probed, node, text))
+            return NULL;
+    }
+    return STEAL(probed);
+}
+
 static int write_data(struct session *session, struct backup_output *output, memories_error **error)
 {
     document_slot *slot = session->topology->ops.topology.backup;
@@ -76,6 +95,13 @@ static int write_data(struct session *session, struct backup_output *output, mem
     environment.user_data = writer;
     session_say(session, MEMORIES_EVENT_PHASE, "backup", "reading the data");
     int failed = call_document(session->topology, &environment, "backup", slot, request, &output->told, &problem);
+    json_object *probes = json_get_object(json_get(output->told, "read"), "probes");
+    if (!failed && probes) {
+        if (json_set_new(request, "probed", run_probes(session, probes)))
+            return error_no_memory(error);
+        json_object_put(STEAL(output->told));
+        failed = call_document(session->topology, &environment, "backup", slot, request, &output->told, &problem);
+    }
     if (!failed)
         failed = read_from_node(session, output, &problem);
     json_object *warnings = json_get_array(output->told, "warnings");

@@ -225,23 +225,80 @@ static const char *condition_for_reading(const struct cluster *cluster, const st
            "not full; `memories status` tells why its etcd has ended' >&2; exit 1; }\n";
 }
 
+/* Root reads the database among files of etcd's account, so it follows no symbolic link. */
+#define FIND_DATABASE                                                                                         \
+    "[ -s etcd/member/snap/db ] || { echo 'this member has no database' >&2; exit 1; }\n"                     \
+    "snap=$(pwd -P)/etcd/member/snap && cd -P \"$snap\" || exit\n"                                            \
+    "[ \"$(pwd -P)\" = \"$snap\" ] && [ ! -L db ] || { echo 'a symbolic link leads to them' >&2; exit 1; }\n" \
+    "db() { dd if=db iflag=nofollow,nonblock,skip_bytes,count_bytes bs=1M status=none \"$@\"; }\n"
+
+/* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait for
+ * the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies within a
+ * leaf of the root: the root's own page, or one directly below it. revision.c has the structs behind the offsets. */
+static const char progress_script[] = FIND_DATABASE
+    "number() { db skip=$(($1)) count=$2 | od -An -tu$2 | tr -d ' '; }\n"
+    "hex() { od -An -v -tx1 | tr -d ' \\n'; }\n"
+    "page=$(number 24 4)\n"
+    "meta=$(($(number page+64 8) > $(number 64 8) ? page : 0))\n"
+    "root=$(($(number meta+32 8) * page))\n"
+    "leaf() { db skip=$1 count=$(((1 + $(number $1+12 4)) * page)) | head -c 1M | hex; }\n"
+    "if [ \"$(number root+8 2)\" != 1 ]; then leaf $root; else\n"
+    "    for i in $(seq $(number root+10 2) | head -n 16); do leaf $(($(number \"root+16*i+8\" 8) * page)); done\n"
+    "fi | sed -n \"s/.*$(printf consistent_index | hex)\\(.\\{16\\}\\).*/\\1/p\"";
+
+static bool is_silent_source(const struct cluster *cluster, const struct member *member)
+{
+    return !strcmp(member->state, "ready") && !member->answered && !data_are_damaged(cluster, member);
+}
+
+/* Has the core find out how far each silent member has come. One that has ended although it has its log may have a
+ * broken database, so it does not compete with one that runs. */
+static int add_probes(struct cluster *cluster, const struct member *chosen, json_object *read)
+{
+    static const char without_log[] = "for log in etcd/member/wal/*.wal; do :; done; [ ! -s \"$log\" ] || exit\n";
+    int failed = 0;
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        if (!is_silent_source(cluster, member))
+            continue;
+        const char *script = plugin_format(cluster->call, "%s%s%s", condition_for_reading(cluster, member),
+                                           chosen->is_mute && !member->is_mute ? without_log : "", progress_script);
+        failed |= !script || json_set_string(json_ensure_object(read, "probes"), member->name, script);
+    }
+    return failed;
+}
+
+/* 0: unknown. */
+static uint64_t probed_index(const struct cluster *cluster, const struct member *member)
+{
+    const char *text = json_get_string(json_get(cluster->request, "probed"), member->name);
+    return text ? strtoull(text, NULL, 16) : 0;
+}
+
+static const struct member *find_furthest(const struct cluster *cluster, const struct member *furthest)
+{
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct member *member = &cluster->members[i];
+        if (is_silent_source(cluster, member) && probed_index(cluster, member) > probed_index(cluster, furthest))
+            furthest = member;
+    }
+    return furthest;
+}
+
 /* An etcd that has started without a majority answers no client. Its database is a snapshot without the digest, and
- * stands still once the member has applied its log. Which of several such members knows most, none of them tells.
- * Root reads it among files of etcd's account, so it follows no symbolic link. */
+ * stands still once the member has applied its log. */
 static int32_t name_database(struct cluster *cluster, const struct member *member)
 {
     static const char script[] =
-        "[ -s etcd/member/snap/db ] || { echo 'this member has no database' >&2; exit 1; }\n"
-        "snap=$(pwd -P)/etcd/member/snap && cd -P \"$snap\" || exit\n"
-        "[ \"$(pwd -P)\" = \"$snap\" ] && [ ! -L db ] || { echo 'a symbolic link leads to them' >&2; exit 1; }\n"
-        "db() { dd if=db iflag=nofollow,nonblock bs=1M status=none; }\n"
-        "sum=$(db | cksum) && db && "
-        "{ [ \"$sum\" = \"$(db | cksum)\" ] || ! echo 'they have changed; try again' >&2; }";
+        FIND_DATABASE "sum=$(db | cksum) && db && "
+                      "{ [ \"$sum\" = \"$(db | cksum)\" ] || ! echo 'they have changed; try again' >&2; }";
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "member", member->name) | warn_of_survivor(cluster, member, result);
     json_object *read = json_set_new_object(result, "read");
     const char *whole = plugin_format(cluster->call, "%s%s", condition_for_reading(cluster, member), script);
     failed |= !whole || json_set_string(read, "node", member->name) || json_set_string(read, "script", whole);
+    if (cluster->count > 1 && member != data_find_best(cluster) && !json_get(cluster->request, "probed"))
+        failed |= add_probes(cluster, member, read);
     return plugin_result(cluster->call, failed ? NULL : STEAL(result));
 }
 
@@ -251,7 +308,7 @@ static const struct member *find_silent_source(const struct cluster *cluster)
     const struct member *ended = NULL;
     for (size_t i = 0; cluster_has_majority_down(cluster) && i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
-        if (strcmp(member->state, "ready") != 0 || member->answered || data_are_damaged(cluster, member))
+        if (!is_silent_source(cluster, member))
             continue;
         if (member->is_mute)
             return member;
@@ -339,7 +396,7 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
             call, MEMORIES_CONFLICT, NULL, plugin_format(call, "start it with: memories start %s", cluster.deployment),
             "only %s may have the data of %s, and it is %s", member->name, cluster.deployment, member->state);
     if (!member->answered)
-        return name_database(&cluster, member);
+        return name_database(&cluster, find_furthest(&cluster, member));
     AUTO_DOWNLOAD struct download state = { .call = call, .digest = EVP_MD_CTX_new() };
     if (!state.digest || EVP_DigestInit_ex(state.digest, EVP_sha256(), NULL) != 1)
         return plugin_no_memory(call);

@@ -52,6 +52,19 @@ wait_until 30 says "2 of 3 members are healthy"
 expect 0 memories heal one
 has_key
 
+echo "of members that have lost only their logs, the furthest gives the backup"
+nodes=$(echo "$MEMORIES_STATE_DIR"/local/*/nodes)
+client put colour red >/dev/null
+expect 0 memories stop one
+cp "$nodes/node2/data/etcd/member/snap/db" older.db
+expect 0 memories start one
+client put colour green >/dev/null
+empty node1
+cp older.db "$nodes/node2/data/etcd/member/snap/db"
+rm "$nodes"/node[23]/data/etcd/member/wal/*.wal
+expect 1 memories start one
+save_and_restore third.backup
+
 echo "without any data, a person lets it begin again"
 empty node1 node2 node3
 expect 1 memories start one
@@ -69,3 +82,13 @@ says "data are lost"
 expect 0 memories heal one --allow-data-loss
 wait_until 20 says "Status: running"
 equal "$(client get --print-value-only heartbeat)" 5
+
+echo "an older copy that is put back while it is stopped is noticed"
+expect 0 memories stop one
+for node in node1 node2 node3; do cp -a "$nodes/$node/data/etcd" $node.older; done
+expect 0 memories start one
+client put heartbeat 6 >/dev/null
+empty node1 node2 node3
+for node in node1 node2 node3; do mv $node.older "$nodes/$node/data/etcd"; done
+expect 0 memories start one
+wait_until 20 says "they went back from revision"
