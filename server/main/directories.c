@@ -96,6 +96,28 @@ static bool has_content(const char *directory, const char *name)
     return join(path, directory, name) && (stat(path, &file) ? errno != ENOENT : file.st_size > 0);
 }
 
+/* Not for a process that has the store open: closing the file would end SQLite's locks. */
+static bool has_damaged_header(const char *directory, const char *name)
+{
+    static const char magic[] = "SQLite format 3";
+    char path[PATH_MAX], header[sizeof magic] = "";
+    AUTO_FD int file = join(path, directory, name) ? open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
+    return file >= 0 && read(file, header, sizeof header) >= 0 && memcmp(header, magic, sizeof magic) != 0;
+}
+
+/* SQLite's log may have a sound copy of the header. */
+static bool has_store(const char *store)
+{
+    struct problem problem;
+    int64_t notes;
+    if (!has_content(store, DATABASE_FILE))
+        return false;
+    if (!has_damaged_header(store, DATABASE_FILE) || !store_count(store, &notes, &problem))
+        return true;
+    fprintf(stderr, "memories-server: %s\n", problem.message);
+    return false;
+}
+
 static int clear_place(const struct layout *layout, struct problem *problem)
 {
     char aside[PATH_MAX + 32];
@@ -121,7 +143,7 @@ int data_find_store(const char *data, struct finding *finding, struct problem *p
     finding->is_restored = is_missing(layout.store) && !is_missing(layout.snapshot);
     if (finding->is_restored && move(&layout, layout.snapshot, layout.store, problem))
         return problem->status;
-    finding->has_store = has_content(layout.store, DATABASE_FILE);
+    finding->has_store = has_store(layout.store);
     finding->is_ordered = data_take_order(data);
     return finding->is_ordered && !finding->has_store ? clear_place(&layout, problem) : 0;
 }
@@ -135,7 +157,7 @@ bool data_has_store_at_rest(const char *data)
         if (join(path, data, names[i]) && !stat(path, &file) && llabs(time(NULL) - file.st_ctime) < REST_S)
             return false;
     }
-    return has_content(data, "notes/" DATABASE_FILE);
+    return has_content(data, "notes/" DATABASE_FILE) && !has_damaged_header(data, "notes/" DATABASE_FILE);
 }
 
 int data_rescue(const char *data, struct store *store, bool *is_new, struct problem *problem)
@@ -227,5 +249,5 @@ int data_drop_snapshot(const char *data, const char *output, struct problem *pro
     AUTO_LAYOUT struct layout layout;
     if (lock_notes(data, output, &layout, problem))
         return problem->status;
-    return !has_content(layout.store, DATABASE_FILE) ? 0 : drop_snapshot(&layout, problem);
+    return has_store(layout.store) ? drop_snapshot(&layout, problem) : 0;
 }
