@@ -34,6 +34,18 @@ static int refuse_lost(struct session *session, memories_error **error)
     return resources ? 0 : MEMORIES_FAILED;
 }
 
+/* The server would find no notes among the files, and begin an empty store. */
+static int refuse_foreign(struct session *session, const struct backup_file *file, memories_error **error)
+{
+    if (!json_get(json_get(file->header, "config"), "workload") ||
+        !json_get(record_spec(session->record), "memories_server"))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "%s is a backup of an application, and %s runs the Memories Server", file->name,
+              session->id);
+    error_hint(error, "deploy the backup beside it: memories deploy --from FILE --name NEW");
+    return MEMORIES_INVALID;
+}
+
 static int put_on_record(struct session *session, json_object *state, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
@@ -67,6 +79,8 @@ static int carry_out(struct session *session, const memories_backup_file *source
         failed = session_refuse_deleted(session, error);
     if (!failed)
         failed = restore_refuse_pending(session, error);
+    if (!failed)
+        failed = refuse_foreign(session, &file, error);
     if (!failed)
         failed = refuse_lost(session, error);
     const struct restore_method *method = restore_method_of(session);

@@ -83,6 +83,18 @@ int exchange_undo(const char *path, memories_error **error)
     return failed ? failed : directory_remove(names.prepared, error);
 }
 
+int exchange_set_aside(const char *path, char **aside, memories_error **error)
+{
+    AUTO_NAMES struct names names;
+    int failed = names_make(&names, path, error);
+    *aside = NULL;
+    if (failed || !is_there(names.kept) || !rmdir(names.kept))
+        return failed;
+    for (unsigned number = 1; (*aside = text_format("%s.former-%u", path, number)) && is_there(*aside); number++)
+        free(*aside);
+    return *aside ? move(names.kept, *aside, error) : error_no_memory(error);
+}
+
 int exchange_end(const char *path, memories_error **error)
 {
     AUTO_NAMES struct names names;

@@ -207,9 +207,26 @@ static int put(struct session *session, memories_error **error)
     return failed ? failed : restore_enter(session, "check", error);
 }
 
+/* Nothing shows that a program has read its files: it may yet end over them. */
+static int set_aside(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *places = restore_places(session, error);
+    int failed = places ? 0 : MEMORIES_FAILED;
+    for (size_t i = 0; !failed && i < json_count(places); i++) {
+        AUTO_FREE char *aside = NULL;
+        failed = exchange_set_aside(json_get_string(json_at(places, i), "path"), &aside, error);
+        if (!failed && aside)
+            session_printf(session, MEMORIES_EVENT_WARNING, "restore",
+                           "the former data are kept in %s; remove that once the restored ones work", aside);
+    }
+    return failed;
+}
+
 static int end(struct session *session, memories_error **error)
 {
-    return for_places(session, exchange_end, error);
+    bool is_new = json_get_string(pending_get(session->record, PENDING_RESTORING), "file");
+    int failed = !is_new && restore_has_files(session->topology) ? set_aside(session, error) : 0;
+    return failed ? failed : for_places(session, exchange_end, error);
 }
 
 static int take_back(struct session *session, memories_error **error)

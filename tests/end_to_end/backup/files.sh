@@ -50,7 +50,31 @@ expect 0 env TAR_OPTIONS=--exclude=\* "$(command -v memories)" restore one "$bac
 runs
 equal "$(tree "$directory")" "$before"
 [ "$(du -k "$directory/sparse" | cut -f 1)" -lt 1000 ] || fail "the hole has been filled"
-equal "$(find "$directory/.." -maxdepth 1 -name 'data.*')" ""
+equal "$(find "$directory/.." -maxdepth 1 -name 'data.*' -printf %f)" data.former-1
+contains "$err" "the former data are kept in $directory.former-1"
+
+echo "the former data outlive the next restore too"
+expect 0 memories restore one "$backup"
+equal "$(cat "$directory.former-1/other")" other
+equal "$(tree "$directory.former-2")" "$before"
+
+echo "a Memories Server does not take it"
+echo '{topology: standalone, provider: local, config: {isolation: process}}' >"$test_dir/server.yaml"
+expect 0 memories deploy "$test_dir/server.yaml" --name server
+expect 2 memories restore server "$backup"
+contains "$err" "is a backup of an application"
+
+echo "notes with a damaged header are lost, and set aside when they are given up"
+notes=$(memories exec server -- pwd)/notes
+expect 0 memories stop server
+: >"$notes/notes.db-wal"
+printf spoilt | dd of="$notes/notes.db" conv=notrunc status=none
+expect 0 memories start server
+contains "$err" "data are lost (notes)"
+expect 0 memories heal server --allow-data-loss
+contains "$(memories status server)" "Status: running"
+equal "$(head -c 6 "$notes".aside-*/notes.db)" spoilt
+expect 0 memories delete server
 
 echo "a hostile archive changes nothing"
 python3 - "$backup" "$test_dir" <<'END'
