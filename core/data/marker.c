@@ -102,11 +102,13 @@ static struct lineage find_here(const char *path, bool may_create)
 
 /* ---- On another machine, where programs begin in the data directory ---- */
 
+/* Looks that come at once each append their offer, and all read the first. */
 static struct lineage find_there(struct session *session, json_object *resources, const char *node, bool may_create)
 {
     static const char script[] = "m=" ARCHIVE_MARKER "; "
                                  "if [ ! -s $m ] && [ -n \"$1\" ] && ls -A | grep -qvxF -e lost+found -e $m; then "
-                                 "rm -f $m && (set -C && printf %s \"$1\" >$m) && "
+                                 "find $m -prune ! '(' -type f -links 1 ')' -delete 2>/dev/null; "
+                                 "echo \"$1\" | dd of=$m oflag=append,nofollow,nonblock conv=notrunc status=none && "
                                  "chown -h --reference=. $m && sync $m . || exit; fi; "
                                  "if [ -f $m ] && [ ! -L $m ]; then head -c 64 $m; else echo " NONE "; fi";
     const struct lineage offered = may_create ? draw() : (struct lineage){ 0 };
