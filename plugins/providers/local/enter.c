@@ -6,6 +6,7 @@
 #include "plugins/common/cloud_init/cloud_config.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/local/local.h"
+#include "plugins/providers/local/node/enter.h"
 #include "plugins/providers/local/program.h"
 
 /* Enters the machine of a node. The machine's systemd is the only child of the program that boots it. A signal ends
@@ -56,6 +57,7 @@ int32_t local_enter(void *instance, struct memories_call *call, const char *requ
     bool is_machine = local_is_machine(json_get_string(json_get_object(resource, "outputs"), "isolation"));
     int failed =
         !directory || json_add_string(words, program) ||
+        json_set_int(json_set_new_object(result, "failures"), "exit_code", NODE_NOT_REACHED) ||
         (is_machine ? add_machine_words(call, words, directory, document) : add_words(words, directory, document));
     return plugin_result(call, failed ? NULL : STEAL(result));
 }

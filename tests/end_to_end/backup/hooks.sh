@@ -94,6 +94,16 @@ expect 1 memories backup one "$test_dir/failed"
 contains "$err" "command before a backup did not end within 10 s"
 calls before after
 
+echo "a supervisor that does not answer is not the fault of the workload's command"
+supervisor=$(pgrep -o -f "memories-node ${data%/data}")
+wake_supervisor() { kill -CONT "$supervisor" 2>/dev/null || :; }
+at_exit wake_supervisor
+kill -STOP "$supervisor"
+expect 1 memories backup one "$test_dir/failed"
+wake_supervisor
+contains "$err" "can't log in to"
+contains "$err" supervisor
+
 echo "on a cloud the node's own tar sends the data"
 mkdir "$test_dir/bin" "$test_dir/home"
 # In the place of ssh: what it has begun there goes on when it is killed.
@@ -124,7 +134,13 @@ config:
     backup: {before: [touch, held], after: [rm, held]}
 END
 cloud_deploy 0 far
-expect 0 "$cloud_program" backup far "$test_dir/far.backup"
+# Another look writes its marker just after this one has found none.
+rival=$(printf %032d 7)
+printf '#!/bin/sh\necho %s >"%s"\nexec %s "$@"\n' "$rival" "$FAR/.memories-lineage" "$(command -v ls)" >"$test_dir/bin/ls"
+chmod +x "$test_dir/bin/ls"
+expect 0 "$cloud_program" backup far "$test_dir/far.backup" --json
+contains "$out" "$rival"
+rm "$test_dir/bin/ls"
 mkdir "$test_dir/unpacked"
 tail -n +3 "$test_dir/far.backup" | tar -xf - -C "$test_dir/unpacked"
 equal "$(cat "$test_dir/unpacked/colour")" green

@@ -184,5 +184,5 @@ int node_enter(const char *directory, const char *service, char *const *command)
     }
     fprintf(stderr, "memories: %s%s%s%s%s\n", error.message, *error.cause ? ": " : "", error.cause,
             *error.hint ? "\n  " : "", error.hint);
-    return NOT_RUN;
+    return failed == MEMORIES_TIMEOUT ? NODE_NOT_REACHED : NOT_RUN;
 }
