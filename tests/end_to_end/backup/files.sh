@@ -74,6 +74,10 @@ contains "$err" "data are lost (notes)"
 expect 0 memories heal server --allow-data-loss
 contains "$(memories status server)" "Status: running"
 equal "$(head -c 6 "$notes".aside-*/notes.db)" spoilt
+
+echo "with nothing to give up, --allow-data-loss costs a heal no further status"
+count_looks() { memories heal server --trace-plugin standalone "$@" 2>&1 | grep -c '"slot":"status"'; }
+equal "$(count_looks --allow-data-loss)" "$(count_looks)"
 expect 0 memories delete server
 
 echo "a hostile archive changes nothing"
