@@ -14,7 +14,8 @@ mount -t tmpfs -o size=200m,mode=700 memories "$MEMORIES_STATE_DIR"
 client() { (eval "$(memories env "$1")" && shift && exec etcdctl --command-timeout 2s "$@"); }
 has_ended() {
     head -c 700000 /dev/urandom | base64 | client one put large >/dev/null 2>&1 || :
-    memories logs one | finds "no space left on device"
+    # The last block of its own log may have no space for the reason.
+    grep -q "service etcd ended" "$MEMORIES_STATE_DIR"/local/*/nodes/node1/log/supervisor.log
 }
 
 echo '{topology: consensus, provider: local, config: {isolation: process, consensus: {min_nodes: 1}}}' >one.yaml
