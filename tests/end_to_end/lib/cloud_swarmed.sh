@@ -57,6 +57,7 @@ swarm_restarts() {
     holds 'd["status"] == "stopped"' status || fail "not stopped: $(status)"
     say "stopped"
     expect 0 memories start swarm
+    contains "$out" ": running"
     wait_until 60 all_well 5
     equal "$(members)" "$(cat "$test_dir/before")"
     reached started
