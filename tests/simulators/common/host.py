@@ -9,7 +9,7 @@ import time
 
 CLONE_NEWNS, CLONE_NEWCGROUP, CLONE_NEWUTS, CLONE_NEWIPC, CLONE_NEWPID, CLONE_NEWNET = (
     0x20000, 0x2000000, 0x4000000, 0x8000000, 0x20000000, 0x40000000)
-MS_BIND, MS_REC, MS_PRIVATE, PR_SET_PDEATHSIG = 0x1000, 0x4000, 1 << 18, 1
+MS_BIND, MS_MOVE, MS_REC, MS_PRIVATE, PR_SET_PDEATHSIG = 0x1000, 0x2000, 0x4000, 1 << 18, 1
 GATEWAY, OPERATOR = "169.254.0.1", "203.0.113.1"
 libc = ctypes.CDLL(None, use_errno=True)
 
@@ -34,6 +34,24 @@ def overlay(lower, directory, point):
     for part in ("upper", "work"):
         os.makedirs(f"{directory}/{part}", exist_ok=True)
     mount(point, "overlay", options=f"lowerdir={lower},upperdir={directory}/upper,workdir={directory}/work")
+
+
+def own_devices(directory, files):
+    """/dev has this host's devices, but for files: {name: what takes its place}. The host need not have these names."""
+    os.makedirs(directory, exist_ok=True)
+    mount(directory, "tmpfs", options="mode=755")
+    for name, source in {**{name: f"/dev/{name}" for name in os.listdir("/dev")}, **files}.items():
+        point = f"{directory}/{name}"
+        if os.path.islink(source):
+            os.symlink(os.readlink(source), point)
+            continue
+        (os.mkdir if os.path.isdir(source) else os.mknod)(point)
+        mount(point, None, source, MS_BIND | MS_REC)
+    if os.path.exists(f"{directory}/pts/ptmx"):  # a ptmx that is mounted alone does not find its pts
+        libc.umount(f"{directory}/ptmx".encode())
+        os.unlink(f"{directory}/ptmx")
+        os.symlink("pts/ptmx", f"{directory}/ptmx")
+    mount("/dev", None, directory, MS_MOVE)
 
 
 def mac_of(address):

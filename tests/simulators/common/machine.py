@@ -11,7 +11,7 @@ machine writes to /etc, /opt, /usr/local, /var/lib and /var/log, where it sees l
 user may make them, cgroups are its own, too; LINK is the other end of its interface. Packages can't be installed:
 their programs are this host's. --no-disks: what finds and mounts a second disk is left out. --write-files: that
 alone, as the machine's cloud-init does when it is called. SIGTERM shuts it down; when its standard input is closed,
-its power is cut.
+its power is cut. Its /dev/console is the file DIRECTORY/console, to which programs have to append.
 """
 
 import gzip
@@ -48,6 +48,9 @@ def separate(directory):
     os.makedirs(directory + "/data", exist_ok=True)
     os.makedirs(DATA, exist_ok=True)
     host.mount(DATA, None, directory + "/data", host.MS_BIND)
+    with open(directory + "/console", "ab"):
+        pass
+    host.own_devices(directory + "/dev", {"console": directory + "/console", "kmsg": os.devnull})
 
 
 class Unit(threading.Thread):

@@ -91,7 +91,7 @@ class Machines:
         return process is not None and process.poll() is None
 
     def console(self, machine):
-        """What it has written there: nothing unless it has booted (nspawn_machine.py)."""
+        """What it has written to its /dev/console, in all its boots."""
         try:
             with open(os.path.join(self.directory, machine["id"], "console"), "rb") as file:
                 return file.read().decode(errors="replace")

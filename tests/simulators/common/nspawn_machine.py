@@ -42,7 +42,7 @@ def command(root, directory, disk, device=None):
             "--machine=" + os.path.basename(directory), "--directory=" + root,
             f"--network-namespace-path={directory}/network", "--resolv-conf=off", "--timezone=off",
             "--link-journal=no", "--capability=all", "--drop-capability=CAP_SYS_TIME",
-            "--system-call-filter=add_key keyctl bpf", "--console=pipe", "--kill-signal=SIGRTMIN+3", *binds]
+            "--system-call-filter=add_key keyctl bpf", "--console=read-only", "--kill-signal=SIGRTMIN+3", *binds]
 
 
 def main():
