@@ -15,6 +15,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "core/base/error.h"
+#include "core/http/observer.h"
 #include "core/http/sockets.h"
 #include "core/http/transfer.h"
 
@@ -38,6 +39,7 @@ struct http_client {
     bool stopping;
     struct transfer *queued; /* new transfers, protected by the lock */
     struct transfer *active; /* only for the thread */
+    struct http_observer *observer;
 };
 
 /* ---- The thread ---- */
@@ -149,6 +151,16 @@ struct http_client *http_client_new(memories_error **error)
     pthread_mutex_init(&client->lock, NULL);
     condition_init(&client->completion);
     return client;
+}
+
+void http_set_observer(struct http_client *client, struct http_observer *observer)
+{
+    client->observer = observer;
+}
+
+struct http_observer *http_observer(const struct http_client *client)
+{
+    return client ? client->observer : NULL;
 }
 
 static int start(struct http_client *client, memories_error **error)

@@ -11,6 +11,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/http/observer.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/name.h"
@@ -146,6 +147,7 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
     static atomic_uint_fast64_t calls;
     struct memories_call call = { .plugin = plugin,
                                   .environment = environment ? environment : &no_environment,
+                                  .invocation = invocation,
                                   .slot = invocation->slot_name,
                                   .number = atomic_fetch_add(&calls, 1) + 1,
                                   .operations = invocation->operations,
@@ -154,7 +156,10 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
     int failed = call_object_init(&call, error);
     if (failed)
         return failed;
+    call.observer = plugin->kind == MEMORIES_PLUGIN_PROVIDER ? http_observer(call.environment->http) : NULL;
     int32_t code = invoke_locked(invocation, &call);
+    if (call.observer)
+        call.observer->on_return(call.observer, &call, code);
     failed = verdict(&call, code, error);
     if (result && (!failed || invocation->keeps_result))
         *result = STEAL(call.result);

@@ -17,6 +17,8 @@ struct call_memory;
 struct memories_call {
     const struct plugin *plugin;
     const struct call_environment *environment; /* never NULL */
+    const struct invocation *invocation;
+    struct http_observer *observer; /* or NULL */
     const char *slot;
     uint64_t number; /* the number of this call in the process, from 1 */
     const struct memories_operation *const *operations; /* NULL if the slot has no batch */

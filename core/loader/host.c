@@ -9,6 +9,7 @@
 #include "core/base/true_clock.h"
 #include "core/http/date.h"
 #include "core/http/http.h"
+#include "core/http/observer.h"
 #include "core/loader/admission.h"
 #include "core/loader/call_object.h"
 #include "core/pki/pki.h"
@@ -291,6 +292,7 @@ static int32_t host_http(struct memories_call *call, const struct memories_http_
     struct call_memory *kept = memory_new(0);
     if (!kept)
         return report_no_memory(call);
+    int64_t began_ms = clock_monotonic_ms();
     if (send_requests(call, taken, count, identified, &kept->responses, &error)) {
         free(kept);
         return report(call, error);
@@ -300,6 +302,8 @@ static int32_t host_http(struct memories_call *call, const struct memories_http_
     for (size_t i = 0; i < count; i++) {
         responses[i] = &kept->responses.items[i];
         learn_time(call, taken[i], responses[i]);
+        if (call->observer)
+            call->observer->on_exchange(call->observer, call, taken[i], responses[i], began_ms);
     }
     return 0;
 }

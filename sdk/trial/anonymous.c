@@ -2,207 +2,444 @@
 #include "sdk/trial/anonymous.h"
 
 #include <ctype.h>
+#include <inttypes.h>
+#include <openssl/evp.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
-#include "core/base/json.h"
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "sdk/trial/forms.h"
 
-static bool is_word(char letter)
+/* With so many on record, each new word is replaced, whoever uses it, and all new addresses share one substitute. */
+#define WORDS_MAX 200000
+#define ADDRESSES_MAX 65535
+/* Longer words are not remembered, and always replaced. */
+#define WORD_BYTES_MAX 128
+/* Longer texts are omitted, which also bounds the work on one. */
+#define TEXT_BYTES_MAX 8192
+
+enum verdict {
+    UNDECIDED,
+    KEPT,
+    REPLACED,
+    REPLACED_IN_VALUES, /* a word of somebody's description: messages need "the" and "server" too */
+};
+
+struct anonymous {
+    unsigned char key[32];
+    json_object *fixed;
+    json_object *words;                /* {word in lower case: enum verdict} */
+    json_object *addresses, *networks; /* {original: its number} */
+};
+
+/* The work on one text. */
+struct rewriting {
+    struct anonymous *anonymous;
+    struct buffer result;
+    bool has_spaces;
+};
+
+/* Words of the clouds that stand where names do. */
+static const char *const common_words[] = {
+    "http",
+    "https",
+    "www",
+    "com",
+    "net",
+    "googleapis",
+    "gserviceaccount",
+    "amazonaws",
+    "azure",
+    "management",
+    "microsoft",
+    "compute",
+    "v1",
+    "arn",
+    "aws",
+    "ec2",
+    "iam",
+    "sts",
+    "sns",
+    "logs",
+    "elasticloadbalancing",
+    "loadbalancer",
+    "targetgroup",
+    "listener",
+    "log-group",
+    "instance",
+    "instance-profile",
+    "role",
+    "roles",
+    "assumed-role",
+    "user",
+    "root",
+    "serviceaccount",
+    "deleted",
+    "default",
+    "local",
+    "global",
+    "none",
+    "all",
+    "true",
+    "false",
+    "enabled",
+    "disabled",
+    "name",
+    "nic0",
+    "tcp",
+    "udp",
+    "api-version",
+    "memories",
+    "memories-deployment",
+    "memories-key",
+    "memories-token",
+};
+
+/* ---- Substitutes ---- */
+
+/* Bytes that depend on the key and the text alone. */
+static void derive(struct rewriting *rewriting, const char *text, size_t length, void *bytes, size_t count)
 {
-    return isalnum((unsigned char)letter) || letter == '_';
+    EVP_MD_CTX *hash = EVP_MD_CTX_new();
+    if (!hash || !EVP_DigestInit_ex(hash, EVP_shake128(), NULL) ||
+        !EVP_DigestUpdate(hash, rewriting->anonymous->key, sizeof rewriting->anonymous->key) ||
+        !EVP_DigestUpdate(hash, text, length) || !EVP_DigestFinalXOF(hash, bytes, count))
+        rewriting->result.failed = true;
+    EVP_MD_CTX_free(hash);
 }
 
-static bool is_hexadecimal(char letter)
+static void add_omitted(struct rewriting *rewriting, const char *text, size_t length)
 {
-    return isxdigit((unsigned char)letter);
+    uint32_t number = 0;
+    derive(rewriting, text, length, &number, sizeof number);
+    buffer_printf(&rewriting->result, "omitted-%08" PRIx32, number);
 }
 
-static bool is_digit(char letter)
+static void copy_in_lower_case(char *to, const char *text, size_t length)
 {
-    return letter >= '0' && letter <= '9';
+    for (size_t i = 0; i < length; i++)
+        to[i] = (char)tolower((unsigned char)text[i]);
 }
 
-static size_t span(const char *text, bool (*belongs)(char))
+/* Digits for digits and letters for letters. The case has no influence on which, because Azure changes it freely. */
+static void add_scrambled(struct rewriting *rewriting, const char *text, size_t length)
 {
-    size_t length = 0;
-    while (text[length] && belongs(text[length]))
-        length++;
+    char *to = buffer_extend(&rewriting->result, length);
+    if (!to)
+        return;
+    copy_in_lower_case(to, text, length);
+    int letters = length >= 8 && strspn(to, "0123456789abcdef-") == length ? 6 : 26;
+    derive(rewriting, to, length, to, length);
+    for (size_t i = 0; i < length; i++) {
+        unsigned char original = (unsigned char)text[i], random = (unsigned char)to[i];
+        if (isdigit(original))
+            to[i] = (char)('1' + random % 9);
+        else if (isalpha(original) || original >= 0x80)
+            to[i] = (char)((isupper(original) ? 'A' : 'a') + random % letters);
+        else
+            to[i] = text[i];
+    }
+}
+
+/* Counts from 1 in the order of appearance; 0 for all behind the last. */
+static int number_of(struct rewriting *rewriting, json_object *numbers, const char *text, size_t length, int last)
+{
+    char name[64];
+    snprintf(name, sizeof name, "%.*s", (int)length, text);
+    int count = json_object_object_length(numbers);
+    if (!json_get(numbers, name) && count < last && json_set_int(numbers, name, count + 1))
+        rewriting->result.failed = true;
+    return (int)json_get_int(numbers, name, 0);
+}
+
+/* Public ones come from 198.18.0.0/15 (RFC 2544). A private one moves with its /16, so that it stays in its subnet. */
+static void add_ipv4(struct rewriting *rewriting, const char *text, size_t length)
+{
+    char *rest;
+    long first = strtol(text, &rest, 10), second = strtol(rest + 1, &rest, 10);
+    size_t network = (size_t)(rest - text);
+    bool is_everybodys = first == 0 || first == 127 || (first == 169 && second == 254) || (first == 10 && second == 0);
+    if (is_everybodys) {
+        buffer_add_bytes(&rewriting->result, text, length);
+    } else if (first == 10 || (first == 172 && second / 16 == 1) || (first == 192 && second == 168)) {
+        int number = number_of(rewriting, rewriting->anonymous->networks, text, network, 254);
+        buffer_printf(&rewriting->result, "10.%d%.*s", 255 - number, (int)(length - network), rest);
+    } else {
+        int number = number_of(rewriting, rewriting->anonymous->addresses, text, length, ADDRESSES_MAX);
+        buffer_printf(&rewriting->result, "198.18.%d.%d", number / 256, number % 256);
+    }
+}
+
+static void add_ipv6(struct rewriting *rewriting, const char *text, size_t length)
+{
+    int number = number_of(rewriting, rewriting->anonymous->addresses, text, length, ADDRESSES_MAX);
+    buffer_printf(&rewriting->result, "2001:db8:%x::", (unsigned)number);
+}
+
+/* ---- Words ---- */
+
+static enum verdict first_verdict(const struct rewriting *rewriting, enum anonymous_kind kind)
+{
+    if (kind == ANONYMOUS_TERM || kind == ANONYMOUS_SENT)
+        return KEPT;
+    if (kind == ANONYMOUS_PROSE || kind == ANONYMOUS_MESSAGE)
+        return UNDECIDED;
+    return rewriting->has_spaces ? REPLACED_IN_VALUES : REPLACED;
+}
+
+/* Looks a word up, and decides on a new one. */
+static enum verdict judge(struct rewriting *rewriting, const char *text, size_t length, enum anonymous_kind kind)
+{
+    json_object *words = rewriting->anonymous->words;
+    char word[WORD_BYTES_MAX + 1] = "";
+    if (length > WORD_BYTES_MAX)
+        return REPLACED;
+    copy_in_lower_case(word, text, length);
+    enum verdict known = (enum verdict)json_get_int(words, word, UNDECIDED), first = first_verdict(rewriting, kind);
+    if (known == UNDECIDED && json_object_object_length(words) >= WORDS_MAX)
+        return REPLACED;
+    bool changes =
+        known == UNDECIDED || kind == ANONYMOUS_ACCOUNT || (known == REPLACED_IN_VALUES && first == REPLACED);
+    if (!changes || first == UNDECIDED)
+        return known;
+    if (json_set_int(words, word, first))
+        rewriting->result.failed = true;
+    return first;
+}
+
+static bool stays(struct rewriting *rewriting, const char *text, size_t length, enum anonymous_kind kind)
+{
+    bool is_number = strspn(text, "0123456789-") >= length;
+    if (is_number && kind == ANONYMOUS_SENT)
+        judge(rewriting, text, length, kind); /* it may come back in a tag */
+    if (is_number && (kind != ANONYMOUS_TAG || length < 4))
+        return true;
+    enum verdict verdict = judge(rewriting, text, length, kind);
+    if (kind == ANONYMOUS_PROSE || kind == ANONYMOUS_MESSAGE)
+        return verdict != REPLACED;
+    return kind == ANONYMOUS_TERM || verdict == KEPT;
+}
+
+/* An id may be a part of a word: "123456789012-compute". */
+static void add_without_ids(struct rewriting *rewriting, const char *text, size_t length)
+{
+    for (size_t i = 0; i < length;) {
+        size_t id = !i || !isalnum((unsigned char)text[i - 1]) ? form_id(text + i) : 0;
+        if (id)
+            add_scrambled(rewriting, text + i, id);
+        else
+            buffer_add_bytes(&rewriting->result, text + i, 1);
+        i += id ? id : 1;
+    }
+}
+
+static void add_word(struct rewriting *rewriting, const char *text, size_t length, enum anonymous_kind kind)
+{
+    size_t prefix = form_id_prefix(text);
+    if (!prefix && stays(rewriting, text, length, kind)) {
+        add_without_ids(rewriting, text, length);
+        return;
+    }
+    buffer_add_bytes(&rewriting->result, text, prefix);
+    add_scrambled(rewriting, text + prefix, length - prefix);
+}
+
+/* Each take_ function adds what begins at `text` to the result, and returns its length; 0: there is none. */
+
+static size_t take_word_or_sign(struct rewriting *rewriting, const char *text, enum anonymous_kind kind)
+{
+    size_t word = form_word(text), sign = form_escape(text) ? 3 : 1;
+    if (word)
+        add_word(rewriting, text, word, kind);
+    else
+        buffer_add_bytes(&rewriting->result, text, sign);
+    return word ? word : sign;
+}
+
+static void add_words(struct rewriting *rewriting, const char *text, size_t length, enum anonymous_kind kind)
+{
+    for (size_t i = 0; i < length;)
+        i += take_word_or_sign(rewriting, text + i, kind);
+}
+
+/* ---- Names of several words ---- */
+
+static void add_part(struct rewriting *rewriting, const char *text, size_t length, enum anonymous_kind kind);
+
+/* The kind of a name within a text of this kind. */
+static enum anonymous_kind kind_of_name(enum anonymous_kind kind)
+{
+    return kind == ANONYMOUS_SENT || kind == ANONYMOUS_TAG ? kind : ANONYMOUS_RECEIVED;
+}
+
+static void add_project(struct rewriting *rewriting, const char *text, size_t length)
+{
+    const char *dot = memrchr(text, '.', length);
+    size_t domain = dot ? (size_t)(dot - text) : 0, top_level = dot ? 1 + form_word(dot + 1) : 0;
+    bool has_public_images = text_begins_with(text, "ubuntu-os-cloud/") || text_begins_with(text, "debian-cloud/");
+    add_words(rewriting, text, domain, ANONYMOUS_ACCOUNT);
+    add_words(rewriting, text + domain, top_level, ANONYMOUS_RECEIVED);
+    add_words(rewriting, text + domain + top_level, length - domain - top_level,
+              has_public_images ? ANONYMOUS_TERM : ANONYMOUS_ACCOUNT);
+}
+
+static size_t take_email(struct rewriting *rewriting, const char *text, enum anonymous_kind kind)
+{
+    static const char robots[] = ".gserviceaccount.com"; /* memories names those of its nodes itself */
+    size_t length = form_email(text);
+    bool is_robot = memmem(text, length, robots, strlen(robots));
+    add_words(rewriting, text, length, is_robot ? kind_of_name(kind) : ANONYMOUS_TAG);
     return length;
 }
 
-/* ---- What is recognised by its form. Each returns how long it is; 0: there is none. ---- */
-
-static size_t guid(const char *text)
+/* In the path of a resource, collections and names take turns: projects/NAME/zones/NAME/disks/NAME. */
+static size_t take_path(struct rewriting *rewriting, const char *text, enum anonymous_kind kind)
 {
-    static const size_t parts[] = { 8, 4, 4, 4, 12 };
-    size_t length = 0;
-    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
-        if (i && text[length++] != '-')
-            return 0;
-        if (span(text + length, is_hexadecimal) != parts[i])
-            return 0;
-        length += parts[i];
-    }
-    return is_word(text[length]) ? 0 : length;
-}
-
-static size_t account_number(const char *text)
-{
-    return span(text, is_digit) == 12 && !is_word(text[12]) ? 12 : 0;
-}
-
-static size_t ipv4_address(const char *text)
-{
-    size_t length = 0;
-    for (int part = 0; part < 4; part++) {
-        if (part && text[length++] != '.')
-            return 0;
-        size_t digits = span(text + length, is_digit);
-        if (!digits || digits > 3)
-            return 0;
-        length += digits;
-    }
-    return is_word(text[length]) ? 0 : length;
-}
-
-static bool is_name(char letter)
-{
-    return is_word(letter) || strchr(".+%-", letter);
-}
-
-static size_t email_address(const char *text)
-{
-    size_t name = span(text, is_name);
-    if (!name || text[name] != '@')
+    static const char *const unpaired[] = { "global/*", "aggregated/*", NULL };
+    static const char *const of_terms[] = { "zones/*",        "regions/*",   "locations/*", "providers/*",
+                                            "machineTypes/*", "diskTypes/*", NULL };
+    if (!text_begins_with(text, "projects/") && !text_begins_with(text, "subscriptions/"))
         return 0;
-    size_t host = span(text + name + 1, is_name);
-    while (host && !is_word(text[name + host])) /* a full stop that ends a sentence is not a part of the name */
-        host--;
-    return host ? name + 1 + host : 0;
+    const char *at = strchr(text, '/') + 1, *collection = NULL;
+    buffer_add_bytes(&rewriting->result, text, (size_t)(at - text));
+    add_project(rewriting, at, form_project(at));
+    for (at += form_project(at); *at == '/'; at += form_segment(at)) {
+        buffer_add_bytes(&rewriting->result, at++, 1);
+        bool is_term = kind != ANONYMOUS_TAG && (!collection || form_matches(collection, of_terms));
+        add_part(rewriting, at, form_segment(at), is_term ? ANONYMOUS_TERM : kind_of_name(kind));
+        if (!text_begins_with(at, "family/"))
+            collection = collection || form_matches(at, unpaired) ? NULL : at;
+    }
+    return (size_t)(at - text);
 }
 
-static bool is_arn_part(char letter)
+/* "&sig=…" in a URL. */
+static size_t take_secret_parameter(struct rewriting *rewriting, const char *text)
 {
-    return is_word(letter) || strchr(":/.+=,@*-", letter);
+    char name[WORD_BYTES_MAX];
+    size_t equals = *text == '?' || *text == '&' ? 1 + strcspn(text + 1, "=& ") : 0;
+    if (!equals || text[equals] != '=')
+        return 0;
+    snprintf(name, sizeof name, "%.*s", (int)equals - 1, text + 1);
+    if (!form_names_secret(name))
+        return 0;
+    size_t length = strcspn(text + equals + 1, "& \"'\n");
+    add_words(rewriting, text, equals + 1, ANONYMOUS_TERM);
+    add_omitted(rewriting, text + equals + 1, length);
+    return equals + 1 + length;
 }
 
-static size_t arn(const char *text)
-{
-    return !strncmp(text, "arn:", 4) ? span(text, is_arn_part) : 0;
-}
-
-/* The length of the name behind "projects/" or "subscriptions/" in a path. What stands before the name is kept. */
-static size_t path_part(const char *text, const char *kind)
-{
-    size_t length = strlen(kind);
-    return !strncmp(text, kind, length) ? span(text + length, is_name) : 0;
-}
-
-static const struct {
-    size_t (*find)(const char *text);
-    const char *instead;
-} forms[] = { { arn, "[arn]" },
-              { email_address, "[e-mail]" },
-              { guid, "[id]" },
-              { account_number, "[account]" },
-              { ipv4_address, "[address]" } };
-
-static const char *const kinds[] = { "projects/", "subscriptions/" };
-
-/* ---- Texts ---- */
-
-/* The length of a word that identifies somebody. It must stand alone: "prod" is not found in "products". */
-static size_t find_known(const char *text, json_object *words, const char **instead)
+/* The longest that fits. It must stand alone: "prod" is not found in "products". */
+static size_t take_fixed(struct rewriting *rewriting, const char *text)
 {
     size_t longest = 0;
-    if (!words)
-        return 0;
-    json_each_member(words, word, value) {
-        size_t length = strlen(word);
-        if (length <= longest || strncmp(text, word, length) || is_word(text[length]))
-            continue;
-        longest = length;
-        *instead = json_object_get_string(value);
+    const char *instead = "";
+    json_each_member(rewriting->anonymous->fixed, original, value) {
+        const char *rest = text_after(text, original);
+        if (rest && !isalnum((unsigned char)*rest) && strlen(original) > longest) {
+            longest = strlen(original);
+            instead = json_object_get_string(value);
+        }
     }
+    buffer_add(&rewriting->result, instead);
     return longest;
 }
 
-/* The length of the text that has to be replaced: *instead takes its place, and the first *kept bytes of it stay. */
-static size_t find_identity(const char *text, json_object *words, size_t *kept, const char **instead)
+/* ---- Texts ---- */
+
+static size_t take_form(struct rewriting *rewriting, const char *text, enum anonymous_kind kind)
 {
-    *kept = 0;
-    size_t length = find_known(text, words, instead);
-    for (size_t i = 0; !length && i < ARRAY_COUNT(forms); i++) {
-        length = forms[i].find(text);
-        *instead = forms[i].instead;
-    }
-    for (size_t i = 0; !length && i < ARRAY_COUNT(kinds); i++) {
-        length = path_part(text, kinds[i]);
-        *kept = length ? strlen(kinds[i]) : 0;
-        *instead = "[account]";
-    }
+    bool is_sentence = kind == ANONYMOUS_MESSAGE || kind == ANONYMOUS_PROSE;
+    size_t length;
+    if ((length = form_secret(text)) || (is_sentence && *text != '/' && (length = form_blob(text))))
+        add_omitted(rewriting, text, length);
+    else if ((length = form_ipv4(text)))
+        add_ipv4(rewriting, text, length);
+    else if ((length = form_ipv6(text)))
+        add_ipv6(rewriting, text, length);
+    else if ((length = form_time(text)))
+        buffer_add_bytes(&rewriting->result, text, length);
+    else if (kind == ANONYMOUS_MESSAGE && (length = form_quoted(text)))
+        add_words(rewriting, text, length, ANONYMOUS_RECEIVED);
+    else if ((kind == ANONYMOUS_MESSAGE || (is_sentence && text_begins_with(text, "arn:"))) &&
+             (length = form_locator(text)))
+        add_part(rewriting, text, length, ANONYMOUS_RECEIVED);
     return length;
 }
 
-char *anonymous_text(const char *text, json_object *words)
+static size_t take_next(struct rewriting *rewriting, const char *text, enum anonymous_kind kind)
 {
-    struct buffer result = { 0 };
-    char before = ' ';
-    while (*text) {
-        size_t kept, length = 0;
-        const char *instead = NULL;
-        if (!is_word(before))
-            length = find_identity(text, words, &kept, &instead);
-        if (length) {
-            buffer_add_bytes(&result, text, kept);
-            buffer_add(&result, instead);
-            text += kept + length;
-            before = ']';
-        } else {
-            before = *text;
-            buffer_add_bytes(&result, text++, 1);
-        }
-    }
-    return buffer_take(&result);
+    size_t length = take_path(rewriting, text, kind);
+    length = length ? length : take_fixed(rewriting, text);
+    length = length ? length : take_secret_parameter(rewriting, text);
+    length = length ? length : take_email(rewriting, text, kind);
+    length = length ? length : take_form(rewriting, text, kind);
+    return length ? length : take_word_or_sign(rewriting, text, kind);
 }
 
-/* ---- Documents ---- */
-
-static json_object *anonymous_array(json_object *array, json_object *words)
+static void add_part(struct rewriting *rewriting, const char *text, size_t length, enum anonymous_kind kind)
 {
-    AUTO_JSON json_object *copy = json_object_new_array();
-    for (size_t i = 0; i < json_count(array); i++) {
-        json_object *entry = json_object_array_get_idx(array, i), *anonymous = anonymous_document(entry, words);
-        if ((entry && !anonymous) || json_add(copy, anonymous))
-            return NULL;
-    }
-    return STEAL(copy);
+    AUTO_FREE char *part = strndup(text, length);
+    rewriting->result.failed |= !part;
+    for (const char *at = part; at && *at;)
+        at += take_next(rewriting, at, kind);
 }
 
-static json_object *anonymous_object(json_object *object, json_object *words)
+char *anonymous_text(struct anonymous *anonymous, const char *text, enum anonymous_kind kind)
 {
-    AUTO_JSON json_object *copy = json_object_new_object();
-    json_each_member(object, name, value) {
-        json_object *anonymous = !strcmp(name, "request_id") ? json_ref(value) : anonymous_document(value, words);
-        if ((value && !anonymous) || json_set(copy, name, anonymous))
-            return NULL;
-    }
-    return STEAL(copy);
+    bool is_sentence = kind == ANONYMOUS_MESSAGE || kind == ANONYMOUS_PROSE;
+    struct rewriting rewriting = { .anonymous = anonymous, .has_spaces = !is_sentence && strchr(text, ' ') };
+    size_t length = strlen(text);
+    bool is_file = !is_sentence && strchr(text, '\n');
+    if ((kind == ANONYMOUS_SECRET && length) || is_file || (length > TEXT_BYTES_MAX && kind != ANONYMOUS_PROSE))
+        add_omitted(&rewriting, text, length);
+    else if (kind == ANONYMOUS_ACCOUNT)
+        add_project(&rewriting, text, length);
+    else
+        add_part(&rewriting, text, length, kind);
+    return buffer_take(&rewriting.result);
 }
 
-json_object *anonymous_document(json_object *document, json_object *words)
+/* ---- The table ---- */
+
+struct anonymous *anonymous_new(void)
 {
-    switch (json_object_get_type(document)) {
-    case json_type_array:
-        return anonymous_array(document, words);
-    case json_type_object:
-        return anonymous_object(document, words);
-    case json_type_string: {
-        AUTO_FREE char *text = anonymous_text(json_object_get_string(document), words);
-        return text ? json_object_new_string(text) : NULL;
-    }
-    default:
-        return json_ref(document);
-    }
+    struct anonymous *anonymous = calloc(1, sizeof *anonymous);
+    if (!anonymous)
+        return NULL;
+    arc4random_buf(anonymous->key, sizeof anonymous->key);
+    anonymous->fixed = json_object_new_object();
+    anonymous->words = json_object_new_object();
+    anonymous->addresses = json_object_new_object();
+    anonymous->networks = json_object_new_object();
+    int failed = !anonymous->fixed || !anonymous->addresses || !anonymous->networks;
+    for (size_t i = 0; i < ARRAY_COUNT(common_words); i++)
+        failed |= json_set_int(anonymous->words, common_words[i], KEPT);
+    if (!failed)
+        return anonymous;
+    anonymous_free(anonymous);
+    return NULL;
+}
+
+void anonymous_free(struct anonymous *anonymous)
+{
+    if (!anonymous)
+        return;
+    json_object_put(anonymous->fixed);
+    json_object_put(anonymous->words);
+    json_object_put(anonymous->addresses);
+    json_object_put(anonymous->networks);
+    explicit_bzero(anonymous->key, sizeof anonymous->key);
+    free(anonymous);
+}
+
+int anonymous_add_fixed(struct anonymous *anonymous, json_object *fixed)
+{
+    int failed = 0;
+    json_each_member(fixed, original, instead)
+        failed |= json_set_string(anonymous->fixed, original, json_object_get_string(instead));
+    return failed;
 }

@@ -13,7 +13,7 @@
 #include "core/base/json.h"
 #include "core/config/config.h"
 #include "core/context/context.h"
-#include "sdk/trial/anonymous.h"
+#include "sdk/trial/recorder.h"
 #include "sdk/trial/trial_offer.h"
 #include "sdk/trial/trial_steps.h"
 
@@ -123,7 +123,7 @@ static char *report(struct trial *trial, json_object *offer, int64_t began_ms)
         json_set(document, "incidents", json_ref(trial->incidents)) ||
         json_set_string(document, "remove_with", removes))
         return NULL;
-    AUTO_JSON json_object *anonymous = anonymous_document(document, trial->words);
+    AUTO_JSON json_object *anonymous = recorder_report(trial->recorder, document, trial->words);
     return anonymous ? json_text(anonymous) : NULL;
 }
 
@@ -143,6 +143,7 @@ static void use_own_context(struct trial *trial)
     own->isolated = json_copy(given->isolated);
     own->progress = given->progress;
     own->is_trying = true;
+    recorder_attach(trial->recorder, own); /* without memory its calls are not recorded */
     trial->context = own;
 }
 
@@ -208,7 +209,11 @@ char *memories_trial(memories_context *context, const memories_config *given,
         if (!text)
             error_no_memory(error);
     } else if (offer) {
-        text = run(&trial, offer, error);
+        trial.recorder = recorder_new(given->config, RECORDER_BYTES);
+        bool is_recorded = trial.recorder && !recorder_attach(trial.recorder, context);
+        text = is_recorded ? run(&trial, offer, error) : error_null(error);
+        recorder_detach(context);
+        recorder_free(trial.recorder);
     }
     context->is_trying = false;
     return text;

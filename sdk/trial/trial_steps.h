@@ -18,6 +18,7 @@ struct trial {
     memories_event_fn *on_event; /* the caller's */
     void *user_data;
     json_object *incidents; /* the events about retries, failures and warnings */
+    struct recorder *recorder;
 };
 
 enum trial_phase {

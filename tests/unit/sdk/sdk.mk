@@ -1,3 +1,7 @@
 # sdk/compose
 check_PROGRAMS += %D%/compose/test_import
 %C%_compose_test_import_LDADD = $(unit_libs)
+
+# sdk/trial
+check_PROGRAMS += %D%/trial/test_recorder
+%C%_trial_test_recorder_LDADD = $(unit_libs)
