@@ -486,7 +486,7 @@ cases:
       project_id: My Project
     expect:
       - 'x.yaml:1: config.project_id: "My Project" can''t be the project'
-      - '  The project that pays for and holds everything (GCP): 6 to 30 lower-case letters, digits and hyphens; for example "my-project"'
+      - '  The project that pays for and holds everything (GCP): its id of lower-case letters, digits and hyphens, after DOMAIN: if it has one; for example "my-project"'
   - name: 'pattern: log group'
     topology: standalone
     text: |

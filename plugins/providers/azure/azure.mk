@@ -8,6 +8,8 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/api/client.h \
 	plugins/providers/azure/api/failure.c \
 	plugins/providers/azure/api/failure.h \
+	plugins/providers/azure/api/id.c \
+	plugins/providers/azure/api/id.h \
 	plugins/providers/azure/api/request.c \
 	plugins/providers/azure/api/request.h \
 	plugins/providers/azure/api/service.c \

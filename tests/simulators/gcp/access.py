@@ -46,7 +46,7 @@ def serviceAccounts_create(project, call):
     identity, given = call.body.get("accountId", ""), call.body.get("serviceAccount", {})
     if not re.fullmatch(r"[a-z](?:[-a-z0-9]{4,28}[a-z0-9])", identity):
         raise _refused("Invalid account id: 6 to 30 lowercase letters, digits and dashes, the first one a letter.")
-    email = f"{identity}@{PROJECT}.iam.gserviceaccount.com"
+    email = f"{identity}@{'.'.join(reversed(PROJECT.split(':')))}.iam.gserviceaccount.com"
     accounts = project.things("serviceAccounts")
     if email in accounts:
         raise Failure("alreadyExists", f"Service account {identity} already exists within project projects/{PROJECT}.",

@@ -6,7 +6,7 @@ import urllib.parse
 
 import compute
 
-P, L, N = "projects/(?P<project>[^/:]+)", "/locations/(?P<location>[^/]+)", "(?P<name>[^/:]+)"
+P, L, N = "projects/(?P<project>[^/]+)", "/locations/(?P<location>[^/]+)", "(?P<name>[^/:]+)"
 _COLLECTION = (("GET", "", "list"), ("POST", "", "create"), ("GET", "/" + N, "get"), ("DELETE", "/" + N, "delete"),
                ("PATCH", "/" + N, "patch"))
 

@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "plugins/common/header.h"
 #include "plugins/common/plugin.h"
+#include "plugins/common/text.h"
 #include "plugins/providers/azure/api/failure.h"
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
@@ -21,6 +22,20 @@ static const struct azure_cloud *cloud_of(const void *setting)
 static bool is_url(const char *path)
 {
     return *path != '/';
+}
+
+/* Escapes the bytes beyond ASCII, which the name of a resource group may have. */
+static const char *join_url(struct memories_call *call, const char *base, const char *path)
+{
+    struct buffer url = plugin_buffer(call);
+    buffer_add(&url, base);
+    for (; *path; path++) {
+        if ((unsigned char)*path < 0x80)
+            buffer_add_bytes(&url, path, 1);
+        else
+            buffer_printf(&url, "%%%02X", (unsigned char)*path);
+    }
+    return buffer_text(&url);
 }
 
 /* The request's URL. It must belong to the service, because the request contains the access token. */
@@ -38,7 +53,7 @@ static int32_t locate(struct memories_call *call, const void *setting, const str
         reply->error.cause =
             plugin_format(call, "%.*s is not at %s", (int)strcspn(request->path, "?"), request->path, base);
     } else {
-        *url = plugin_format(call, "%s%s", is_url(request->path) ? "" : base, request->path);
+        *url = join_url(call, is_url(request->path) ? "" : base, request->path);
     }
     return MEMORIES_OK;
 }

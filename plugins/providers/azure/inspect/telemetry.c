@@ -5,15 +5,7 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud_init/cloud_config.h"
 #include "plugins/common/text.h"
-
-/* Azure does not keep the case of ids. */
-static const char *lower(struct memories_call *call, const char *id)
-{
-    char *text = plugin_format(call, "%s", id);
-    for (char *at = text; at && *at; at++)
-        *at = *at >= 'A' && *at <= 'Z' ? (char)(*at - 'A' + 'a') : *at;
-    return text;
-}
+#include "plugins/providers/azure/api/id.h"
 
 json_object *azure_nodes(struct memories_call *call, json_object *resources)
 {
@@ -22,7 +14,7 @@ json_object *azure_nodes(struct memories_call *call, json_object *resources)
     for (size_t i = 0; !failed && i < json_count(resources); i++) {
         json_object *resource = json_at(resources, i);
         const char *id = json_get_string(json_get_object(resource, "outputs"), "id");
-        const char *key = id && json_get_string(resource, "node") ? lower(call, id) : "";
+        const char *key = id && json_get_string(resource, "node") ? id_key(call, id) : "";
         failed = !key || (*key && json_set(nodes, key, json_ref(resource)));
     }
     return failed ? NULL : STEAL(nodes);
@@ -30,7 +22,7 @@ json_object *azure_nodes(struct memories_call *call, json_object *resources)
 
 json_object *azure_node(struct memories_call *call, json_object *nodes, const char *id)
 {
-    const char *key = id ? lower(call, id) : NULL;
+    const char *key = id ? id_key(call, id) : NULL;
     return key ? json_get(nodes, key) : NULL;
 }
 

@@ -61,11 +61,6 @@ const char *id_name(const char *id)
     return slash ? slash + 1 : id;
 }
 
-bool is_same_id(const char *one, const char *other)
-{
-    return one && other && !strcasecmp(one, other);
-}
-
 static json_object *home_of(const struct objects *objects, const struct object *object)
 {
     json_object *home = json_get_object(object->inputs, "home");

@@ -12,6 +12,7 @@
 #define AZURE_OBJECTS_H
 
 #include "plugins/common/cloud/objects/errand.h"
+#include "plugins/providers/azure/api/id.h"
 #include "plugins/providers/azure/azure.h"
 
 #define TAG_DEPLOYMENT "memories-deployment"
@@ -100,7 +101,6 @@ const char *kind_id(struct memories_call *call, const struct kind *kind, json_ob
 const char *kind_path(struct memories_call *call, const struct kind *kind, const char *id, const char *more);
 /* The last part of an id. Borrowed. */
 const char *id_name(const char *id);
-bool is_same_id(const char *one, const char *other);
 
 /* ---- For kinds with ways of their own ---- */
 

@@ -1,7 +1,6 @@
 /* view.c - the objects in a resource group, see view.h */
 #include "plugins/providers/azure/objects/view.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -36,13 +35,10 @@ static const char *status_path(struct memories_call *call, const struct kind *ki
     return path ? url_query(call, path, "statusOnly", "true", NULL) : NULL;
 }
 
-static const char *lowered_id(struct memories_call *call, json_object *item)
+static const char *key_of(struct memories_call *call, json_object *item)
 {
     const char *id = json_get_string(item, "id");
-    char *copy = plugin_allocate(call, (id ? strlen(id) : 0) + 1);
-    for (size_t i = 0; copy && id && id[i]; i++)
-        copy[i] = (char)tolower((unsigned char)id[i]);
-    return copy;
+    return id_key(call, id ? id : "");
 }
 
 static int set_status(json_object *item, json_object *status)
@@ -57,11 +53,11 @@ static int join_statuses(struct memories_call *call, json_object *items, json_ob
     AUTO_JSON json_object *by_id = json_object_new_object();
     int failed = !by_id;
     for (size_t i = 0; !failed && i < json_count(statuses); i++) {
-        const char *id = lowered_id(call, json_at(statuses, i));
+        const char *id = key_of(call, json_at(statuses, i));
         failed = !id || json_set(by_id, id, json_ref(json_at(statuses, i)));
     }
     for (size_t i = 0; !failed && i < json_count(items); i++) {
-        const char *id = lowered_id(call, json_at(items, i));
+        const char *id = key_of(call, json_at(items, i));
         failed = !id || set_status(json_at(items, i), status_of(json_get(by_id, id)));
     }
     return failed;

@@ -1,0 +1,14 @@
+/* id.h - compares ids and names. Azure does not keep their case, and a resource group may have letters of any script */
+#ifndef AZURE_ID_H
+#define AZURE_ID_H
+
+#include <stdbool.h>
+
+#include <memories/plugin.h>
+
+/* False if one is NULL. */
+bool is_same_id(const char *one, const char *other);
+/* A key for tables, the same for all spellings of an id. In the call's memory; NULL: there is none. */
+const char *id_key(struct memories_call *call, const char *id);
+
+#endif
