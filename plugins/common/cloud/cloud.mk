@@ -76,6 +76,8 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/prepare/public_key.h \
 	plugins/common/cloud/prepare/question.c \
 	plugins/common/cloud/prepare/question.h \
+	plugins/common/cloud/prepare/quota.c \
+	plugins/common/cloud/prepare/quota.h \
 	plugins/common/cloud/prepare/ranges.c \
 	plugins/common/cloud/prepare/ranges.h \
 	plugins/common/cloud/prepare/subnets.c \

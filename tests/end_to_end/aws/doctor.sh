@@ -11,13 +11,18 @@ contains "$out" "region: us-west-2, of AWS_REGION"
 contains "$out" "endpoint ec2: $aws_url/"
 contains "$out" "credentials: of the environment (AWS_ACCESS_KEY_ID)"
 contains "$out" "identity: arn:aws:iam::123456789012:user/tester in the account 123456789012"
-aws_is calls "['GetCallerIdentity']"
+contains "$out" "quota: allows 320 more default nodes in us-west-2 (vCPUs: 0 of 640 in use)"
+aws_is 'sorted(calls)' "['DescribeInstances', 'GetCallerIdentity', 'GetServiceQuota']"
 case $out in *"simulated secret"*) fail "a secret is told: $out" ;; esac
 
 expect 0 memories doctor aws --json --region eu-central-1
 contains "$out" '"well":true'
 contains "$out" '"text":"eu-central-1, of the configuration"'
 case $out in *"simulated secret"*) fail "a secret is told: $out" ;; esac
+
+aws_steer faults '[{"action": "GetServiceQuota", "kind": "refuse", "code": "AccessDeniedException"}]'
+expect 0 memories doctor aws
+contains "$out" "warning: quota: "
 
 # A profile of the files, and what stands there.
 mkdir "$HOME/.aws"

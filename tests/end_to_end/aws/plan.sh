@@ -37,7 +37,7 @@ contains "$(notes "$test_dir/config.yaml")" "firewall: everybody can reach: tcp 
 config <<'END'
 {region: us-west-2, hardware: {cpu: {vcpus: 4}, memory: {ram: 16}}}
 END
-contains "$(notes "$test_dir/config.yaml")" "node node1: m7i.xlarge is taken: the smallest type of the current generation"
+contains "$(notes "$test_dir/config.yaml")" "node node1: t3.xlarge is taken: a low-cost type of the current generation"
 config <<'END'
 {region: us-west-2, hardware: {cpu: {vcpus: 2, architecture: arm64}, memory: {ram: 8}}}
 END

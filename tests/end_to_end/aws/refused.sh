@@ -17,13 +17,13 @@ planned() { # planned CODE KEYS
 # ---- Known beforehand ----
 
 planned 0 'hardware: {cpu: {vcpus: 2}}'
-contains "$out$err" "t3.small is taken"
-planned 0 'hardware: {cpu: {vcpus: 2}, memory: {ram: 0.5}}'
-contains "$out$err" "t3.nano is taken"
+contains "$out$err" "t3.medium is taken"
+planned 0 'hardware: {cpu: {vcpus: 2}, memory: {ram: 5}}'
+contains "$out$err" "t3.large is taken"
 
 aws_steer settings '{"plan": "FREE"}'
 planned 0 ''
-contains "$out$err" "t3.small is taken: the smallest type of the account's free plan"
+contains "$out$err" "t3.small is taken: a low-cost type of the account's free plan"
 planned 1 'instance_type: t3.medium'
 contains "$err" "the account is on the free plan, which does not have t3.medium"
 contains "$err" "c7i-flex.large"

@@ -19,7 +19,7 @@ expect_failure() {
 refused 'vm_size: Standard_D2_v5' 'takes no premium disks' 'vm_size: Standard_D2s_v5'
 refused 'vm_size: Standard_D2_v3, hardware: {storage: {root_volume: {size: 30, type: Standard_LRS}}}' 'generation 1'
 ultra='hardware: {storage: {data_volume: {size: 8, type: UltraSSD_LRS}}}'
-refused "vm_size: Standard_B2s, $ultra" 'takes no ultra disks in this region' 'vm_size: Standard_F2s_v2'
+refused "vm_size: Standard_B2s, $ultra" 'takes no ultra disks in this region' 'vm_size: Standard_D2s_v5'
 refused "vm_size: Standard_D2s_v5, zone: '1', $ultra" "takes no ultra disks in the node's zone"
 refused 'ssh_keys: [ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBBo90wMpNF670bfwHWqyNLCUkyOKsvP6IrbMDmiplZCaJp9TECN8Uk0UiL4ayn1kfy+PbZ/pF5YoQADZJQdoay0=]' \
     'config.ssh_keys[0]: the key is neither Ed25519 nor RSA of at least 2048 bits'
@@ -35,13 +35,13 @@ contains "$out" "\"$key\""
 one_bit_short='ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAABAG4sJ8JlrNDuZSWCs/vhSrtZLMx/CQHZXspIkTexL0cDHNbl4/s+6splQSxvCghvZYekmvki4D09k+iOUfLckKNcg/w0/De6RgcoxuOr8aRSJZuwBf5KJX+yRqPES6Is6kS7FU69Ei7Rj0Dmyt87tcf0fWPN8rL90Y/toTVlrcJUFKyoLYVMPDyGpzjeBxqRD8XnavEwxcnLxddkS2bD3Q+gXv/OV0s0vw8ymlqT4XLYHs8pdYqQHO1zjSMBAvVPneNpiMCbg91e2vwpDonRmcZcmnk4lWds0sfXYwAzjSKyXlUsLFPHc82COuj42h0PnAMcaKL560LoLi8k/RQ6NNk='
 expect 0 memories plan "$test_dir/bad.yaml" --set region=westeurope --set "ssh_keys=[$one_bit_short]"
 
-# A size with 1 GiB is taken only where the hardware asks for so little.
+# The default if it will do, or else a size that is not rationed.
 cloud_config small 'hardware: {cpu: {vcpus: 1}}'
 expect 0 memories plan "$test_dir/small.yaml"
-contains "$out$err" "Standard_F2s_v2 is taken"
-cloud_config small 'hardware: {cpu: {vcpus: 1}, memory: {ram: 1}}'
+contains "$out$err" "Standard_D2s_v5 is taken"
+cloud_config small 'hardware: {cpu: {vcpus: 4}, memory: {ram: 8}}'
 expect 0 memories plan "$test_dir/small.yaml"
-contains "$out$err" "Standard_B1s is taken"
+contains "$out$err" "Standard_D4s_v5 is taken"
 
 cloud_steer settings '{"quotas": {"StandardSkuPublicIpAddresses": 0}}'
 refused '' 'may have 0 of StandardSkuPublicIpAddresses'

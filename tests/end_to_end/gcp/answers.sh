@@ -89,7 +89,7 @@ contains "$err" "e2-medium can't use a root disk of type hyperdisk-balanced"
 cloud_gone new
 cloud_config sized 'hardware: {cpu: {vcpus: 2}}'
 expect 0 memories plan "$test_dir/sized.yaml"
-contains "$out$err" "e2-highcpu-2 is taken" # e2-micro has too little memory for a node
+contains "$out$err" "e2-medium is taken"
 cloud_config sized 'hardware: {cpu: {vcpus: 4}, memory: {ram: 16}}'
 cloud_deploy 0 sized
 cloud_is "$types" "['e2-standard-4', 'pd-balanced']"

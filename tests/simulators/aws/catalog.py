@@ -13,6 +13,7 @@ T4 = {"name": "T4", "manufacturer": "NVIDIA", "count": 1, "mib": 16384}
 
 TYPES = {
     "t3.nano": _type(2, 0.5, burstable=True), "t3.small": _type(2, 2, burstable=True),
+    "t2.small": _type(1, 2, burstable=True),
     "t2.micro": _type(1, 1, burstable=True), "t3.micro": _type(2, 1, burstable=True),
     "t3.medium": _type(2, 4, burstable=True), "t3.large": _type(2, 8, burstable=True),
     "t3.xlarge": _type(4, 16, burstable=True), "t4g.medium": _type(2, 4, "arm64", burstable=True),

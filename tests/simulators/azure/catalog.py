@@ -17,6 +17,7 @@ def _size(vcpus, gib, family, disks=4, architecture="x64", gpus=0, generations="
 # zones: {region: those that have it}, where not all of the region's
 SIZES = {
     "Standard_B1s": _size(1, 1, "standardBSFamily", 2), "Standard_B2s": _size(2, 4, "standardBSFamily"),
+    "Standard_B1ms": _size(1, 2, "standardBSFamily", 2),
     "Standard_B2ms": _size(2, 8, "standardBSFamily"), "Standard_B4ms": _size(4, 16, "standardBSFamily", 8),
     "Standard_D2s_v3": _size(2, 8, "standardDSv3Family"), "Standard_D4s_v3": _size(4, 16, "standardDSv3Family", 8),
     "Standard_D8s_v3": _size(8, 32, "standardDSv3Family", 16),

@@ -95,7 +95,7 @@ int32_t setting_read_ini(struct memories_call *call, const char *tool, const cha
                        "line %zu of %s is neither a section nor name = value", line, path);
 }
 
-void doctor_add_region(struct doctor *doctor, json_object *config, struct setting otherwise, const char *hint)
+const char *doctor_add_region(struct doctor *doctor, json_object *config, struct setting otherwise, const char *hint)
 {
     const char *given = json_get_string(config, "region");
     struct setting region = given ? (struct setting){ given, "the configuration" } : otherwise;
@@ -103,4 +103,5 @@ void doctor_add_region(struct doctor *doctor, json_object *config, struct settin
         doctor_add(doctor, "region", "ok", plugin_format(doctor->call, "%s, of %s", region.text, region.source), NULL);
     else
         doctor_add(doctor, "region", "warning", "none is given: a configuration has to name one", hint);
+    return region.text;
 }

@@ -33,7 +33,8 @@ int32_t setting_read(struct memories_call *call, const char *tool, const char *p
 int32_t setting_read_ini(struct memories_call *call, const char *tool, const char *path, const char *set,
                          json_object **document);
 
-/* The check of a provider's `doctor`: the configuration's region, or else that of the tool's settings. */
-void doctor_add_region(struct doctor *doctor, json_object *config, struct setting otherwise, const char *hint);
+/* The check of a provider's `doctor`: the configuration's region, or else that of the tool's settings. Returns the
+ * region, or NULL. */
+const char *doctor_add_region(struct doctor *doctor, json_object *config, struct setting otherwise, const char *hint);
 
 #endif

@@ -9,6 +9,7 @@
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/aws.h"
+#include "plugins/providers/aws/prepare/prepare.h"
 
 /* STS answers everywhere; without a region this one is asked. */
 #define ANY_REGION "us-east-1"
@@ -18,6 +19,7 @@ struct examination {
     struct memories_call *call;
     const struct settings *settings;
     const char *region; /* NULL: none is given */
+    bool is_identified;
     struct doctor doctor;
 };
 
@@ -127,6 +129,7 @@ static int32_t check_identity(struct examination *examination)
         doctor_add(&examination->doctor, "identity", "ok",
                    plugin_format(examination->call, "%s in the account %s", arn ? arn : "?", account ? account : "?"),
                    NULL);
+    examination->is_identified = !reply.error.code;
     aws_replies_clear(&reply, 1);
     return MEMORIES_OK;
 }
@@ -150,6 +153,8 @@ static int32_t examine(struct examination *examination)
         code = doctor_tell(&examination->doctor);
     if (!code)
         code = check_identity(examination);
+    if (!code && examination->is_identified && examination->region)
+        code = quotas_examine(&examination->doctor, examination->aws, examination->region);
     return code ? code : doctor_tell(&examination->doctor);
 }
 

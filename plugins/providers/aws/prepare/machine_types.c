@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/prepare/prepare.h"
@@ -96,15 +97,34 @@ static size_t extras_of(json_object *type)
     return strcspn(digits + strspn(digits, "0123456789"), ".");
 }
 
-/* Fewest processors, least memory, no GPUs that nobody asked for, whole processors before shares of some, no disks that
- * are lost at a stop, the newest generation, the plainest name. */
+#define FAMILY_OTHER 100
+
+/* EC2 tells no prices. These are the inexpensive families, by what a machine of the same size costs on demand. */
+static int price_rank(json_object *type)
+{
+    static const char *const families[] = { "t4g", "t3a", "c6g",      "m6g",      "r6g", "c7g", "m7g",
+                                            "r7g", "t3",  "c6a",      "m6a",      "r6a", "c5a", "m5a",
+                                            "r5a", "t2",  "c7i-flex", "m7i-flex", "c6i", "m6i", "r6i",
+                                            "c5",  "m5",  "r5",       "c7i",      "m7i", "r7i", "g4dn" };
+    const char *name = machine_name(type);
+    for (size_t i = 0; i < ARRAY_COUNT(families); i++)
+        if (text_begins_with(name, families[i]) && name[strlen(families[i])] == '.')
+            return (int)i;
+    return FAMILY_OTHER;
+}
+
+/* The default, an inexpensive family, fewest processors, least memory, no GPUs that nobody asked for, the cheaper
+ * family, no disks that are lost at a stop, the newest generation, the plainest name. */
 int machine_order(json_object *one, json_object *other)
 {
     const double properties[][2] = {
+        { !text_equals(machine_name(one), DEFAULT_INSTANCE_TYPE),
+          !text_equals(machine_name(other), DEFAULT_INSTANCE_TYPE) },
+        { price_rank(one) == FAMILY_OTHER, price_rank(other) == FAMILY_OTHER },
         { machine_processors(one), machine_processors(other) },
         { machine_memory_mib(one), machine_memory_mib(other) },
         { (double)json_count(machine_gpus(one)), (double)json_count(machine_gpus(other)) },
-        { is_true(one, "burstablePerformanceSupported"), is_true(other, "burstablePerformanceSupported") },
+        { price_rank(one), price_rank(other) },
         { is_true(one, "instanceStorageSupported"), is_true(other, "instanceStorageSupported") },
         { generation_of(other), generation_of(one) },
         { (double)extras_of(one), (double)extras_of(other) },

@@ -1,8 +1,8 @@
 /*
  * machines.c - chooses an instance type for each node
  *
- * A type that the configuration names is checked against the hardware. Without one, the smallest type of the current
- * generation that satisfies the hardware is chosen. AWS must offer it in the node's zone.
+ * A type that the configuration names is checked against the hardware. Without one, the default is chosen if it
+ * satisfies the hardware, or else the cheapest of the current generation. AWS must offer it in the node's zone.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -49,8 +49,9 @@ static int ask_named(struct preparation *preparation)
     return failed | ask_about(preparation, names);
 }
 
-/* AWS filters by equality only, so this names each number of processors that types come with and that would do. */
-static int ask_candidates(struct preparation *preparation)
+/* AWS filters by equality only, so this names each number of processors that types come with and that would do.
+ * from_one: also fewer than usual. */
+static int ask_candidates(struct preparation *preparation, bool from_one)
 {
     static const int64_t sizes[] = { 1,  2,  4,   8,   12,  16,  24,  32,  36,  48, 64,
                                      72, 96, 112, 128, 192, 224, 256, 384, 448, 896 };
@@ -61,7 +62,7 @@ static int ask_candidates(struct preparation *preparation)
         bool wanted = false;
         for (size_t i = 0; i < preparation->count; i++) {
             struct processor_range range = hardware_processors(preparation->demands[i].hardware, GB_PER_PROCESSOR_MAX);
-            wanted |= !preparation->demands[i].type && sizes[s] >= range.least && sizes[s] <= range.most;
+            wanted |= !preparation->demands[i].type && (from_one || sizes[s] >= range.least) && sizes[s] <= range.most;
         }
         any |= wanted;
         failed |= wanted ? json_add_string(values, plugin_format(preparation->call, "%lld", (long long)sizes[s])) : 0;
@@ -78,18 +79,6 @@ static int ask_candidates(struct preparation *preparation)
     return failed;
 }
 
-/* An instance with hundreds of addresses is told in some 100 KB, and a reply must fit into memory. */
-#define RUNNING_PAGE 100
-
-static int ask_running(struct preparation *preparation)
-{
-    json_object *states = json_object_new_array(), *parameters = json_object_new_object();
-    int failed = json_add_string(states, "pending") | json_add_string(states, "running");
-    failed |= questions_filter(parameters, "instance-state-name", states);
-    failed |= json_set_int(parameters, "MaxResults", RUNNING_PAGE);
-    return failed | questions_add(questions_of(preparation), ASK_RUNNING, parameters);
-}
-
 bool machine_is_new(const struct demand *demand)
 {
     return !demand->earlier || !text_equals(json_get_string(demand->earlier, "instance_type"), demand->type);
@@ -100,8 +89,8 @@ int machines_ask(struct preparation *preparation)
     bool any_new = false;
     for (size_t i = 0; i < preparation->count; i++)
         any_new |= machine_is_new(&preparation->demands[i]);
-    return ask_named(preparation) | ask_candidates(preparation) |
-           (any_new ? ask_running(preparation) | plan_ask(preparation) : 0);
+    return ask_named(preparation) | ask_candidates(preparation, false) |
+           (any_new ? quotas_ask_running(questions_of(preparation)) | plan_ask(preparation) : 0);
 }
 
 /* ---- Choosing ---- */
@@ -187,6 +176,8 @@ static int32_t ask_about_fitting(struct preparation *preparation)
     for (size_t i = 0; i < preparation->count; i++) {
         const struct demand *demand = &preparation->demands[i];
         size_t count = 0;
+        if (i && !demand->type && !demand[-1].type && json_object_equal(demand->hardware, demand[-1].hardware))
+            continue;
         if (demand->type) {
             failed |= json_has_string(names, demand->type) ? 0 : json_add_string(names, demand->type);
             continue;
@@ -220,7 +211,7 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
             continue;
         demand->chosen_type = machine_name(types[i]);
         preparation_note(preparation, preparation_where(preparation, demand),
-                         "%s is taken: the smallest type of the %s with what the hardware asks for "
+                         "%s is taken: a low-cost type of the %s with what the hardware asks for "
                          "(it has %.0f vCPUs, %.0f MiB of memory%s)",
                          demand->chosen_type, choice_of(preparation), machine_processors(types[i]),
                          machine_memory_mib(types[i]), json_count(machine_gpus(types[i])) ? ", GPUs" : "");
@@ -282,7 +273,7 @@ static int32_t replace_default(struct preparation *preparation)
         preparation->demands[i].type = NULL;
         any = true;
     }
-    if (any && ask_candidates(preparation))
+    if (any && ask_candidates(preparation, false))
         return plugin_no_memory(preparation->call);
     return questions_ask(questions_of(preparation), aws_preparing(preparation), preparation->call, preparation->region);
 }
@@ -308,4 +299,42 @@ int32_t machines_choose(struct preparation *preparation)
         note_missing_metrics(preparation, demand, type);
     }
     return code ? code : quotas_check(preparation);
+}
+
+/* ---- A type within the quotas ---- */
+
+static bool suits_all(struct preparation *preparation, json_object *type)
+{
+    for (size_t i = 0; i < preparation->count; i++) {
+        const struct demand *demand = &preparation->demands[i];
+        if (!machine_has_architecture(type, demand->architecture) ||
+            machine_shortcoming(preparation->call, type, demand->hardware) ||
+            !machine_is_offered(preparation, machine_name(type), demand->zone))
+            return false;
+    }
+    return true;
+}
+
+int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits, const char **type)
+{
+    *type = NULL;
+    if (!quota_may_change_type(preparation))
+        return MEMORIES_OK;
+    for (size_t i = 0; i < preparation->count; i++)
+        preparation->demands[i].type = preparation->demands[i].chosen_type = NULL;
+    if (ask_candidates(preparation, true))
+        return plugin_no_memory(preparation->call);
+    int32_t code =
+        questions_ask(questions_of(preparation), aws_preparing(preparation), preparation->call, preparation->region);
+    if (!code)
+        code = ask_about_fitting(preparation);
+    size_t count;
+    json_object **types = fitting(preparation, preparation->demands[0].hardware, &count);
+    for (size_t i = 0; !code && !*type && i < count; i++) {
+        const char *name = machine_name(types[i]);
+        if (text_equals(machine_quota(name), machine_quota(DEFAULT_INSTANCE_TYPE)) &&
+            suits_all(preparation, types[i]) && quota_fits_type(preparation, fits, name))
+            *type = name;
+    }
+    return code;
 }

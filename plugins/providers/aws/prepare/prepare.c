@@ -52,7 +52,7 @@ static bool is_in_internet(struct preparation *preparation)
 static const struct preparation_terms terms = {
     .type_key = "instance_type",
     .foreign_keys = { "machine_type", "vm_size" },
-    .default_type = "t3.medium",
+    .default_type = DEFAULT_INSTANCE_TYPE,
     .existing_key = "subnet_ids",
     .firewall_key = "security_group_ids",
     .block_bits_least = AWS_BLOCK_BITS_LEAST,

@@ -20,6 +20,7 @@
 #define AWS_PREPARE_H
 
 #include "plugins/common/cloud/prepare/preparation.h"
+#include "plugins/common/cloud/prepare/quota.h"
 #include "plugins/providers/aws/aws.h"
 #include "plugins/providers/aws/prepare/questions.h"
 
@@ -28,6 +29,8 @@
 #define AWS_BLOCK_BITS_MOST 28
 #define AWS_HOSTS_KEPT_FIRST 4
 #define AWS_HOSTS_KEPT_LAST 1
+
+#define DEFAULT_INSTANCE_TYPE "t3.medium"
 
 struct aws_preparation {
     struct preparation common; /* first: the steps know it by this */
@@ -47,6 +50,9 @@ static inline struct questions *questions_of(const struct preparation *preparati
 /* machines.c: a type for each node, held against what AWS has and allows. The first adds its questions. */
 int machines_ask(struct preparation *preparation);
 int32_t machines_choose(struct preparation *preparation);
+/* After a refusal: asks for a type with which all nodes would fit; *type NULL: there is none. The chosen types are not
+ * valid afterwards. */
+int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits, const char **type);
 /* Whether the node is new, or is to get another type. */
 bool machine_is_new(const struct demand *demand);
 /* A type that AWS was asked about, by its name; NULL: there is none. */
@@ -59,7 +65,10 @@ int32_t machines_fail_question(struct preparation *preparation, enum aws_questio
 int plan_ask(struct preparation *preparation);
 bool plan_is_free(const struct preparation *preparation);
 bool plan_allows(const struct preparation *preparation, json_object *type);
+int quotas_ask_running(struct questions *questions);
 int32_t quotas_check(struct preparation *preparation);
+/* For `doctor`: how many default nodes fit. */
+int32_t quotas_examine(struct doctor *doctor, struct aws *aws, const char *region);
 
 /* machine_types.c: of a type as DescribeInstanceTypes shows it. */
 const char *machine_name(json_object *type); /* "": it has none */

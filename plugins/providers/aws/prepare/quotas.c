@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
@@ -38,6 +39,28 @@ bool plan_allows(const struct preparation *preparation, json_object *type)
 
 /* ---- Quotas ---- */
 
+#define RAISE_COMMAND "aws service-quotas request-service-quota-increase --service-code ec2 --quota-code "
+
+/* An instance with hundreds of addresses is told in some 100 KB, and a reply must fit into memory. */
+#define RUNNING_PAGE 100
+
+int quotas_ask_running(struct questions *questions)
+{
+    json_object *states = json_object_new_array(), *parameters = json_object_new_object();
+    int failed = json_add_string(states, "pending") | json_add_string(states, "running");
+    failed |= questions_filter(parameters, "instance-state-name", states);
+    failed |= json_set_int(parameters, "MaxResults", RUNNING_PAGE);
+    return failed | questions_add(questions, ASK_RUNNING, parameters);
+}
+
+/* Negative: it is not known. */
+static double limit_of(const struct questions *questions, size_t which)
+{
+    json_object *answer = json_at(questions_items(questions, ASK_QUOTA + which), 0);
+    json_object *value = json_get(json_get_object(answer, "Quota"), "Value");
+    return value ? json_object_get_double(value) : -1;
+}
+
 static double processors_needed(struct preparation *preparation, const char *quota)
 {
     double needed = 0;
@@ -57,6 +80,18 @@ static double processors_counted(json_object *instance, const char *quota)
     if (!text_equals(machine_quota(machine_name(instance)), quota) || json_get_string(instance, "instanceLifecycle"))
         return 0;
     return reply_number(cpu, "coreCount") * reply_number(cpu, "threadsPerCore");
+}
+
+static double processors_running(const struct questions *questions, const char *quota)
+{
+    json_object *reservations = questions_items(questions, ASK_RUNNING);
+    double running = 0;
+    for (size_t i = 0; i < json_count(reservations); i++) {
+        json_object *instances = json_get_array(json_at(reservations, i), "instancesSet");
+        for (size_t k = 0; k < json_count(instances); k++)
+            running += processors_counted(json_at(instances, k), quota);
+    }
+    return running;
 }
 
 /* What a running instance takes more, or less, if it is a node that gets another type. `resized`: {node: that type}. */
@@ -82,7 +117,8 @@ static struct usage usage_of(struct preparation *preparation, const char *quota)
 {
     json_object *reservations = questions_items(questions_of(preparation), ASK_RUNNING);
     AUTO_JSON json_object *resized = json_object_new_object();
-    struct usage usage = { .needed = processors_needed(preparation, quota) };
+    struct usage usage = { processors_running(questions_of(preparation), quota),
+                           processors_needed(preparation, quota) };
     for (size_t i = 0; i < preparation->count; i++) {
         const struct demand *demand = &preparation->demands[i];
         if (demand->earlier && machine_is_new(demand))
@@ -90,12 +126,40 @@ static struct usage usage_of(struct preparation *preparation, const char *quota)
     }
     for (size_t i = 0; i < json_count(reservations); i++) {
         json_object *instances = json_get_array(json_at(reservations, i), "instancesSet");
-        for (size_t k = 0; k < json_count(instances); k++) {
-            usage.running += processors_counted(json_at(instances, k), quota);
+        for (size_t k = 0; k < json_count(instances); k++)
             usage.needed += processors_added(preparation, resized, json_at(instances, k), quota);
-        }
     }
     return usage;
+}
+
+static bool is_exceeded(struct usage usage, double limit)
+{
+    return usage.needed > 0 && limit >= 0 && usage.running + usage.needed > limit;
+}
+
+static bool fits(struct preparation *preparation)
+{
+    const struct questions *questions = questions_of(preparation);
+    for (size_t i = 0; i < questions->quota_count; i++)
+        if (is_exceeded(usage_of(preparation, questions->quotas[i]), limit_of(questions, i)))
+            return false;
+    return true;
+}
+
+static int32_t refuse(struct preparation *preparation, const char *quota, struct usage usage, double limit)
+{
+    const char *fewer_nodes = quota_fewer_nodes(preparation, fits), *type;
+    int32_t code = machines_find_smaller(preparation, fits, &type);
+    if (code)
+        return code;
+    const char *otherwise = plugin_format(
+        preparation->call, "%sask for more: " RAISE_COMMAND "%s --desired-value %.0f --region %s",
+        usage.running > 0 ? "stop something, or " : "", quota, usage.running + usage.needed, preparation->region);
+    return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota",
+                       quota_hint(preparation, type, fewer_nodes, otherwise),
+                       "the account may run %.0f vCPUs of these types in %s (quota %s), %.0f run, and the "
+                       "nodes need %.0f more",
+                       limit, preparation->region, quota, usage.running, usage.needed);
 }
 
 /* Without the permission to read quotas, a quota that is used up shows only at the launch. */
@@ -104,8 +168,7 @@ static int32_t check_quota(struct preparation *preparation, size_t which)
     const char *quota = questions_of(preparation)->quotas[which];
     const struct aws_list *failed = questions_error(questions_of(preparation), ASK_QUOTA + which);
     struct usage usage = usage_of(preparation, quota);
-    double running = usage.running, needed = usage.needed;
-    if (needed <= 0)
+    if (usage.needed <= 0)
         return MEMORIES_OK;
     if (failed && failure_may_pass(failed->error.code))
         return plugin_host->fail(preparation->call, &failed->error);
@@ -116,20 +179,8 @@ static int32_t check_quota(struct preparation *preparation, size_t which)
                          quota, failed->code ? failed->code : failed->error.message);
         return MEMORIES_OK;
     }
-    json_object *answer = json_at(questions_items(questions_of(preparation), ASK_QUOTA + which), 0);
-    json_object *value = json_get(json_get_object(answer, "Quota"), "Value");
-    double allowed = json_object_get_double(value);
-    if (!value || running + needed <= allowed)
-        return MEMORIES_OK;
-    return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota",
-                       plugin_format(preparation->call,
-                                     "stop something, or ask for more: aws service-quotas "
-                                     "request-service-quota-increase --service-code ec2 --quota-code %s "
-                                     "--desired-value %.0f",
-                                     quota, running + needed),
-                       "the account may run %.0f vCPUs of these types in %s (quota %s), %.0f run, and the "
-                       "nodes need %.0f more",
-                       allowed, preparation->region, quota, running, needed);
+    double limit = limit_of(questions_of(preparation), which);
+    return is_exceeded(usage, limit) ? refuse(preparation, quota, usage, limit) : MEMORIES_OK;
 }
 
 int32_t quotas_check(struct preparation *preparation)
@@ -146,5 +197,38 @@ int32_t quotas_check(struct preparation *preparation)
     int32_t code = machines_fail_question(preparation, ASK_RUNNING, NULL);
     for (size_t i = 0; !code && i < questions_of(preparation)->quota_count; i++)
         code = check_quota(preparation, i);
+    return code;
+}
+
+/* ---- For doctor ---- */
+
+static void tell_room(struct doctor *doctor, const struct questions *questions, const char *region)
+{
+    const struct aws_list *failed = questions_error(questions, ASK_QUOTA);
+    if (!failed)
+        failed = questions_error(questions, ASK_RUNNING);
+    if (failed) {
+        doctor_add_error(doctor, "quota", "warning", &failed->error, failed->error.hint);
+        return;
+    }
+    struct quota_room room = { 0 };
+    const char *quota = questions->quotas[0];
+    const char *command =
+        plugin_format(doctor->call, RAISE_COMMAND "%s --desired-value VCPUS --region %s", quota, region);
+    quota_room_narrow(&room, "vCPUs", limit_of(questions, 0), processors_running(questions, quota), DEFAULT_NODE_VCPUS);
+    doctor->failed |= !command;
+    if (command)
+        doctor_add_quota(doctor, &room, region, command);
+}
+
+int32_t quotas_examine(struct doctor *doctor, struct aws *aws, const char *region)
+{
+    struct questions questions = { 0 };
+    int failed = calls_forget(&aws->cloud) | quotas_ask_running(&questions) |
+                 questions_add_quota(&questions, "ec2", machine_quota(DEFAULT_INSTANCE_TYPE));
+    int32_t code = failed ? plugin_no_memory(doctor->call) : questions_ask(&questions, aws, doctor->call, region);
+    if (!code)
+        tell_room(doctor, &questions, region);
+    questions_clear(&questions);
     return code;
 }

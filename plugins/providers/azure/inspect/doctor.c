@@ -2,12 +2,14 @@
 #include "plugins/providers/azure/inspect/doctor.h"
 
 #include "common/base/json.h"
+#include "plugins/common/cloud/names.h"
+#include "plugins/providers/azure/prepare/prepare.h"
 
-static void check_region(struct doctor *doctor, const struct azure_settings *settings, json_object *config)
+static const char *check_region(struct doctor *doctor, const struct azure_settings *settings, json_object *config)
 {
-    doctor_add_region(doctor, config, azure_settings_location(settings),
-                      "add `region: westeurope` or another to the configuration, or run: az config set "
-                      "defaults.location=westeurope");
+    return doctor_add_region(doctor, config, azure_settings_location(settings),
+                             "add `region: westeurope` or another to the configuration, or run: az config set "
+                             "defaults.location=westeurope");
 }
 
 static void check_endpoints(struct doctor *doctor, const struct azure_cloud *cloud)
@@ -55,7 +57,9 @@ static int32_t examine(struct doctor *doctor, void *context)
     const char *source;
     if (!settings)
         return MEMORIES_INVALID; /* reported, as that there is no subscription below */
-    check_region(doctor, settings, config);
+    char *region = plugin_copy(doctor->call, check_region(doctor, settings, config));
+    if (region)
+        name_without_spaces(region);
     int32_t code = azure_cloud_find(doctor->call, settings, &cloud);
     if (!code)
         check_endpoints(doctor, &cloud);
@@ -68,6 +72,8 @@ static int32_t examine(struct doctor *doctor, void *context)
     doctor_add(doctor, "subscription", "ok", plugin_format(doctor->call, "%s, of %s", subscription, source), NULL);
     code = azure_check_access(doctor, client, subscription,
                               json_get_string(json_get_object(config, "network"), "resource_group"), &identity);
+    if (!code && region)
+        code = quotas_examine(doctor, client, subscription, region);
     return code ? code : doctor_tell(doctor);
 }
 

@@ -1,9 +1,10 @@
 /*
  * machines.c - chooses a size and a zone for each node
  *
- * A size that the configuration names is checked against the hardware. Without one, the smallest size that satisfies
- * the hardware is chosen. Azure must offer it to the subscription, and the quotas must allow it.
+ * A size that the configuration names is checked against the hardware. Without one, a default size is chosen, or
+ * the cheapest that will do. Azure must offer it to the subscription, and the quotas must allow it.
  */
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,6 +23,11 @@
 #define FEATURES_VERSION "2021-07-01"
 #define MIB_PER_GIB 1024.0
 #define ZONES_MAX 8
+
+/* Azure rations older series, and a new subscription has quota for few of the newer ones. */
+static const char *const default_sizes[] = { DEFAULT_SIZE,       "Standard_D2as_v5", "Standard_D2s_v6",
+                                             "Standard_D2as_v6", "Standard_D2s_v7",  "Standard_D2as_v7",
+                                             "Standard_D2s_v4",  "Standard_D2s_v3" };
 
 /* ---- What a size has; numbers are text among its capabilities ---- */
 
@@ -88,6 +94,11 @@ static bool is_allowed(json_object *size)
     return type && !strcmp(type, "virtualMachines");
 }
 
+bool size_is_default(json_object *size)
+{
+    return is_allowed(size) && text_is_among(name_of(size), default_sizes, ARRAY_COUNT(default_sizes));
+}
+
 static bool makes_any(const struct preparation *preparation)
 {
     for (size_t i = 0; i < preparation->count; i++)
@@ -120,23 +131,33 @@ static void guess_architectures(struct preparation *preparation)
     }
 }
 
+const char *sizes_path(struct memories_call *call, const char *subscription, const char *region)
+{
+    const char *filter = plugin_format(call, "location eq '%s'", region);
+    const char *path = plugin_format(call, "/subscriptions/%s/providers/Microsoft.Compute/skus", subscription);
+    return url_query(call, path, "api-version", SKUS_VERSION, "$filter", filter, NULL);
+}
+
+const char *usages_path(struct memories_call *call, const char *subscription, const char *region)
+{
+    const char *path =
+        plugin_format(call, "/subscriptions/%s/providers/Microsoft.Compute/locations/%s/usages", subscription, region);
+    return url_query(call, path, "api-version", COMPUTE_VERSION, NULL);
+}
+
 size_t machines_ask_ahead(struct preparation *preparation, struct question *questions)
 {
     const char *subscription = azure_preparing(preparation)->subscription;
     struct memories_call *call = preparation->call;
-    const char *filter = plugin_format(call, "location eq '%s'", preparation->region);
-    const char *skus = plugin_format(call, "/subscriptions/%s/providers/Microsoft.Compute/skus", subscription);
-    const char *usages = plugin_format(call, "/subscriptions/%s/providers/Microsoft.Compute/locations/%s/usages",
-                                       subscription, preparation->region);
     const char *feature = plugin_format(call,
                                         "/subscriptions/%s/providers/Microsoft.Features/providers/Microsoft.Compute/"
                                         "features/EncryptionAtHost",
                                         subscription);
     guess_architectures(preparation);
     questions[0] = (struct question){ .action = "skus.list", .member = "value" };
-    questions[0].path = url_query(call, skus, "api-version", SKUS_VERSION, "$filter", filter, NULL);
+    questions[0].path = sizes_path(call, subscription, preparation->region);
     questions[1] = (struct question){ .action = "usages.list", .member = "value" };
-    questions[1].path = url_query(call, usages, "api-version", COMPUTE_VERSION, NULL);
+    questions[1].path = usages_path(call, subscription, preparation->region);
     questions[2] = (struct question){ .action = "features.get" };
     questions[2].path = url_query(call, feature, "api-version", FEATURES_VERSION, NULL);
     return makes_any(preparation) ? 3 : 2;
@@ -281,13 +302,31 @@ static double version_of(json_object *size)
     return mark ? strtod(mark + strlen("_v"), NULL) : 1;
 }
 
-/* The better size has fewer processors, then less memory, then no GPUs, then a newer version, then fewer extras. */
+#define FAMILY_OTHER 100
+
+/* The list of sizes has no prices. These are the inexpensive families, by what a machine of the same size costs; but
+ * those that Azure rations come last. */
+static int price_rank(json_object *size)
+{
+    static const char *const families[] = { "B*a*s_v2",          "B*s_v2",          "[DE]*[ap]ls_v[5-7]",
+                                            "[DE]*[ap]s_v[5-7]", "[DE]*[0-9l]s_v5", "[DE]*[0-9l]s_v[67]",
+                                            "[DE]*[0-9a]s_v[34]" };
+    const char *tier_end = strchr(name_of(size), '_');
+    for (size_t i = 0; tier_end && i < ARRAY_COUNT(families); i++)
+        if (!fnmatch(families[i], tier_end + 1, 0))
+            return (int)i;
+    return FAMILY_OTHER;
+}
+
+/* An inexpensive family, fewest processors, least memory, no GPUs, the cheaper family, the newest, the plainest. */
 static int order(json_object *one, json_object *other)
 {
     const double properties[][2] = {
+        { price_rank(one) == FAMILY_OTHER, price_rank(other) == FAMILY_OTHER },
         { size_number(one, "vCPUs"), size_number(other, "vCPUs") },
         { size_number(one, "MemoryGB"), size_number(other, "MemoryGB") },
         { size_number(one, "GPUs"), size_number(other, "GPUs") },
+        { price_rank(one), price_rank(other) },
         { version_of(other), version_of(one) },
         { (double)strlen(name_of(one)), (double)strlen(name_of(other)) },
     };
@@ -350,27 +389,69 @@ const char *size_alternative(struct preparation *preparation, const struct deman
     return best && best != size ? name_of(best) : NULL;
 }
 
-/* Azure rations older series, and a new subscription has quota for few of the newer ones. */
+static bool suits_all(struct preparation *preparation, json_object *size)
+{
+    for (size_t i = 0; i < preparation->count; i++) {
+        const struct demand *demand = &preparation->demands[i];
+        if (strcmp(architecture_of(size), demand->architecture) != 0 ||
+            !machine_is_usual(true, size_number(size, "MemoryGB") * MIB_PER_GIB, demand->hardware) ||
+            !suits(preparation, demand, size))
+            return false;
+    }
+    return true;
+}
+
+const char *size_within_quotas(struct preparation *preparation, quota_test *fits)
+{
+    if (!quota_may_change_type(preparation))
+        return NULL;
+    const struct demand *last = &preparation->demands[preparation->count - 1];
+    json_object *sizes = azure_preparing(preparation)->sizes, *best = NULL;
+    json_object *refused = size_find(preparation, last->chosen_type);
+    const char *as_large = size_alternative(preparation, last, refused);
+    if (as_large && suits_all(preparation, size_find(preparation, as_large)) &&
+        quota_fits_type(preparation, fits, as_large))
+        return as_large;
+    for (size_t i = 0; i < json_count(sizes); i++) {
+        json_object *size = json_at(sizes, i);
+        if (size_number(size, "vCPUs") <= size_number(refused, "vCPUs") && (!best || order(size, best) < 0) &&
+            quota_has_room(preparation, size, preparation->earlier ? 0 : preparation->count) &&
+            suits_all(preparation, size) && quota_fits_type(preparation, fits, name_of(size)))
+            best = size;
+    }
+    return best ? name_of(best) : NULL;
+}
+
+/* The first that suits the node, and has quota for `count` machines; or NULL. */
+static json_object *default_size(struct preparation *preparation, const struct demand *demand, size_t count)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(default_sizes); i++) {
+        json_object *size = size_find(preparation, default_sizes[i]);
+        if (size && suits(preparation, demand, size) && quota_has_room(preparation, size, count))
+            return size;
+    }
+    return NULL;
+}
+
+/* If none has quota for all nodes, one with quota for some lets the refusal name a count. */
 static void choose_default(struct preparation *preparation, struct demand *demand)
 {
-    static const char *const names[] = { DEFAULT_SIZE,      "Standard_D2as_v5", "Standard_D2s_v6", "Standard_D2as_v6",
-                                         "Standard_D2s_v7", "Standard_D2as_v7", "Standard_D2s_v4", "Standard_D2s_v3" };
-    size_t count = count_alike(preparation, demand);
-    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
-        json_object *size = size_find(preparation, names[i]);
-        if (size && suits(preparation, demand, size) && quota_has_room(preparation, size, count)) {
-            demand->chosen_type = name_of(size);
-            return;
-        }
-    }
+    json_object *size = default_size(preparation, demand, count_alike(preparation, demand));
+    if (!size)
+        size = default_size(preparation, demand, 1);
+    demand->chosen_type = size ? name_of(size) : NULL;
 }
 
 /* If no size has enough quota, the check of the quotas tells which one the best size lacks. */
 static int32_t choose_by_hardware(struct preparation *preparation, struct demand *demand)
 {
-    json_object *best = best_size(preparation, demand, NULL, count_alike(preparation, demand));
-    if (!best)
-        best = best_size(preparation, demand, NULL, 0);
+    const size_t counts[] = { count_alike(preparation, demand), 1, 0 };
+    json_object *best = NULL;
+    for (size_t i = 0; !best && i < ARRAY_COUNT(counts); i++) {
+        best = default_size(preparation, demand, counts[i]);
+        if (!best)
+            best = best_size(preparation, demand, NULL, counts[i]);
+    }
     if (!best)
         return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
                            "ask for less, or name a vm_size", "no size in %s has the hardware that is asked for",
@@ -378,7 +459,7 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
     demand->chosen_type = name_of(best);
     preparation_note(
         preparation, preparation_where(preparation, demand),
-        "%s is taken: the smallest size with what the hardware asks for (it has %.0f vCPUs, %g GiB of memory)",
+        "%s is taken: a low-cost size with what the hardware asks for (it has %.0f vCPUs, %g GiB of memory)",
         demand->chosen_type, size_number(best, "vCPUs"), size_number(best, "MemoryGB"));
     return MEMORIES_OK;
 }

@@ -238,5 +238,7 @@ int32_t azure_prepare(void *instance, struct memories_call *call, const char *re
     json_object_put(preparation.sizes);
     json_object_put(preparation.barred);
     json_object_put(preparation.usages);
+    json_object_put(preparation.network_usages);
+    json_object_put(preparation.machines);
     return code;
 }

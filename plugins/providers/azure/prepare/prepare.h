@@ -21,6 +21,7 @@
 
 #include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/common/cloud/prepare/question.h"
+#include "plugins/common/cloud/prepare/quota.h"
 #include "plugins/providers/azure/azure.h"
 
 /* Azure creates subnets of /2 to /29, and reserves the first four addresses and the last one of each. */
@@ -38,7 +39,9 @@ struct azure_preparation {
     json_object *sizes;  /* [sizes that the subscription may use in the region], as in Azure's list of SKUs; owned */
     json_object *barred; /* {name: size} of the others; owned */
     json_object *usages; /* [how much of a quota is in use]; owned */
-    bool can_encrypt;    /* the subscription has encryption at host */
+    json_object *network_usages; /* the same of the network; owned. NULL: not known */
+    json_object *machines;       /* [those of the resource group], if one is to be resized; owned */
+    bool can_encrypt;            /* the subscription has encryption at host */
 };
 
 static inline struct azure_preparation *azure_preparing(const struct preparation *preparation)
@@ -64,6 +67,13 @@ const char *size_capability(json_object *size, const char *name);
 double size_number(json_object *size, const char *name);
 /* The name of a size that is as large as this one, and that the node can get; NULL: there is none. */
 const char *size_alternative(struct preparation *preparation, const struct demand *demand, json_object *size);
+/* The name of a size with which all nodes would fit, as large as theirs if possible; NULL: there is none. */
+const char *size_within_quotas(struct preparation *preparation, quota_test *fits);
+/* Whether an entry of the list of SKUs is one of the default sizes, and the subscription may use it. */
+bool size_is_default(json_object *size);
+/* The paths of a region's SKUs, and of its usages of machines. NULL: no memory. */
+const char *sizes_path(struct memories_call *call, const char *subscription, const char *region);
+const char *usages_path(struct memories_call *call, const char *subscription, const char *region);
 
 /* The same file: turns on encryption at host, which also encrypts caches and data in transit, where the subscription
  * and the size have it. Existing machines stay as they are. */
@@ -72,6 +82,9 @@ int32_t encryption_choose(struct preparation *preparation);
 /* quotas.c: all quotas; whether that of a size's family allows so many more machines. */
 int32_t quotas_check(struct preparation *preparation);
 bool quota_has_room(const struct preparation *preparation, json_object *size, size_t count);
+/* For `doctor`: how many default nodes fit. */
+int32_t quotas_examine(struct doctor *doctor, struct azure_client *client, const char *subscription,
+                       const char *region);
 
 /* firewall.c: the security group's key; the ssh keys. */
 int32_t firewall_choose(struct preparation *preparation);

@@ -8,6 +8,11 @@
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 
+#define QUOTAS_PAGE "https://portal.azure.com, Quotas"
+
+static const char *const address_quotas[] = { "PublicIPAddresses", "StandardSkuPublicIpAddresses",
+                                              "IPv4StandardSkuPublicIpAddresses" };
+
 static json_object *find_usage(json_object *usages, const char *name)
 {
     for (size_t i = 0; i < json_count(usages); i++)
@@ -32,25 +37,6 @@ bool quota_has_room(const struct preparation *preparation, json_object *size, si
     return !is_exceeded(usage, size_number(size, "vCPUs") * (double)count);
 }
 
-static int32_t check(struct preparation *preparation, json_object *usages, const char *name, double count)
-{
-    json_object *usage = find_usage(usages, name);
-    const char *other = NULL, *hint = "remove something, or ask for more: https://portal.azure.com, Quotas";
-    if (!is_exceeded(usage, count))
-        return MEMORIES_OK;
-    for (size_t i = 0; i < preparation->count; i++) {
-        json_object *size = size_find(preparation, preparation->demands[i].chosen_type);
-        if (text_equals(json_get_string(size, "family"), name)) {
-            other = size_alternative(preparation, &preparation->demands[i], size);
-            break;
-        }
-    }
-    return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota",
-                       other ? plugin_format(preparation->call, "say `vm_size: %s`, %s", other, hint) : hint,
-                       "the subscription may have %.0f of %s in %s, %.0f are in use, and the nodes need %.0f more",
-                       amount(usage, "limit"), name, preparation->region, amount(usage, "currentValue"), count);
-}
-
 /* ---- Machines ---- */
 
 static int add(json_object *needed, const char *name, double count)
@@ -71,50 +57,59 @@ static bool is_resized(const struct demand *demand)
     return demand->earlier && !is_same_id(json_get_string(demand->earlier, "vm_size"), demand->chosen_type);
 }
 
-/* Counts from the size that the machine has: after a refusal that is not the one that was chosen last. */
-static int32_t add_resize(struct preparation *preparation, const struct demand *demand, json_object *machines,
-                          json_object *needed)
+/* The properties of a node's machine; NULL: Azure has listed none. */
+static json_object *machine_of(struct preparation *preparation, const struct demand *demand)
 {
+    json_object *machines = azure_preparing(preparation)->machines;
     const char *name = azure_machine_name(preparation->call, preparation->cloud->deployment, demand->name);
-    json_object *seen = NULL, *size = size_find(preparation, demand->chosen_type);
-    for (size_t i = 0; !seen && i < json_count(machines); i++)
+    preparation->failed |= !name;
+    for (size_t i = 0; i < json_count(machines); i++)
         if (is_same_id(json_get_string(json_at(machines, i), "name"), name))
-            seen = json_get_object(json_at(machines, i), "properties");
-    json_object *before = size_find(preparation, json_get_string(json_get_object(seen, "hardwareProfile"), "vmSize"));
-    const char *has = json_get_string(json_get_object(seen, "storageProfile"), "diskControllerType");
-    const char *takes = size_capability(size, "DiskControllerTypes");
-    bool stays = text_equals(json_get_string(demand->earlier, "architecture"), demand->architecture);
-    if (seen && stays && !strcasestr(takes ? takes : "SCSI", has ? has : "SCSI"))
-        return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                           "choose a vm_size of the generation that it has, or deploy it as a new deployment",
-                           "its disks are attached by %s, which %s does not have", has ? has : "SCSI",
-                           demand->chosen_type);
-    preparation->failed |= !name || add_machines(needed, size, 1) | (before ? add_machines(needed, before, -1) : 0);
-    return MEMORIES_OK;
+            return json_get_object(json_at(machines, i), "properties");
+    return NULL;
 }
 
-static int32_t check_machines(struct preparation *preparation)
+/* The controller of a resized machine's disks, if its new size does not have it; else NULL. */
+static const char *missing_controller(struct preparation *preparation, const struct demand *demand)
 {
-    AUTO_JSON json_object *needed = json_object_new_object();
-    struct question machines = { 0 };
-    int32_t code = needed ? MEMORIES_OK : plugin_no_memory(preparation->call);
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
-        if (!demand->earlier)
-            preparation->failed |= add_machines(needed, size_find(preparation, demand->chosen_type), 1);
-        if (is_resized(demand) && !machines.action)
-            code = preparation_list(preparation, &kind_machine, "virtualMachines.list", &machines);
-        if (!code && is_resized(demand))
-            code = add_resize(preparation, demand, machines.answer, needed);
+    json_object *seen = is_resized(demand) ? machine_of(preparation, demand) : NULL;
+    if (!seen || !text_equals(json_get_string(demand->earlier, "architecture"), demand->architecture))
+        return NULL;
+    const char *has = json_get_string(json_get_object(seen, "storageProfile"), "diskControllerType");
+    const char *takes = size_capability(size_find(preparation, demand->chosen_type), "DiskControllerTypes");
+    has = has ? has : "SCSI";
+    return strcasestr(takes ? takes : "SCSI", has) ? NULL : has;
+}
+
+static int32_t check_resize(struct preparation *preparation, const struct demand *demand)
+{
+    struct azure_preparation *own = azure_preparing(preparation);
+    if (!own->machines) {
+        struct question question;
+        int32_t code = preparation_list(preparation, &kind_machine, "virtualMachines.list", &question);
+        own->machines = question.answer ? question.answer : json_object_new_array();
+        if (code)
+            return code;
     }
-    answers_clear(&machines, 1);
-    if (code)
-        return code;
-    json_object_object_foreach(needed, name, value) {
-        if (!code)
-            code = check(preparation, azure_preparing(preparation)->usages, name, json_object_get_double(value));
-    }
-    return code;
+    const char *controller = missing_controller(preparation, demand);
+    if (!controller)
+        return MEMORIES_OK;
+    return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
+                       "choose a vm_size of the generation that it has, or deploy it as a new deployment",
+                       "its disks are attached by %s, which %s does not have", controller, demand->chosen_type);
+}
+
+/* A resize counts from the size that the machine has: after a refusal that is not the one that was chosen last. */
+static void add_node(struct preparation *preparation, const struct demand *demand, json_object *needed)
+{
+    if (!demand->earlier || is_resized(demand))
+        preparation->failed |= add_machines(needed, size_find(preparation, demand->chosen_type), 1);
+    if (!is_resized(demand))
+        return;
+    json_object *hardware = json_get_object(machine_of(preparation, demand), "hardwareProfile");
+    json_object *before = size_find(preparation, json_get_string(hardware, "vmSize"));
+    if (before)
+        preparation->failed |= add_machines(needed, before, -1);
 }
 
 /* ---- Public addresses ---- */
@@ -138,36 +133,132 @@ static size_t count_new_addresses(const struct preparation *preparation)
     return count;
 }
 
-size_t quotas_ask_ahead(struct preparation *preparation, struct question *questions)
+static const char *network_usages_path(struct memories_call *call, const char *subscription, const char *region)
 {
     const char *path =
-        plugin_format(preparation->call, "/subscriptions/%s/providers/Microsoft.Network/locations/%s/usages",
-                      azure_preparing(preparation)->subscription, preparation->region);
+        plugin_format(call, "/subscriptions/%s/providers/Microsoft.Network/locations/%s/usages", subscription, region);
+    return kind_path(call, &kind_address, path, NULL);
+}
+
+size_t quotas_ask_ahead(struct preparation *preparation, struct question *questions)
+{
     if (!count_new_addresses(preparation))
         return 0;
-    *questions = (struct question){ .action = "usages.list",
-                                    .member = "value",
-                                    .path = kind_path(preparation->call, &kind_address, path, NULL) };
+    *questions = (struct question){ .action = "usages.list", .member = "value" };
+    questions->path =
+        network_usages_path(preparation->call, azure_preparing(preparation)->subscription, preparation->region);
     return 1;
 }
 
 /* Without an answer nothing is checked: the role of an earlier release may not ask. */
-static int32_t check_addresses(struct preparation *preparation)
+static int32_t ask_network_usages(struct preparation *preparation)
 {
-    static const char *const names[] = { "PublicIPAddresses", "StandardSkuPublicIpAddresses",
-                                         "IPv4StandardSkuPublicIpAddresses" };
     struct question question;
     if (!quotas_ask_ahead(preparation, &question))
         return MEMORIES_OK;
     int32_t code = preparation_ask(preparation, &question, 1);
-    for (size_t i = 0; !code && i < ARRAY_COUNT(names); i++)
-        code = check(preparation, question.answer, names[i], (double)count_new_addresses(preparation));
-    answers_clear(&question, 1);
+    azure_preparing(preparation)->network_usages = question.answer;
     return code;
+}
+
+/* ---- All quotas ---- */
+
+struct shortage {
+    json_object *usage; /* borrowed; NULL: all suffice */
+    double needed;
+};
+
+static struct shortage find_shortage(struct preparation *preparation)
+{
+    const struct azure_preparation *own = azure_preparing(preparation);
+    AUTO_JSON json_object *needed = json_object_new_object();
+    for (size_t i = 0; i < preparation->count; i++)
+        add_node(preparation, &preparation->demands[i], needed);
+    for (size_t i = 0; i < ARRAY_COUNT(address_quotas); i++)
+        preparation->failed |= add(needed, address_quotas[i], (double)count_new_addresses(preparation));
+    if (preparation->failed)
+        return (struct shortage){ 0 };
+    json_object_object_foreach(needed, name, value) {
+        json_object *usage = find_usage(own->usages, name);
+        struct shortage shortage = { usage ? usage : find_usage(own->network_usages, name),
+                                     json_object_get_double(value) };
+        if (is_exceeded(shortage.usage, shortage.needed))
+            return shortage;
+    }
+    return (struct shortage){ 0 };
+}
+
+static bool fits(struct preparation *preparation)
+{
+    for (size_t i = 0; i < preparation->count; i++)
+        if (missing_controller(preparation, &preparation->demands[i]))
+            return false;
+    return !find_shortage(preparation).usage && !preparation->failed;
 }
 
 int32_t quotas_check(struct preparation *preparation)
 {
-    int32_t code = check_machines(preparation);
-    return code ? code : check_addresses(preparation);
+    int32_t code = ask_network_usages(preparation);
+    for (size_t i = 0; !code && i < preparation->count; i++)
+        if (is_resized(&preparation->demands[i]))
+            code = check_resize(preparation, &preparation->demands[i]);
+    if (code)
+        return code;
+    struct shortage shortage = find_shortage(preparation);
+    if (!shortage.usage)
+        return MEMORIES_OK;
+    const char *hint =
+        quota_hint(preparation, size_within_quotas(preparation, fits), quota_fewer_nodes(preparation, fits),
+                   "remove something, or ask for more: " QUOTAS_PAGE);
+    return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota", hint,
+                       "the subscription may have %.0f of %s in %s, %.0f are in use, and the nodes need %.0f more",
+                       amount(shortage.usage, "limit"),
+                       json_get_string(json_get_object(shortage.usage, "name"), "value"), preparation->region,
+                       amount(shortage.usage, "currentValue"), shortage.needed);
+}
+
+/* ---- For doctor ---- */
+
+static void narrow(struct quota_room *room, json_object *usages, const char *name, double per_node)
+{
+    json_object *usage = find_usage(usages, name);
+    if (usage)
+        quota_room_narrow(room, name, amount(usage, "limit"), amount(usage, "currentValue"), per_node);
+}
+
+/* Of the default size that has the most. */
+static struct quota_room default_room(json_object *sizes, json_object *usages, json_object *network_usages)
+{
+    struct quota_room most = { 0 };
+    for (size_t i = 0; i < json_count(sizes); i++) {
+        struct quota_room room = { 0 };
+        if (!size_is_default(json_at(sizes, i)))
+            continue;
+        narrow(&room, usages, "cores", DEFAULT_NODE_VCPUS);
+        narrow(&room, usages, json_get_string(json_at(sizes, i), "family"), DEFAULT_NODE_VCPUS);
+        narrow(&room, usages, "virtualMachines", 1);
+        for (size_t k = 0; k < ARRAY_COUNT(address_quotas); k++)
+            narrow(&room, network_usages, address_quotas[k], 1);
+        if (!most.name || room.nodes > most.nodes)
+            most = room;
+    }
+    return most;
+}
+
+int32_t quotas_examine(struct doctor *doctor, struct azure_client *client, const char *subscription, const char *region)
+{
+    struct memories_call *call = doctor->call;
+    struct rest_list lists[] = { azure_list_at(sizes_path(call, subscription, region)),
+                                 azure_list_at(usages_path(call, subscription, region)),
+                                 azure_list_at(network_usages_path(call, subscription, region)) };
+    int32_t code = azure_collect(client, call, lists, ARRAY_COUNT(lists));
+    const struct memories_error_detail *error = lists[0].error.code ? &lists[0].error : &lists[1].error;
+    if (!code && error->code) {
+        doctor_add_error(doctor, "quota", "warning", error, NULL);
+    } else if (!code) {
+        struct quota_room room = default_room(lists[0].items, lists[1].items, lists[2].items);
+        doctor_add_quota(doctor, &room, region, QUOTAS_PAGE);
+    }
+    rest_lists_clear(lists, ARRAY_COUNT(lists));
+    return code;
 }

@@ -5,6 +5,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/names.h"
+#include "plugins/providers/gcp/prepare/prepare.h"
 
 /* ---- Settings ---- */
 
@@ -16,9 +18,9 @@ static void check_configuration(struct doctor *doctor, const struct gcp_settings
                NULL);
 }
 
-static void check_region(struct doctor *doctor, const struct gcp_settings *settings, json_object *config)
+static const char *check_region(struct doctor *doctor, const struct gcp_settings *settings, json_object *config)
 {
-    doctor_add_region(
+    return doctor_add_region(
         doctor, config, gcp_settings_region(settings),
         "add `region: us-west1` or another to the configuration, or run: gcloud config set compute/region "
         "us-west1");
@@ -81,7 +83,9 @@ static int32_t examine(struct doctor *doctor, void *context)
     if (!settings)
         return MEMORIES_INVALID; /* reported, as that there is no project below */
     check_configuration(doctor, settings);
-    check_region(doctor, settings, config);
+    char *region = plugin_copy(doctor->call, check_region(doctor, settings, config));
+    if (region)
+        name_without_path(region);
     int32_t code = check_endpoints(doctor, settings), told = doctor_tell(doctor);
     if (!code)
         code = told ? told : check_identity(doctor, client, &principal);
@@ -90,6 +94,8 @@ static int32_t examine(struct doctor *doctor, void *context)
         return code ? code : MEMORIES_INVALID;
     doctor_add(doctor, "project", "ok", plugin_format(doctor->call, "%s, of %s", project, source), NULL);
     code = gcp_check_access(doctor, client, project, principal);
+    if (!code && region)
+        code = quotas_examine(doctor, client, project, region);
     return code ? code : doctor_tell(doctor);
 }
 

@@ -1,7 +1,7 @@
 /*
  * machines.c - a machine type for each node, held against what Google Cloud has
  *
- * A type that is named is checked against the hardware; without one the smallest that satisfies the hardware is taken.
+ * A type that is named is checked against the hardware; without one the default is taken, or the cheapest that will do.
  * GPUs are part of some types, and others are attached to machines of the series N1 (gpus.h).
  */
 #include <stdlib.h>
@@ -142,9 +142,6 @@ static int keep_own(const struct preparation *preparation, json_object *kept, js
 static int32_t take_answers(struct preparation *preparation, const struct question *questions, size_t count)
 {
     struct gcp_preparation *own = gcp_preparing(preparation);
-    own->types = json_object_new_array();
-    own->accelerators = json_object_new_array();
-    preparation->failed |= !own->types | !own->accelerators;
     for (size_t i = 0; i < count; i++) {
         if (questions[i].error.code)
             return plugin_host->fail(preparation->call, &questions[i].error);
@@ -214,16 +211,15 @@ static int32_t ask_custom(struct preparation *preparation, const char *type)
     return code;
 }
 
-/* Types without a name by one question about each zone, where they are many. */
-static int32_t ask(struct preparation *preparation)
+/* Types without a name by one question about each zone, where they are many. processors: their filter, or NULL. */
+static int32_t ask(struct preparation *preparation, bool with_named, const char *processors)
 {
     struct gcp_preparation *own = gcp_preparing(preparation);
     json_object *zones = json_get_array(own->region, "zones");
-    const char *processors = processors_wanted(preparation);
     struct question *questions = plugin_allocate(preparation->call, (json_count(zones) + 2) * sizeof(struct question));
     if (!questions)
         return plugin_no_memory(preparation->call);
-    size_t count = machines_ask_ahead(preparation, questions);
+    size_t count = with_named ? machines_ask_ahead(preparation, questions) : 0;
     for (size_t i = 0; processors && i < json_count(zones); i++) {
         const char *path = plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project,
                                          link_name(json_string_at(zones, i)));
@@ -287,11 +283,12 @@ json_object *machine_find_type(const struct preparation *preparation, const char
     return NULL;
 }
 
-/* A general series, fewest processors, the cheaper series, least memory, no GPUs that nobody asked for, whole
- * processors before shares of some. */
+/* The default, a general series, fewest processors, the cheaper series, least memory, no GPUs that nobody asked for,
+ * whole processors before shares of some. */
 static int order(json_object *one, json_object *other)
 {
     const double properties[][2] = {
+        { !text_equals(name_of(one), DEFAULT_TYPE), !text_equals(name_of(other), DEFAULT_TYPE) },
         { series_rank(name_of(one)) == SERIES_SPECIAL, series_rank(name_of(other)) == SERIES_SPECIAL },
         { number(one, "guestCpus"), number(other, "guestCpus") },
         { (double)series_rank(name_of(one)), (double)series_rank(name_of(other)) },
@@ -332,7 +329,7 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
                            demand->zone ? demand->zone : preparation->region);
     demand->chosen_type = name_of(best);
     preparation_note(preparation, preparation_where(preparation, demand),
-                     "%s is taken: the smallest machine type with what the hardware asks for (it has %.0f vCPUs, %.0f "
+                     "%s is taken: a low-cost machine type with what the hardware asks for (it has %.0f vCPUs, %.0f "
                      "MiB of memory)",
                      demand->chosen_type, number(best, "guestCpus"), number(best, "memoryMb"));
     return MEMORIES_OK;
@@ -374,7 +371,12 @@ static bool is_alike(const struct demand *one, const struct demand *other)
 
 int32_t machines_choose(struct preparation *preparation)
 {
-    int32_t code = ask(preparation);
+    struct gcp_preparation *own = gcp_preparing(preparation);
+    own->types = json_object_new_array();
+    own->accelerators = json_object_new_array();
+    if (!own->types || !own->accelerators)
+        return plugin_no_memory(preparation->call);
+    int32_t code = ask(preparation, true, processors_wanted(preparation));
     for (size_t i = 0; !code && i < preparation->count; i++) {
         struct demand *demand = &preparation->demands[i];
         if (demand->zone && !prepare_has_zone(preparation, demand->zone))
@@ -397,5 +399,44 @@ int32_t machines_choose(struct preparation *preparation)
         if (!code)
             demand->architecture = architecture_of(machine_find_type(preparation, demand->chosen_type));
     }
+    return code;
+}
+
+/* ---- A type within the quotas ---- */
+
+static bool suits_all(struct preparation *preparation, json_object *type)
+{
+    for (size_t i = 0; i < preparation->count; i++) {
+        const struct demand *demand = &preparation->demands[i];
+        if (i && is_alike(demand, demand - 1))
+            continue;
+        if (strcmp(architecture_of(type), demand->architecture) != 0 ||
+            !machine_is_usual(true, number(type, "memoryMb"), demand->hardware) ||
+            shortcoming(preparation->call, type, demand->hardware) ||
+            !takes_disks(preparation, name_of(type), demand) ||
+            !*zones_with(preparation, name_of(type), demand->hardware, demand->zone))
+            return false;
+    }
+    return true;
+}
+
+/* Only of the general series: a region does not tell the quotas of all others. */
+int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits, const char **type)
+{
+    *type = NULL;
+    if (!quota_may_change_type(preparation))
+        return MEMORIES_OK;
+    double most = number(machine_find_type(preparation, preparation->demands[0].chosen_type), "guestCpus");
+    int32_t code =
+        ask(preparation, false, plugin_format(preparation->call, "(guestCpus >= 1) (guestCpus <= %.0f)", most));
+    json_object *types = gcp_preparing(preparation)->types, *best = NULL;
+    for (size_t i = 0; !code && i < json_count(types); i++) {
+        json_object *one = json_at(types, i);
+        bool is_repeated = machine_find_type(preparation, name_of(one)) != one; /* for a further zone */
+        if (!is_repeated && series_rank(name_of(one)) != SERIES_SPECIAL && (!best || order(one, best) < 0) &&
+            suits_all(preparation, one) && quota_fits_type(preparation, fits, name_of(one)))
+            best = one;
+    }
+    *type = best ? name_of(best) : NULL;
     return code;
 }

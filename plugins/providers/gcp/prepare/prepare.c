@@ -15,15 +15,13 @@
 #include "plugins/providers/gcp/objects/objects.h"
 #include "plugins/providers/gcp/prepare/disks.h"
 
-#define DEFAULT_TYPE "e2-medium"
-
 /* ---- Where ---- */
 
-/* "us-west1-a" is in us-west1. */
+/* "us-west1-a" and "us-west1-ai1a" are in us-west1. */
 static const char *region_of_zone(struct memories_call *call, const char *zone)
 {
     const char *dash = zone ? strrchr(zone, '-') : NULL;
-    bool fits = dash && dash > zone && dash[1] >= 'a' && dash[1] <= 'z' && !dash[2] && strpbrk(zone, "0123456789");
+    bool fits = dash && dash > zone && dash[1] >= 'a' && dash[1] <= 'z' && dash[-1] >= '0' && dash[-1] <= '9';
     return fits ? plugin_format(call, "%.*s", (int)(dash - zone), zone) : NULL;
 }
 
@@ -261,6 +259,7 @@ int32_t gcp_prepare(void *instance, struct memories_call *call, const char *requ
     struct gcp_preparation preparation = { 0 };
     int32_t code = preparation_run(&preparation.common, &terms, instance, call, request, steps, ARRAY_COUNT(steps));
     json_object_put(preparation.region);
+    json_object_put(preparation.totals);
     json_object_put(preparation.types);
     json_object_put(preparation.accelerators);
     json_object_put(preparation.subnetwork);

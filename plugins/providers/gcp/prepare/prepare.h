@@ -26,6 +26,7 @@
 #include "plugins/common/cloud/prepare/balancers.h"
 #include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/common/cloud/prepare/question.h"
+#include "plugins/common/cloud/prepare/quota.h"
 #include "plugins/providers/gcp/gcp.h"
 
 /* Google makes subnets of /8 to /29, and keeps the first two addresses and the last two of each. */
@@ -33,10 +34,13 @@
 #define GCP_BLOCK_BITS_MOST 29
 #define GCP_HOSTS_KEPT 2
 
+#define DEFAULT_TYPE "e2-medium"
+
 struct gcp_preparation {
     struct preparation common; /* first: the steps know it by this */
     const char *project;
     json_object *region;       /* as Google tells it, with its zones and quotas; owned, as are the others */
+    json_object *totals;       /* the project, with its quotas for all regions; NULL: not known */
     json_object *types;        /* [machine type in a zone of the region]: those that may be chosen */
     json_object *accelerators; /* [accelerator type in a zone] that can be attached; NULL: not asked for */
     json_object *subnetwork;   /* the one that is to be used; NULL: the nodes get a network of their own */
@@ -58,6 +62,8 @@ bool prepare_has_zone(const struct preparation *preparation, const char *zone);
 /* machines.c: a machine type for each node; whether it is sold in a zone. */
 int32_t machines_choose(struct preparation *preparation);
 bool machine_is_offered(const struct preparation *preparation, const struct demand *demand, const char *zone);
+/* After a refusal: asks for a type with which all nodes would fit; *type NULL: there is none. */
+int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits, const char **type);
 /* A type that is named or chosen, as Google describes it; NULL: the region has none. Borrowed. */
 json_object *machine_find_type(const struct preparation *preparation, const char *name);
 /* What of GPUs has to be asked for, and what a machine with any is like: "accelerators" and "has_gpu" of a choice. */
@@ -65,6 +71,8 @@ int machine_set_gpus(const struct preparation *preparation, const char *type, js
 
 /* quotas.c: whether the project may have so much. */
 int32_t quotas_check(struct preparation *preparation);
+/* For `doctor`: how many default nodes fit. */
+int32_t quotas_examine(struct doctor *doctor, struct gcp_client *client, const char *project, const char *region);
 
 /* images.c: an image for each architecture. */
 int32_t images_choose(struct preparation *preparation);

@@ -11,6 +11,8 @@
 #include "plugins/providers/gcp/prepare/machine_series.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 
+#define QUOTAS_PAGE "https://console.cloud.google.com/iam-admin/quotas"
+
 /* Quotas of the whole project. It also tells STATIC_ADDRESSES and IN_USE_ADDRESSES, but means global addresses. */
 #define ALL_PROCESSORS "CPUS_ALL_REGIONS"
 #define ALL_GPUS "GPUS_ALL_REGIONS"
@@ -166,24 +168,60 @@ static const char *remedy_for(const char *metric)
     return "remove something";
 }
 
-/* owner: the region or the project, as Google tells it. */
-static int32_t check_room(struct preparation *preparation, json_object *needed, json_object *owner, const char *place)
+static double amount(json_object *object, const char *key)
 {
-    const char *project = gcp_preparing(preparation)->project;
+    return json_object_get_double(json_get(object, key));
+}
+
+struct shortage {
+    json_object *quota; /* borrowed; NULL: all suffice */
+    const char *place;
+    double needed;
+};
+
+/* owner: the region or the project, as Google tells it. */
+static struct shortage shortage_in(json_object *needed, json_object *owner, const char *place)
+{
     json_object_object_foreach(needed, metric, value) {
         json_object *quota = find_quota(owner, metric);
-        double count = json_object_get_double(value), used = json_object_get_double(json_get(quota, "usage"));
-        double limit = json_object_get_double(json_get(quota, "limit"));
-        if (quota && limit >= 0 && count > 0 && used + count > limit)
-            return plugin_fail(
-                preparation->call, MEMORIES_QUOTA, "quota",
-                plugin_format(preparation->call,
-                              "%s, or ask for more: https://console.cloud.google.com/iam-admin/quotas?project=%s",
-                              remedy_for(metric), project),
-                "the project %s may have %.0f of %s in %s, %.0f are in use, and the nodes need %.0f more", project,
-                limit, metric, place, used, count);
+        double count = json_object_get_double(value), limit = amount(quota, "limit");
+        if (quota && limit >= 0 && count > 0 && amount(quota, "usage") + count > limit)
+            return (struct shortage){ quota, place, count };
     }
-    return MEMORIES_OK;
+    return (struct shortage){ 0 };
+}
+
+static struct shortage find_shortage(struct preparation *preparation)
+{
+    const struct gcp_preparation *own = gcp_preparing(preparation);
+    AUTO_JSON json_object *regional = json_object_new_object(), *global = json_object_new_object();
+    preparation->failed |= !regional || !global;
+    add_all(preparation, &(struct needs){ regional, global });
+    if (preparation->failed)
+        return (struct shortage){ 0 };
+    struct shortage shortage = shortage_in(regional, own->region, preparation->region);
+    return shortage.quota ? shortage : shortage_in(global, own->totals, "all regions together");
+}
+
+static bool fits(struct preparation *preparation)
+{
+    return !find_shortage(preparation).quota && !preparation->failed;
+}
+
+static int32_t refuse(struct preparation *preparation, const struct shortage *shortage)
+{
+    const char *project = gcp_preparing(preparation)->project, *type = NULL;
+    const char *metric = json_get_string(shortage->quota, "metric");
+    int32_t code = strstr(metric, "CPUS") ? machines_find_smaller(preparation, fits, &type) : MEMORIES_OK;
+    if (code)
+        return code;
+    const char *otherwise = plugin_format(preparation->call, "%s, or ask for more: " QUOTAS_PAGE "?project=%s",
+                                          remedy_for(metric), project);
+    return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota",
+                       quota_hint(preparation, type, quota_fewer_nodes(preparation, fits), otherwise),
+                       "the project %s may have %.0f of %s in %s, %.0f are in use, and the nodes need %.0f more",
+                       project, amount(shortage->quota, "limit"), metric, shortage->place,
+                       amount(shortage->quota, "usage"), shortage->needed);
 }
 
 /* Only if a node is new, or may get another type. */
@@ -203,24 +241,55 @@ size_t quotas_ask_ahead(struct preparation *preparation, struct question *questi
 
 /* Without an answer the deployment goes on: nothing else needs the permission, and Google enforces its quotas itself.
  */
-static int32_t check_project(struct preparation *preparation, json_object *needed)
+static int32_t ask_totals(struct preparation *preparation)
 {
     struct question question;
     if (!quotas_ask_ahead(preparation, &question))
         return MEMORIES_OK;
     int32_t code = preparation_ask(preparation, &question, 1);
-    if (!code)
-        code = check_room(preparation, needed, question.answer, "all regions together");
+    gcp_preparing(preparation)->totals = json_ref(question.answer);
     answers_clear(&question, 1);
     return code;
 }
 
 int32_t quotas_check(struct preparation *preparation)
 {
-    AUTO_JSON json_object *regional = json_object_new_object(), *global = json_object_new_object();
-    add_all(preparation, &(struct needs){ regional, global });
-    if (preparation->failed || !regional || !global)
-        return plugin_no_memory(preparation->call);
-    int32_t code = check_room(preparation, regional, gcp_preparing(preparation)->region, preparation->region);
-    return code ? code : check_project(preparation, global);
+    int32_t code = ask_totals(preparation);
+    if (code)
+        return code;
+    struct shortage shortage = find_shortage(preparation);
+    return shortage.quota ? refuse(preparation, &shortage) : MEMORIES_OK;
+}
+
+/* ---- For doctor ---- */
+
+static void narrow(struct quota_room *room, const struct rest_reply *owner, const char *metric, double per_node)
+{
+    json_object *quota = find_quota(owner->document, metric);
+    if (quota)
+        quota_room_narrow(room, metric, amount(quota, "limit"), amount(quota, "usage"), per_node);
+}
+
+int32_t quotas_examine(struct doctor *doctor, struct gcp_client *client, const char *project, const char *region)
+{
+    struct memories_call *call = doctor->call;
+    const struct rest_request requests[] = {
+        { .method = "GET", .path = plugin_format(call, "projects/%s/regions/%s", project, region) },
+        { .method = "GET", .path = plugin_format(call, "projects/%s", project) },
+    };
+    struct rest_reply replies[ARRAY_COUNT(requests)];
+    int32_t code = gcp_send(client, call, requests, ARRAY_COUNT(requests), replies);
+    if (!code && replies[0].error.code) {
+        doctor_add_error(doctor, "quota", "warning", &replies[0].error, NULL);
+    } else if (!code) {
+        struct quota_room room = { 0 };
+        narrow(&room, &replies[0], "CPUS", DEFAULT_NODE_VCPUS);
+        narrow(&room, &replies[0], "INSTANCES", 1);
+        narrow(&room, &replies[0], "IN_USE_ADDRESSES", 1);
+        narrow(&room, &replies[0], "SSD_TOTAL_GB", (double)gcp_disks.root_gb);
+        narrow(&room, &replies[1], ALL_PROCESSORS, DEFAULT_NODE_VCPUS);
+        doctor_add_quota(doctor, &room, region, QUOTAS_PAGE);
+    }
+    rest_replies_clear(replies, ARRAY_COUNT(replies));
+    return code;
 }

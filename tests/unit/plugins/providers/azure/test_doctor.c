@@ -13,6 +13,10 @@
 #define ON "{\"registrationState\": \"Registered\"}"
 #define OFF "{\"registrationState\": \"NotRegistered\"}"
 #define OWNER "{\"value\": [{\"actions\": [\"*\"], \"notActions\": []}]}"
+#define SIZE(name) "{\"resourceType\": \"virtualMachines\", \"name\": \"Standard_" name "\", \"family\": \"" name "\"}"
+#define SIZES "{\"value\": [" SIZE("D2s_v5") "," SIZE("D2s_v6") "," SIZE("B2s") "]}"
+#define USAGE(name, limit) "{\"name\": {\"value\": \"" name "\"}, \"currentValue\": 0, \"limit\": " #limit "}"
+#define USAGES "{\"value\": [" USAGE("cores", 20) "," USAGE("D2s_v5", 0) "," USAGE("D2s_v6", 10) "]}"
 
 extern const char azure_role[];
 
@@ -31,6 +35,9 @@ START_TEST(all_is_well)
         { PROVIDERS "Microsoft.Insights?", NULL, NULL, 200, ON, { 0 } },
         { PROVIDERS "Microsoft.OperationalInsights?", NULL, NULL, 200, ON, { 0 } },
         { PERMISSIONS, NULL, NULL, 200, OWNER, { 0 } },
+        { PROVIDERS "Microsoft.Compute/skus?", NULL, NULL, 200, SIZES, { 0 } },
+        { PROVIDERS "Microsoft.Compute/locations/westeurope/usages?", NULL, NULL, 200, USAGES, { 0 } },
+        { PROVIDERS "Microsoft.Network/locations/westeurope/usages?", NULL, NULL, 403, "{}", { 0 } },
     };
     AUTO_JSON json_object *config = json_tokener_parse("{\"region\": \"westeurope\"}");
     cloud_script(steps, ARRAY_COUNT(steps));
@@ -44,6 +51,7 @@ START_TEST(all_is_well)
     cloud_has(report, "subscription: ok: 5a0f3c1e-0000-4000-8000-000000000001, of the configuration\n");
     cloud_has(report, "provider Microsoft.Insights: ok: registered\n");
     cloud_has(report, "actions of Microsoft.Compute: ok: all ");
+    cloud_has(report, "quota: ok: allows 5 more default nodes in westeurope (D2s_v6: 0 of 10 in use)\n");
     ck_assert_ptr_null(strstr(report, "failed"));
     ck_assert_ptr_null(strstr(report, "warning"));
 }

@@ -9,6 +9,7 @@
 
 #define USER "https://www.googleapis.com/oauth2/v2/userinfo"
 #define PERMISSIONS "https://cloudresourcemanager.googleapis.com/v1/projects/p1:testIamPermissions"
+#define PROJECT "https://compute.googleapis.com/compute/v1/projects/p1"
 #define SERVICES "https://serviceusage.googleapis.com/v1/projects/p1/services/"
 #define REFUSED(message) "{\"error\": {\"status\": \"PERMISSION_DENIED\", \"message\": \"" message "\"}}"
 
@@ -48,6 +49,13 @@ START_TEST(all_is_well)
         { SERVICES "logging.googleapis.com", NULL, NULL, 200, ON, { 0 } },
         { SERVICES "iam.googleapis.com", NULL, NULL, 200, ON, { 0 } },
         { SERVICES "cloudresourcemanager.googleapis.com", NULL, NULL, 200, ON, { 0 } },
+        { PROJECT "/regions/us-west1",
+          NULL,
+          NULL,
+          200,
+          "{\"quotas\": [{\"metric\": \"CPUS\", \"limit\": 24, \"usage\": 3}]}",
+          { 0 } },
+        { PROJECT, NULL, NULL, 403, REFUSED("no"), { 0 } },
     };
     AUTO_JSON json_object *config = json_tokener_parse("{\"region\": \"us-west1\"}");
     cloud_script(steps, ARRAY_COUNT(steps));
@@ -61,6 +69,7 @@ START_TEST(all_is_well)
     cloud_has(report, "project: ok: p1, of the configuration\n");
     cloud_has(report, "service monitoring: ok: on\n");
     cloud_has(report, "permissions for compute: ok: all ");
+    cloud_has(report, "quota: ok: allows 10 more default nodes in us-west1 (CPUS: 3 of 24 in use)\n");
     ck_assert_ptr_null(strstr(report, "failed"));
     ck_assert_ptr_null(strstr(report, "warning"));
 }

@@ -1,0 +1,88 @@
+#!/bin/sh
+# quota.sh - an account with 4 vCPUs: doctor tells what fits, a refusal's advice works, and the README's example runs
+. "${srcdir:-.}/tests/env.sh"
+if [ $# -eq 0 ]; then
+    for cloud in aws gcp azure; do sh "$0" $cloud; done
+    exit
+fi
+# shellcheck source=tests/end_to_end/lib/aws.sh
+. "$srcdir/tests/end_to_end/lib/$1.sh"
+. "$srcdir/tests/end_to_end/lib/cloud_recover.sh"
+cloud_alone "$@"
+"start_$1"
+
+# former: what earlier releases chose for 2 vCPUs
+case $1 in
+aws)
+    key=instance_type default=t3.medium small=t2.small former=c7i.large
+    limit() { cloud_steer settings "{\"vcpu_limit\": $1}"; }
+    types='[one["type"] for one in state["instance"]]'
+    ;;
+gcp)
+    key=machine_type default=e2-medium small=n1-standard-1 former=e2-highcpu-2
+    limit() { cloud_steer settings "{\"quotas\": {\"CPUS_ALL_REGIONS\": $1}}"; }
+    types='[one["machineType"].rpartition("/")[2] for one in state["instances"]]'
+    ;;
+azure)
+    key=vm_size default=Standard_D2s_v5 small=Standard_B1ms former=Standard_F2s_v2
+    limit() { cloud_steer settings "{\"quotas\": {\"cores\": $1}}"; }
+    types='[one["properties"]["hardwareProfile"]["vmSize"] for one in state["virtualMachines"]]'
+    ;;
+esac
+cd "$test_dir" || exit
+# planned CODE FILE [OPTION…]
+planned() {
+    planned_code=$1
+    shift
+    expect "$planned_code" memories plan --provider "$cloud_name" --set "region=$cloud_region" "$@"
+}
+
+limit 4
+expect 0 memories doctor "$1" --region "$cloud_region"
+contains "$out" "warning: quota: allows 2 more default nodes in $cloud_region"
+
+echo "a type, and an odd number of members"
+sed -n '/^```yaml notes.yaml/,/^```$/{/^```/!p}' "$srcdir/README.md" >notes.yaml
+planned 1 notes.yaml
+contains "$err" "say \`$key: $small\`, or use 1 member instead of 3, or "
+planned 0 notes.yaml --set "$key=$small"
+planned 1 notes.yaml --set hardware.cpu.vcpus=2
+echo "$err" | lacks "$key:"
+
+echo "workers go before managers, down to the least that is allowed"
+echo '{topology: swarmed, config: {swarm: {manager_nodes: 3, worker_nodes: 20}}}' >swarm.yaml
+planned 1 swarm.yaml
+contains "$err" "use \`swarm.manager_nodes: 1\` and \`swarm.worker_nodes: 1\`, or "
+planned 1 swarm.yaml --set swarm.min_nodes=2
+echo "$err" | lacks _nodes:
+limit 19
+planned 1 swarm.yaml
+contains "$err" "use \`swarm.worker_nodes: 6\`, or "
+planned 0 swarm.yaml --set swarm.worker_nodes=6
+
+echo "the README's example"
+limit 4
+options=$(sed -n 's/^    memories deploy notes.yaml --provider aws --set region=[^ ]*//p' "$srcdir/README.md")
+# shellcheck disable=SC2086 # several words
+expect 0 "$cloud_program" deploy --no-wait notes.yaml --provider "$1" --set "region=$cloud_region" $options
+cloud_is "$types" "['$default']"
+expect 0 memories doctor "$1" --region "$cloud_region"
+contains "$out" "allows 1 more default node in"
+contains "$out" "2 of 4 in use"
+cloud_gone notes
+
+echo "hardware takes the default, and a node that has another type keeps it"
+cloud_config sized 'hardware: {cpu: {vcpus: 2}}'
+planned 0 sized.yaml
+contains "$out$err" "$default is taken"
+cloud_config old "hardware: {cpu: {vcpus: 2}}, $key: $former"
+cloud_deploy 0 old
+id=$(memories __complete delete standalone- | cut -f 1)
+expect 0 "$cloud_program" update --no-wait old sized.yaml
+cloud_is "$types" "['$former']"
+expect 0 "$cloud_program" heal --no-wait old --node node1 --allow-data-loss
+cloud_is "$types" "['$former']"
+recover_from sized.yaml
+expect 0 "$cloud_program" update --no-wait "$id" sized.yaml
+cloud_is "$types" "['$former']"
+cloud_gone "$id"
