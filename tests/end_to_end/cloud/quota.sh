@@ -60,6 +60,13 @@ planned 1 swarm.yaml
 contains "$err" "use \`swarm.worker_nodes: 6\`, or "
 planned 0 swarm.yaml --set swarm.worker_nodes=6
 
+echo "nodes that exist are counted, and are not advised to change"
+expect 0 "$cloud_program" deploy --no-wait swarm.yaml --name grown --provider "$1" --set "region=$cloud_region" \
+    --set swarm.manager_nodes=1 --set swarm.worker_nodes=1
+expect 1 memories plan --deployment grown --set swarm.worker_nodes=9
+contains "$err" "  use \`swarm.worker_nodes: 8\`, or "
+cloud_gone grown
+
 echo "the README's example"
 limit 4
 options=$(sed -n 's/^    memories deploy notes.yaml --provider aws --set region=[^ ]*//p' "$srcdir/README.md")
