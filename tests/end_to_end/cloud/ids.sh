@@ -33,6 +33,12 @@ if [ "$1" = gcp ]; then
     contains "$(memories logs rare)" "node1 | hail"
     expect 3 memories plan "$file" --set region=us-west1-ai1a
     contains "$err" "us-west1-ai1a is a zone, not a region"
+else
+    for gallery in shared community; do
+        image=/${gallery}Galleries/shop/Images/base/Versions/1.0.0
+        expect 0 memories plan "$file" --resources --set "image=$image" --set network.resource_group=other
+        contains "$out" "\"${gallery}GalleryImageId\""
+    done
 fi
 for verb in logs metrics stop start; do expect 0 memories $verb rare; done
 recover_from "$file"

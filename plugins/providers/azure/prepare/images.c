@@ -78,16 +78,24 @@ size_t images_ask_ahead(struct preparation *preparation, struct question *questi
     return count;
 }
 
+/* The member of an image's reference that takes this id. */
+static const char *member_for(const char *id)
+{
+    if (strcasestr(id, "/SharedGalleries/") == id)
+        return "sharedGalleryImageId";
+    return strcasestr(id, "/CommunityGalleries/") == id ? "communityGalleryImageId" : "id";
+}
+
 static int set_choice(struct preparation *preparation, size_t which, const char *const parts[4], const char *version)
 {
     static const char *const members[] = { "publisher", "offer", "sku" };
     json_object *images = json_get_object(preparation->choices, "images");
     json_object *choice = json_set_new_object(images, architectures[which].name);
     json_object *reference = json_set_new_object(choice, "reference");
-    int failed =
-        json_set_int(choice, "size", UBUNTU_GB) | json_set_string(choice, "asked", asked_image(preparation, which));
+    const char *asked = asked_image(preparation, which);
+    int failed = json_set_int(choice, "size", UBUNTU_GB) | json_set_string(choice, "asked", asked);
     if (!parts)
-        return failed | json_set_string(reference, "id", asked_image(preparation, which));
+        return failed | json_set_string(reference, member_for(asked), asked);
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
         failed |= json_set_string(reference, members[i], parts[i]);
     return failed | json_set_string(reference, "version", version);
@@ -126,7 +134,7 @@ static int32_t choose_image(struct preparation *preparation, size_t which)
 static const char *image_label(struct preparation *preparation, json_object *choice)
 {
     json_object *reference = json_get_object(choice, "reference");
-    const char *id = json_get_string(reference, "id");
+    const char *id = json_get(reference, "publisher") ? NULL : json_get_string(choice, "asked");
     return id ? id
               : plugin_format(preparation->call, "%s:%s:%s:%s", json_get_string(reference, "publisher"),
                               json_get_string(reference, "offer"), json_get_string(reference, "sku"),
