@@ -268,6 +268,8 @@ static int set_option(struct program *program, enum option_id id, const char *va
         return set_output(program, &settings->trace_file, "trace-file", value);
     case OPTION_FAULT:
         return append(&settings->faults, value) ? GO_ON : report_no_memory(program);
+    case OPTION_STAGE:
+        return append(&settings->stages, value) ? GO_ON : report_no_memory(program);
     case OPTION_METRIC:
         return append(&settings->metrics, value) ? GO_ON : report_no_memory(program);
     case OPTION_START:
@@ -441,6 +443,7 @@ void settings_free(struct settings *settings)
     free(settings->sequence);
     free(settings->sets);
     free(settings->secrets);
+    free(settings->stages);
     free(settings->metrics);
     free(settings->isolated);
     free(settings->traces);

@@ -116,6 +116,7 @@ enum option_id {
     OPTION_INTERACTIVE,
     OPTION_TTY,
     OPTION_TRIAL,
+    OPTION_STAGE,
     OPTION_REPORT,
     OPTION_INSTALL,
     OPTION_UNINSTALL,
@@ -199,6 +200,7 @@ struct settings {
     const char *revealed;    /* --reveal */
     const char *from;        /* --from */
     const char *passphrase_file;
+    const char **stages;     /* --stage; ends with NULL */
     const char **metrics;    /* --metric, in this order; ends with NULL */
     const char **isolated; /* --isolate, in this order; ends with NULL */
     const char **traces; /* --trace-plugin, in this order; ends with NULL */

@@ -83,6 +83,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_INTERACTIVE] = { "interactive", NULL, "let it read standard input", WORDS_NONE, 'i' },
     [OPTION_TTY] = { "tty", NULL, "let it use the terminal", WORDS_NONE, 't' },
     [OPTION_TRIAL] = { "trial", NULL, "try it: deploy one node on the account, change it, and remove it again", WORDS_NONE, 0 },
+    [OPTION_STAGE] = { "stage", "NAME", "run the full trial: all, or server, swarm, cluster, private (repeatable)",
+                       WORDS_NONE, 0 },
     [OPTION_REPORT] = { "report", "FILE", "write what the trial found to this file (default: memories-trial-PROVIDER.json)",
                         WORDS_FILE, 0 },
     [OPTION_INSTALL] = { "install", NULL, "have systemd run it with the other options, now and after a reboot", WORDS_NONE, 0 },
@@ -112,7 +114,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY) },
+const struct option_set added_options[] = { { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY) },
                                             { OPTION(REVEAL_VALUES) },
                                             { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
@@ -496,7 +498,8 @@ const struct command commands[] = {
         .arguments = "PROVIDER",
         .summary = "Check whether a provider can work from this machine",
         .details = "With --trial it also deploys one node. First it says what it would create, and what that costs.",
-        .options = { OPTION(SET), OPTION(REGION), OPTION(TRIAL), OPTION(YES), OPTION(REPORT), OPTION(EVENTS) },
+        .options = { OPTION(SET), OPTION(REGION), OPTION(TRIAL), OPTION(STAGE), OPTION(YES), OPTION(REPORT),
+                     OPTION(EVENTS) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_PROVIDER },

@@ -48,6 +48,8 @@ int run_doctor(struct program *program)
     if (!program_has(program, OPTION_TRIAL) &&
         (program_has(program, OPTION_YES) || program_has(program, OPTION_REPORT)))
         return report_usage(program, "--yes and --report are for --trial");
+    if (!program_has(program, OPTION_TRIAL) && program_has(program, OPTION_STAGE))
+        return report_usage(program, "--stage is for --trial");
     program->settings.provider = program->settings.arguments[0];
     int code = configuration_empty(program, &config);
     if (code != EXIT_OK)

@@ -27,23 +27,56 @@ static void print_cost(FILE *stream, json_object *offer)
         fprintf(stream, "It costs %.2f %s an hour at most.\n", per_hour, json_get_string(cost, "currency"));
     else
         fputs("It costs nothing.\n", stream);
+    double total = json_object_get_double(json_get(cost, "total"));
+    if (total > 0)
+        fprintf(stream, "With a full hour for each stage, that is %.2f %s.\n", total,
+                json_get_string(cost, "currency"));
     fprintf(stream, "After %ld minute%s at the latest it is removed.\n", minutes, minutes == 1 ? "" : "s");
+}
+
+static void print_resources(FILE *stream, json_object *offer)
+{
+    json_object *resources = json_get_array(offer, "resources");
+    for (size_t i = 0; i < json_count(resources); i++) {
+        fprintf(stream, "%s%lld ", i ? ", " : "", (long long)json_get_int(json_at(resources, i), "count", 0));
+        text_put(stream, json_get_string(json_at(resources, i), "title"));
+    }
+}
+
+static void print_planned_stage(FILE *stream, json_object *stage)
+{
+    const char *refusal = json_get_string(json_get(stage, "error"), "message");
+    fprintf(stream, "%s: %s. ", json_get_string(stage, "stage"), json_get_string(stage, "summary"));
+    if (refusal) {
+        fputs("It will not be tried: ", stream);
+        text_put(stream, refusal);
+    } else {
+        text_put(stream, json_get_string(stage, "name"));
+        fputs(" has ", stream);
+        print_resources(stream, stage);
+    }
+    fputs(".\n", stream);
 }
 
 static void print_offer(json_object *offer)
 {
     struct wrap wrap;
     FILE *stream = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-    json_object *resources = json_get_array(offer, "resources");
-    fputs("A trial makes the deployment ", stream);
-    text_put(stream, json_get_string(offer, "name"));
-    fputs(", one node with ", stream);
-    for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
-        fprintf(stream, "%s%lld ", i ? ", " : "", (long long)json_object_get_int64(json_get(resource, "count")));
-        text_put(stream, json_get_string(resource, "title"));
+    json_object *stages = json_get_array(offer, "stages");
+    long long minutes = json_get_int(offer, "minutes", 0);
+    if (stages) {
+        fputs("Each stage of the trial makes a deployment, and removes it before the next one begins.\n", stream);
+        for (size_t i = 0; i < json_count(stages); i++)
+            print_planned_stage(stream, json_at(stages, i));
+    } else {
+        fputs("A trial makes the deployment ", stream);
+        text_put(stream, json_get_string(offer, "name"));
+        fputs(", one node with ", stream);
+        print_resources(stream, offer);
+        fputs(".\nIt stops, starts and changes it, and removes all of it again.\n", stream);
     }
-    fputs(".\nIt stops, starts and changes it, and removes all of it again.\n", stream);
+    if (minutes)
+        fprintf(stream, "It takes about %lld minute%s.\n", minutes, minutes == 1 ? "" : "s");
     print_cost(stream, offer);
     wrap_end(&wrap);
 }
@@ -65,6 +98,14 @@ static int confirm(struct program *program, json_object *offer)
 
 /* ---- What it found ---- */
 
+static void print_advice(json_object *error)
+{
+    const char *const parts[] = { json_get_string(error, "cause"), json_get_string(error, "hint") };
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
+        if (parts[i])
+            text_put_line(stdout, "  ", parts[i]);
+}
+
 static void print_step(json_object *step)
 {
     const char *status = json_get_string(step, "status"), *text = json_get_string(step, "text");
@@ -81,18 +122,36 @@ static void print_step(json_object *step)
     text_put(out, text ? text : "-");
     fprintf(out, " (%.1f s)\n", (double)json_object_get_int64(json_get(step, "ms")) / 1000);
     wrap_end(&wrap);
-    const char *const parts[] = { json_get_string(error, "cause"), json_get_string(error, "hint") };
-    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
-        if (parts[i])
-            text_put_line(stdout, "  ", parts[i]);
+    print_advice(error);
+}
+
+static void print_steps(json_object *found)
+{
+    json_object *steps = json_get_array(found, "steps");
+    for (size_t i = 0; i < json_count(steps); i++)
+        print_step(json_at(steps, i));
+}
+
+static void print_stage(json_object *stage)
+{
+    json_object *error = json_get(stage, "error");
+    printf("Stage %s: %s\n", json_get_string(stage, "stage"), json_get_string(stage, "status"));
+    if (error)
+        text_put_line(stdout, "  ", json_get_string(error, "message"));
+    print_advice(error);
+    print_steps(stage);
 }
 
 static void print_found(json_object *found)
 {
-    json_object *steps = json_get_array(found, "steps");
+    json_object *stages = json_get_array(found, "stages");
     const char *removes = json_get_string(found, "remove_with");
-    for (size_t i = 0; steps && i < json_object_array_length(steps); i++)
-        print_step(json_object_array_get_idx(steps, i));
+    print_steps(found);
+    for (size_t i = 0; i < json_count(stages); i++) {
+        if (i)
+            putchar('\n');
+        print_stage(json_at(stages, i));
+    }
     if (removes)
         text_put_line(stdout, "Something is left. Remove it with: ", removes);
 }
@@ -137,6 +196,7 @@ static json_object *ask(struct program *program, const memories_config *config, 
     memories_error *error = NULL;
     struct memories_trial_options options = MEMORIES_TRIAL_OPTIONS_INIT;
     options.flags = flags;
+    options.stages = program->settings.stages;
     char *text = memories_trial(program->context, config, &options, &error);
     if (!(flags & MEMORIES_TRIAL_DRY_RUN))
         progress_end(&program->progress, text != NULL, error);

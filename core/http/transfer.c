@@ -140,8 +140,10 @@ static int set_identity(struct transfer *transfer, const struct memories_http_re
     if (strcmp(request->identity, "deployment") != 0 || !identity)
         return error_set(error, MEMORIES_INVALID, "there is no TLS identity \"%s\" here", request->identity);
     set_blob(easy, CURLOPT_CAINFO_BLOB, identity->ca_certificate);
-    set_blob(easy, CURLOPT_SSLCERT_BLOB, identity->certificate);
-    set_blob(easy, CURLOPT_SSLKEY_BLOB, identity->key);
+    if (identity->certificate && identity->key) {
+        set_blob(easy, CURLOPT_SSLCERT_BLOB, identity->certificate);
+        set_blob(easy, CURLOPT_SSLKEY_BLOB, identity->key);
+    }
     curl.easy_setopt(easy, CURLOPT_CAPATH, NULL); /* only certificates of the deployment's own authority are accepted */
     return 0;
 }

@@ -648,11 +648,14 @@ MEMORIES_API char *memories_doctor(memories_context *context, const memories_con
 struct memories_trial_options {
     uint32_t size;  /* sizeof(struct memories_trial_options) */
     uint32_t flags; /* MEMORIES_TRIAL_DRY_RUN, or 0 */
+    /* The stages of the full trial: "server", "swarm", "cluster", "private", or "all"; the last element is NULL.
+     * NULL: the short trial. Since 1.3. */
+    const char *const *stages;
 };
 /* The defaults. */
-#define MEMORIES_TRIAL_OPTIONS_INIT              \
-    {                                            \
-        sizeof(struct memories_trial_options), 0 \
+#define MEMORIES_TRIAL_OPTIONS_INIT                    \
+    {                                                  \
+        sizeof(struct memories_trial_options), 0, NULL \
     }
 /* The same for languages that can't use the macro. Since 1.2. */
 static inline struct memories_trial_options memories_trial_options_init(void)
@@ -669,7 +672,10 @@ static inline struct memories_trial_options memories_trial_options_init(void)
  * "resources": [{"type", "title", "count"}], "notes"} and, unless it is a dry run, "memories", "abi", "deployment_id",
  * "began_at", "well", "steps": [{"name", "status": "ok" | "failed" | "skipped", "text", "ms", "error"}], "incidents":
  * retries, failures and warnings, and "remove_with": null, or the command that removes what is left. Nothing in it
- * names the account. options may be NULL. To memories_free. Since 1.2. */
+ * names the account. options may be NULL. To memories_free. Since 1.2.
+ * With `stages`, each stage is such a trial with a deployment trial-PROVIDER-STAGE and an hour of its own. What concerns
+ * one deployment is then in its entry of "stages", with "stage", "summary", "minutes", "status": "planned" | "ok" |
+ * "failed" | "not tried", "error" and "delays_ms" (memories-doctor(1)). A failed stage does not end the others. */
 MEMORIES_API char *memories_trial(memories_context *context, const memories_config *config,
                                   const struct memories_trial_options *options, memories_error **error);
 

@@ -58,51 +58,84 @@ static bool says_only_where(json_object *config, json_object *places, const char
     return true;
 }
 
-/* Adds the machine that the provider's description names for trials, unless the caller has chosen one. */
+/* Adds the keys that a configuration lacks, at any depth. */
 static int add_missing(json_object *config, json_object *others)
 {
     int failed = 0;
-    if (!others)
-        return 0;
     json_each_member(others, key, value) {
-        if (!failed && !json_object_object_get_ex(config, key, NULL))
-            failed = json_set(config, key, json_copy(value));
+        if (!json_object_object_get_ex(config, key, NULL))
+            failed |= json_set(config, key, json_copy(value));
+        else if (json_get_object(config, key))
+            failed |= add_missing(json_get_object(config, key), json_get_object(others, key));
     }
     return failed;
 }
 
-static int fill(memories_config *config, json_object *trial)
+static int add_missing_yaml(json_object *config, const char *yaml)
 {
-    if (!config->config)
-        config->config = json_object_new_object();
-    if (!config->topology)
-        config->topology = strdup(TOPOLOGY);
-    if (!config->name)
-        config->name = text_format("trial-%s", config->provider);
-    return !config->config || !config->topology || !config->name ||
-           add_missing(config->config, json_get_object(trial, "config")) ||
-           json_set(config->config, "workload", trial_workload("trial"));
+    AUTO_JSON json_object *others = NULL;
+    return config_parse_value(yaml, "a stage of the trial", &others, NULL) || add_missing(config, others);
 }
 
-memories_config *trial_config(memories_context *context, const memories_config *given, json_object **cost,
-                              memories_error **error)
+int trial_target_open(struct trial_target *target, memories_context *context, const memories_config *given,
+                      memories_error **error)
 {
-    AUTO_CONFIG memories_config *config = config_copy_to_deploy(given, error);
+    memories_config *config = target->config = config_copy_to_deploy(given, error);
     if (!config || check_given(config, error))
-        return NULL;
+        return MEMORIES_INVALID;
     if (!config->provider) {
         error_set(error, MEMORIES_INVALID, "the provider is not known");
         error_hint(error, "name the one that is to be tried");
+        return MEMORIES_INVALID;
+    }
+    target->provider = context_provider(context, config->provider, config->config, error);
+    if (!target->provider)
+        return MEMORIES_FAILED;
+    target->described = json_get_object(target->provider->description, "trial");
+    if (says_only_where(config->config, json_get_array(target->described, "places"), ""))
+        target->cost = json_get_object(target->described, "cost");
+    if (!config->config)
+        config->config = json_object_new_object();
+    if (!config->name)
+        config->name = text_format("trial-%s", config->provider);
+    return config->config && config->name ? 0 : error_no_memory(error);
+}
+
+memories_config *trial_short_config(const struct trial_target *target, memories_error **error)
+{
+    AUTO_CONFIG memories_config *config = config_copy(target->config, error);
+    if (!config || memories_config_set_topology(config, TOPOLOGY, error))
+        return NULL;
+    if (add_missing(config->config, json_get_object(target->described, "config")) ||
+        json_set_new(config->config, "workload", trial_workload("trial")))
+        return error_null(error);
+    return STEAL(config);
+}
+
+json_object *trial_described(const struct trial_target *target, const struct stage *stage)
+{
+    return json_get_object(json_get_object(target->described, "stages"), stage->name);
+}
+
+memories_config *trial_stage_config(const struct trial_target *target, const struct stage *stage, bool is_changed,
+                                    memories_error **error)
+{
+    json_object *described = trial_described(target, stage);
+    if (stage->needs_description && !described) {
+        error_set(error, MEMORIES_UNSUPPORTED, "the provider %s does not offer this stage", target->config->provider);
         return NULL;
     }
-    const struct plugin *provider = context_provider(context, config->provider, config->config, error);
-    if (!provider)
+    AUTO_FREE char *name = text_format("%s-%s", target->config->name, stage->name);
+    AUTO_CONFIG memories_config *config = name ? config_copy(target->config, error) : error_null(error);
+    if (!config || memories_config_set_topology(config, stage->topology, error) ||
+        memories_config_set_name(config, name, error))
         return NULL;
-    json_object *trial = json_get_object(provider->description, "trial");
-    bool is_known = says_only_where(config->config, json_get_array(trial, "places"), "");
-    if (fill(config, trial))
+    json_object *keys = config->config;
+    if (is_changed &&
+        (add_missing(keys, json_get_object(described, "change")) || add_missing_yaml(keys, stage->change)))
         return error_null(error);
-    *cost = is_known ? json_copy(json_get_object(trial, "cost")) : NULL;
+    if (add_missing(keys, json_get_object(described, "config")) || add_missing_yaml(keys, stage->config))
+        return error_null(error);
     return STEAL(config);
 }
 
@@ -151,8 +184,8 @@ static int refuse_former(memories_context *context, const memories_config *confi
     return MEMORIES_CONFLICT;
 }
 
-json_object *trial_offer(memories_context *context, const memories_config *config, json_object *cost, int64_t limit_ms,
-                         memories_error **error)
+static json_object *offer_of(memories_context *context, const memories_config *config, json_object *cost,
+                             int64_t limit_ms, memories_error **error)
 {
     const struct plugin *provider = context_provider(context, config->provider, config->config, error);
     if (!provider || refuse_former(context, config, error))
@@ -166,7 +199,100 @@ json_object *trial_offer(memories_context *context, const memories_config *confi
     if (!resources || json_set(offer, "resources", resources) || json_set_string(offer, "provider", config->provider) ||
         json_set_string(offer, "plugin", provider->version) || json_set_string(offer, "topology", config->topology) ||
         json_set_string(offer, "name", config->name) || json_set_int(offer, "limit_s", limit_ms / 1000) ||
-        json_set(offer, "cost", json_ref(cost)) || json_set(offer, "notes", json_ref(json_get_array(plan, "notes"))))
+        json_set(offer, "cost", json_copy(cost)) || json_set(offer, "notes", json_ref(json_get_array(plan, "notes"))))
+        return error_null(error);
+    return STEAL(offer);
+}
+
+json_object *trial_short_offer(memories_context *context, const struct trial_target *target, memories_error **error)
+{
+    AUTO_CONFIG memories_config *config = trial_short_config(target, error);
+    int64_t limit_ms = context->patience_ms ? context->patience_ms : TRIAL_LIMIT_MS;
+    return config ? offer_of(context, config, target->cost, limit_ms, error) : NULL;
+}
+
+/* ---- The stages ---- */
+
+/* A conflict means that an earlier trial has left a deployment, which is to be removed first. */
+static bool concerns_one_stage(const memories_error *problem)
+{
+    int code = memories_error_code(problem);
+    return code != MEMORIES_CANCELLED && code != MEMORIES_NO_MEMORY && code != MEMORIES_CONFLICT;
+}
+
+static json_object *stage_cost(const struct trial_target *target, const struct stage *stage)
+{
+    json_object *per_hour = json_get(trial_described(target, stage), "per_hour");
+    AUTO_JSON json_object *cost = per_hour ? json_copy(target->cost) : NULL;
+    return json_set(cost, "per_hour", json_copy(per_hour)) ? NULL : STEAL(cost);
+}
+
+/* A stage that can't be planned has the status "not tried", and its error. */
+static json_object *stage_offer(memories_context *context, const struct trial_target *target, const struct stage *stage,
+                                memories_error **problem)
+{
+    AUTO_CONFIG memories_config *config = trial_stage_config(target, stage, false, problem);
+    AUTO_JSON json_object *cost = stage_cost(target, stage), *entry = json_object_new_object();
+    AUTO_JSON json_object *offer = config ? offer_of(context, config, cost, TRIAL_LIMIT_MS, problem) : NULL;
+    static const char *const offered[] = { "name", "topology", "resources", "cost", "notes", NULL };
+    if (json_set_string(entry, "stage", stage->name) || json_set_string(entry, "summary", stage->summary) ||
+        json_set_string(entry, "status", offer ? "planned" : "not tried") ||
+        json_set(entry, "minutes", json_copy(json_get(trial_described(target, stage), "minutes"))) ||
+        (offer ? json_take_members(entry, offer, offered) : json_set_new(entry, "error", error_to_json(*problem))))
+        return NULL;
+    return STEAL(entry);
+}
+
+/* Adds time and cost of the planned stages together. What is unknown of one of them is unknown of all. */
+static int add_totals(json_object *offer, const struct trial_target *target, int64_t limit_ms)
+{
+    json_object *stages = json_get_array(offer, "stages");
+    int64_t minutes = 0, count = 0;
+    double dearest = 0, total = 0;
+    bool has_minutes = true, has_cost = target->cost;
+    for (size_t i = 0; i < json_count(stages); i++) {
+        json_object *stage = json_at(stages, i);
+        if (!json_says(stage, "status", "planned"))
+            continue;
+        double per_hour = json_object_get_double(json_get(json_get(stage, "cost"), "per_hour"));
+        has_cost = has_cost && json_get(stage, "cost");
+        has_minutes = has_minutes && json_get(stage, "minutes");
+        minutes += json_get_int(stage, "minutes", 0);
+        dearest = per_hour > dearest ? per_hour : dearest;
+        total += per_hour;
+        count++;
+    }
+    json_object *cost = has_cost ? json_copy(target->cost) : NULL;
+    return json_set(offer, "cost", cost) ||
+           (cost && (json_set_new(cost, "per_hour", json_new_double(dearest)) ||
+                     json_set_new(cost, "total", json_new_double(total)))) ||
+           json_set(offer, "minutes", has_minutes ? json_object_new_int64(minutes) : NULL) ||
+           json_set_int(offer, "limit_s", (limit_ms ? limit_ms : count * TRIAL_LIMIT_MS) / 1000);
+}
+
+json_object *trial_stages_offer(memories_context *context, const struct trial_target *target, const char *const *names,
+                                memories_error **error)
+{
+    bool chosen[TRIAL_STAGES] = { false };
+    if (stages_choose(names, chosen, error))
+        return NULL;
+    AUTO_JSON json_object *offer = json_object_new_object();
+    json_object *stages = json_set_new_array(offer, "stages");
+    for (size_t i = 0; i < TRIAL_STAGES; i++) {
+        AUTO_ERROR memories_error *problem = NULL;
+        if (!chosen[i])
+            continue;
+        json_object *entry = stage_offer(context, target, &trial_stages[i], &problem);
+        if (!entry || json_add(stages, entry))
+            return error_null(error);
+        if (!concerns_one_stage(problem)) {
+            error_move(error, STEAL(problem));
+            return NULL;
+        }
+    }
+    if (json_set_string(offer, "provider", target->config->provider) ||
+        json_set_string(offer, "plugin", target->provider->version) ||
+        json_set_string(offer, "name", target->config->name) || add_totals(offer, target, context->patience_ms))
         return error_null(error);
     return STEAL(offer);
 }

@@ -2,19 +2,39 @@
 #ifndef SDK_TRIAL_TRIAL_OFFER_H
 #define SDK_TRIAL_TRIAL_OFFER_H
 
-#include "core/context/context.h"
+#include "sdk/trial/stages.h"
+
+/* After this time with one deployment no new step begins, unless the caller has set another limit. */
+#define TRIAL_LIMIT_MS 3600000
 
 /* The workload of the node: memories-server, which answers with this role. New reference. */
 json_object *trial_workload(const char *role);
 
-/* The configuration of the trial's deployment: the caller says the provider and the place, the provider's description
- * says the rest. *cost: {"currency", "per_hour"}, a new reference; NULL: unknown. */
-memories_config *trial_config(memories_context *context, const memories_config *given, json_object **cost,
-                              memories_error **error);
+/* The provider that is tried, and where. */
+struct trial_target {
+    memories_config *config; /* a copy of the caller's, with a name. The other members are borrowed */
+    const struct plugin *provider;
+    json_object *described; /* "trial" of its description, or NULL */
+    json_object *cost;      /* {"currency", "per_hour"} of the short trial; NULL: no cost is known */
+};
+
+/* Fills a target that begins with zeros. The caller has to free its `config` in any case. */
+int trial_target_open(struct trial_target *target, memories_context *context, const memories_config *given,
+                      memories_error **error);
+/* What the provider's description says of a stage, or NULL. */
+json_object *trial_described(const struct trial_target *target, const struct stage *stage);
+
+/* The configuration of a deployment. The caller's keys count first, then the description's, then the stage's.
+ * is_changed: as the step "reconfigure" leaves it. */
+memories_config *trial_short_config(const struct trial_target *target, memories_error **error);
+memories_config *trial_stage_config(const struct trial_target *target, const struct stage *stage, bool is_changed,
+                                    memories_error **error);
 
 /* {"provider", "plugin", "topology", "name", "limit_s", "cost", "resources": [{"type", "title", "count"}], "notes"}.
  * Asks the provider whether this deployment is possible, and changes nothing. New reference. */
-json_object *trial_offer(memories_context *context, const memories_config *config, json_object *cost, int64_t limit_ms,
-                         memories_error **error);
+json_object *trial_short_offer(memories_context *context, const struct trial_target *target, memories_error **error);
+/* The same for the named stages: {"provider", "plugin", "name", "limit_s", "minutes", "cost", "stages"}. */
+json_object *trial_stages_offer(memories_context *context, const struct trial_target *target, const char *const *names,
+                                memories_error **error);
 
 #endif

@@ -18,14 +18,51 @@
 #include "core/base/json.h"
 #include "core/config/config.h"
 #include "core/session/discover.h"
+#include "sdk/trial/recorder.h"
 #include "sdk/trial/trial_offer.h"
 
 /* The pause between two looks for objects that a cloud may hide, or still show, for a while. */
 #define LOOK_MS 2000
+/* The same for logs, a status or a note. */
+#define PAUSE_MS 5000
 
 bool trial_is_cancelled(const struct trial *trial)
 {
     return atomic_load(&trial->context->cancel) != 0;
+}
+
+bool trial_pause(const struct trial *trial, int64_t deadline_ms)
+{
+    int64_t now_ms = clock_monotonic_ms();
+    if (now_ms >= deadline_ms || now_ms >= trial->until_ms)
+        return false;
+    clock_wait(PAUSE_MS, &trial->context->cancel);
+    return !trial_is_cancelled(trial);
+}
+
+int trial_saw(char **text, memories_error **error, const char *format, ...)
+{
+    struct buffer seen = { 0 };
+    va_list arguments;
+    va_start(arguments, format);
+    buffer_vprintf(&seen, format, arguments);
+    va_end(arguments);
+    *text = buffer_take(&seen);
+    return *text ? 0 : error_no_memory(error);
+}
+
+int trial_outcome(memories_deployment *deployment)
+{
+    int failed = deployment ? 0 : MEMORIES_FAILED;
+    memories_deployment_free(deployment);
+    return failed;
+}
+
+json_object *trial_document(char *text, memories_error **error)
+{
+    json_object *document = text ? json_parse(text, "a result in a trial", error) : NULL;
+    memories_free(text);
+    return document;
 }
 
 /* ---- What there is with the deployment's marks ---- */
@@ -147,7 +184,7 @@ static int check_node(struct trial *trial, memories_deployment *deployment, cons
     return failed;
 }
 
-static int deploy(struct trial *trial, char **text, memories_error **error)
+int trial_deploy(struct trial *trial, char **text, memories_error **error)
 {
     memories_context *context = trial->context;
     AUTO_ERROR memories_error *problem = NULL;
@@ -167,20 +204,19 @@ static int deploy(struct trial *trial, char **text, memories_error **error)
         return error_no_memory(error);
     if (!deployment)
         return error_move(error, STEAL(problem));
-    *text = text_format("it works, although %zu answer%s lost on purpose", lost, lost == 1 ? " was" : "s were");
-    return *text ? 0 : error_no_memory(error);
+    return trial_saw(text, error, "it works, although %zu answer%s lost on purpose", lost,
+                     lost == 1 ? " was" : "s were");
 }
 
-static int marks(struct trial *trial, char **text, memories_error **error)
+int trial_marks(struct trial *trial, char **text, memories_error **error)
 {
     size_t marked;
     int failed = await_marks(trial, &marked, error);
-    if (!failed && !(*text = text_format("%zu resource%s found by marks, once each", marked, marked == 1 ? "" : "s")))
-        failed = error_no_memory(error);
-    return failed;
+    return failed ? failed
+                  : trial_saw(text, error, "%zu resource%s found by marks, once each", marked, marked == 1 ? "" : "s");
 }
 
-static int stop(struct trial *trial, char **text, memories_error **error)
+int trial_stop(struct trial *trial, char **text, memories_error **error)
 {
     memories_deployment *deployment = memories_stop(trial->context, trial->id, 0, error);
     memories_deployment *seen = deployment ? memories_show(trial->context, trial->id, error) : NULL;
@@ -195,13 +231,13 @@ static int stop(struct trial *trial, char **text, memories_error **error)
     return failed;
 }
 
-static int start(struct trial *trial, char **text, memories_error **error)
+int trial_start(struct trial *trial, char **text, memories_error **error)
 {
     return check_node(trial, memories_start(trial->context, trial->id, 0, error), "the same node works again", text,
                       error);
 }
 
-static int change(struct trial *trial, char **text, memories_error **error)
+int trial_change(struct trial *trial, char **text, memories_error **error)
 {
     json_object *workload = trial_workload("changed");
     /* The trial's own program need not be watched. */
@@ -210,6 +246,45 @@ static int change(struct trial *trial, char **text, memories_error **error)
         return error_no_memory(error);
     return check_node(trial, memories_update(trial->context, trial->id, trial->config, 0, error),
                       "the same node runs something else", text, error);
+}
+
+int trial_reconfigure(struct trial *trial, char **text, memories_error **error)
+{
+    if (json_equal(trial->config->config, trial->changed->config))
+        return error_set(error, MEMORIES_UNSUPPORTED, "there is nothing to change");
+    memories_config *former = trial->config;
+    trial->config = trial->changed;
+    trial->changed = former;
+    return check_node(trial, memories_update(trial->context, trial->id, trial->config, 0, error),
+                      "the same node has other settings", text, error);
+}
+
+static char *temporary_directory(memories_error **error)
+{
+    const char *temporary = text_of_variable("TMPDIR");
+    AUTO_FREE char *directory = text_format("%s/memories-trial.XXXXXX", temporary ? temporary : "/tmp");
+    if (!directory)
+        return error_null(error);
+    if (mkdtemp(directory))
+        return STEAL(directory);
+    error_set_errno(error, errno, "cannot make a temporary directory");
+    return NULL;
+}
+
+int trial_back_up(struct trial *trial, char **text, memories_error **error)
+{
+    AUTO_FREE char *directory = temporary_directory(error);
+    if (!directory)
+        return MEMORIES_FAILED;
+    AUTO_FREE char *file = text_format("%s/backup", directory);
+    AUTO_JSON json_object *backup =
+        file ? trial_document(memories_backup(trial->context, trial->id, file, NULL, error), error) : error_null(error);
+    directory_remove(directory, NULL);
+    if (!backup)
+        return MEMORIES_FAILED;
+    if (trial->has_note && (json_get_bool(backup, "empty", false) || json_get_bool(backup, "lost", false)))
+        return error_set(error, MEMORIES_FAILED, "the backup lacks the data that were stored");
+    return trial_saw(text, error, "it has %lld bytes", (long long)json_get_int(backup, "bytes", 0));
 }
 
 /* A second context with an empty store. Everything else in the state directory is the same. */
@@ -222,6 +297,7 @@ static memories_context *forgetful_context(const struct trial *trial, const char
     if (!context)
         return NULL;
     context->isolated = json_copy(trial->context->isolated);
+    recorder_attach(trial->recorder, context); /* without memory its calls are not recorded */
     context->store = store_open(directory, error);
     if (context->store)
         return context;
@@ -242,18 +318,14 @@ static int recover_with(struct trial *trial, memories_context *context, char **t
         return error_set(error, MEMORIES_FAILED, "what was found differs from what was deployed: an update would %s %s",
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "operation"),
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "key"));
-    *text = strdup("found with an empty store, as it was deployed");
-    return *text ? 0 : error_no_memory(error);
+    return trial_saw(text, error, "found with an empty store, as it was deployed");
 }
 
-static int recover(struct trial *trial, char **text, memories_error **error)
+int trial_recover(struct trial *trial, char **text, memories_error **error)
 {
-    const char *temporary = text_of_variable("TMPDIR");
-    AUTO_FREE char *directory = text_format("%s/memories-trial.XXXXXX", temporary ? temporary : "/tmp");
+    AUTO_FREE char *directory = temporary_directory(error);
     if (!directory)
-        return error_no_memory(error);
-    if (!mkdtemp(directory))
-        return error_set_errno(error, errno, "cannot make a directory for an empty store");
+        return MEMORIES_FAILED;
     memories_context *context = forgetful_context(trial, directory, error);
     int failed = context ? recover_with(trial, context, text, error) : MEMORIES_FAILED;
     memories_context_free(context);
@@ -261,34 +333,19 @@ static int recover(struct trial *trial, char **text, memories_error **error)
     return failed;
 }
 
-static int delete (struct trial *trial, char **text, memories_error **error)
+int trial_delete(struct trial *trial, char **text, memories_error **error)
 {
     memories_deployment *deployment = memories_delete(trial->context, trial->id, 0, error);
     if (!deployment)
         return MEMORIES_FAILED;
     memories_deployment_free(deployment);
     trial->is_removed = true;
-    *text = strdup("all that is on record is removed");
-    return *text ? 0 : error_no_memory(error);
+    return trial_saw(text, error, "all that is on record is removed");
 }
 
-static int look_again(struct trial *trial, char **text, memories_error **error)
+int trial_look_again(struct trial *trial, char **text, memories_error **error)
 {
     size_t marked;
     int failed = await_marks(trial, &marked, error);
-    if (!failed && !(*text = strdup("nothing with its marks is there any more")))
-        failed = error_no_memory(error);
-    return failed;
+    return failed ? failed : trial_saw(text, error, "nothing with its marks is there any more");
 }
-
-const struct trial_step trial_steps[TRIAL_STEPS] = {
-    { "deploy", "deploying one node; the first answer about each type of resource is lost on purpose", deploy,
-      TRIAL_DEPLOYS },
-    { "marks", "looking for what bears the deployment's marks", marks, TRIAL_USES },
-    { "stop", "switching the node off", stop, TRIAL_USES },
-    { "start", "switching it on again", start, TRIAL_USES },
-    { "change", "changing what it runs", change, TRIAL_USES },
-    { "recover", "finding it with an empty store", recover, TRIAL_USES },
-    { "delete", "removing it", delete, TRIAL_REMOVES },
-    { "left", "looking whether anything is left", look_again, TRIAL_LOOKS_BACK },
-};

@@ -58,7 +58,7 @@ int main(void)
            AT(flags), AT(interval_s), AT(period_s), AT(on_decision), AT(user_data));
 #undef STRUCTURE
 #define STRUCTURE memories_trial_options
-    printf("\"TrialOptions\": [%zu, [%zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags));
+    printf("\"TrialOptions\": [%zu, [%zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags), AT(stages));
     printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE,
            MEMORIES_NO_WAIT, MEMORIES_ALLOW_DATA_LOSS, MEMORIES_ROLL_BACK, MEMORIES_ROTATE_AUTHORITY,
            MEMORIES_TRIAL_DRY_RUN, MEMORIES_LOG_FOLLOW, MEMORIES_ROLL_BACK_UNHEALTHY, MEMORIES_RESTART_AT_ONCE,

@@ -401,6 +401,13 @@ except MemoriesError as error:
         self.assertTrue(report["well"])
         self.assertEqual(manager.list_deployments(), [])
 
+    def test_stages_of_a_trial_are_chosen(self):
+        manager = DeploymentManager()
+        offer = manager.try_provider("local", {"isolation": "process"}, dry_run=True, stages=["private", "server"])
+        self.assertEqual([stage["stage"] for stage in offer["stages"]], ["server", "private"])
+        with self.assertRaisesRegex(Invalid, "the list of stages is empty"):
+            manager.try_provider("local", stages=[])
+
     def test_a_trial_that_is_stopped_leaves_nothing(self):
         texts = []
 

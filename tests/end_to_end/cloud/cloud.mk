@@ -2,3 +2,4 @@
 sanitized_tests += %D%/architecture.sh %D%/exec.sh %D%/later.sh %D%/operators.sh %D%/programs.sh %D%/subnets.sh
 sanitized_tests += %D%/ids.sh %D%/quota.sh
 plain_tests += %D%/guide.sh %D%/moved.sh %D%/simulated_balancer.sh %D%/trial.sh
+sanitized_tests += %D%/trial_stages.sh

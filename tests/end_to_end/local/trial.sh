@@ -31,8 +31,25 @@ contains "$err" "memories-trial-local.json"
 python3 -c 'import json; assert json.load(open("memories-trial-local.json"))["well"]'
 nothing_left
 
+# The stages of the full trial.
+expect 2 memories doctor local --stage all
+expect 2 memories doctor local --trial --stage servers
+contains "$err" "name server, swarm, cluster, private, or all"
+if command -v haproxy >/dev/null; then
+    expect 0 memories doctor local --trial --yes --stage server --stage private --set isolation=process
+    contains "$err" "It costs nothing."
+    contains "$out" "update: none of "
+    contains "$out" "kept: a search at the clients' address finds the note"
+    contains "$out" "backup: it has "
+    contains "$out" "Stage private: not tried"
+    nothing_left
+fi
+
 # Of a provider that says nothing about trials the costs are not known, and what it can't do is no failure.
 expect 1 memories doctor fake --trial
+contains "$err" "What that costs is not known"
+expect 1 memories doctor fake --trial --stage server
+contains "$err" "trial-fake-server has"
 contains "$err" "What that costs is not known"
 
 # Asked to stop, it removes what it made, also when it had come to its end just before.

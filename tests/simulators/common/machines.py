@@ -74,6 +74,8 @@ class Machines:
                 file.write(text)
         if self.root and not os.path.exists(f"{directory}/upper"):
             self.write_image(f"{directory}/upper", machine["image"])
+            if os.path.isdir(f"{self.directory}/.image"):  # what a test adds to it
+                shutil.copytree(f"{self.directory}/.image", f"{directory}/upper", dirs_exist_ok=True)
         self.numbers += 1
         program, *words = self.command(machine, directory)
         self.processes[machine["id"]] = subprocess.Popen([sys.executable, "-S", os.path.join(HERE, program), *words],

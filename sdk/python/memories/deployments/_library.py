@@ -149,7 +149,7 @@ class ExecOptions(ctypes.Structure):
 class TrialOptions(ctypes.Structure):
     """struct memories_trial_options"""
 
-    _fields_ = [("size", c_uint32), ("flags", c_uint32)]
+    _fields_ = [("size", c_uint32), ("flags", c_uint32), ("stages", POINTER(c_char_p))]
 
 
 class AutoscaleOptions(ctypes.Structure):

@@ -456,14 +456,17 @@ class DeploymentManager:
         *,
         changes: Optional[Changes] = None,
         dry_run: bool = False,
+        stages: Optional[Iterable[str]] = None,
     ) -> Document:
         """Deploys one node on the account that the credentials lead to, changes it and removes it again, and reports
         what was found: well, steps, incidents. config: where it is to be, {"region": "us-west-2"}. dry_run: only what
-        would be made, and its cost: per_hour at most, or None where nobody knows."""
+        would be made, and its cost: per_hour at most, or None where nobody knows. stages: those of the full trial,
+        "all" or some of "server", "swarm", "cluster" and "private"; the report then has an entry for each."""
+        options = options_of(TrialOptions, TRIAL_DRY_RUN if dry_run else 0, strings(stages))
 
         def work(call: Call) -> Any:
             with new_config(call, config, Overrides(provider=provider, changes=changes)) as made:
-                return call.ask("trial", made, options_of(TrialOptions, TRIAL_DRY_RUN if dry_run else 0))
+                return call.ask("trial", made, options)
 
         report: Document = make_call(self._settings, work, None if dry_run else "trial")
         return report

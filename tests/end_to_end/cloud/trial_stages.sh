@@ -1,0 +1,46 @@
+#!/bin/sh
+# trial_stages.sh - the full trial tells time and cost first, goes on after a stage that fails or exceeds a quota, and leaves
+# nothing when it is stopped. */trial_booted.sh run its stages on machines
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/aws.sh"
+. "$srcdir/tests/end_to_end/lib/gcp.sh"
+. "$srcdir/tests/end_to_end/lib/azure.sh"
+. "$srcdir/tests/end_to_end/lib/cloud_trial.sh"
+cloud_alone
+
+statuses() { told '", ".join(stage["status"] for stage in d["stages"])'; }
+
+# offered CLOUD SETTINGS COST: each stage fits a quota of 4 vCPUs
+offered() {
+    "start_$1"
+    cloud_steer settings "$2"
+    expect 1 memories doctor "$1" --region "$cloud_region" --trial --stage all
+    for stage in server swarm cluster private; do contains "$err" "trial-$1-$stage has"; done
+    contains "$err" "It takes about 85 minutes."
+    contains "$err" "With a full hour for each stage, that is $3 USD."
+    contains "$err" "nothing was made"
+    cloud_is state '{}'
+}
+offered azure '{"quotas": {"cores": 4}}' 1.40
+offered aws '{"vcpu_limit": 4}' 1.75
+offered gcp '{"quotas": {"CPUS": 4}}' 1.20
+
+cloud_steer settings '{"quotas": {"CPUS": 2}}'
+try_stages 1 cluster
+equal "$(statuses)" "not tried"
+contains "$out" "the nodes need 3 more"
+lacks memories-tests <"$report" # the project, which the refusal names
+
+cloud_steer faults '[{"action": "regionHealthChecks.insert", "kind": "refuse", "count": 0}]'
+try_stages 1 all
+equal "$(statuses)" "failed, not tried, not tried, ok"
+equal "$(told 'steps("server", "failed"), steps("server", "ok")')" "('deploy', 'delete left')"
+equal "$(told 'steps("private", "ok")')" "deploy marks logs reconfigure delete left"
+cloud_steer faults '[]'
+
+# Without machines the server never answers, so the signal comes in the first stage.
+on_progress() { case $1 in *'"converge"'*) [ -n "${is_stopped:-}" ] || kill -TERM "$trial" && is_stopped=yes ;; esac; }
+try_stages 143 private server
+equal "$(statuses)" "failed, not tried"
+printf '%s\n' "$out" | lacks "memories resume"
+equal "$(told 'stages["private"]["error"]["code"]')" cancelled
