@@ -241,6 +241,17 @@ static int warn_of_versions(struct swarm *swarm, json_object *document)
     return 0;
 }
 
+/* Of the first such node: the others have the same image, as a rule. */
+static int warn_of_names(struct swarm *swarm, json_object *document)
+{
+    for (size_t i = 0; i < swarm->count; i++) {
+        const char *problem = swarm_name_problem(swarm, &swarm->nodes[i]);
+        if (problem)
+            return json_add_string(json_ensure_array(document, "warnings"), problem);
+    }
+    return 0;
+}
+
 /* The nodes come in the order of the spec, so the address is a manager's or else an old worker's: these stay longest,
  * and the gateway's certificate has them. */
 static int add_server(struct swarm *swarm, json_object *document, const struct api_state *server)
@@ -277,6 +288,7 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     failed |= json_set(document, "services", json_ref(services));
     failed |= json_count(hung) ? json_set(document, "hung", json_ref(hung)) : 0;
     failed |= warn_of_versions(swarm, document);
+    failed |= warn_of_names(swarm, document);
     failed |= add_environment(swarm, document);
     failed |= add_server(swarm, document, server);
     failed |= add_exec(document);

@@ -337,6 +337,17 @@ const char *listed_hostname(json_object *listed)
     return name ? name : "";
 }
 
+const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *node)
+{
+    const char *name = listed_hostname(node->listed);
+    if (!*name || !strcmp(name, node->name))
+        return NULL;
+    return swarm_keep(swarm, plugin_format(swarm->call,
+                                           "%s has the host name \"%.64s\", so no service can be bound to it; "
+                                           "keep its image from renaming it, and restart the node",
+                                           node->name, name));
+}
+
 const char *listed_role(json_object *listed)
 {
     const char *role = json_get_string(json_get_object(listed, "Spec"), "Role");
@@ -385,7 +396,8 @@ static bool is_entry_of(const struct swarm_node *node, json_object *listed)
     return !node->listed || strcmp(listed_state(listed), "down") != 0;
 }
 
-/* A node that has just joined is listed with its id, but not yet with its name. */
+/* By name and by id. The id goes first: a node that has just joined is listed without a name, and its image may have
+ * given it another. */
 static json_object *positions_of(const struct swarm *swarm)
 {
     AUTO_JSON json_object *positions = json_object_new_object();
@@ -407,8 +419,9 @@ static int32_t match_nodes(struct swarm *swarm)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < count; i++) {
         json_object *listed = json_at(swarm->nodes_listed, i);
-        const char *name = listed_hostname(listed), *id = json_get_string(listed, "ID");
-        int64_t at = *name || !id ? json_get_int(positions, name, -1) : json_get_int(positions, id, -1);
+        const char *id = json_get_string(listed, "ID");
+        int64_t by_name = json_get_int(positions, listed_hostname(listed), -1);
+        int64_t at = id ? json_get_int(positions, id, by_name) : by_name;
         struct swarm_node *node = swarm->namesakes[i] = at < 0 ? NULL : &swarm->nodes[at];
         if (node && is_entry_of(node, listed))
             node->listed = listed;

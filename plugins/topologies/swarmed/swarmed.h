@@ -148,7 +148,7 @@ struct swarm {
     const char *version;              /* "/v1.41": begins every path */
     uint32_t timeout_ms;              /* of one request to a manager; 0: as long as an election takes */
     json_object *nodes_listed;        /* what swarm_read got from the manager; owned */
-    struct swarm_node **namesakes;    /* by position in nodes_listed: the node that is called so; NULL: none */
+    struct swarm_node **namesakes;    /* by position in nodes_listed: the node of that id or name; NULL: none */
     json_object *positions;           /* {id in nodes_listed: position in nodes}; owned */
     json_object *services_listed;
     json_object *tasks_listed;
@@ -234,6 +234,8 @@ struct managers swarm_count_managers(const struct swarm *swarm);
 bool swarm_is_absent(const struct swarm *swarm);
 
 struct swarm_node *swarm_find(struct swarm *swarm, const char *name);
+/* What to tell of a node that the managers list under another name; else NULL. */
+const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *node);
 /* Its machine does not run, or the managers count it as down. */
 bool swarm_node_is_gone(const struct swarm_node *node);
 /* The node of a listed task; NULL: it has none, or one that is not of the deployment. */

@@ -467,10 +467,25 @@ static int32_t await_nodes(struct swarm *swarm)
         "%s does not find back into the swarm, although its engine runs: the managers count it as down", missing->name);
 }
 
+/* Services are bound to a node by its host name, which outlasts the node's id. */
+static void await_names(struct swarm *swarm)
+{
+    json_object *services = json_get_array(swarm->spec, "services");
+    for (size_t i = 0; !swarm->waiting && i < json_count(services); i++) {
+        json_object *service = json_at(services, i), *placement = json_get_object(service, "placement");
+        const struct swarm_node *node = swarm_find(swarm, json_get_string(placement, "node"));
+        const char *problem = node ? swarm_name_problem(swarm, node) : NULL;
+        if (problem)
+            swarm_wait(swarm, "%s waits: %s", json_get_string(service, "name"), problem);
+    }
+}
+
 int32_t form_tidy(struct swarm *swarm)
 {
     int32_t code = forget_lost(swarm);
     if (!code)
         code = correct(swarm);
+    if (!code)
+        await_names(swarm);
     return code ? code : (swarm->waiting ? MEMORIES_OK : await_nodes(swarm));
 }

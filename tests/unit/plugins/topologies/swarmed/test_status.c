@@ -270,6 +270,27 @@ START_TEST(engines_of_different_versions_are_a_warning)
 }
 END_TEST
 
+static void rename_host(const char *node, const char *name)
+{
+    ck_assert(!json_set_string(json_get_object(fake_listed(node), "Description"), "Hostname", name));
+}
+
+START_TEST(a_node_with_another_host_name_is_found_and_told)
+{
+    swarmed_open_formed(1, 2,
+                        "'services':[{'name':'web','image':'web:1','replicas':1,'placement':{'node':'worker-1'}}]");
+    rename_host("worker-2", "two.internal");
+    json_object *status = swarmed_call(swarmed->status);
+    ck_assert_str_eq(json_get_string(status, "status"), "running");
+    ck_assert_str_eq(json_string_at(json_get_array(status, "warnings"), 0),
+                     "worker-2 has the host name \"two.internal\", so no service can be bound to it; keep its image "
+                     "from renaming it, and restart the node");
+    swarmed_until_done(swarmed->converge, 5);
+    rename_host("worker-1", "one.internal");
+    ck_assert_ptr_nonnull(strstr(swarmed_waits(swarmed->converge), "web waits: worker-1 has the host name \"one."));
+}
+END_TEST
+
 START_TEST(services_tell_where_they_answer)
 {
     swarmed_open_formed(1, 2,
@@ -545,6 +566,7 @@ int main(void)
     tcase_add_loop_test(test_case, a_member_tells_who_has_seen_it_fail, 0, ARRAY_COUNT(standings));
     tcase_add_test(test_case, a_member_tells_all_it_knows);
     tcase_add_test(test_case, engines_of_different_versions_are_a_warning);
+    tcase_add_test(test_case, a_node_with_another_host_name_is_found_and_told);
     tcase_add_test(test_case, services_tell_where_they_answer);
     tcase_add_test(test_case, a_service_says_why_it_does_not_run);
     tcase_add_test(test_case, the_latest_failure_is_told);
