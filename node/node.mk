@@ -12,17 +12,26 @@ node_libingress_a_CFLAGS = $(service_cflags)
 # A script becomes a string that core and plugins carry: memories_server.py -> script_memories_server[]
 CLEANFILES += node/memories_server.py.c
 EXTRA_DIST += node/memories_server.py
+node/memories_server.py.c: configure.ac node/node.mk
 .py.py.c:
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/@VERSION@/$(VERSION)/g' -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/[@]VERSION[@]/$(VERSION)/g' -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
 	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
 
 # So does a shell script, which the core carries: node/scripts/node_data.sh -> script_node_data[]
-node_scripts = node/scripts/units.sh node/scripts/unit_logs.sh node/scripts/node_data.sh node/scripts/install_haproxy.sh
+node_scripts = node/scripts/units.sh node/scripts/unit_logs.sh node/scripts/node_data.sh
 CLEANFILES += $(node_scripts:.sh=.sh.c)
 EXTRA_DIST += $(node_scripts)
 .sh.sh.c:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
 	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
+
+# The plugins carry the functions of retry.sh for user data, where each byte counts; the core as a part of a script.
+CLEANFILES += node/retry.sh node/retry.sh.c node/install_haproxy.sh node/install_haproxy.sh.c
+EXTRA_DIST += node/scripts/retry.sh node/scripts/install_haproxy.sh
+node/retry.sh: node/scripts/retry.sh
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) 's/^ *//; /^#/d; /^$$/d' $(srcdir)/node/scripts/retry.sh > $@.tmp && mv $@.tmp $@
+node/install_haproxy.sh: node/retry.sh node/scripts/install_haproxy.sh
+	$(AM_V_GEN)cat node/retry.sh $(srcdir)/node/scripts/install_haproxy.sh > $@.tmp && mv $@.tmp $@
 
 # Modules become one script, and so script_receiver[] and script_updater[]. Each comes after those that it imports.
 receiver_modules = node/receiver/launcher.py node/receiver/server.py

@@ -11,7 +11,7 @@
 
 #define GATEWAY_PAIR "secret:gateway/"
 
-/* The text of node/scripts/install_haproxy.sh. */
+/* The text of node/scripts/retry.sh and install_haproxy.sh. */
 extern const char script_install_haproxy[];
 
 static int set_program(json_object *command, const char *program)

@@ -11,7 +11,7 @@ import subprocess
 import threading
 import time
 from contextlib import suppress
-from typing import Any
+from typing import Any, Callable
 
 from .accounts import accounts, group, owners
 from .node import BLOCK, DATA, IS_LOCAL, SHIPPING, USERS, Refusal, has_systemd, read, spawn
@@ -159,8 +159,11 @@ def restart(outdated: dict[str, Any]) -> dict[str, list[str]]:
 
 
 def run(what: str, command: list[str], timeout_s: float, directory: str = DATA, environment: Any = None,
-        service: str = "") -> None:
-    """Runs a command as root, or in the place of a service. Its output goes to the receiver's log."""
+        service: str = "", on_note: Callable[[str], None] = lambda text: None) -> None:
+    """Runs a command as root, or in the place of a service. Its output goes to the receiver's log.
+
+    on_note gets what it says of its progress, as node/scripts/install_haproxy.sh does.
+    """
     options: dict[str, Any] = {}
     variables, output = dict(os.environ), b""
     if account := accounts.get(service):
@@ -184,6 +187,8 @@ def run(what: str, command: list[str], timeout_s: float, directory: str = DATA, 
                 block = pipe.read(BLOCK)
                 watched = watched if block else [end]
                 output = (output + block)[-4096:]
+                if notes := re.findall(rb"(?m)^memories note: ([ -~]{1,200})", output):
+                    on_note(notes[-1].decode())
                 with suppress(OSError):
                     os.write(1, block)
         if service or end not in ready:  # Until the wait, no other group can have this number.

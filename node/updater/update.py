@@ -72,7 +72,7 @@ def run_commands(settings: Any) -> None:
             job["message"] = what = f"command {index + 1}"
             remember(done=commands[:index])  # It may undo what former ones in its place have done, also if it fails.
             try:
-                run(what, command, 3600)
+                run(what, command, 3600, on_note=lambda text: job.update(message=f"{what}: {text}"))
             finally:
                 if owners():
                     give_data()

@@ -46,7 +46,7 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/worker.h \
 	plugins/common/worker_node.c \
 	plugins/common/worker_plan.c
-nodist_plugins_common_libcommon_la_SOURCES = node/memories_server.py.c
+nodist_plugins_common_libcommon_la_SOURCES = node/memories_server.py.c node/retry.sh.c
 plugins_common_libcommon_la_CFLAGS = $(plugin_cflags)
 plugins_common_libcommon_la_LIBADD = common/base/libbase.la
 plugin_libs = plugins/common/libcommon.la $(JSON_C_LIBS)

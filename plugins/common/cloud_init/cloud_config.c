@@ -41,18 +41,46 @@ bool cloud_config_brings(const char *package)
     return false;
 }
 
+bool cloud_config_has_docker(json_object *bootstrap)
+{
+    json_object *packages = json_get_array(bootstrap, "packages");
+    for (size_t i = 0; i < json_count(packages); i++)
+        if (!strcmp(name_of(json_at(packages, i)), "docker.io"))
+            return true;
+    return false;
+}
+
+/* The functions of node/scripts/retry.sh. */
+extern const char script_retry[];
+
+/* The console can be read without a login, so it gets neither the commands nor their output. It is opened for
+ * each line, because a getty that starts hangs up on all others. In the log, "memories: " marks the end. */
+static const char report_part[] =
+    "tell() { echo \"memories: $*\" 2>/dev/null >>/dev/console; }\n"
+    "say() { echo \"$*\"; tell \"$*\"; }\n"
+    "with_packages() { \"$@\"; }\n"
+    "finish() {\n"
+    "    image=$(sed -n 's/^PRETTY_NAME=//p; s/^serial://p' /etc/os-release /etc/cloud/build.info 2>/dev/null | "
+    "xargs)\n"
+    "    versions=$(with_packages dpkg-query -W -f ' ${Package}=${Version}' cloud-init 2>/dev/null)\n"
+    "    failed=$(systemctl list-units --failed --plain --no-legend | cut -d ' ' -f 1 | xargs)\n"
+    "    tell \"host $(hostname); image $image; packages$versions; failed units: ${failed:-none}\"\n"
+    "    tell \"$*\"\n"
+    "    echo \"memories: $*\"\n"
+    "}\n"
+    "fail() { finish \"$*\"; exit 1; }\n"
+    "tell 'the bootstrap begins'\n";
+
 /* Services that packages bring are not wanted as they come, even when the image has them: ours run instead. */
 static const char install_part[] =
     "if missing; then\n"
     "    printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d\n"
     "    chmod 0755 /usr/sbin/policy-rc.d\n"
-    "    tries=0\n"
-    "    until apt-get -q update && with_packages apt-get -q -y --no-install-recommends install && ! missing; do\n"
-    "        tries=$((tries + 1))\n"
-    "        [ $tries -lt 100 ] || fail \"these packages can't be installed: $(with_packages echo)\"\n"
-    "        sleep 5\n"
-    "    done\n"
+    "    install_all() { with_packages apt_install && ! missing; }\n"
+    "    retry 600 \"install $(with_packages echo)\" install_all\n"
+    "    code=$?\n"
     "    rm -f /usr/sbin/policy-rc.d\n"
+    "    [ $code = 0 ] || fail \"these packages can't be installed: $(with_packages echo)\"\n"
     "fi\n"
     "for unit in $(with_packages dpkg -L |\n"
     "    sed -n 's#^\\(/usr\\)\\{0,1\\}/lib/systemd/system/\\([^/@]*\\.\\(service\\|socket\\)\\)$#\\2#p'); do\n"
@@ -118,33 +146,50 @@ static const char *script_of(struct memories_call *call, const struct cloud_conf
     buffer_add(&script, "#!/bin/sh\n"
                         "# Made by memories: installs, prepares and starts what this node runs.\n"
                         "set -u\n"
-                        "export DEBIAN_FRONTEND=noninteractive\n"
+                        "export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1\n"
                         "mkdir -p " CLOUD_DATA_DIRECTORY " " CLOUD_LOG_DIRECTORY "\n"
-                        "exec >>" CLOUD_LOG_DIRECTORY "/bootstrap.log 2>&1\n"
-                        "fail() { echo \"memories: $*\"; exit 1; }\n"
-                        "units=\"");
+                        "exec >>" CLOUD_LOG_DIRECTORY "/bootstrap.log 2>&1\n");
+    if (json_count(json_get_array(config->bootstrap, "packages")) || config->finally) /* user data are scarce */
+        buffer_add(&script, script_retry);
+    buffer_printf(&script, "%sunits=\"", report_part);
     append_units(&script, json_get_array(config->bootstrap, "services"));
     buffer_add(&script, "\"\n");
     cloud_commands_prepare(&script, config->bootstrap);
     cloud_files_note(&script, config->bootstrap);
     if (config->may_forget) /* before a command or a service changes them */
         buffer_add(&script, "[ -e " KEPT_FILES " ] || sh " KEEP_SCRIPT "\n");
+    if (config->find_data_disk) /* cloud-init goes on when a boot command has failed */
+        buffer_add(&script, "mountpoint -q " CLOUD_DATA_DIRECTORY " || fail 'the data disk is not mounted'\n");
     append_packages(&script, json_get_array(config->bootstrap, "packages"));
     cloud_accounts_create(&script, json_get_array(config->bootstrap, "services"));
     if (config->closed) /* again: only now there is an iptables for sure */
         buffer_add(&script, "sh " CLOUD_FENCE_SCRIPT "\n");
+    if (config->first)
+        buffer_printf(&script, "(\n%s\n) || say 'what comes first failed'\n", config->first);
     cloud_commands_run(&script, config->bootstrap);
     append_ownership(&script, json_get_array(config->bootstrap, "services"), "");
     append_services(&script);
     if (config->finally)
-        buffer_printf(&script, "(\n%s\n) || echo 'memories: what comes last failed'\n", config->finally);
-    buffer_add(&script, "echo 'memories: done'\n");
+        buffer_printf(&script, "(\n%s\n) || say 'what comes last failed'\n", config->finally);
+    buffer_add(&script, "sync -f /etc/\n" /* Ubuntu's images commit their journal only every 30 s */
+                        "finish done\n");
     return buffer_text(&script);
+}
+
+/* The key "hostname" is not enough: Ubuntu on Google Cloud lets cloud-init create no /etc/hostname, and without that
+ * file the name from DHCP wins. */
+static const char *own_name_part(struct memories_call *call, const char *name)
+{
+    struct buffer text = plugin_buffer(call);
+    buffer_add(&text, "echo ");
+    quote_shell(&text, name);
+    buffer_add(&text, " >/etc/hostname\nhostname -F /etc/hostname\n");
+    return buffer_text(&text);
 }
 
 /* At every boot, before anything is started that asks for its name. What cloud-init keeps of this machine and no copy
  * of it remembers the name, whatever the machine is told later. */
-static const char *name_part(struct memories_call *call, const struct cloud_config *config)
+static const char *group_name_part(struct memories_call *call, const struct cloud_config *config)
 {
     struct buffer text = plugin_buffer(call);
     buffer_printf(&text, "%s\nkept=/var/lib/cloud/instance/memories-name\nif [ ! -s $kept ]; then\n    set --",
@@ -224,11 +269,19 @@ static void append_rewrite(struct buffer *text, const struct cloud_config *confi
                      "fi\n");
 }
 
+/* Google's images and hardened ones turn forwarding off whenever their settings are applied again, as by an update of
+ * systemd. This file sorts last. It is in /run and is not applied now, because dockerd sets the policy of FORWARD to
+ * DROP only if it has turned forwarding on itself. */
+static const char forwarding_part[] = "mkdir -p /run/sysctl.d\n"
+                                      "echo net.ipv4.ip_forward=1 >/run/sysctl.d/zz-memories.conf\n";
+
 static const char *boot_part(struct memories_call *call, const struct cloud_config *config)
 {
     struct buffer text = plugin_buffer(call);
     if (config->closed) /* first of all: the rules ended with the last boot, and what follows may fail */
         cloud_fence_append(&text, config->closed, config->agents);
+    if (cloud_config_has_docker(config->bootstrap))
+        buffer_add(&text, forwarding_part);
     if (config->first)
         buffer_printf(&text, "(\n%s\n) || echo 'memories: what comes first failed'\n", config->first);
     if (config->find_data_disk)
@@ -395,10 +448,9 @@ static int32_t render(struct memories_call *call, const struct cloud_config *con
         buffer_printf(&rendering.text, ", \"swap\": {\"filename\": \"/swapfile\", \"size\": %lld, \"maxsize\": %lld}",
                       (long long)config->swap_bytes, (long long)config->swap_bytes);
     buffer_add(&rendering.text, ", \"bootcmd\": [");
-    if (config->names) {
-        add_boot_command(&rendering.text, name_part(call, config));
-        buffer_add(&rendering.text, ", ");
-    }
+    add_boot_command(&rendering.text,
+                     config->names ? group_name_part(call, config) : own_name_part(call, config->hostname));
+    buffer_add(&rendering.text, ", ");
     add_boot_command(&rendering.text, boot_part(call, config));
     buffer_add(&rendering.text, "], \"write_files\": [");
     add_files(&rendering);

@@ -44,9 +44,10 @@ struct cloud_config {
     /* "ADDRESS:PORT …": services of the cloud that tell secrets to whoever asks them on the machine, and that only root
      * and the accounts `agents`, "NAME …", are to reach (fence.h); NULL: everybody reaches them. */
     const char *closed, *agents;
-    /* Shell commands for each boot; NULL: none. Their failure is not the node's. `first` comes before any service starts
-     * and any package is installed. `finally` comes after the bootstrap's commands, unless one of those fails; services
-     * of an earlier boot don't wait for it. */
+    /* Shell commands for each boot; NULL: none. Their failure is not the node's. `first` comes before any service
+     * starts and any package is installed, and again after the packages. `finally` comes after the bootstrap's
+     * commands, unless one of those fails; services of an earlier boot don't wait for it. It has the functions of
+     * node/scripts/retry.sh, and `fail TEXT`. */
     const char *first, *finally;
     const struct cloud_config_file {
         const char *path, *content, *mode;
@@ -67,6 +68,9 @@ int cloud_config_enter(struct memories_call *call, json_object *request, json_ob
 
 /* Whether the text brings this package along, as a file: no distribution has it. */
 bool cloud_config_brings(const char *package);
+
+/* Whether the bootstrap installs a Docker Engine. */
+bool cloud_config_has_docker(json_object *bootstrap);
 
 /* What of it is large, for the message that it is too large: "/a (9000 bytes), /b (800 bytes)". NULL: no memory. */
 const char *cloud_config_large_parts(struct memories_call *call, const struct cloud_config *config);

@@ -45,7 +45,7 @@ launched hardware "$srcdir/examples/custom-hardware.yaml"
 aws_is '[(m["DeviceName"], m["Ebs"]["VolumeSize"], m["Ebs"].get("Iops"), m["Ebs"].get("Throughput")) for m in launches[0]["parameters"]["BlockDeviceMapping"]]' \
     "[('/dev/sda1', '100', '3000', '125'), ('/dev/sdf', '500', '6000', '250')]"
 aws_is 'user_data(launches[0])["swap"]["size"]' 4000000000
-contains "$(aws_ask 'user_data(launches[0])["bootcmd"][0][2]')" 'Amazon Elastic Block Store'
+contains "$(aws_ask 'user_data(launches[0])["bootcmd"][1][2]')" 'Amazon Elastic Block Store'
 gone hardware
 
 launched monitoring "$srcdir/examples/monitoring.yaml"

@@ -122,6 +122,23 @@ balanced_death() {
     wait_until 60 health_is '["healthy", "healthy"]'
 }
 
+has_no_agent_route() { routes=$(in_machine "$1" ip route show table local proto 66) && [ -z "$routes" ]; }
+
+# What an automatic update of systemd does, on all nodes in the same morning.
+balanced_system_update() {
+    for node in manager-1 worker-1; do
+        in_machine "$node" systemctl restart systemd-sysctl systemd-networkd
+        in_machine "$node" systemctl restart systemd-networkd-wait-online
+        wait_until 60 has_no_agent_route "$node"
+        equal "$(in_machine "$node" cat /proc/sys/net/ipv4/ip_forward)" 1
+        contains "$(in_machine "$node" iptables -S FORWARD)" "-P FORWARD DROP"
+        fenced "$node"
+    done
+    wait_until 60 health_is '["healthy", "healthy"]'
+    contains "$(curl -sS --max-time 100 "http://$address/")" " $client http"
+    say "it answers after an update of the nodes' systems"
+}
+
 balanced_swarm() {
     why=$(need_swarm 2>&1) || { echo "$why" && return; }
     expect 0 sh "$srcdir/server/image.sh" "$test_dir/shop/shop" "$test_dir/shop.tar" shop:1
@@ -144,6 +161,8 @@ END_OF_CONFIG
     deploy_balanced swarm
     wait_until 60 health_is '["healthy", "healthy"]'
     contains "$(curl -sS --max-time 100 "http://$address/")" " $client http"
+    contains "$(cat "$MEMORIES_TEST_MACHINES/$(machine_of worker-1)/console")" "memories: host worker-1; image Debian"
+    balanced_system_update
 
     load_url=http://$address/ load_options=
     under_load "a good version" 0 update "$id" --set 'services[0].arguments[2]=two'
@@ -156,6 +175,7 @@ END_OF_CONFIG
     under_load "rotate" 0 rotate "$id"
     under_load "restart in turns" 0 restart "$id"
     wait_until 60 health_is '["healthy", "healthy"]'
+    balanced_system_update
     balanced_death
     equal "$(balancer)" "$balancer"
     gone "$id"

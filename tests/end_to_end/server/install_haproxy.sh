@@ -1,24 +1,24 @@
 #!/bin/sh
-# install_haproxy.sh - a node that installs HAProxy waits for apt's locks, and for no other failure
+# install_haproxy.sh - a node that installs HAProxy outlasts a failing mirror, apt's locks and an interrupted dpkg
 . "${srcdir:-.}/tests/env.sh"
 
 unshare -rm mount -t tmpfs none /run 2>/dev/null || skip "a test can't have mounts of its own here"
 
-cp "$srcdir/node/scripts/install_haproxy.sh" "$test_dir/script"
+sed 's,/proc/uptime,clock,' "$srcdir/node/scripts/retry.sh" "$srcdir/node/scripts/install_haproxy.sh" >"$test_dir/script"
 cd "$test_dir" || exit 1
 mkdir bin
-printf '#!/bin/sh\n' >bin/sleep
-printf '#!/bin/sh\necho "systemctl $*" >>calls\n' >bin/systemctl
+printf '#!/bin/sh\necho $(($(cat clock) + 60)) >clock\n' >bin/sleep # each pause takes a minute
+printf '#!/bin/sh\necho "${0##*/} $*" >>calls\n' | tee bin/dpkg >bin/systemctl
+# Each line of VERB.errors fails one call.
 cat >bin/apt-get <<'END'
 #!/bin/sh
 case $* in *update) verb=update ;; *) verb=install ;; esac
 echo $verb >>calls
-if [ -e "$verb.locked" ]; then
-    rm "$verb.locked"
-    echo 'E: Could not get lock /var/lib/apt/lists/lock. It is held by process 812 (apt-get)' >&2
+if [ -s $verb.errors ]; then
+    head -n 1 $verb.errors >&2
+    sed -i 1d $verb.errors
     exit 100
 fi
-[ -e mirror ] || { echo 'E: Unable to locate package haproxy' >&2; exit 100; }
 [ $verb = update ] || cp bin/sleep bin/haproxy
 END
 chmod +x bin/*
@@ -26,16 +26,37 @@ chmod +x bin/*
 # As on a machine with systemd that has no HAProxy.
 run_script() {
     : >calls
+    echo 0 >clock
+    rm -f bin/haproxy
     unshare -rm sh -c 'mount -t tmpfs none /run && mkdir -p /run/systemd/system || exit 2
         if present=$(PATH=$PATH:/usr/sbin:/sbin command -v haproxy); then mount --bind /dev/null "$present" || exit 2; fi
         PATH=$PWD/bin:$PATH exec sh script'
 }
 
+# fails VERB TIMES MESSAGE
+fails() { for _ in $(seq "$2"); do echo "E: $3"; done >"$1.errors"; }
+disabled="systemctl disable --now haproxy.service"
+
+fails install 1 'Failed to fetch http://me:secret@mirror.example/token/haproxy.deb 503'
+expect 0 run_script
+contains "$out" "memories note: still trying to install HAProxy: E: Failed to fetch http://mirror.example 503"
+equal "$(xargs <calls)" "update install update install $disabled"
+
+fails install 1 "dpkg was interrupted, you must manually run 'dpkg --configure -a' to correct the problem."
+expect 0 run_script
+equal "$(xargs <calls)" "update install dpkg --configure -a update install $disabled"
+
+fails install 15 'Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 812 (apt-get)'
+expect 0 run_script
+equal "$(cat clock)" 900
+
+fails update 99 "The repository 'http://other.example stable Release' does not have a Release file."
+expect 0 run_script
+equal "$(xargs <calls)" "update update update update install $disabled"
+
+rm update.errors
+fails install 99 'Unable to locate package haproxy'
 expect 1 run_script
 contains "$out" "Unable to locate package"
 contains "$out" "let the node reach its package mirror"
-equal "$(xargs <calls)" "update install"
-
-touch mirror update.locked install.locked
-expect 0 run_script
-equal "$(xargs <calls)" "update update install install systemctl disable --now haproxy.service"
+equal "$(cat clock)" 300

@@ -416,6 +416,14 @@ class Release(Case):
             self.assertEqual(node.settle(settings(bundle, commands=[["mkdir", "%p/made"]]), bundle), done("web"))
             self.assertTrue((node.config / "app/made").exists())
 
+    def test_a_command_tells_its_progress(self):
+        node = self.start_first_version()
+        os.mkfifo(node.data / "gate")
+        slow = settings(self.first, commands=[["sh", "-c", "echo 'memories note: trying'; echo hidden; cat %d/gate"]])
+        wait_until(lambda: node.offer(slow)[1]["message"] == "running command 1: trying")
+        (node.data / "gate").write_text("")
+        self.assertEqual(node.settle(slow), done("web"))
+
     def test_a_command_makes_the_program(self):
         node, second = self.start_first_version(), version("two")
         wanted = {**settings(second, commands=[["true"]]), "services": [{"name": "web", "command": ["%p/made"]}]}

@@ -28,6 +28,7 @@ import host
 OWN = ("/etc", "/opt", "/usr/local", "/var/lib", "/var/log")
 UNITS = "/etc/systemd/system"
 DATA = "/var/lib/memories"
+HOST_NAME_MAX = 64
 
 # Programs of a machine that this one has not.
 STUBS = {"systemctl": "printf '%s\\n' \"$*\" >\"$MACHINE/control\"",
@@ -182,9 +183,20 @@ class Machine:
 
     # ---- Boot and shutdown ----
 
+    def first_name(self, given, booted):
+        """An image with DIRECTORY/dhcp_hostname has no /etc/hostname, and lets cloud-init create none, as Ubuntu 24.04
+        on Google Cloud. Until there is one, the name of the lease replaces that of the user data."""
+        leased = f"{self.directory}/dhcp_hostname"
+        if not os.path.exists(leased):
+            return given.get("hostname", "nameless")
+        if not booted and os.path.exists("/etc/hostname"):
+            os.unlink("/etc/hostname")
+        with open("/etc/hostname" if os.path.exists("/etc/hostname") else leased, encoding="ascii") as file:
+            return file.read().strip()[:HOST_NAME_MAX]
+
     def boot(self):
         given, booted = self.user_data(), os.path.exists(f"{self.directory}/booted")
-        name = given.get("hostname", "nameless").encode()
+        name = self.first_name(given, booted).encode()
         host.checked(host.libc.sethostname(name, len(name)))
         os.makedirs("/var/lib/cloud/instance", exist_ok=True)
         for command in given.get("bootcmd", []):

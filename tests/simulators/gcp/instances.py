@@ -16,12 +16,17 @@ VALUE_MAX, METADATA_MAX = 262144, 524288
 GONE = ("TERMINATED", "STOPPING")
 IMAGE = image.of_cloud("GCE", {"system-product-name": "Google Compute Engine"},
                        "169.254.169.254 metadata.google.internal metadata\n")
-# Of Google's guest agent: the addresses of load balancers become local ones.
+# As in GoogleCloudPlatform/guest-configs.
+IMAGE["/etc/sysctl.d/60-gce-network-security.conf"] = \
+    "net.ipv4.ip_forward=0\nnet.ipv4.conf.all.rp_filter=1\nnet.ipv4.conf.default.rp_filter=1\n"
+# Of Google's guest agent: the addresses of load balancers become local ones. It does not put back a route that is lost.
 IMAGE["/usr/lib/guest-agent"] = """\
 url=http://169.254.169.254/computeMetadata/v1/instance/network-interfaces/0/forwarded-ips
 ask() { curl -sf -H 'Metadata-Flavor: Google' "$url/$1"; }
 while sleep 2; do
-    for number in $(ask ''); do ip route replace local "$(ask "$number")" dev eth0 proto 66; done
+    wanted=$(for number in $(ask ''); do ask "$number"; echo; done)
+    [ "$wanted" = "$known" ] || for address in $wanted; do ip route replace local "$address" dev eth0 proto 66; done
+    known=$wanted
 done
 """
 IMAGE["/etc/systemd/system/guest-agent.service"] = "[Service]\nExecStart=/bin/sh /usr/lib/guest-agent\n"
@@ -353,7 +358,8 @@ def machine(project, instance):
     nic = instance["networkInterfaces"][0]
     public = [config["natIP"] for config in nic.get("accessConfigs", ()) if "natIP" in config]
     return {"id": f"instance-{instance['id']}", "address": nic["networkIP"], "public": public[0] if public else None,
-            "data": user_data(instance), "files": {"local_hostname": hostname(instance) + "\n"}, "image": IMAGE,
+            "data": user_data(instance), "image": IMAGE,
+            "files": dict.fromkeys(("local_hostname", "dhcp_hostname"), hostname(instance) + "\n"),
             "disks": [["/dev/disk/by-id/google-" + disk["deviceName"], int(disk["diskSizeGb"]) << 30]
                       for disk in instance["disks"][1:]],
             "rules": list(rules(project, instance))}

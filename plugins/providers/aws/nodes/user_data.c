@@ -98,8 +98,8 @@ static const char *agent_configuration(struct memories_call *call, json_object *
 /* The fingerprint of the key that Amazon signs the agent's packages with, from the manual of CloudWatch. */
 #define AGENT_KEY "937616F3450B7D806CBD9725D58167303B789C72"
 
-/* Each region has the agent in a bucket of its own, which is there in all partitions. At the first boot of Ubuntu its
- * own updates hold dpkg's lock for minutes. The key may come from anywhere: its fingerprint is what counts. */
+/* Each region has the agent in a bucket of its own, which is there in all partitions. The key may
+ * come from anywhere: its fingerprint is what counts. */
 static const char *agent_installation(struct memories_call *call, json_object *inputs)
 {
     const char *region = json_get_string(json_get_object(inputs, "home"), "region");
@@ -112,12 +112,16 @@ static const char *agent_installation(struct memories_call *call, json_object *i
         "if [ ! -x $agent ]; then\n"
         "    deb=$(mktemp --suffix=.deb) bucket=https://amazoncloudwatch-agent-%s.s3.%s.%s\n"
         "    package=$bucket/ubuntu/%s/latest/amazon-cloudwatch-agent.deb key=assets/amazon-cloudwatch-agent.gpg\n"
-        "    fetch() { curl -sSf --retry 20 --retry-all-errors --retry-delay 5 -o \"$1\" \"$2\"; }\n"
-        "    install() { apt-get -q -y -o DPkg::Lock::Timeout=1200 install \"$1\"; }\n"
-        "    fetch \"$deb\" $package && fetch \"$deb.sig\" $package.sig\n"
-        "    curl -sf -o \"$deb.key\" $bucket/$key ||\n"
-        "        fetch \"$deb.key\" https://amazoncloudwatch-agent.s3.amazonaws.com/$key\n"
-        "    command -v gpgv >/dev/null || install gpgv\n"
+        "    trap 'rm -f \"$deb\"*' EXIT\n"
+        "    step() { retry 300 'install the CloudWatch agent' \"$@\" ||\n"
+        "        fail \"the CloudWatch agent can't be installed\"; }\n"
+        "    fetch() {\n"
+        "        download \"$deb\" $package && download \"$deb.sig\" $package.sig || return\n"
+        "        download \"$deb.key\" $bucket/$key ||\n"
+        "            download \"$deb.key\" https://amazoncloudwatch-agent.s3.amazonaws.com/$key\n"
+        "    }\n"
+        "    step fetch\n"
+        "    command -v gpgv >/dev/null || step apt_install gpgv\n"
         "    if grep -q '^-----BEGIN' \"$deb.key\"; then\n"
         "        tr -d '\\r' <\"$deb.key\" | sed '1,/^$/d; /^[=-]/d' | base64 -d >\"$deb.ring\"\n"
         "    else\n"
@@ -126,8 +130,7 @@ static const char *agent_installation(struct memories_call *call, json_object *i
         "    gpgv --status-fd 1 --keyring \"$deb.ring\" \"$deb.sig\" \"$deb\" |\n"
         "        grep -q ' VALIDSIG .* " AGENT_KEY "$' ||\n"
         "        fail 'the CloudWatch agent is not installed: its package has no signature of Amazon'\n"
-        "    install \"$deb\"\n"
-        "    rm -f \"$deb\"*\n"
+        "    step apt_get install \"$deb\"\n"
         "fi\n"
         "$agent -a fetch-config -m ec2 -s -c file:" AGENT_CONFIGURATION,
         region, region, aws_partition_of(region)->dns_suffix, is_arm ? "arm64" : "amd64");

@@ -8,18 +8,20 @@
 #include "plugins/common/cloud_init/cloud_config.h"
 #include "plugins/providers/gcp/objects/marks.h"
 
-/* The agent's package brings a configuration, so ours is copied after the installation. At the first boot Ubuntu's own
- * updates hold dpkg's lock for minutes. */
-const char agent_installation[] = "if ! dpkg -s google-cloud-ops-agent >/dev/null 2>&1; then\n"
-                                  "    script=$(mktemp)\n"
-                                  "    curl -sSf --retry 20 --retry-all-errors --retry-delay 5 -o \"$script\" "
-                                  "https://dl.google.com/cloudagents/add-google-cloud-ops-agent-repo.sh\n"
-                                  "    bash \"$script\"\n"
-                                  "    rm -f \"$script\"\n"
-                                  "    apt-get -q -y -o DPkg::Lock::Timeout=1200 install google-cloud-ops-agent\n"
-                                  "fi\n"
-                                  "cp " AGENT_CONFIGURATION " /etc/google-cloud-ops-agent/config.yaml\n"
-                                  "systemctl restart google-cloud-ops-agent";
+/* The agent's package brings a configuration, so ours is copied after the installation. */
+const char agent_installation[] =
+    "if ! dpkg -s google-cloud-ops-agent 2>/dev/null | grep -q 'ok installed'; then\n"
+    "    script=$(mktemp) url=https://dl.google.com/cloudagents/add-google-cloud-ops-agent-repo.sh\n"
+    "    trap 'rm -f \"$script\"' EXIT\n"
+    "    install_agent() {\n"
+    "        download \"$script\" $url || return\n"
+    "        bash \"$script\"\n"
+    "        apt_install google-cloud-ops-agent\n"
+    "    }\n"
+    "    retry 300 'install the Ops Agent' install_agent || fail \"the Ops Agent can't be installed\"\n"
+    "fi\n"
+    "cp " AGENT_CONFIGURATION " /etc/google-cloud-ops-agent/config.yaml\n"
+    "systemctl restart google-cloud-ops-agent";
 
 /* A file as a log of its own, whose entries tell service and deployment. */
 static int add_log(struct memories_call *call, json_object *logging, json_object *agent, const char *service)

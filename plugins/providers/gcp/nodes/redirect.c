@@ -52,21 +52,26 @@ int redirect_set(json_object *inputs, json_object *balancer)
 }
 
 /* What comes in from the network, and is not for the node's own address, is for a balancer's. */
-static const char prologue[] =
-    "route=$(ip -o route get 169.254.169.254)\n"
-    "device=${route#* dev } own=${route#* src }\n"
-    "redirect() {\n"
-    "    set -- PREROUTING -i \"${device%% *}\" ! -d \"${own%% *}\" -p tcp --dport \"$1\" \\\n"
-    "        -j DNAT --to-destination \"${own%% *}:$2\"\n"
-    "    iptables -w -t nat -C \"$@\" 2>/dev/null || iptables -w -t nat -A \"$@\" ||\n"
-    "        echo \"memories: what the load balancer sends can't be led to the gateway\"\n"
-    "}\n";
+#define PROLOGUE                                                                            \
+    "command -v iptables >/dev/null || exit 0\n"                                            \
+    "route=$(ip -o route get 169.254.169.254)\n"                                            \
+    "device=${route#* dev } own=${route#* src }\n"                                          \
+    "balanced() {\n"                                                                        \
+    "    set -- PREROUTING -i \"${device%% *}\" ! -d \"${own%% *}\" -p tcp \"$@\"\n"        \
+    "    iptables -w -t nat -C \"$@\" 2>/dev/null || iptables -w -t nat -A \"$@\" ||\n"     \
+    "        echo \"memories: what the load balancer sends can't be led to the gateway\"\n" \
+    "}\n"
+
+/* Docker enters its chain of published ports only for local addresses. It takes over a chain that exists, and leaves
+ * others' jumps to it alone. */
+const char redirect_to_docker[] = PROLOGUE "iptables -w -t nat -N DOCKER 2>/dev/null\n"
+                                           "balanced -j DOCKER\n";
 
 const char *redirect_commands(struct memories_call *call, json_object *inputs)
 {
     json_object *exceptions = json_get_array(inputs, "redirect");
     struct buffer text = plugin_buffer(call);
-    buffer_add(&text, prologue);
+    buffer_add(&text, PROLOGUE "redirect() { balanced --dport \"$1\" -j DNAT --to-destination \"${own%% *}:$2\"; }\n");
     for (size_t i = 0; i < json_count(exceptions); i++)
         buffer_printf(&text, "redirect %d %d\n", (int)json_get_int(json_at(exceptions, i), "port", 0),
                       (int)json_get_int(json_at(exceptions, i), "node_port", 0));

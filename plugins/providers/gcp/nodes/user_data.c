@@ -51,16 +51,18 @@ static bool has_account_for_all(struct memories_call *call, json_object *inputs)
 }
 
 /* A gateway passes its check without the rules, so they must be there before it starts. At the first boot iptables may
- * be missing: then they come after the packages, and before the agent, whose installation may take minutes.
- * *bootstrap: the caller's to put. */
+ * be missing: then they come after the packages. *bootstrap: the caller's to put. */
 static int add_redirect(struct memories_call *call, json_object *inputs, struct cloud_config *config,
                         json_object **bootstrap)
 {
-    const char *commands = redirect_commands(call, inputs);
-    config->bootstrap = *bootstrap = redirect_bootstrap(inputs);
-    config->first = commands ? plugin_format(call, "command -v iptables >/dev/null || exit 0\n%s", commands) : NULL;
-    config->finally = commands ? plugin_format(call, "%s%s", commands, config->finally ? config->finally : "") : NULL;
-    return config->bootstrap && config->first && config->finally ? 0 : MEMORIES_NO_MEMORY;
+    if (json_get(inputs, "redirect")) {
+        config->bootstrap = *bootstrap = redirect_bootstrap(inputs);
+        config->first = redirect_commands(call, inputs);
+        return config->bootstrap && config->first ? 0 : MEMORIES_NO_MEMORY;
+    }
+    if (cloud_config_has_docker(config->bootstrap))
+        config->first = redirect_to_docker;
+    return 0;
 }
 
 static int32_t render(struct memories_call *call, json_object *inputs, const char *const *nodes,
@@ -83,7 +85,7 @@ static int32_t render(struct memories_call *call, json_object *inputs, const cha
     if ((count > 1 && !config.find_place) || (config.file_count && !agent.content))
         return plugin_no_memory(call);
     AUTO_JSON json_object *bootstrap = NULL;
-    if (json_get(inputs, "redirect") && add_redirect(call, inputs, &config, &bootstrap))
+    if (add_redirect(call, inputs, &config, &bootstrap))
         return plugin_no_memory(call);
     return user_data_fit(call, &config, nodes[0], &limit, text, &bytes);
 }

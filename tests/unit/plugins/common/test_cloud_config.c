@@ -59,6 +59,16 @@ static const char *file_of(json_object *document, const char *path, const char *
     return NULL;
 }
 
+static const char *name_script(json_object *document)
+{
+    return json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 0), 2));
+}
+
+static const char *boot_script(json_object *document)
+{
+    return json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 1), 2));
+}
+
 static void contains(const char *text, const char *part)
 {
     ck_assert_msg(strstr(text, part) != NULL, "not found: %s\n--- in\n%s", part, text);
@@ -72,6 +82,8 @@ START_TEST(files_have_their_content_and_secrets)
     ck_assert_str_eq(file_of(document, "/etc/memories/tls/node.key", "0600"), "fake secret:node/node1/key");
     ck_assert_str_eq(file_of(document, "/var/lib/memories/motd", "0640"), "100% in /var/log/memories\n\"quoted\"\t");
     contains(file_of(document, "/usr/local/bin/memories-server", "0755"), "#!/usr/bin/env python3");
+    ck_assert_ptr_null(strstr(file_of(document, "/usr/local/bin/memories-server", "0755"), "@VERSION@"));
+    ck_assert_str_eq(name_script(document), "echo 'node1' >/etc/hostname\nhostname -F /etc/hostname\n");
     ck_assert_ptr_null(json_get(document, "swap"));
 }
 END_TEST
@@ -102,7 +114,7 @@ START_TEST(machines_that_are_told_the_same_have_names_of_their_own)
     ck_assert(!json_get(document, "hostname") && !json_get(document, "manage_etc_hosts"));
     ck_assert(json_get_bool(document, "preserve_hostname", false));
     ck_assert_uint_eq(json_count(json_get_array(document, "bootcmd")), 2);
-    const char *script = json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 0), 2));
+    const char *script = name_script(document);
     static const struct {
         const char *place, *kept;
     } cases[] = { { "0", "worker-1" }, { "2", "worker-7" }, { "3", "" } };
@@ -223,7 +235,7 @@ START_TEST(a_service_has_an_account_of_its_own)
     contains(bootstrap, "\nfor account in memories-web; do\n");
     contains(bootstrap, "\nsh /usr/local/lib/memories/accounts\nsystemctl daemon-reload");
     contains(file_of(document, "/etc/logrotate.d/memories", "0644"), "    su root root\n");
-    const char *boot = json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 0), 2));
+    const char *boot = boot_script(document);
     check_syntax(boot);
     contains(boot, "--frequency always\n    sh /usr/local/lib/memories/accounts\n");
 }
@@ -284,7 +296,7 @@ START_TEST(services_that_are_not_wanted_any_more_go)
 {
     AUTO_JSON json_object *bootstrap = json_tokener_parse(bootstrap_text);
     AUTO_JSON json_object *document = render(&(struct cloud_config){ .hostname = "node1", .bootstrap = bootstrap });
-    const char *script = json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 0), 2));
+    const char *script = boot_script(document);
     check_syntax(script);
     contains(script, "\n    cloud-init single --name write_files --frequency always\n"
                      "    for unit in /etc/systemd/system/memories-*.service; do\n"
@@ -371,7 +383,7 @@ START_TEST(only_root_and_agents_reach_what_tells_secrets)
     AUTO_JSON json_object *bootstrap = json_tokener_parse(bootstrap_text);
     AUTO_JSON json_object *document = render(&(struct cloud_config){
         .hostname = "node1", .bootstrap = bootstrap, .closed = "169.254.169.254:80", .agents = "none agent" });
-    const char *boot = json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 0), 2));
+    const char *boot = boot_script(document);
     const char *fence = strstr(boot, "\nservices="), *end = fence ? strstr(fence, "\nEND\n") : NULL;
     check_syntax(boot);
     ck_assert_msg(end != NULL, "there is no such script");
@@ -413,7 +425,7 @@ START_TEST(only_an_empty_disk_is_formatted_and_only_at_the_first_boot)
     AUTO_JSON json_object *bootstrap = json_tokener_parse("{}");
     AUTO_JSON json_object *document = render(&(struct cloud_config){
         .hostname = "n", .bootstrap = bootstrap, .find_data_disk = "find_data_disk() { cat disk; }" });
-    const char *script = json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 0), 2));
+    const char *script = boot_script(document);
     char directory[] = "/tmp/memories-disks.XXXXXX", command[8192];
     ck_assert_ptr_nonnull(mkdtemp(directory));
     setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1);
@@ -446,18 +458,12 @@ START_TEST(disks_are_found_and_swap_is_made)
                                        .bootstrap = bootstrap,
                                        .swap_bytes = 4000000000,
                                        .find_data_disk = "find_data_disk() { echo /dev/sdf; }" });
-    json_object *boot = json_at(json_get_array(document, "bootcmd"), 0);
-    const char *script = json_object_get_string(json_at(boot, 2));
+    const char *script = boot_script(document);
     check_syntax(script);
     contains(script, "find_data_disk() { echo /dev/sdf; }\n");
     ck_assert_int_eq(json_get_int(json_get_object(document, "swap"), "size", 0), 4000000000);
 }
 END_TEST
-
-static const char *boot_script(json_object *document)
-{
-    return json_object_get_string(json_at(json_at(json_get_array(document, "bootcmd"), 0), 2));
-}
 
 /* ---- Boots with other commands and files, in a directory that stands for the node ---- */
 
@@ -489,7 +495,7 @@ static const struct {
 
 static const char node_shell[] =
     "here() { printf %s \"$1\" | sed \"s#/usr/local/lib/memories#$PWD/lib#g; s#/var/lib/memories#$PWD/data#g;"
-    " s#/var/log/memories#$PWD/log#g; s#/etc/#$PWD/etc/#g\"; }\n"
+    " s#/var/log/memories#$PWD/log#g; s#/etc/#$PWD/etc/#g; s#/dev/console#$PWD/console#g\"; }\n"
     "cd \"$NODE\" && PATH=$PWD/bin:$PATH || exit\n"
     "if [ ! -e lib ]; then\n"
     "    mkdir bin lib data && here \"$RELEASED\" >lib/bootstrap && touch lib/commands-done\n"
@@ -520,6 +526,66 @@ START_TEST(changed_commands_run_and_unwanted_files_go)
         ck_assert_msg(system(node_shell) == 0, "boot %zu in %s", i + 1, directory);
     }
     ck_assert_int_eq(system("rm -r \"$NODE\""), 0);
+}
+END_TEST
+
+/* ---- The console ---- */
+
+/* The mirror fails $FAILURES times, and each pause takes a minute. */
+static const char console_shell[] =
+    "cd \"$NODE\" && mkdir -p etc usr/sbin usr/local/lib/memories && echo PRETTY_NAME=Linux >etc/os-release || exit\n"
+    "clock=0; now() { echo $clock; }\n"
+    "sleep() { clock=$((clock + 60)); }; hostname() { echo n; }\n"
+    "sync() { :; }; dpkg() { :; }; mountpoint() { $IS_MOUNTED; }\n"
+    "systemctl() { [ $1 != list-units ] || echo 'a.service loaded failed'; }\n"
+    "fake_query() { printf ' cloud-init=24'; [ -e \"$NODE/installed\" ]; }\n"
+    "fake_apt() { [ $clock -ge $((FAILURES * 60)) ] && touch installed || ! echo 'E: http://u:hidden@m/hidden 503'; }\n"
+    "(eval \"$(printf %s \"$SCRIPT\" | sed -E \"s#/(usr|var|etc)/#$PWD&#g; s#/dev/console#$PWD/console#g;"
+    " s/apt-get/fake_apt/; s/dpkg-query/fake_query/; s/^now.*//\")\")\n"
+    "uniq console; ls usr/sbin; rm -r \"$NODE\"";
+
+#define BEGUN "memories: the bootstrap begins\n"
+#define TRYING "memories: still trying to install tool: E: http://m 503\n"
+#define FACTS "memories: host n; image Linux; packages cloud-init=24; failed units: a.service\n"
+
+static const struct {
+    const char *failures, *is_mounted, *command, *console;
+} consoles[] = {
+    { "0", "true", "echo hidden", BEGUN FACTS "memories: done\n" },
+    { "1", "true", "true", BEGUN TRYING FACTS "memories: done\n" },
+    { "9", "true", "true", BEGUN TRYING FACTS "memories: done\n" },
+    { "99", "true", "true", BEGUN TRYING FACTS "memories: these packages can't be installed: tool\n" },
+    { "0", "true", "echo hidden; false", BEGUN FACTS "memories: command 1 failed\n" },
+    { "0", "false", "true", BEGUN FACTS "memories: the data disk is not mounted\n" },
+};
+
+START_TEST(the_console_tells_failures_and_no_secret)
+{
+    AUTO_JSON json_object *bootstrap = json_tokener_parse(
+        plugin_format(call, "{\"packages\": [{\"name\": \"tool\"}], \"commands\": [[\"sh\", \"-c\", \"%s\"]]}",
+                      consoles[_i].command));
+    AUTO_JSON json_object *document =
+        render(&(struct cloud_config){ .hostname = "n", .bootstrap = bootstrap, .find_data_disk = "" });
+    char directory[] = "/tmp/memories-console.XXXXXX", seen[1024];
+    ck_assert_ptr_nonnull(mkdtemp(directory));
+    setenv("NODE", directory, true);
+    setenv("SCRIPT", file_of(document, CLOUD_SCRIPT, "0755"), true);
+    setenv("FAILURES", consoles[_i].failures, true);
+    setenv("IS_MOUNTED", consoles[_i].is_mounted, true);
+    FILE *output = popen(console_shell, "r");
+    ck_assert_ptr_nonnull(output);
+    seen[fread(seen, 1, sizeof seen - 1, output)] = '\0';
+    ck_assert_int_eq(pclose(output), 0);
+    ck_assert_str_eq(seen, consoles[_i].console);
+}
+END_TEST
+
+START_TEST(only_nodes_with_docker_keep_forwarding)
+{
+    AUTO_JSON json_object *bootstrap =
+        json_tokener_parse(_i ? "{\"packages\": [{\"name\": \"docker.io\"}]}" : bootstrap_text);
+    AUTO_JSON json_object *document = render(&(struct cloud_config){ .hostname = "n", .bootstrap = bootstrap });
+    ck_assert_int_eq(strstr(boot_script(document), "net.ipv4.ip_forward=1") != NULL, _i);
 }
 END_TEST
 
@@ -612,6 +678,7 @@ int main(void)
     Suite *suite = suite_create("cloud_config");
     TCase *cases = tcase_create("render");
     tcase_add_checked_fixture(cases, set_up, tear_down);
+    tcase_set_timeout(cases, 60);
     tcase_add_test(cases, files_have_their_content_and_secrets);
     tcase_add_test(cases, machines_that_are_told_the_same_have_names_of_their_own);
     tcase_add_test(cases, a_static_address_takes_the_place_of_its_specifier);
@@ -628,6 +695,8 @@ int main(void)
     tcase_add_test(cases, only_root_and_agents_reach_what_tells_secrets);
     tcase_add_test(cases, a_node_that_has_its_secrets_is_told_none);
     tcase_add_test(cases, changed_commands_run_and_unwanted_files_go);
+    tcase_add_loop_test(cases, the_console_tells_failures_and_no_secret, 0, (int)ARRAY_COUNT(consoles));
+    tcase_add_loop_test(cases, only_nodes_with_docker_keep_forwarding, 0, 2);
     tcase_add_test(cases, a_missing_secret_is_told);
     tcase_add_test(cases, memory_may_run_out_anywhere);
     suite_add_tcase(suite, cases);

@@ -81,12 +81,12 @@ START_TEST(the_data_disk_is_known_by_the_name_it_was_attached_as)
 {
     AUTO_JSON json_object *inputs = parsed("{'home':{'region':'us-west-2'},'volumes':{'data':{}},'bootstrap':{}}");
     const char *node = "node1", *data = NULL;
-    char command[16384];
+    char command[32768];
     ck_assert_int_eq(user_data_render(call, inputs, &node, 1, &data), 0);
     snprintf(
         command, sizeof command,
         "cd \"$HOME\" && echo %s | base64 -d | sed 1d |\n"
-        "    python3 -c 'import json, sys; print(json.load(sys.stdin)[\"bootcmd\"][0][2])' >script &&\n"
+        "    python3 -c 'import json, sys; print(json.load(sys.stdin)[\"bootcmd\"][1][2])' >script &&\n"
         "sed -n 's#/sys/block#./block#; /^attached_as() {/,/^}/p; /^find_data_disk() {/,/^}/p' script >find &&\n"
         "! grep -e /usr/local -e 'ip rule' find && . ./find &&\n"
         "for disk in 0:sda1 1:sdg 2:sdf 3:sdh; do\n"
@@ -103,7 +103,7 @@ END_TEST
 
 /* ---- The CloudWatch agent ---- */
 
-/* At a first boot another program holds dpkg's lock for minutes: an apt-get that is not told to wait gives up at once.
+/* The first installation fails.
  * The package is signed here by a key of ours in the place of Amazon's. */
 static const struct {
     const char *spoil;
@@ -126,7 +126,7 @@ START_TEST(the_agent_is_installed_when_amazon_has_signed_it)
     AUTO_JSON json_object *inputs = parsed("{'home':{'region':'us-west-2'},'architecture':'x86_64','volumes':{},"
                                            "'agent':{'memory':true},'bootstrap':{}}");
     const char *node = "node1", *data = NULL;
-    char command[16384];
+    char command[32768];
     ck_assert_int_eq(user_data_render(call, inputs, &node, 1, &data), 0);
     snprintf(command, sizeof command,
              "cd \"$HOME\" && export GNUPGHOME=$PWD/gnupg && mkdir -m 700 bin gnupg && {\n"
@@ -137,11 +137,13 @@ START_TEST(the_agent_is_installed_when_amazon_has_signed_it)
              "echo 'for last; do [ \"$to\" != -o ] || file=$last; to=$last; done\n"
              "case $last in *.gpg) cp key \"$file\" ;; *.sig) cp deb.sig \"$file\" ;; *) cp deb \"$file\" ;; esac' "
              ">>bin/curl\n"
-             "echo 'case $* in *DPkg::Lock::Timeout=[1-9]*install*) touch installed ;; *) exit 100 ;; esac' "
+             "echo 'case $* in *.deb) ! mkdir tried && touch installed ;; esac' "
              ">>bin/apt-get &&\n"
              "echo %s | base64 -d | sed 1d | python3 -c 'import json, sys\n"
              "for file in json.load(sys.stdin)[\"write_files\"]: print(file[\"content\"])' |\n"
-             "    sed -n '/^ *deb=/,/^ *rm /p' | sed \"s/[0-9A-F]\\{40\\}/$FINGERPRINT/\" >install\n"
+             "    sed -n '/^now()/d; /^retry()/,/^apt_install()/p; /^ *deb=/,/step apt_get/p' |\n"
+             "    sed \"s/[0-9A-F]\\{40\\}/$FINGERPRINT/\" >install\n"
+             "clock=0; say() { :; }; now() { echo $clock; }; sleep() { clock=$((clock + 100)); }\n"
              "(fail() { echo \"$*\"; exit 1; }; PATH=$PWD/bin:$PATH; . ./install)\n"
              "gpgconf --kill gpg-agent; } >log 2>&1; [ -e installed ]",
              packages[_i].spoil, data);
