@@ -10,13 +10,18 @@
 /* Azure takes 65,536 bytes of base64 (learn.microsoft.com/azure/virtual-machines/user-data). */
 #define BYTES_MAX 49152
 
-/* The first link is made by azure-vm-utils, the second by the older udev rules of Azure's agent. An image has one of
- * them. */
-static const char find_data_disk[] = "find_data_disk() {\n"
-                                     "    for disk in /dev/disk/azure/data/by-lun/0 /dev/disk/azure/scsi1/lun0; do\n"
-                                     "        if [ -b \"$disk\" ]; then readlink -f \"$disk\"; return; fi\n"
-                                     "    done\n"
-                                     "}";
+/* The first link is made by azure-vm-utils, the second by the older udev rules of Azure's agent. Those know no NVMe,
+ * where remote disks are namespaces of one controller, and LUN 0 is the second. */
+static const char find_data_disk[] =
+    "find_data_disk() {\n"
+    "    for disk in /dev/disk/azure/data/by-lun/0 /dev/disk/azure/scsi1/lun0; do\n"
+    "        if [ -b \"$disk\" ]; then readlink -f \"$disk\"; return; fi\n"
+    "    done\n"
+    "    for disk in /sys/block/nvme*; do\n"
+    "        grep -qs 'MSFT NVMe Accelerator v1' \"$disk/device/model\" || continue\n"
+    "        if grep -qsx 2 \"$disk/nsid\"; then echo \"/dev/${disk##*/}\"; return; fi\n"
+    "    done\n"
+    "}";
 
 /* cloud-init keeps what it was told, and takes a machine for the same as long as it does. */
 static const struct cloud_config_file read_again = {
