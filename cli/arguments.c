@@ -372,6 +372,8 @@ static int check_combinations(const struct program *program)
         { OPTION_ROLLBACK, OPTION_NO_ROLLBACK },
         { OPTION_FOLLOW, OPTION_UNTIL },     { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },
         { OPTION_INSTALL, OPTION_UNINSTALL },
+        { OPTION_CONSOLE, OPTION_FOLLOW },   { OPTION_CONSOLE, OPTION_LOG_SERVICE },
+        { OPTION_CONSOLE, OPTION_SINCE },    { OPTION_CONSOLE, OPTION_UNTIL },
     };
     struct option_set taken = command_options(program->command);
     for (size_t i = 0; i < program->settings.sequence_count; i++) {

@@ -51,6 +51,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_SINCE] = { "since", "TIME", "from this time on: RFC 3339, or relative like 1h or \"30m ago\"", WORDS_NONE, 0 },
     [OPTION_UNTIL] = { "until", "TIME", "before this time", WORDS_NONE, 0 },
     [OPTION_TIMESTAMPS] = { "timestamps", NULL, "print when each line was written", WORDS_NONE, 't' },
+    [OPTION_CONSOLE] = { "console", NULL, "the serial consoles of a cloud's nodes", WORDS_NONE, 0 },
     [OPTION_JSON_LINES] = { "json-lines", NULL, "print each line as a JSON object on a line of its own", WORDS_NONE, 0 },
     [OPTION_WORKER_NODES] = { "worker-nodes", "N", "the wanted number of workers", WORDS_NONE, 0 },
     [OPTION_MANAGER_NODES] = { "manager-nodes", "N", "the wanted number of managers", WORDS_NONE, 0 },
@@ -114,7 +115,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY) },
+const struct option_set added_options[] = { { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
+                                              OPTION(CONSOLE) },
                                             { OPTION(REVEAL_VALUES) },
                                             { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
@@ -284,7 +286,7 @@ const struct command commands[] = {
         .details = "With --service, --since, --until, --timestamps or --json-lines the lines of all logs come in the order of their "
                    "times, and --json prints one object a line. Otherwise they come log by log.",
         .options = { OPTION(NODE), OPTION(LINES), OPTION(FOLLOW), OPTION(LOG_SERVICE), OPTION(SINCE), OPTION(UNTIL),
-                     OPTION(TIMESTAMPS), OPTION(JSON_LINES) },
+                     OPTION(TIMESTAMPS), OPTION(JSON_LINES), OPTION(CONSOLE) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },

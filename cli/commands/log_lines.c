@@ -86,7 +86,7 @@ bool log_lines_wanted(const struct program *program)
 {
     return program_has(program, OPTION_LOG_SERVICE) || program_has(program, OPTION_SINCE) ||
            program_has(program, OPTION_UNTIL) || program_has(program, OPTION_TIMESTAMPS) ||
-           program_has(program, OPTION_JSON_LINES);
+           program_has(program, OPTION_JSON_LINES) || program_has(program, OPTION_CONSOLE);
 }
 
 int log_lines_print(struct program *program, memories_context *context)
@@ -99,6 +99,7 @@ int log_lines_print(struct program *program, memories_context *context)
                                .json = program_has(program, OPTION_JSON) || program_has(program, OPTION_JSON_LINES) };
     struct memories_log_options options = MEMORIES_LOG_OPTIONS_INIT;
     options.flags = is_followed ? MEMORIES_LOG_FOLLOW : 0;
+    options.flags |= program_has(program, OPTION_CONSOLE) ? MEMORIES_LOG_CONSOLE : 0;
     options.node = settings->node;
     options.service = settings->service;
     options.since = settings->start_time;

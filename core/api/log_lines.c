@@ -227,7 +227,7 @@ static int read_provider(struct reader *reader, bool has_services, memories_erro
     struct session *session = reader->session;
     AUTO_ERROR memories_error *problem = NULL;
     int failed = logs_of_nodes(session, &session->environment, &reader->wanted, &problem);
-    if (failed == MEMORIES_UNSUPPORTED && !has_services && unit_logs_are_readable(session))
+    if (failed == MEMORIES_UNSUPPORTED && !has_services && !reader->wanted.console && unit_logs_are_readable(session))
         advise_plain_logs(session, &problem);
     if (failed != MEMORIES_UNSUPPORTED || !has_services)
         return failed ? error_move(error, STEAL(problem)) : 0;
@@ -255,7 +255,7 @@ static int read_all(struct reader *reader, memories_error **error)
 {
     AUTO_SERVICE_LOGS struct service_logs services = { 0 };
     struct session *session = reader->session;
-    bool has_services = service_logs_has(session);
+    bool has_services = !reader->wanted.console && service_logs_has(session);
     int failed = has_services ? service_logs_open(&services, session, &reader->wanted, on_services, reader, error) : 0;
     if (!failed && reader->wanted.follow)
         return follow(reader, &services, error);
@@ -284,13 +284,16 @@ static int read_options(struct log_request *wanted, const struct memories_log_op
     struct memories_log_options options = MEMORIES_LOG_OPTIONS_INIT;
     if (argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_log_options, until), given,
                          "memories_log_options", error) ||
-        argument_flags(options.flags, MEMORIES_LOG_FOLLOW, error))
+        argument_flags(options.flags, MEMORIES_LOG_FOLLOW | MEMORIES_LOG_CONSOLE, error))
         return MEMORIES_INVALID;
     *wanted = (struct log_request){ .node = options.node,
                                     .service = options.service,
                                     .lines = options.lines,
                                     .follow = options.flags & MEMORIES_LOG_FOLLOW,
+                                    .console = options.flags & MEMORIES_LOG_CONSOLE,
                                     .timestamps = true };
+    if (wanted->console && (wanted->follow || options.service || options.since || options.until))
+        return error_set(error, MEMORIES_INVALID, "a console can't be followed, and has no services and no times");
     if (read_bound(options.since, "since", &wanted->since_ms, error) ||
         read_bound(options.until, "until", &wanted->until_ms, error))
         return MEMORIES_INVALID;
@@ -315,7 +318,7 @@ static int read_in_order(struct reader *reader, memories_error **error)
 {
     struct session *session = reader->session;
     if (require_times(session->provider, session->provider->ops.provider.logs, error) ||
-        require_times(session->topology, service_logs_has(session), error))
+        require_times(session->topology, !reader->wanted.console && service_logs_has(session), error))
         return MEMORIES_UNSUPPORTED;
     reader->merge = log_merge_new(session->context->state_dir);
     if (!reader->merge)

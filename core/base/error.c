@@ -148,6 +148,12 @@ void error_needs_heal(memories_error **error)
         (*error)->needs_heal = true;
 }
 
+void error_from_wait(memories_error **error)
+{
+    if (error && *error && *error != &out_of_memory)
+        (*error)->is_from_wait = true;
+}
+
 void error_from_creation(memories_error **error)
 {
     if (error && *error && *error != &out_of_memory)
@@ -254,6 +260,7 @@ memories_error *error_copy(const memories_error *error)
     copy->hint_needs_deployment = error->hint_needs_deployment;
     copy->needs_heal = error->needs_heal;
     copy->is_from_converge = error->is_from_converge;
+    copy->is_from_wait = error->is_from_wait;
     copy->is_unhealthy = error->is_unhealthy;
     copy->output = copy_or_null(error->output);
     copy->deployment_id = copy_or_null(error->deployment_id);

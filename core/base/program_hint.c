@@ -16,6 +16,7 @@ static const struct function {
     { "doctor", "trial", "memories_trial" },
     { "env", NULL, "memories_environment" },
     { "exec", NULL, "memories_exec_command" },
+    { "logs", "console", "memories_log_lines" },
     { "logs", "service", "memories_log_lines" },
     { "logs", "since", "memories_log_lines" },
     { "logs", "until", "memories_log_lines" },
@@ -37,6 +38,7 @@ static const struct option {
 } options[] = {
     { "allow-data-loss", "MEMORIES_ALLOW_DATA_LOSS", NULL },
     { "ca", "MEMORIES_ROTATE_AUTHORITY", NULL },
+    { "console", "MEMORIES_LOG_CONSOLE", NULL },
     { "force-new-cluster", "force_new_cluster", NULL },
     { "forget", "MEMORIES_FORGET", NULL },
     { "from", "backup", "memories_config_load_backup" },

@@ -24,14 +24,11 @@ static json_object *look(struct session *session, unsigned flags, memories_error
     return resources ? inspect_status_with(session, resources, flags, error) : NULL;
 }
 
-/* Asks only the topology, and gives it the few seconds that requests get after a time limit. NULL: it has failed. */
+/* Asks only the topology. NULL: it has failed. */
 static json_object *look_briefly(struct session *session)
 {
-    AUTO_JSON json_object *resources = session_recorded(session, NULL), *programs = json_object_new_array();
-    int64_t deadline_ms = session->environment.deadline_ms;
-    session->environment.deadline_ms = clock_monotonic_ms();
-    AUTO_JSON json_object *status = session_topology_status(session, resources, programs, NULL);
-    session->environment.deadline_ms = deadline_ms;
+    AUTO_JSON json_object *resources = session_recorded(session, NULL);
+    AUTO_JSON json_object *status = session_topology_glance(session, resources);
     return status && !survey_take(session, resources, status, 0, NULL) ? STEAL(status) : NULL;
 }
 

@@ -57,6 +57,7 @@ static int timed_out(struct session *session, const struct session_steps *steps,
                           : "");
     error_deployment_hint(error, "look with: memories status %s; memories logs %s; go on with: memories resume %s",
                           session->id, session->id, session->id);
+    error_from_wait(error);
     return MEMORIES_TIMEOUT;
 }
 

@@ -12,6 +12,11 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
     const struct plugin *provider = session->provider;
     if (!provider->ops.provider.logs)
         return error_set(error, MEMORIES_UNSUPPORTED, "provider %s has no logs", provider->name);
+    if (wanted->console && !json_get_bool(provider->description, "console", false)) {
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't read the consoles of its nodes", provider->name);
+        error_hint(error, "`memories logs %s` prints their logs", session->id);
+        return MEMORIES_UNSUPPORTED;
+    }
     json_object *nodes = record_nodes(session->record);
     if (wanted->node && !names_find(nodes, wanted->node)) {
         error_set(error, MEMORIES_NOT_FOUND, "%s has no node %s", session->id, wanted->node);

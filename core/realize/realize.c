@@ -11,6 +11,7 @@
 #include "core/converge/copies.h"
 #include "core/converge/run.h"
 #include "core/converge/traffic.h"
+#include "core/logs/consoles.h"
 #include "core/logs/service_tail.h"
 #include "core/realize/create.h"
 #include "core/realize/deletion.h"
@@ -240,6 +241,7 @@ int session_realize(struct session *session, bool wait, memories_error **error)
         programs_explain(session, &problem);
         service_tail_explain(session, &problem);
         copies_explain(session, &problem);
+        consoles_tell(session, problem);
     }
     bool is_over = !session->lease; /* the deployment works, and nothing is left to do */
     note_failure(session, failed, problem);

@@ -6,6 +6,8 @@
 int log_request_write(const struct log_request *wanted, json_object *request)
 {
     int failed = json_set_int(request, "lines", wanted->lines);
+    if (wanted->console)
+        failed |= json_set_bool(request, "console", true) | json_set_bool(request, "brief", wanted->brief);
     if (!wanted->timestamps)
         return failed;
     failed |= json_set_bool(request, "timestamps", true);

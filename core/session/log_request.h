@@ -11,6 +11,8 @@ struct log_request {
     const char *node; /* NULL: all nodes */
     uint32_t lines;   /* the last lines of each log, this many; 0: all */
     bool follow;
+    bool console;               /* the nodes' serial consoles in place of their logs */
+    bool brief;                 /* of a console, only the lines that tell best why its node does not work */
     bool timestamps;            /* each line begins with its time; only then the members below have a meaning */
     const char *service;        /* NULL: all services */
     bool one_task;              /* of `service`, only the task that tells best why it does not work */

@@ -159,3 +159,13 @@ json_object *session_topology_verify(struct session *session, json_object *resou
     error_set(error, MEMORIES_INTERNAL, "topology %s: status gave no document", session->topology->name);
     return NULL;
 }
+
+json_object *session_topology_glance(struct session *session, json_object *resources)
+{
+    AUTO_JSON json_object *programs = json_object_new_array();
+    int64_t deadline_ms = session->environment.deadline_ms;
+    session->environment.deadline_ms = clock_monotonic_ms();
+    json_object *status = session_topology_status(session, resources, programs, NULL);
+    session->environment.deadline_ms = deadline_ms;
+    return status;
+}

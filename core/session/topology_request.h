@@ -21,5 +21,7 @@ json_object *session_topology_status(struct session *session, json_object *resou
 /* The same; verifies: the topology is asked to compare the copies of its data. */
 json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
                                      bool verifies, memories_error **error);
+/* The same within the few seconds that requests get after a time limit. NULL: it has failed. */
+json_object *session_topology_glance(struct session *session, json_object *resources);
 
 #endif

@@ -34,11 +34,15 @@ struct memories_log_line {
 typedef int memories_log_line_fn(const struct memories_log_line *line, void *user_data);
 
 #define MEMORIES_LOG_FOLLOW 1u /* goes on with new lines until memories_cancel */
+/* The nodes' serial consoles in place of their logs, as the log "console". Each line has the time at which it was read.
+ * Not with MEMORIES_LOG_FOLLOW, service, since or until. MEMORIES_UNSUPPORTED: the provider has none. Work that fails
+ * because nodes do not come up sends such lines as MEMORIES_EVENT_WARNING with the operation "console". Since 1.3. */
+#define MEMORIES_LOG_CONSOLE 2u
 
 /* Start from MEMORIES_LOG_OPTIONS_INIT. Since 1.2. */
 struct memories_log_options {
     uint32_t size;       /* sizeof(struct memories_log_options) */
-    uint32_t flags;      /* MEMORIES_LOG_FOLLOW, or 0 */
+    uint32_t flags;      /* MEMORIES_LOG_FOLLOW, MEMORIES_LOG_CONSOLE, or 0 */
     uint32_t lines;      /* the last lines of each log, this many; 0: all */
     uint32_t reserved;   /* 0 */
     const char *node;    /* NULL: all nodes */

@@ -59,10 +59,10 @@ int main(void)
 #undef STRUCTURE
 #define STRUCTURE memories_trial_options
     printf("\"TrialOptions\": [%zu, [%zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags), AT(stages));
-    printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE,
+    printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE,
            MEMORIES_NO_WAIT, MEMORIES_ALLOW_DATA_LOSS, MEMORIES_ROLL_BACK, MEMORIES_ROTATE_AUTHORITY,
-           MEMORIES_TRIAL_DRY_RUN, MEMORIES_LOG_FOLLOW, MEMORIES_ROLL_BACK_UNHEALTHY, MEMORIES_RESTART_AT_ONCE,
-           MEMORIES_EXEC_INPUT, MEMORIES_EXEC_TERMINAL, MEMORIES_AUTOSCALE_ONCE, MEMORIES_AUTOSCALE_DRY_RUN,
-           MEMORIES_FORGET);
+           MEMORIES_TRIAL_DRY_RUN, MEMORIES_LOG_FOLLOW, MEMORIES_LOG_CONSOLE, MEMORIES_ROLL_BACK_UNHEALTHY,
+           MEMORIES_RESTART_AT_ONCE, MEMORIES_EXEC_INPUT, MEMORIES_EXEC_TERMINAL, MEMORIES_AUTOSCALE_ONCE,
+           MEMORIES_AUTOSCALE_DRY_RUN, MEMORIES_FORGET);
     return 0;
 }

@@ -305,7 +305,7 @@ except MemoriesError as error:
         with open(os.environ["STRUCTURES"], encoding="utf-8") as file:
             expected = json.load(file)
         names = ("KEEP_ON_FAILURE", "NO_WAIT", "ALLOW_DATA_LOSS", "ROLL_BACK", "ROTATE_AUTHORITY", "TRIAL_DRY_RUN",
-                 "LOG_FOLLOW", "ROLL_BACK_UNHEALTHY", "RESTART_AT_ONCE", "EXEC_INPUT", "EXEC_TERMINAL",
+                 "LOG_FOLLOW", "LOG_CONSOLE", "ROLL_BACK_UNHEALTHY", "RESTART_AT_ONCE", "EXEC_INPUT", "EXEC_TERMINAL",
                  "AUTOSCALE_ONCE", "AUTOSCALE_DRY_RUN", "FORGET")
         flags = [getattr(_library, name) for name in names]
         self.assertEqual(expected.pop("flags"), flags)

@@ -35,6 +35,8 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/credentials/token.h \
 	plugins/common/cloud/inspect/calls.c \
 	plugins/common/cloud/inspect/calls.h \
+	plugins/common/cloud/inspect/console.c \
+	plugins/common/cloud/inspect/console.h \
 	plugins/common/cloud/inspect/discovery.c \
 	plugins/common/cloud/inspect/discovery.h \
 	plugins/common/cloud/inspect/follow.c \

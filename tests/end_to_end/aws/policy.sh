@@ -16,6 +16,7 @@ life() { # life NAME FILE
 
 life monitored "$srcdir/examples/monitoring.yaml"
 expect 0 memories logs monitored
+expect 0 memories logs monitored --console
 expect 0 memories stop monitored
 expect 0 memories start monitored
 gone monitored

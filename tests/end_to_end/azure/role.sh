@@ -14,6 +14,7 @@ cloud_config watched 'vm_size: Standard_D2s_v3, monitoring: {metrics: [cpu_utili
 cloud_deploy 0 watched
 expect 0 memories metrics watched
 expect 0 memories logs watched
+expect 0 memories logs watched --console
 change watched --set config.logging.retention_days=50 \
     --set 'config.monitoring.alerts=[{type: cpu, threshold: 70, notify: [a@example.org]}]'
 expect 0 memories recover --provider azure

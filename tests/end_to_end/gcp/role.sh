@@ -14,6 +14,7 @@ cloud_config watched 'machine_type: n2-standard-2, monitoring: {metrics: [cpu_ut
 cloud_deploy 0 watched
 expect 0 memories metrics watched
 expect 0 memories logs watched
+expect 0 memories logs watched --console
 change watched --set config.logging.retention_days=9 \
     --set 'config.monitoring.alerts=[{type: cpu, threshold: 70, notify: [a@example.org]}]'
 # What is in no list any more is asked for by its name.

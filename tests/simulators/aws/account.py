@@ -13,6 +13,7 @@ SETTINGS = {
     "interface_ms": 0,    # for which the interface of a terminated instance or a deleted balancer is still there
     "profile_ms": 0,      # after which EC2 knows a new instance profile
     "session_ms": 0,      # after which a role's credentials are refused, whatever was said of their end; 0: then
+    "console": "",        # what each serial console shows, if there are no machines
     "clock_offset_s": 0,  # what this account's clock is ahead of everybody's
     "vpc_limit": 5,
     "address_limit": 5,

@@ -143,6 +143,7 @@ def machines(made):
         data = ec2.describe_instance_attribute(InstanceId=identity, Attribute="userData")["UserData"]["Value"]
         assert base64.b64decode(data) == b"#cloud-config\n{}\n"
     ec2.start_instances(InstanceIds=[identity])
+    assert ec2.get_console_output(InstanceId=identity, Latest=True)["InstanceId"] == identity
     ec2.get_waiter("instance_running").wait(InstanceIds=[identity])
     if not IS_MOTO:
         watched = ec2.monitor_instances(InstanceIds=[identity])["InstanceMonitorings"]

@@ -357,6 +357,13 @@ def ModifyInstanceAttribute(world, parameters):
     return {"return": True}
 
 
+def GetConsoleOutput(world, parameters):
+    instance = find(world, "instance", parameters["InstanceId"], "InvalidInstanceID.NotFound")
+    text = world.machines.console(instance) if world.machines else world.settings["console"]
+    output = {"output": base64.b64encode(text.encode(errors="surrogateescape")[-65536:]).decode()} if text else {}
+    return {"instanceId": instance["id"], **output}
+
+
 def DescribeInstanceAttribute(world, parameters):
     instance = find(world, "instance", parameters["InstanceId"], "InvalidInstanceID.NotFound")
     if parameters["Attribute"] != "userData":

@@ -18,7 +18,7 @@ TAGGING = {"CreateRole": "iam:TagRole", "CreateInstanceProfile": "iam:TagInstanc
            "PutMetricAlarm": "cloudwatch:TagResource", "CreateTopic": "sns:TagResource"}
 
 # What changes a resource that is there, and how the request names it.
-CHANGED = {"CreateTags": "ResourceId", "ModifyInstanceAttribute": "InstanceId",
+CHANGED = {"CreateTags": "ResourceId", "GetConsoleOutput": "InstanceId", "ModifyInstanceAttribute": "InstanceId",
            "MonitorInstances": "InstanceId", "StartInstances": "InstanceId",
            "StopInstances": "InstanceId", "TerminateInstances": "InstanceId", "UnmonitorInstances": "InstanceId",
            "AuthorizeSecurityGroupIngress": "GroupId",

@@ -13,7 +13,7 @@ NAMES = {name.lower(): name for name in (
     "subscriptions", "resourceGroups", "resources", "providers", "locations", "operations", "operationResults",
     "usages", "skus", "versions", "offers", "publishers", "artifactTypes", "vmSizes", "instanceView", "metrics", "tags",
     "validate", "exportTemplate", "register", "powerOff", "deallocate", "start", "restart", "subnets",
-    "backendAddressPools")}
+    "backendAddressPools", "retrieveBootDiagnosticsData")}
 # GET of these is no list.
 VIEWS = ("instanceView",)
 

@@ -78,6 +78,7 @@ class Cloud(Subscription):
         self.descriptions = descriptions.Descriptions(options.descriptions)
         self.evidence = evidence.Evidence(HERE)
         self.calls, self.requests, self.needed = [], [], set()
+        self.blobs = {}  # path with its signature -> text
         self.tokens["simulated-token"] = (float("inf"), None)
         if options.role:
             self.role = permissions.load(options.role)
@@ -129,6 +130,8 @@ class Handler(steering.Handler):
         try:
             if path.endswith("/token"):
                 self.give_token(method, path, query, headers, body)
+            elif path.startswith("/bootdiagnostics/"):
+                self.give_blob(headers)
             else:
                 self.reply_json(*self.call(method, headers, body))
         except faults.Reset as reset:
@@ -139,6 +142,14 @@ class Handler(steering.Handler):
     def reply_json(self, status, document, headers=()):
         text = "" if document is None else json.dumps(document)
         self.reply(status, text, "application/json; charset=utf-8", headers, self.cloud.now())
+
+    def give_blob(self, headers):
+        """The signature is all that it takes; a token for the Resource Manager must not get here."""
+        is_refused = self.cloud.faults.take("blob", is_call=False)
+        if is_refused or "authorization" in headers or self.path not in self.cloud.blobs:
+            self.reply(403, "<Error><Code>AuthenticationFailed</Code></Error>", "application/xml")
+        else:
+            self.reply(200, self.cloud.blobs[self.path], "text/plain")
 
     def give_token(self, method, path, query, headers, body):
         with self.cloud.lock:

@@ -26,6 +26,7 @@ SETTINGS = {
     "nic_reserved_ms": 0,    # for which a network interface stays with a machine that could not be made
     "token_s": 3600,         # for which an access token is taken
     "secret": "simulated-secret",  # the client's
+    "console": "",           # what each serial console shows, if there are no machines
     "clock_offset_s": 0,     # what this cloud's clock is ahead of everybody's
     "page_max": 500,         # the most that a list gives at a time
     "rate_limit": 0,         # reads, and writes, in a minute of the clock; 0: no limit

@@ -460,6 +460,16 @@ def _stop(cloud, call, during, after):
     return _switch(cloud, call, during, after, "stop_ms", ready=lambda: _is_down(cloud, thing))
 
 
+def virtualMachines_retrieveBootDiagnosticsData(cloud, call):
+    thing = cloud.find(call.parent_of_action())
+    if not thing["properties"].get("diagnosticsProfile", {}).get("bootDiagnostics", {}).get("enabled"):
+        raise Failure("OperationNotAllowed", "Boot diagnostics are not enabled for this VM.", 409)
+    text = cloud.machines.console(guests.machine(cloud, thing)) if cloud.machines else cloud.settings["console"]
+    path = f"/bootdiagnostics/{thing['name']}.serialconsole.log?sp=r&sig=signature-{cloud.new_uuid()}"
+    cloud.blobs[path] = text + "\0" * (-len(text.encode()) % 512)  # whole pages
+    return {"serialConsoleLogBlobUri": f"http://{call.headers['host']}{path}"}
+
+
 def virtualMachines_deallocate(cloud, call):
     return _stop(cloud, call, "deallocating", "deallocated")
 

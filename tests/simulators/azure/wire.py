@@ -14,7 +14,7 @@ ERRORS = {"throttle": ("SubscriptionRequestsThrottled", "Number of requests for 
                      "credentials.", 403, None)}
 # Calls that change nothing, by the last part of their names.
 READING = {"get", "list", "listAll", "checkExistence", "listAtSubscription", "instanceView", "validate",
-           "exportTemplate", "query"}
+           "exportTemplate", "query", "retrieveBootDiagnosticsData"}
 
 
 class Failure(Exception):

@@ -545,7 +545,7 @@ def instances_detachDisk(project, call):
 
 def instances_getSerialPortOutput(project, call):
     """What the machine has written to its console."""
-    instance, text = project.find("instances", call.scope, call.name), ""
+    instance, text = project.find("instances", call.scope, call.name), project.settings["console"]
     if project.machines:
         text = project.machines.console(machine(project, instance))
     start = int(call.query.get("start", "0"))

@@ -28,6 +28,7 @@ SETTINGS = {
     "log_reads": 60,       # lists of log entries in a minute
     "account_ms": 0,       # after which compute and the project's policy know a new service account
     "token_s": 3600,       # for which an access token is taken
+    "console": "",         # what each serial console shows, if there are no machines
     "clock_offset_s": 0,   # what this cloud's clock is ahead of everybody's
     "page_max": 500,       # the most that a list gives at a time
     "rate_limit": 0,       # calls of the compute API in a minute of the clock; 0: no limit

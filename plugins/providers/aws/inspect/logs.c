@@ -11,6 +11,7 @@
 #include "plugins/common/cloud/inspect/follow.h"
 #include "plugins/common/plugin.h"
 #include "plugins/providers/aws/aws.h"
+#include "plugins/providers/aws/inspect/console.h"
 
 /* The agent sends what was written after some seconds. */
 #define LATE_MS 30000
@@ -97,6 +98,8 @@ int32_t aws_logs_slot(void *instance, struct memories_call *call, const char *re
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of logs");
     if (!document)
         return MEMORIES_INTERNAL;
+    if (json_get_bool(document, "console", false))
+        return console_send(call, document, aws_read_console, &((struct aws *)instance)->client);
     struct reading reading = { .aws = instance, .call = call, .node = json_get_string(document, "node") };
     const struct follow_source source = { &reading, events_between, read_event, LATE_MS };
     find_group(&reading, json_get_array(document, "resources"));

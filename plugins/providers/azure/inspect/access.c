@@ -16,16 +16,17 @@ static const struct area {
     const char *status;      /* of a check that fails: nothing can be deployed without machines */
     const char *role;        /* of Microsoft's own, with all of its actions */
     bool needs_registration; /* the others are in every subscription */
-    bool is_of_balancers;    /* it has only the actions for load balancers, which no other area has */
+    const char *word;        /* it has only the actions with this word, which no other area has; or NULL */
 } areas[] = {
-    { "Microsoft.Compute", "deployments", "failed", "Contributor", true, false },
-    { "Microsoft.Network", "deployments", "failed", "Contributor", true, false },
-    { "Microsoft.Insights", "metrics and alerts", "warning", "Contributor", true, false },
-    { "Microsoft.OperationalInsights", "logs", "warning", "Contributor", true, false },
-    { "Microsoft.Network", "load balancers", "warning", "Contributor", false, true },
-    { "Microsoft.Resources", "deployments", "failed", "Contributor", false, false },
-    { "Microsoft.Features", "encryption at host", "warning", "Reader", false, false },
-    { "Microsoft.Authorization", "this look at actions", "warning", "Reader", false, false },
+    { "Microsoft.Compute", "deployments", "failed", "Contributor", true, NULL },
+    { "Microsoft.Network", "deployments", "failed", "Contributor", true, NULL },
+    { "Microsoft.Insights", "metrics and alerts", "warning", "Contributor", true, NULL },
+    { "Microsoft.OperationalInsights", "logs", "warning", "Contributor", true, NULL },
+    { "Microsoft.Network", "load balancers", "warning", "Contributor", false, "loadBalancer" },
+    { "Microsoft.Compute", "consoles", "warning", "Contributor", false, "BootDiagnostics" },
+    { "Microsoft.Resources", "deployments", "failed", "Contributor", false, NULL },
+    { "Microsoft.Features", "encryption at host", "warning", "Reader", false, NULL },
+    { "Microsoft.Authorization", "this look at actions", "warning", "Reader", false, NULL },
 };
 #define AREAS ARRAY_COUNT(areas)
 
@@ -139,9 +140,11 @@ static const char *hint_of(const struct access *access, const struct area *area,
 
 static bool is_of_area(const struct area *area, const char *action)
 {
+    for (size_t i = 0; i < AREAS; i++)
+        if (areas[i].word && strcasestr(action, areas[i].word))
+            return area == &areas[i];
     size_t length = strlen(area->name);
-    return !strncmp(action, area->name, length) && action[length] == '/' &&
-           area->is_of_balancers == !!strcasestr(action, "loadBalancer");
+    return !area->word && !strncmp(action, area->name, length) && action[length] == '/';
 }
 
 static void check_actions(const struct access *access, const struct area *area, const struct scope *scope)
@@ -154,7 +157,7 @@ static void check_actions(const struct access *access, const struct area *area, 
         if (is_here && is_of_area(area, action))
             doctor_note_right(&rights, action, may(scope->granted, action));
     }
-    const char *name = area->is_of_balancers ? area->use : area->name;
+    const char *name = area->word ? area->use : area->name;
     if (rights.count)
         doctor_add_rights(access->doctor, &rights, plugin_format(call, "actions of %s%s", name, scope->name),
                           area->status, area->use, hint_of(access, area, scope));

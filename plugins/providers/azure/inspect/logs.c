@@ -6,6 +6,7 @@
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/follow.h"
+#include "plugins/providers/azure/inspect/console.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 
 /* Lines can be searched some minutes after they were written. */
@@ -140,6 +141,8 @@ int32_t azure_logs(struct azure_client *client, struct memories_call *call, cons
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of logs");
     if (!document)
         return MEMORIES_INTERNAL;
+    if (json_get_bool(document, "console", false))
+        return console_send(call, document, azure_read_console, client);
     json_object *resources = json_get_array(document, "resources");
     AUTO_JSON json_object *nodes = azure_nodes(call, resources);
     struct reading reading = { .client = client, .call = call, .nodes = nodes };

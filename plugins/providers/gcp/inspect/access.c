@@ -14,6 +14,7 @@ extern const char gcp_role[];
 #define CUSTOM_AREA "custom machine types"
 #define IMAGE_AREA "images"
 #define QUOTAS_AREA "quotas"
+#define CONSOLE_AREA "consoles"
 #define BILLED_AREA "a quota project"
 
 /* Permissions that few deployments need are in areas of their own, so that their lack is no failure. A name that ends
@@ -43,6 +44,7 @@ static const struct {
     { "compute.images.getFromFamily", IMAGE_AREA },
     { "compute.images.useReadOnly", IMAGE_AREA },
     { "compute.projects.get", QUOTAS_AREA },
+    { "compute.instances.getSerialPortOutput", CONSOLE_AREA },
     { "serviceusage.services.use", BILLED_AREA },
 };
 
@@ -66,6 +68,7 @@ static const struct area {
     { CUSTOM_AREA, "types such as n2-custom-4-8192", "warning", "roles/compute.admin", false },
     { IMAGE_AREA, "images of the project's own", "warning", "roles/compute.imageUser", false },
     { QUOTAS_AREA, "check of the quotas that hold for all regions", "warning", "roles/compute.viewer", false },
+    { CONSOLE_AREA, "console of a node that does not come up", "warning", "roles/compute.viewer", false },
     { BILLED_AREA, "credentials that name this project as their quota project", "warning",
       "roles/serviceusage.serviceUsageConsumer", false },
 };

@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/follow.h"
+#include "plugins/providers/gcp/inspect/console.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "plugins/providers/gcp/nodes/agent.h"
 
@@ -136,6 +137,8 @@ int32_t gcp_logs(struct gcp_client *client, struct memories_call *call, const ch
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of logs");
     if (!document)
         return MEMORIES_INTERNAL;
+    if (json_get_bool(document, "console", false))
+        return console_send(call, document, gcp_read_console, client);
     AUTO_JSON json_object *nodes = json_object_new_object();
     struct reading reading = { .client = client, .call = call, .nodes = nodes };
     const struct follow_source source = { &reading, events_between, read_event, LATE_MS };

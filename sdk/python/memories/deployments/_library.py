@@ -19,6 +19,7 @@ TRIAL_DRY_RUN = 1
 EXEC_INPUT, EXEC_TERMINAL = 1, 2
 AUTOSCALE_ONCE, AUTOSCALE_DRY_RUN = 1, 2
 LOG_FOLLOW = 1
+LOG_CONSOLE = 2
 
 
 class EventStructure(ctypes.Structure):

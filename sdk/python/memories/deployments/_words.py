@@ -27,6 +27,7 @@ METHODS = {
     "interrupt": "interrupt_deployment",
     "list": "list_deployments",
     "logs": "get_logs",
+    "logs --console": "get_log_lines",
     "logs --service": "get_log_lines",
     "logs --since": "get_log_lines",
     "logs --until": "get_log_lines",

@@ -408,11 +408,20 @@ class Deployment:
         until: Optional[Time] = None,
         lines: int = 0,
         follow: bool = False,
+        console: bool = False,
         on_line: Optional[LineCallback] = None,
     ) -> List[Document]:
         """The lines of all logs in the order of their times."""
         return self.manager.get_log_lines(
-            self.id, node=node, service=service, since=since, until=until, lines=lines, follow=follow, on_line=on_line
+            self.id,
+            node=node,
+            service=service,
+            since=since,
+            until=until,
+            lines=lines,
+            follow=follow,
+            console=console,
+            on_line=on_line,
         )
 
     logs = get_logs

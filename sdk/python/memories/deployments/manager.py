@@ -46,6 +46,7 @@ from ._library import (
     EXEC_INPUT,
     EXEC_TERMINAL,
     KEEP_ON_FAILURE,
+    LOG_CONSOLE,
     LOG_FOLLOW,
     NO_WAIT,
     RESTART_AT_ONCE,
@@ -277,14 +278,17 @@ class DeploymentManager:
         until: Optional[Time] = None,
         lines: int = 0,
         follow: bool = False,
+        console: bool = False,
         on_line: Optional[LineCallback] = None,
     ) -> List[Document]:
         """The lines of all logs in the order of their times, or the last so many of each log: dictionaries with time,
         node, log and line. since, until: datetimes or RFC 3339. on_line: gets each line as it comes, and nothing is
-        returned; when it returns True, that was enough. follow: waits for more."""
+        returned; when it returns True, that was enough. follow: waits for more. console: the nodes' serial consoles in
+        place of their logs."""
         found: List[Document] = []
         bounds = encode(node), encode(service), _time(since), _time(until)
-        options = options_of(LogOptions, LOG_FOLLOW if follow else 0, lines, 0, *bounds)
+        flags = (LOG_FOLLOW if follow else 0) | (LOG_CONSOLE if console else 0)
+        options = options_of(LogOptions, flags, lines, 0, *bounds)
 
         def take(given: Any) -> object:
             line = given.contents
