@@ -57,6 +57,7 @@ struct engine {
     json_object *held_nodes;  /* while `gate` runs: {node: true} of those whose turn has not come; else NULL */
     uint32_t max_unavailable; /* nodes updated or replaced at one time; 0: no limit */
     int64_t timeout_ms;       /* for one operation; 0: what the provider says of its type */
+    int64_t consistent_after_ms; /* how long the provider's service may hide a new object */
     /* The caller's time limit: how long it was. After environment->deadline_ms nothing begins, and
      * nothing is waited for. 0: no limit. */
     int64_t patience_ms;

@@ -25,6 +25,8 @@
 #define JOBS_MAX 8
 #define OPERATION_TIMEOUT_S 300
 #define POLL_AFTER_MS 1000
+/* How long all parts of a service may take to learn of a new object, if it hides any. */
+#define KNOWN_AFTER_MS 60000
 /* How often the coordinator looks for a cancellation: that comes from a signal handler, which can't wake a thread. */
 #define CANCEL_LOOK_MS 50
 
@@ -329,6 +331,15 @@ static void remember_outputs(struct executor *executor, const struct task *task)
         executor_fail(executor, NULL);
 }
 
+static void note_created(struct executor *executor, const struct task *task, int64_t now_ms)
+{
+    int64_t hidden_ms = executor->engine->consistent_after_ms;
+    int64_t until_ms =
+        within_limit(executor->engine, now_ms + (hidden_ms < KNOWN_AFTER_MS ? hidden_ms : KNOWN_AFTER_MS));
+    for (size_t i = 0; hidden_ms && i < task->operation->successor_count; i++)
+        executor->tasks[task->operation->successors[i]].early_until_ms = until_ms;
+}
+
 static void finish_task(struct executor *executor, struct task *task)
 {
     task->state = TASK_DONE;
@@ -367,6 +378,37 @@ void task_count_again(struct task *task)
     task->attempt = task->forgiven = 0;
 }
 
+static void note_retry(struct executor *executor, struct task *task, const memories_error *error)
+{
+    memories_error_free(executor->setback);
+    executor->setback = error_copy(error);
+    if (executor->plan)
+        report_problem(executor, MEMORIES_EVENT_RETRY, task, error);
+}
+
+/* Whether the service may have refused a request because it does not know an object yet, which it can say in any words.
+ * Permission, quota and capacity do not depend on that, nor do the provider's own errors, which have no status. */
+static bool may_be_too_early(const memories_error *error)
+{
+    int code = memories_error_code(error);
+    return error->http_status && error->effect == MEMORIES_EFFECT_NONE &&
+           (code == MEMORIES_INVALID || code == MEMORIES_NOT_FOUND || code == MEMORIES_CONFLICT ||
+            code == MEMORIES_FAILED);
+}
+
+/* Repeats a refused request while an object that it needs is new. These tries create nothing, and do not count. */
+static bool retry_early(struct executor *executor, struct task *task, const memories_error *error, struct moment moment)
+{
+    if (executor->failing || moment.now_ms >= task->early_until_ms || !may_be_too_early(error))
+        return false;
+    int64_t due_ms = moment.now_ms + backoff_ms(task->attempt, MEMORIES_TRANSIENT, 0, moment.chance);
+    task->state = TASK_READY;
+    task->due_ms = due_ms < task->early_until_ms ? due_ms : task->early_until_ms;
+    task->forgiven++;
+    note_retry(executor, task, error);
+    return true;
+}
+
 /* Tries a task again after an error that may pass. The same token is used a few times; if the provider has said when to
  * come again, it is used until the deadline. After a lack of capacity nothing was created, even if that becomes known
  * late: then the creation begins again with a new token, with as many tries. The same is done if the object may exist
@@ -393,10 +435,7 @@ bool executor_retry(struct executor *executor, struct task *task, const memories
     /* While the provider refuses all requests, it can't say that the operation has ended. */
     if (memories_error_code(error) == MEMORIES_THROTTLED && !error->retry_after_ms)
         task->deadline_ms = within_limit(executor->engine, task->deadline_ms + pause_ms);
-    memories_error_free(executor->setback);
-    executor->setback = error_copy(error);
-    if (executor->plan)
-        report_problem(executor, MEMORIES_EVENT_RETRY, task, error);
+    note_retry(executor, task, error);
     return true;
 }
 
@@ -404,7 +443,8 @@ void executor_settle(struct executor *executor, struct task *task, struct operat
                      struct moment moment)
 {
     if (answer->error) {
-        if (!executor_retry(executor, task, answer->error, poll, moment))
+        bool is_early = !poll && retry_early(executor, task, answer->error, moment);
+        if (!is_early && !executor_retry(executor, task, answer->error, poll, moment))
             fail_task(executor, task, STEAL(answer->error));
         return;
     }
@@ -417,6 +457,8 @@ void executor_settle(struct executor *executor, struct task *task, struct operat
     task_set_outputs(task, answer->outputs);
     task_count_again(task);
     if (operation_is_settled(task->operation->kind, answer->state)) {
+        if (task->operation->kind == OPERATION_CREATE)
+            note_created(executor, task, moment.now_ms);
         finish_task(executor, task);
         return;
     }

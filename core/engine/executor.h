@@ -38,10 +38,11 @@ struct task {
     bool begun;          /* its start was reported to the operator */
     int64_t due_ms;      /* the task does not continue before this time (after an error, or to be read again) */
     int64_t deadline_ms;
-    int64_t sequence;     /* the number of its line in the journal */
-    json_object *inputs;  /* with outputs in place of references; owned */
-    json_object *sought;  /* inputs that tell the provider which object to switch, read or delete; borrowed */
-    json_object *outputs; /* the outputs known so far; owned */
+    int64_t early_until_ms; /* until then the service may not know a new object that this operation needs; or 0 */
+    int64_t sequence;       /* the number of its line in the journal */
+    json_object *inputs;    /* with outputs in place of references; owned */
+    json_object *sought;    /* inputs that tell the provider which object to switch, read or delete; borrowed */
+    json_object *outputs;   /* the outputs known so far; owned */
     char token[41];
     char *inputs_text;
     char *outputs_text;

@@ -431,6 +431,7 @@ static struct engine engine_of(struct session *session)
                             .on_event = on_engine_event,
                             .user_data = session,
                             .timeout_ms = session->context->operation_timeout_ms,
+                            .consistent_after_ms = session_consistent_after_ms(session),
                             .winds_down = session->winds_down,
                             .forgetting = session_forgetting(session),
                             .patience_ms = session->timeout_ms,

@@ -37,7 +37,7 @@ told() { # told EXIT_CODE ACTION CODE STATUS HINT
 told 1 RunInstances VcpuLimitExceeded 400 "delete what is not needed, or ask AWS for a higher quota"
 told 1 CreateVpc VpcLimitExceeded 400 "delete what is not needed, or ask AWS for a higher quota"
 told 1 CreateSubnet UnauthorizedOperation 403 "docs/providers/aws.md lists the permissions"
-told 3 RunInstances InvalidParameterValue 400 "RunInstances"
+told 3 CreateVpc InvalidParameterValue 400 "CreateVpc"
 # The code counts, not the status.
 told 1 CreateSecurityGroup SecurityGroupLimitExceeded 503 "delete what is not needed"
 

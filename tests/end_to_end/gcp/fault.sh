@@ -40,7 +40,7 @@ told() { # told EXIT_CODE ACTION CODE STATUS HINT
 }
 told 1 networks.insert quotaExceeded 403 "quota"
 told 1 subnetworks.insert forbidden 403 "memories doctor gcp"
-told 3 instances.insert invalid 400 "instances"
+told 3 networks.insert invalid 400 "networks"
 cloud_deploy 1 plain '{"action": "instances.insert", "kind": "fail", "code": "QUOTA_EXCEEDED", "message": "words of Google", "count": 0}'
 contains "$err" "QUOTA_EXCEEDED: words of Google"
 cloud_is 'calls.count("instances.insert")' 1

@@ -10,6 +10,7 @@ SETTINGS = {
     "terminate_ms": 0,
     "nat_ms": 0,
     "balancer_ms": 0,     # from provisioning to active; ../common/balancer.py has more settings
+    "gateway_misses": 0,  # so many requests for a balancer do not see an internet gateway that has been attached
     "interface_ms": 0,    # for which the interface of a terminated instance or a deleted balancer is still there
     "profile_ms": 0,      # after which EC2 knows a new instance profile
     "session_ms": 0,      # after which a role's credentials are refused, whatever was said of their end; 0: then

@@ -257,6 +257,7 @@ def AttachInternetGateway(world, parameters):
         raise Failure("InvalidParameterValue", f"Network {vpc['id']} already has an internet gateway attached")
     gateway["vpc"] = vpc["id"]
     world.hide_part(gateway, "vpc")
+    gateway["misses"] = world.settings["gateway_misses"]
     return {"return": True}
 
 

@@ -122,6 +122,15 @@ def _set_zones(world, balancer, subnets):
     balancer["zones"] = {one["zone"]: one["id"] for one in subnets}
 
 
+def _sees_gateway(world, vpc):
+    """Elastic Load Balancing learns of EC2's changes later than EC2 itself."""
+    for gateway in _with(world, "internetGateway", vpc=vpc):
+        if not gateway.get("misses"):
+            return True
+        gateway["misses"] -= 1
+    return False
+
+
 def CreateLoadBalancer(world, parameters):
     name, scheme = parameters["Name"], parameters.get("Scheme", "internet-facing")
     _check_name(name)
@@ -132,7 +141,7 @@ def CreateLoadBalancer(world, parameters):
     balancer = _made_before(_with(world, "loadBalancer", name=name), "DuplicateLoadBalancerName", parameters,
                             scheme=scheme, zones={one["zone"]: one["id"] for one in subnets})
     if not balancer:
-        if scheme == "internet-facing" and not _with(world, "internetGateway", vpc=vpc):
+        if scheme == "internet-facing" and not _sees_gateway(world, vpc):
             raise Failure("InvalidSubnet", f"VPC {vpc} has no internet gateway")
         _check_room(world, subnets)
         balancer = _add(world, "loadBalancer", "lb", f"loadbalancer/net/{name}", parameters, name=name, scheme=scheme,

@@ -122,6 +122,7 @@ def _elb_needs(world, action, parameters):
         service = "elasticloadbalancing.amazonaws.com"
         yield "ec2:DescribeAccountAttributes", "*", {}
         yield "ec2:DescribeInternetGateways", "*", {}
+        yield "ec2:GetSecurityGroupsForVpc", "*", {}  # in some accounts
         yield "iam:CreateServiceLinkedRole", f"arn:aws:iam::{ACCOUNT}:role/aws-service-role/{service}/" \
             "AWSServiceRoleForElasticLoadBalancing", {"iam:AWSServiceName": service}
 
