@@ -90,9 +90,9 @@ int exchange_set_aside(const char *path, char **aside, memories_error **error)
     *aside = NULL;
     if (failed || !is_there(names.kept) || !rmdir(names.kept))
         return failed;
-    for (unsigned number = 1; (*aside = text_format("%s.former-%u", path, number)) && is_there(*aside); number++)
-        free(*aside);
-    return *aside ? move(names.kept, *aside, error) : error_no_memory(error);
+    *aside = text_format("%s.former", path);
+    failed = *aside ? directory_remove(*aside, error) : error_no_memory(error);
+    return failed ? failed : move(names.kept, *aside, error);
 }
 
 int exchange_end(const char *path, memories_error **error)

@@ -20,7 +20,7 @@ int exchange_put(const char *path, memories_error **error);
 int exchange_mend(const char *path, bool is_back, memories_error **error);
 /* Puts the old content back, and removes the new one. If there is no old content, nothing changes. */
 int exchange_undo(const char *path, memories_error **error);
-/* Renames the old content, unless it is empty, to the first free PATH.former-N. *aside: that new string, or NULL. */
+/* The old content, unless it is empty, takes the place of PATH.former. *aside: that new string, or NULL. */
 int exchange_set_aside(const char *path, char **aside, memories_error **error);
 /* Removes the old content, and new content that was not used. */
 int exchange_end(const char *path, memories_error **error);

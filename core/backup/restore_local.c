@@ -217,7 +217,7 @@ static int set_aside(struct session *session, memories_error **error)
         failed = exchange_set_aside(json_get_string(json_at(places, i), "path"), &aside, error);
         if (!failed && aside)
             session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                           "the former data are kept in %s; remove that once the restored ones work", aside);
+                           "the former data are kept in %s until the next restore", aside);
     }
     return failed;
 }

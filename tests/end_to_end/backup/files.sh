@@ -50,13 +50,14 @@ expect 0 env TAR_OPTIONS=--exclude=\* "$(command -v memories)" restore one "$bac
 runs
 equal "$(tree "$directory")" "$before"
 [ "$(du -k "$directory/sparse" | cut -f 1)" -lt 1000 ] || fail "the hole has been filled"
-equal "$(find "$directory/.." -maxdepth 1 -name 'data.*' -printf %f)" data.former-1
-contains "$err" "the former data are kept in $directory.former-1"
+equal "$(find "$directory/.." -maxdepth 1 -name 'data.*' -printf %f)" data.former
+contains "$err" "the former data are kept in $directory.former"
+equal "$(cat "$directory.former/other")" other
 
-echo "the former data outlive the next restore too"
+echo "such copies don't pile up"
 expect 0 memories restore one "$backup"
-equal "$(cat "$directory.former-1/other")" other
-equal "$(tree "$directory.former-2")" "$before"
+equal "$(find "$directory/.." -maxdepth 1 -name 'data.*' -printf %f)" data.former
+equal "$(tree "$directory.former")" "$before"
 
 echo "a Memories Server does not take it"
 echo '{topology: standalone, provider: local, config: {isolation: process}}' >"$test_dir/server.yaml"
