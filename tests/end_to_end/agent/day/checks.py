@@ -8,6 +8,10 @@ from basics import memories, wait_until
 WEBHOOKS = "all", "cluster", "single", "fleet", "swarm"
 
 
+def backup_files():
+    return sorted(path.name for path in world.BACKUPS.iterdir() if path.name != ".memories-backups")
+
+
 def await_rest(day):
     """Nobody helps the agent to it."""
     for writer in day.writers:
@@ -19,6 +23,8 @@ def await_rest(day):
     faults.await_fleet(day, world.CLOUD_NODES)
     for deployment in day.deployments:
         deployment.await_well()
+    # One that was made during the last fault has removed none.
+    wait_until("old backups are removed", lambda: len(backup_files()) <= world.BACKUPS_KEPT + 1)
 
 
 def everything_runs(day):
@@ -82,7 +88,7 @@ def acts_have_reasons(day):
 
 
 def backups_are_thinned_out(day):
-    files = sorted(path.name for path in world.BACKUPS.iterdir() if path.name != ".memories-backups")
+    files = backup_files()
     assert all(name.endswith(".backup") and not name.startswith(".") for name in files), files
     assert 1 <= len(files) <= world.BACKUPS_KEPT + 1, files  # the last that was proven stays
     made = day.agent.log.read_text().count(": made the backup ")
