@@ -66,20 +66,39 @@ static bool balancer_is_ready(const struct session *session, json_object *resour
     return false;
 }
 
+/* Clients are given the balancer's address, or those of the gateways if the provider has none. New reference. */
+static json_object *find_entrances(const struct session *session, json_object *resources)
+{
+    AUTO_JSON json_object *hosts = json_object_new_array();
+    const char *address = balancer_address(session, resources);
+    if (balancer_is_provided(session))
+        return address && json_add_string(hosts, address) ? NULL : STEAL(hosts);
+    json_object *members = json_get_array(balancer_of(session->record), "nodes");
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i);
+        address = json_get_string(json_get(resource, "outputs"), "address");
+        if (address && session_type_is(session, resource, "is_node") &&
+            json_has_string(members, json_get_string(resource, "node")) && json_add_string(hosts, address))
+            return NULL;
+    }
+    return STEAL(hosts);
+}
+
 json_object *addresses_list(const struct session *session, json_object *resources, json_object *answer)
 {
     json_object *balancer = balancer_of(session->record), *balanced = json_get_array(balancer, "ports");
-    const char *address = balancer ? balancer_address(session, resources) : NULL, *unchecked = NULL;
+    AUTO_JSON json_object *hosts = balancer ? find_entrances(session, resources) : NULL;
+    bool is_provided = balancer && balancer_is_provided(session);
+    const char *unchecked = NULL;
     if (json_get_bool(balancer, "internal", false)) /* in this machine's network it may be somebody else's */
         unchecked = "the load balancer is internal";
-    else if (address && !balancer_is_ready(session, resources))
+    else if (is_provided && !balancer_is_ready(session, resources))
         unchecked = "the load balancer is not ready";
     AUTO_JSON json_object *ports = json_object_new_array();
-    for (size_t i = 0; address && i < json_count(balanced); i++) {
+    for (size_t i = 0; i < json_count(balanced); i++) {
         json_object *port = json_add_new_object(ports);
-        if (json_set_int(port, "port", json_get_int(json_at(balanced, i), "port", 0)) ||
-            json_add_string(json_set_new_array(port, "hosts"), address) ||
-            json_set_string(port, "unchecked", unchecked) ||
+        if (json_set_int(port, "port", json_get_int(json_at(balanced, i), is_provided ? "port" : "node_port", 0)) ||
+            json_set_new(port, "hosts", json_ref(hosts)) || json_set_string(port, "unchecked", unchecked) ||
             json_set_string(port, "hint", "look at the load balancer's listener, its health check and the firewall"))
             return NULL;
     }

@@ -22,7 +22,8 @@ static void set_up(void)
     ck_assert_int_eq(bind(listener, (struct sockaddr *)&address, size), 0);
     ck_assert_int_eq(getsockname(listener, (struct sockaddr *)&address, &size), 0);
     port = ntohs(address.sin_port);
-    provider.description = json_tokener_parse("{'resource_types': {'balancer': {'is_balancer': true}}}");
+    provider.description = json_tokener_parse(
+        "{'load_balancer': true, 'resource_types': {'balancer': {'is_balancer': true}, 'node': {'is_node': true}}}");
     session.environment.http = http_client_new(NULL);
     status = json_tokener_parse("{'status': 'running'}");
 }
@@ -100,6 +101,19 @@ START_TEST(a_balancer_is_dead_only_if_this_machine_should_get_through)
 }
 END_TEST
 
+START_TEST(gateways_stand_for_a_balancer_that_the_provider_lacks)
+{
+    AUTO_FREE char *record =
+        text_format("{'spec': {'load_balancer': {'nodes': ['a'], 'ports': [{'port': 443, 'node_port': %d}]}}}", port);
+    json_object_object_del(provider.description, "load_balancer");
+    ck_assert_int_eq(listen(listener, 8), 0);
+    json_object *check = report(record, "[{'type': 'node', 'node': 'a', 'outputs': {'address': '127.0.0.1'}},"
+                                        " {'type': 'node', 'node': 'b', 'outputs': {'address': '127.0.0.1'}}]");
+    ck_assert_pstr_eq(json_get_string(check, "result"), "ok");
+    ck_assert_int_eq(count_connections(), 1);
+}
+END_TEST
+
 START_TEST(a_dead_port_is_named_with_its_hint)
 {
     AUTO_FREE char *beginning = text_format("127.0.0.1:%d takes no connection (", port);
@@ -140,6 +154,7 @@ int main(void)
     tcase_set_timeout(tests, 60);
     tcase_add_loop_test(tests, a_balancer_is_dead_only_if_this_machine_should_get_through, 0,
                         (int)ARRAY_COUNT(balancers));
+    tcase_add_test(tests, gateways_stand_for_a_balancer_that_the_provider_lacks);
     tcase_add_test(tests, a_dead_port_is_named_with_its_hint);
     tcase_add_test(tests, a_thousand_nodes_are_sampled);
     tcase_add_test(tests, what_does_not_run_is_left_alone);
