@@ -50,7 +50,7 @@ static int require_healthy(struct session *session, memories_error **error)
     const char *word = json_get_string(status, "status"), *message = json_get_string(status, "message");
     if (!status)
         return MEMORIES_FAILED;
-    if (!word || !strcmp(word, "running"))
+    if (!word || !strcmp(word, "running") || json_get_bool(status, "can_roll", false))
         return 0;
     error_set(error, MEMORIES_CONFLICT, "%s is %s, and a rolling restart needs all of its nodes", session->id, word);
     if (message)

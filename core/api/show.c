@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/api/outcome.h"
 #include "core/api/result.h"
 #include "core/base/argument.h"
@@ -80,12 +81,14 @@ static void note_status(const struct session *session, const char *word)
                     strcmp(word, "running") != 0 && record_has_goal(session->record, "running"));
 }
 
-/* session_refresh. Of a provider that `list` does not ask, it notes whether all is known to run. */
+/* session_refresh. Of a provider that `list` does not ask, it notes what does not run. That all is well takes the
+ * members' answer too. */
 static json_object *ask_provider(struct session *session, memories_error **error)
 {
     json_object *resources = session_refresh(session, error);
-    if (resources && !is_cheap(session))
-        note_status(session, observed_status("running", resources));
+    const char *word = resources && !is_cheap(session) ? observed_status("running", resources) : NULL;
+    if (!text_equals(word, "running") || !session->topology->ops.topology.status)
+        note_status(session, word);
     return resources;
 }
 
@@ -96,18 +99,19 @@ static json_object *ask_members(struct session *session, json_object *resources,
     if (!status || gateways_report(session, resources, status, error) ||
         addresses_report(session, resources, status, error))
         return NULL;
-    if (is_cheap(session))
-        note_status(session, json_get_string(status, "status"));
+    json_object_object_del(status, "can_roll");
+    note_status(session, json_get_string(status, "status"));
     return STEAL(status);
 }
 
 /* The status with a look at the programs: a node may be ready while its program hangs or keeps ending. The members are
- * asked only if reads cost nothing, which is true on this machine: there they answer at once, elsewhere they may not be
- * reachable. */
+ * asked if reads cost nothing, which is true on this machine. Elsewhere they may not be reachable, and are asked only
+ * if something was wrong at the last look. */
 static const char *judged_status(struct session *session, json_object *resources)
 {
     const char *shown = shown_status(session->record, resources);
-    if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status || !is_cheap(session))
+    if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status ||
+        !(is_cheap(session) || unwell_is_noted(session->context->state_dir, session->id)))
         return shown;
     AUTO_JSON json_object *status = ask_members(session, resources, 0, NULL);
     const char *judged = json_get_string(status, "status");

@@ -238,7 +238,7 @@ int32_t consensus_status(struct memories_call *call, const char *request)
     if (code)
         return code;
     if (problem && !strcmp(judgement.status, "running"))
-        failed |= json_set_string(document, "status", "degraded") |
+        failed |= json_set_string(document, "status", "degraded") | json_set_bool(document, "can_roll", true) |
                   json_set_string(document, "message",
                                   cluster_keep(&cluster, plugin_format(call, "%s; %s", judgement.message, problem)));
     return plugin_result(call, failed || cluster.out_of_memory ? NULL : STEAL(document));

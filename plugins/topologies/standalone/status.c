@@ -273,6 +273,8 @@ int32_t standalone_status(struct memories_call *call, const char *request)
     int failed = json_set_string(document, "status", judge(&probe));
     const char *what_runs = has_stand_in(&probe) ? probe.server.reason : "the workload runs";
     failed |= json_set_string(document, "message", probe.problem ? probe.problem : what_runs);
+    if (has_stand_in(&probe) && !probe.problem)
+        failed |= json_set_bool(document, "can_roll", true);
     failed |= add_port_to_check(&probe, document);
     json_object *member = json_add_new_object(json_set_new_array(document, "members"));
     failed |= json_set_string(member, "name", probe.name);

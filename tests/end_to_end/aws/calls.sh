@@ -6,6 +6,7 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 
+cloud_alone "$@"
 start_aws
 deploys=$builddir/tests/end_to_end/memories-crash
 [ -x "$deploys" ] || skip "$deploys is not built"

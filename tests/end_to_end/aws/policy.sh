@@ -4,6 +4,7 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 
+cloud_alone "$@"
 start_aws
 
 # What these nodes are, and that they run, is for other tests: nothing but the provider is asked here.

@@ -32,8 +32,12 @@ contains "$err" "could not be brought to node1, which answers only /healthz and 
 contains "$err" "is for another processor"
 contains "$out" ": degraded"
 stands_in || fail "nothing stands in"
-expect 0 memories status one
-contains "$out" "Status: degraded"
+for verb in show status; do
+    expect 0 memories $verb one
+    contains "$out" "Status: degraded"
+done
+memories list | finds degraded
+expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/other" memories rotate one
 
 echo "a server that is not installed"
 expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/none" memories start one
