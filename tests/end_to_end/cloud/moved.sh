@@ -28,6 +28,7 @@ move 203.0.113.1
 # Who shuts himself out is told why nothing came of it.
 expect 1 memories deploy --timeout 40 "$test_dir/consensus.yaml" --set 'config.network.operators=[203.0.113.9/32]'
 contains "$err" "the firewall lets in 203.0.113.9/32 only (add this machine to network.operators)"
+echo "$err" | finds "console of .*: .*memories: "
 cloud_is state '{}'
 
 expect 0 memories deploy --json "$test_dir/consensus.yaml"
