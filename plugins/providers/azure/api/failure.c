@@ -61,6 +61,10 @@ static const struct reason reasons[] = {
     { "RegionDoesNotAllowProvisioning", MEMORIES_QUOTA, KIND_NONE, false },
     { "PublicIPCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
     { "StaticPublicIPCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
+    { "StandardSkuPublicIPCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
+    { "ResourceCountExceedsLimit", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
+    { "ResourceCountExceedsLimitDueToTemplate", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
+    { "VnetCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
     { "SubnetIsFull", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
     /* Another change of the object, or of one that it needs, is in progress. The first one comes with the status
      * 429. */
