@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
@@ -31,6 +32,7 @@ enum verdict {
 struct anonymous {
     unsigned char key[32];
     json_object *fixed;
+    json_object *stems;                /* [word], see anonymous_replace_as_stems */
     json_object *words;                /* {word in lower case: enum verdict} */
     json_object *addresses, *networks; /* {original: its number} */
 };
@@ -42,61 +44,14 @@ struct rewriting {
     bool has_spaces;
 };
 
-/* Words of the clouds that stand where names do. */
-static const char *const common_words[] = {
-    "http",
-    "https",
-    "www",
-    "com",
-    "net",
-    "googleapis",
-    "gserviceaccount",
-    "amazonaws",
-    "azure",
-    "management",
-    "microsoft",
-    "compute",
-    "v1",
-    "arn",
-    "aws",
-    "ec2",
-    "iam",
-    "sts",
-    "sns",
-    "logs",
-    "elasticloadbalancing",
-    "loadbalancer",
-    "targetgroup",
-    "listener",
-    "log-group",
-    "instance",
-    "instance-profile",
-    "role",
-    "roles",
-    "assumed-role",
-    "user",
-    "root",
-    "serviceaccount",
-    "deleted",
-    "default",
-    "local",
-    "global",
-    "none",
-    "all",
-    "true",
-    "false",
-    "enabled",
-    "disabled",
-    "name",
-    "nic0",
-    "tcp",
-    "udp",
-    "api-version",
-    "memories",
-    "memories-deployment",
-    "memories-key",
-    "memories-token",
-};
+/* Words that identify nobody: those of the clouds that stand where names do, and the marks of other deployments. */
+static const char common_words[] =
+    "http https www com net internal googleapis gserviceaccount amazonaws azure management microsoft compute v1 arn "
+    "aws ec2 iam sts sns logs elasticloadbalancing loadbalancer targetgroup listener log-group instance-profile role "
+    "roles assumed-role user root serviceaccount deleted default local global none all true false enabled disabled "
+    "name nic0 tcp udp api-version address balancer disk firewall gateway group instance interface network node route "
+    "server subnet memories memories-address memories-data memories-deployment memories-key memories-members "
+    "memories-region memories-root memories-runs memories-secrets memories-token user-data";
 
 /* ---- Substitutes ---- */
 
@@ -223,11 +178,25 @@ static bool stays(struct rewriting *rewriting, const char *text, size_t length, 
     return kind == ANONYMOUS_TERM || verdict == KEPT;
 }
 
-/* An id may be a part of a word: "123456789012-compute". */
-static void add_without_ids(struct rewriting *rewriting, const char *text, size_t length)
+/* The length of the id, or of the longest stem, that begins here. */
+static size_t identifying_part(const struct anonymous *anonymous, const char *text, enum anonymous_kind kind)
+{
+    size_t longest = form_id(text);
+    for (size_t i = 0; kind != ANONYMOUS_TERM && i < json_count(anonymous->stems); i++) {
+        const char *stem = json_string_at(anonymous->stems, i);
+        size_t length = strlen(stem);
+        if (length > longest && !strncasecmp(text, stem, length) && !isalnum((unsigned char)text[length]))
+            longest = length;
+    }
+    return longest;
+}
+
+/* A word that stays may have a part that must not: "123456789012-compute". */
+static void add_without_ids(struct rewriting *rewriting, const char *text, size_t length, enum anonymous_kind kind)
 {
     for (size_t i = 0; i < length;) {
-        size_t id = !i || !isalnum((unsigned char)text[i - 1]) ? form_id(text + i) : 0;
+        size_t id =
+            !i || !isalnum((unsigned char)text[i - 1]) ? identifying_part(rewriting->anonymous, text + i, kind) : 0;
         if (id)
             add_scrambled(rewriting, text + i, id);
         else
@@ -240,7 +209,7 @@ static void add_word(struct rewriting *rewriting, const char *text, size_t lengt
 {
     size_t prefix = form_id_prefix(text);
     if (!prefix && stays(rewriting, text, length, kind)) {
-        add_without_ids(rewriting, text, length);
+        add_without_ids(rewriting, text, length, kind);
         return;
     }
     buffer_add_bytes(&rewriting->result, text, prefix);
@@ -353,6 +322,9 @@ static size_t take_fixed(struct rewriting *rewriting, const char *text)
 static size_t take_form(struct rewriting *rewriting, const char *text, enum anonymous_kind kind)
 {
     bool is_sentence = kind == ANONYMOUS_MESSAGE || kind == ANONYMOUS_PROSE;
+    /* The URLs in memories' own sentences lead to manuals. */
+    bool may_locate_others = kind == ANONYMOUS_MESSAGE || kind == ANONYMOUS_TERM ||
+                             (kind == ANONYMOUS_PROSE && text_begins_with(text, "arn:"));
     size_t length;
     if ((length = form_secret(text)) || (is_sentence && *text != '/' && (length = form_blob(text))))
         add_omitted(rewriting, text, length);
@@ -364,8 +336,7 @@ static size_t take_form(struct rewriting *rewriting, const char *text, enum anon
         buffer_add_bytes(&rewriting->result, text, length);
     else if (kind == ANONYMOUS_MESSAGE && (length = form_quoted(text)))
         add_words(rewriting, text, length, ANONYMOUS_RECEIVED);
-    else if ((kind == ANONYMOUS_MESSAGE || (is_sentence && text_begins_with(text, "arn:"))) &&
-             (length = form_locator(text)))
+    else if (may_locate_others && (length = form_locator(text)))
         add_part(rewriting, text, length, ANONYMOUS_RECEIVED);
     return length;
 }
@@ -415,10 +386,9 @@ struct anonymous *anonymous_new(void)
     anonymous->words = json_object_new_object();
     anonymous->addresses = json_object_new_object();
     anonymous->networks = json_object_new_object();
-    int failed = !anonymous->fixed || !anonymous->addresses || !anonymous->networks;
-    for (size_t i = 0; i < ARRAY_COUNT(common_words); i++)
-        failed |= json_set_int(anonymous->words, common_words[i], KEPT);
-    if (!failed)
+    bool is_whole = anonymous->fixed && anonymous->words && anonymous->addresses && anonymous->networks;
+    AUTO_FREE char *learned = is_whole ? anonymous_text(anonymous, common_words, ANONYMOUS_TERM) : NULL;
+    if (learned)
         return anonymous;
     anonymous_free(anonymous);
     return NULL;
@@ -429,11 +399,24 @@ void anonymous_free(struct anonymous *anonymous)
     if (!anonymous)
         return;
     json_object_put(anonymous->fixed);
+    json_object_put(anonymous->stems);
     json_object_put(anonymous->words);
     json_object_put(anonymous->addresses);
     json_object_put(anonymous->networks);
     explicit_bzero(anonymous->key, sizeof anonymous->key);
     free(anonymous);
+}
+
+int anonymous_replace_as_stems(struct anonymous *anonymous)
+{
+    json_object_put(anonymous->stems);
+    anonymous->stems = json_object_new_array();
+    int failed = 0;
+    json_each_member(anonymous->words, word, verdict) {
+        if (json_object_get_int(verdict) == REPLACED)
+            failed |= json_add_string(anonymous->stems, word);
+    }
+    return failed;
 }
 
 int anonymous_add_fixed(struct anonymous *anonymous, json_object *fixed)

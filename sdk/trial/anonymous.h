@@ -30,6 +30,10 @@ void anonymous_free(struct anonymous *anonymous);
 /* Adds fixed substitutes: {text: what stands in its place}. 0 or MEMORIES_NO_MEMORY. */
 int anonymous_add_fixed(struct anonymous *anonymous, json_object *fixed);
 
+/* The names that were replaced so far are also replaced within those that memories derives from them, such as
+ * "payroll-us-west-2a". 0 or MEMORIES_NO_MEMORY. */
+int anonymous_replace_as_stems(struct anonymous *anonymous);
+
 /* New string; NULL without memory. */
 char *anonymous_text(struct anonymous *anonymous, const char *text, enum anonymous_kind kind);
 

@@ -24,7 +24,7 @@ static const char *const terms[] = { "*state",    "*status",  "*code",         "
                                      "*mode",     "*tier",    "*protocol",     "*version",    "*zone",   "zones",
                                      "region",    "location", "*architecture", "*devicename", "*method", "*option",
                                      "*scheme",   "*size",    "*actions",      "permissions", "metric",  "unit",
-                                     "direction", "access",   "tenancy",       NULL };
+                                     "direction", "access",   "tenancy",       "isolation",   NULL };
 /* Objects whose "name" is a term. */
 static const char *const named_terms[] = { "*state", "sku", NULL };
 /* What programs read in the report itself. Only the cloud's support can resolve the id of a request. */

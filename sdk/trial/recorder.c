@@ -219,7 +219,7 @@ struct recorder *recorder_new(json_object *given, size_t limit_bytes)
     bool is_whole = recorder->anonymous && recorder->calls && recorder->slots && recorder->indexes;
     /* Requests will have these names, which must not pass for memories' own. */
     AUTO_JSON json_object *seen = is_whole ? anonymous_document(recorder->anonymous, given, ANONYMOUS_RECEIVED) : NULL;
-    if (is_whole && (seen || !given))
+    if (is_whole && (seen || !given) && !anonymous_replace_as_stems(recorder->anonymous))
         return recorder;
     recorder_free(recorder);
     return NULL;
@@ -255,10 +255,14 @@ void recorder_detach(memories_context *context)
         http_set_observer(context->http, NULL);
 }
 
-json_object *recorder_report(struct recorder *recorder, json_object *report, json_object *words)
+int recorder_hide_account(struct recorder *recorder, const char *name)
 {
-    if (anonymous_add_fixed(recorder->anonymous, words))
-        return NULL;
+    AUTO_FREE char *substitute = anonymous_text(recorder->anonymous, name, ANONYMOUS_ACCOUNT);
+    return substitute ? 0 : MEMORIES_NO_MEMORY;
+}
+
+json_object *recorder_report(struct recorder *recorder, json_object *report)
+{
     AUTO_JSON json_object *copy = anonymous_document(recorder->anonymous, report, ANONYMOUS_PROSE);
     int failed = json_set_int(copy, "calls_omitted", recorder->omitted) ||
                  json_set(copy, "calls", json_ref(recorder->calls)) ||

@@ -22,8 +22,10 @@ void recorder_free(struct recorder *recorder);
 int recorder_attach(struct recorder *recorder, memories_context *context);
 void recorder_detach(memories_context *context);
 
-/* An anonymous copy of `report`, with "calls", "slots" and "calls_omitted". words: {text: what stands in its place}, or
- * NULL. New reference; NULL without memory. */
-json_object *recorder_report(struct recorder *recorder, json_object *report, json_object *words);
+/* Has this name replaced in the report, even if no call has shown it. Not while a slot runs. Not 0 without memory. */
+int recorder_hide_account(struct recorder *recorder, const char *name);
+
+/* An anonymous copy of `report`, with "calls", "slots" and "calls_omitted". New reference; NULL without memory. */
+json_object *recorder_report(struct recorder *recorder, json_object *report);
 
 #endif

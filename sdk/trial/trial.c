@@ -29,7 +29,6 @@ struct run {
     int64_t until_ms;    /* the caller's limit, of clock_monotonic_ms; 0: there is none */
     bool is_cancelled;
     struct recorder *recorder;
-    json_object *words;          /* texts that identify the account, see anonymous.h */
     json_object *incidents;      /* the events about retries, failures and warnings */
     memories_event_fn *on_event; /* the caller's */
     void *user_data;
@@ -168,7 +167,6 @@ static int try_deployment(struct run *run, struct trial *trial, const struct tri
 {
     trial->context = run->context;
     trial->recorder = run->recorder;
-    trial->words = run->words;
     trial->until_ms = run->until_ms ? run->until_ms : clock_monotonic_ms() + TRIAL_LIMIT_MS;
     trial->steps = json_set_new_array(found, "steps");
     int failed = !trial->steps || take_steps(run, trial, steps);
@@ -263,7 +261,7 @@ static char *report(const struct run *run, json_object *found, int64_t began_ms)
     }
     if (json_set(document, "incidents", json_ref(run->incidents)))
         return NULL;
-    AUTO_JSON json_object *anonymous = recorder_report(run->recorder, document, run->words);
+    AUTO_JSON json_object *anonymous = recorder_report(run->recorder, document);
     return anonymous ? json_text(anonymous) : NULL;
 }
 
@@ -273,14 +271,13 @@ static char *carry_out(memories_context *context, const struct trial_target *tar
                        json_object *offer, memories_error **error)
 {
     int64_t began_ms = clock_now_ms(), patience_ms = context->patience_ms;
-    AUTO_JSON json_object *words = json_object_new_object(), *incidents = json_object_new_array();
-    if (!words || !incidents)
+    AUTO_JSON json_object *incidents = json_object_new_array();
+    if (!incidents)
         return error_null(error);
     struct run run = { .context = context,
                        .target = target,
                        .recorder = recorder,
                        .until_ms = patience_ms ? clock_monotonic_ms() + patience_ms : 0,
-                       .words = words,
                        .incidents = incidents,
                        .on_event = context->on_event,
                        .user_data = context->user_data };

@@ -165,7 +165,7 @@ static int note_words(struct trial *trial)
     int failed = 0;
     for (size_t i = 0; !failed && i < ARRAY_COUNT(names); i++) {
         const char *word = json_get_string(home, names[i]);
-        failed = word && *word ? json_set_string(trial->words, word, "[account]") : 0;
+        failed = word && *word ? recorder_hide_account(trial->recorder, word) : 0;
     }
     return failed;
 }

@@ -20,7 +20,6 @@ struct trial {
     int64_t until_ms;         /* of clock_monotonic_ms */
     json_object *steps;       /* [{"name", "status", "text", "ms", "phases", "error"}] */
     struct phases phases;     /* of the present step */
-    json_object *words;       /* texts that identify the account, see anonymous.h */
     unsigned incident_count;  /* of retries, failures and warnings */
     bool failed;              /* one of the steps has failed */
     bool is_removed;          /* nothing is on record any more */

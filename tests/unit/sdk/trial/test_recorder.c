@@ -74,7 +74,7 @@ static void record(struct example example, const char *planted)
 static json_object *report(void)
 {
     AUTO_JSON json_object *empty = json_object_new_object();
-    return recorder_report(recorder, empty, NULL);
+    return recorder_report(recorder, empty);
 }
 
 static const char *text_at(json_object *document, const char *pointer)
@@ -100,6 +100,7 @@ static const struct example places[] = {
     { .reply = "{'message': 'see https://$.blob.example/$?sig=$'}" },
     { .path = "operations?s=$", .reply_header = "location: https://$/operations?s=$" },
     { .reply_header = "set-cookie: $" },
+    { .reply = "{'AlarmActions': ['arn:aws:sns:us-west-2:123456789012:$'], 'location': 'https://$.example/'}" },
     { .reply = "login: $" },
     { .reply = "<a><output>$</output></a>" },
     { .reply = "{'events': [{'message': '$'}], 'entries': [{'jsonPayload': {'message': '$'}}], 'rows': [['$']]}" },
@@ -172,13 +173,13 @@ END_TEST
 
 START_TEST(own_names_stay_and_others_are_replaced_in_requests_too)
 {
-    record((struct example){ .body = "{'name': 'node1', 'network': 'payroll'}",
+    record((struct example){ .body = "{'name': 'node1', 'network': 'a-payroll-1'}",
                              .reply =
                                  "{'names': ['node1', 'billing'], 'status': 'RUNNING', 'description': 'the server'}" },
            "");
     record((struct example){ .body = "{'name': 'billing'}", .reply = "{'message': 'the server is busy'}" }, "");
     AUTO_JSON json_object *found = report();
-    ck_assert_str_ne(text_at(found, "/calls/0/body/network"), "payroll");
+    ck_assert_str_ne(text_at(found, "/calls/0/body/network"), "a-payroll-1");
     ck_assert_str_eq(text_at(found, "/calls/0/reply/names/0"), "node1");
     ck_assert_str_eq(text_at(found, "/calls/0/reply/status"), "RUNNING");
     ck_assert_str_ne(text_at(found, "/calls/1/body/name"), "billing");
