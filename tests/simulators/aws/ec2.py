@@ -6,6 +6,7 @@ import time
 from wire import Failure
 from world import shows
 
+OWNER = "123456789012"
 NAT_GONE = ("deleted", "failed")
 
 # ---- Common to all of EC2 ----
@@ -147,7 +148,7 @@ def _public_access(world):
 
 def vpc_view(vpc):
     return {"vpcId": vpc["id"], "state": "available", "cidrBlock": vpc["cidr"], "isDefault": False,
-            "tagSet": tag_set(vpc)}
+            "ownerId": OWNER, "instanceTenancy": "default", "tagSet": tag_set(vpc)}
 
 
 def CreateVpc(world, parameters):
@@ -185,7 +186,8 @@ def DeleteVpc(world, parameters):
 def subnet_view(subnet):
     return {"subnetId": subnet["id"], "state": "available", "vpcId": subnet["vpc"], "cidrBlock": subnet["cidr"],
             "availabilityZone": subnet["zone"], "tagSet": tag_set(subnet), "availableIpAddressCount":
-            network_of(subnet["cidr"]).num_addresses - 5, "mapPublicIpOnLaunch": False, "defaultForAz": False}
+            network_of(subnet["cidr"]).num_addresses - 5, "mapPublicIpOnLaunch": False, "defaultForAz": False,
+            "ownerId": OWNER}
 
 
 def CreateSubnet(world, parameters):
@@ -234,7 +236,8 @@ def DeleteSubnet(world, parameters):
 
 def gateway_view(gateway):
     attachments = [{"vpcId": gateway["vpc"], "state": "available"}] if gateway["vpc"] and shows(gateway, "vpc") else []
-    return {"internetGatewayId": gateway["id"], "attachmentSet": attachments, "tagSet": tag_set(gateway)}
+    return {"internetGatewayId": gateway["id"], "attachmentSet": attachments, "tagSet": tag_set(gateway),
+            "ownerId": OWNER}
 
 
 def CreateInternetGateway(world, parameters):
@@ -363,10 +366,11 @@ def table_view(table):
     if table["main"]:
         associations.append({"routeTableAssociationId": "rtbassoc-" + table["id"][4:], "routeTableId": table["id"],
                              "main": True})
-    routes = [{"destinationCidrBlock": cidr, "state": "active", **target} for cidr, target in table["routes"].items()
-              if shows(table, cidr)]
+    routes = [{"destinationCidrBlock": cidr, "state": "active", **target,
+               "origin": "CreateRouteTable" if target.get("gatewayId") == "local" else "CreateRoute"}
+              for cidr, target in table["routes"].items() if shows(table, cidr)]
     return {"routeTableId": table["id"], "vpcId": table["vpc"], "routeSet": routes, "associationSet": associations,
-            "tagSet": tag_set(table)}
+            "ownerId": OWNER, "tagSet": tag_set(table)}
 
 
 def CreateRouteTable(world, parameters):
@@ -455,6 +459,7 @@ def permission_of(rule):
 
 def group_view(group):
     return {"groupId": group["id"], "groupName": group["name"], "groupDescription": group["description"],
+            "ownerId": OWNER,
             "vpcId": group["vpc"], "ipPermissions": [permission_of(rule) for rule in group["rules"] if shows(group, rule)],
             "ipPermissionsEgress": [permission_of(("-1", None, None, "0.0.0.0/0"))], "tagSet": tag_set(group)}
 

@@ -5,10 +5,11 @@ import ipaddress
 import time
 
 from catalog import TYPES, is_in_plan, offered, quota_class
-from ec2 import find, interfaces, network_of, once, pages, select, tag_set, tags_of
+from ec2 import OWNER, find, interfaces, network_of, once, pages, select, tag_set, tags_of
 from refusals import INSTANCES, PLAN
 from wire import Failure
 
+STATE_CODES = {"pending": 0, "running": 16, "shutting-down": 32, "terminated": 48, "stopping": 64, "stopped": 80}
 VOLUMES = {"gp3": (1, 65536), "gp2": (1, 16384), "io1": (4, 16384), "io2": (4, 65536), "st1": (125, 16384),
            "sc1": (125, 16384), "standard": (1, 1024)}
 RUNNING = ("pending", "running")
@@ -59,10 +60,14 @@ def settle(world, instance):
     return instance["state"]
 
 
+def state_view(state):
+    return {"code": STATE_CODES[state], "name": state}
+
+
 def instance_view(world, instance, state=None):
     state = state or settle(world, instance)
     gone = state in ("terminated", "shutting-down")
-    view = {"instanceId": instance["id"], "imageId": instance["image"], "instanceState": {"name": state},
+    view = {"instanceId": instance["id"], "imageId": instance["image"], "instanceState": state_view(state),
             "instanceType": instance["type"], "amiLaunchIndex": instance["index"], "clientToken": instance["token"],
             "launchTime": instance["launched"], "placement": {"availabilityZone": instance["zone"]},
             "architecture": TYPES[instance["type"]]["architecture"], "tagSet": tag_set(instance),
@@ -71,12 +76,13 @@ def instance_view(world, instance, state=None):
             "cpuOptions": {"coreCount": TYPES[instance["type"]]["vcpus"], "threadsPerCore": 1}}
     if not gone:
         view.update(privateIpAddress=instance["address"], subnetId=instance["subnet"], vpcId=instance["vpc"],
-                    ipAddress=instance["public"], groupSet=[{"groupId": group} for group in instance["groups"]])
+                    ipAddress=instance["public"], groupSet=[{"groupId": group} for group in instance["groups"]],
+                    privateDnsName=f"ip-{instance['address'].replace('.', '-')}.{world.region}.compute.internal")
     return view
 
 
 def reservation(world, made, state=None):
-    return {"reservationId": made[0]["reservation"], "ownerId": "123456789012",
+    return {"reservationId": made[0]["reservation"], "ownerId": OWNER,
             "instancesSet": [instance_view(world, instance, state) for instance in made]}
 
 
@@ -254,8 +260,7 @@ def DescribeInstances(world, parameters):
         things = [one for one in things if one["zone"] != world.settings["disturbed_zone"]]
     chosen = select(parameters, things, lambda one: instance_view(world, one))
     numbers = list(dict.fromkeys(one["reservation"] for one in chosen))
-    items = [{"reservationId": number, "instancesSet": [instance_view(world, one) for one in chosen
-                                                        if one["reservation"] == number]} for number in numbers]
+    items = [reservation(world, [one for one in chosen if one["reservation"] == number]) for number in numbers]
     return pages(world, parameters, items, "reservationSet")
 
 
@@ -272,8 +277,8 @@ def _change(world, parameters, allowed, then, setting):
         if before != then and before != {"stopping": "stopped", "shutting-down": "terminated",
                                          "pending": "running"}.get(then):
             instance.update(state=then, ready_at=world.after(setting))
-        answer.append({"instanceId": instance["id"], "currentState": {"name": instance["state"]},
-                       "previousState": {"name": before}})
+        answer.append({"instanceId": instance["id"], "currentState": state_view(instance["state"]),
+                       "previousState": state_view(before)})
     return things, {"instancesSet": answer}
 
 
