@@ -20,6 +20,7 @@ include tests/plugins/plugins.mk
 include tests/abi/abi.mk
 include tests/unit/unit.mk
 include tests/fuzz/fuzz.mk
+include tests/replay/replay.mk
 include tests/simulators/common/common.mk
 include tests/simulators/aws/aws.mk
 include tests/simulators/azure/azure.mk
