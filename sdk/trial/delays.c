@@ -14,7 +14,7 @@ static const struct delay {
     const char *operation; /* the step's longest phase of this kind; NULL: the whole step */
 } delays[] = {
     { "create", "deploy", "create" },  { "first_boot", "deploy", "converge" }, { "health", "deploy", "balance" },
-    { "visibility", "marks", NULL },   { "drain", "drain", "rest" },           { "logs", "logs", NULL },
+    { "visibility", "marks", NULL },   { "drain", "drain", "release" },        { "logs", "logs", NULL },
     { "disappearance", "left", NULL },
 };
 

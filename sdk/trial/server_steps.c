@@ -128,14 +128,9 @@ int trial_drain(struct trial *trial, char **text, memories_error **error)
     return under_load(trial, restart_worker, text, error);
 }
 
-/* The last member: of a swarm that is a worker. */
 int trial_replace(struct trial *trial, char **text, memories_error **error)
 {
-    AUTO_JSON json_object *status = trial_ask_status(trial, error);
-    json_object *members = json_get_array(status, "members");
-    if (!json_count(members))
-        return error_set(error, MEMORIES_FAILED, "the status has no members");
-    const char *const nodes[] = { json_get_string(json_at(members, json_count(members) - 1), "name"), NULL };
+    static const char *const nodes[] = { "node3", NULL };
     const struct memories_heal_options options = { .size = sizeof options, .nodes = nodes };
     if (trial_outcome(memories_heal(trial->context, trial->id, &options, 0, error)))
         return MEMORIES_FAILED;

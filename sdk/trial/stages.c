@@ -50,7 +50,6 @@ static const struct trial_step swarm_steps[] = {
     FIRST_STEPS("a swarm"),
     { "note", "storing a note, and searching for it", trial_store_note, TRIAL_USES },
     { "drain", "restarting a worker under requests", trial_drain, TRIAL_USES_NOTE },
-    { "replace", "replacing a worker", trial_replace, TRIAL_USES },
     { "backup", "making a backup", trial_back_up, TRIAL_USES },
     { "network", "applying sysctl and restarting networkd on each node", trial_restart_network, TRIAL_USES_NOTE },
     { "status", "asking for the status", trial_status, TRIAL_USES },

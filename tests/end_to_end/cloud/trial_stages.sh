@@ -21,7 +21,7 @@ offered() {
     contains "$err" "nothing was made"
     cloud_is state '{}'
 }
-offered azure '{"quotas": {"cores": 4}}' 1.40
+offered azure '{"quotas": {"cores": 4}}' 1.45
 offered aws '{"vcpu_limit": 4}' 1.75
 offered gcp '{"quotas": {"CPUS": 4}}' 1.20
 

@@ -78,7 +78,7 @@ full_trial() {
     [ $# -eq 0 ] || return 0
     equal "$(told '[stage["status"] for stage in d["stages"]]')" "['ok', 'ok', 'ok', 'ok']"
     equal "$(told 'steps("server", "skipped")')" backup # nobody can log in
-    equal "$(told 'steps("swarm", "ok")')" "deploy marks note drain replace backup network status delete left"
+    equal "$(told 'steps("swarm", "ok")')" "deploy marks note drain backup network status delete left"
     equal "$(told 'steps("cluster", "ok")')" "deploy marks note replace kept status backup delete left"
     equal "$(told '" ".join(stages["swarm"]["delays_ms"])')" "create first_boot health visibility drain disappearance"
     equal "$(cat "$test_dir/$cloud_name.log")" ""
