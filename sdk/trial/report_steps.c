@@ -12,6 +12,9 @@
 /* A cloud's agent has to be installed first, and sends in batches. */
 #define LOGS_MS 900000
 #define LOG_LINES 20
+/* The other lines of a console may identify the account. */
+#define CONSOLE_PREFIX "memories: "
+#define CONSOLE_LINES_MAX 300
 
 json_object *trial_ask_status(struct trial *trial, memories_error **error)
 {
@@ -71,6 +74,28 @@ int trial_way_out(struct trial *trial, char **text, memories_error **error)
 {
     int failed = await_line(trial, TRIAL_WAY_OUT_LINE, error);
     return failed ? failed : trial_saw(text, error, "the node has installed a package, and its lines have arrived");
+}
+
+static int on_console_line(const struct memories_log_line *line, void *user_data)
+{
+    json_object *lines = user_data;
+    const char *own = memmem(line->text, line->length, CONSOLE_PREFIX, strlen(CONSOLE_PREFIX));
+    if (!own)
+        return 0;
+    if (json_count(lines) == CONSOLE_LINES_MAX)
+        json_object_array_del_idx(lines, 0, 1);
+    json_object *entry = json_add_new_object(lines);
+    return json_set_string(entry, "node", line->node) ||
+           json_set_new(entry, "line", json_object_new_string_len(own, (int)(line->text + line->length - own)));
+}
+
+json_object *trial_console(struct trial *trial, memories_error **error)
+{
+    const struct memories_log_options options = { .size = sizeof options, .flags = MEMORIES_LOG_CONSOLE };
+    AUTO_JSON json_object *lines = json_object_new_array();
+    if (!lines)
+        return error_null(error);
+    return memories_log_lines(trial->context, trial->id, &options, on_console_line, lines, error) ? NULL : STEAL(lines);
 }
 
 /* A node of this age need not have any points yet. */

@@ -20,6 +20,7 @@
 
 /* More incidents of one deployment are not reported. */
 #define INCIDENTS_MAX 100
+#define CONSOLE_MS 60000
 
 /* What all deployments of a trial share. */
 struct run {
@@ -38,8 +39,9 @@ struct run {
 static void on_event(const struct memories_event *event, void *user_data)
 {
     struct run *run = user_data;
+    bool is_console = text_equals(event->operation, "console"); /* any line of one: see note_console */
     bool is_incident = event->kind == MEMORIES_EVENT_RETRY || event->kind == MEMORIES_EVENT_FAILED ||
-                       event->kind == MEMORIES_EVENT_WARNING;
+                       (event->kind == MEMORIES_EVENT_WARNING && !is_console);
     if (run->trial && is_incident && run->trial->incident_count++ < INCIDENTS_MAX)
         json_add(run->incidents, json_parse(event->json, "an event", NULL));
     if (run->trial)
@@ -133,12 +135,27 @@ static void use_own_context(struct run *run)
     run->trial->context = own;
 }
 
-static int take_steps(struct run *run, struct trial *trial, const struct trial_step *steps)
+/* Keeps what the nodes have said, before they are deleted. */
+static int note_console(struct trial *trial, json_object *found)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    trial->context->patience_ms = CONSOLE_MS;
+    json_object *lines = trial_console(trial, &problem);
+    if (lines)
+        return json_set(found, "console", lines);
+    if (!problem || problem->code == MEMORIES_UNSUPPORTED)
+        return 0;
+    return json_set_new(found, "console_error", error_to_json(problem));
+}
+
+static int take_steps(struct run *run, struct trial *trial, const struct trial_step *steps, json_object *found)
 {
     int failed = 0;
     run->trial = trial;
     for (const struct trial_step *step = steps; step->name; step++) {
         run->is_cancelled = run->is_cancelled || trial_is_cancelled(trial);
+        if (step->phase == TRIAL_REMOVES && trial->failed && trial->id && !run->is_cancelled)
+            failed |= note_console(trial, found);
         if (cleans_up(step) && trial->context == run->context)
             use_own_context(run);
         if (!failed || cleans_up(step))
@@ -169,7 +186,7 @@ static int try_deployment(struct run *run, struct trial *trial, const struct tri
     trial->recorder = run->recorder;
     trial->until_ms = run->until_ms ? run->until_ms : clock_monotonic_ms() + TRIAL_LIMIT_MS;
     trial->steps = json_set_new_array(found, "steps");
-    int failed = !trial->steps || take_steps(run, trial, steps);
+    int failed = !trial->steps || take_steps(run, trial, steps, found);
     const char *left = trial->is_removed ? NULL : trial->id;
     AUTO_FREE char *removes = left ? text_format("memories delete %s", left) : NULL;
     if (failed || json_set_string(found, "deployment_id", trial->id) || json_set_bool(found, "well", !trial->failed) ||

@@ -51,6 +51,9 @@ trial_step_fn trial_store_note, trial_find_note, trial_update, trial_drain, tria
 /* report_steps.c: what the provider reports */
 trial_step_fn trial_status, trial_logs, trial_way_out, trial_metrics;
 
+/* What the nodes' bootstraps have written to their consoles: [{"node", "line"}]. New reference; NULL with an error. */
+json_object *trial_console(struct trial *trial, memories_error **error);
+
 /* What a private node writes to its log when it has installed a package. */
 #define TRIAL_WAY_OUT_LINE "the mirror was reached"
 

@@ -36,6 +36,13 @@ try_stages 1 all
 equal "$(statuses)" "failed, not tried, not tried, ok"
 equal "$(told 'steps("server", "failed"), steps("server", "ok")')" "('deploy', 'delete left')"
 equal "$(told 'steps("private", "ok")')" "deploy marks logs reconfigure delete left"
+
+cloud_steer faults '[{"action": "entries.list", "kind": "refuse", "count": 0}]'
+cloud_steer settings '{"console": "[ 9.1] memories: apt-get failed\r\nkey of somebody\r\n"}'
+on_progress() { :; }
+try_stages 1 private
+equal "$(told 'stages["private"]["console"]')" "[{'node': 'node1', 'line': 'memories: apt-get failed'}]"
+lacks "key of somebody" <"$report"
 cloud_steer faults '[]'
 
 # Without machines the server never answers, so the signal comes in the first stage.

@@ -13,22 +13,22 @@ stages = {stage["stage"]: stage for stage in d["stages"]}
 def steps(stage, status): return " ".join(step["name"] for step in stages[stage]["steps"] if step["status"] == status)
 print(eval(sys.argv[2]))' "$report" "$1"; }
 
-# Simulated machines have no log agent. This sends a line of the only node in its place.
+# send_log LINE: simulated machines have no log agent. This sends a line of the only node in its place.
 send_log() {
     case $cloud_name in
     aws) entry="state['logGroup'][0]['id'], 'node1/workload', 0" ;;
     gcp) entry="'workload', state['instances'][0]['name'], 0" ;;
     azure) entry="state['virtualMachines'][0]['name'], 0, 'workload'" ;;
     esac
-    cloud_steer logs "$(cloud_ask "json.dumps([[$entry, 'the mirror was reached']])")"
+    cloud_steer logs "$(cloud_ask "json.dumps([[$entry, '$1']])")"
 }
 
 on_progress() {
     case $1 in
-    *"waiting for the node's logs"*) send_log ;;
+    *"waiting for the node's logs"*) send_log listening ;;
     *"has reached its mirror"*)
         [ -z "${cloud_machine_root:-}" ] || wait_until 300 has_reached_mirror
-        send_log
+        send_log 'the mirror was reached'
         ;;
     esac
 }
