@@ -82,6 +82,7 @@ KEYWORDS: Dict[str, Optional[str]] = {
     "secret": "secrets",
     "set": "changes",
     "show --reveal": "name",
+    "stage": "stages",
     "start": "start_time",
     "trial": None,
     "update --rollback": None,
