@@ -7,6 +7,7 @@
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 
 cloud_alone "$@"
+refuse_logins
 start_aws
 deploys=$builddir/tests/end_to_end/memories-crash
 [ -x "$deploys" ] || skip "$deploys is not built"

@@ -5,6 +5,7 @@
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 
 cloud_alone "$@"
+refuse_logins
 start_aws
 
 # What these nodes are, and that they run, is for other tests: nothing but the provider is asked here.
