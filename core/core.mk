@@ -4,9 +4,9 @@
 core_libs = $(JSON_C_LIBS) $(YAML_LIBS) $(SQLITE_LIBS) $(OPENSSL_LIBS) $(LTDL_LIBS) -lpthread -lm
 
 core_sources =
-core_schemas =
 nodist_core_libcore_la_SOURCES =
 
+include schemas/schemas.mk
 include core/base/base.mk
 include core/bundle/bundle.mk
 include core/config/config.mk
@@ -34,6 +34,7 @@ include core/api/api.mk
 # Tools on top of the core, which the library has for public calls such as memories_import and memories_trial.
 include sdk/compose/compose.mk
 include sdk/decorators/decorators.mk
+include sdk/loops/loops.mk
 include sdk/trial/trial.mk
 
 noinst_LTLIBRARIES += core/libcore.la
@@ -55,7 +56,7 @@ core_libmemories_core_la_LDFLAGS = $(AM_LDFLAGS) -version-info $(LIBRARY_VERSION
 EXTRA_core_libmemories_core_la_DEPENDENCIES = core/memories-core.map $(builtin_plugins)
 EXTRA_DIST += core/memories-core.map $(core_schemas)
 
-# A JSON Schema becomes a string that the library carries: core/schemas/a-b.json -> schema_a_b[] in core/schemas/a-b.json.c
+# A JSON Schema becomes a string that the library carries: schemas/a-b.json -> schema_a_b[] in schemas/a-b.json.c
 core_schema_sources = $(core_schemas:.json=.json.c)
 nodist_core_libcore_la_SOURCES += $(core_schema_sources) $(node_scripts:.sh=.sh.c) node/install_haproxy.sh.c
 CLEANFILES += $(core_schema_sources)

@@ -37,7 +37,7 @@ HEADING = re.compile(r"^#+ (.*)$", re.M)
 
 def pages():
     """Those of the sources, and none of a build directory."""
-    folders = [*PRODUCT, "bench", "docs", "examples", "scripts", "tests"]
+    folders = [*PRODUCT, "bench", "docs", "examples", "schemas", "scripts", "tests"]
     found = [*TOP.glob("*.md"), *(page for folder in folders for page in (TOP / folder).rglob("*.md"))]
     return sorted(page for page in found if page.parent != DOCS / "installed")
 

@@ -2,7 +2,6 @@ core_sources += \
 	core/api/action.c \
 	core/api/alerts.c \
 	core/api/audit.c \
-	core/api/autoscale.c \
 	core/api/backup.c \
 	core/api/backup_open.c \
 	core/api/care.c \
@@ -27,5 +26,4 @@ core_sources += \
 	core/api/scale.c core/api/scale.h \
 	core/api/services.c \
 	core/api/show.c core/api/show.h \
-	core/api/update.c \
-	core/api/wait.c
+	core/api/update.c

@@ -78,7 +78,7 @@ char *config_write_text(json_object *tree);
  * with a fraction. */
 unsigned config_line(json_object *value);
 
-/* combine.c: the JSON Schema of a configuration's `config` part for this pair: core/schemas/config.json with the
+/* combine.c: the JSON Schema of a configuration's `config` part for this pair: schemas/config.json with the
  * properties of both plugins' descriptions, of which one may be NULL. New reference. */
 json_object *config_schema_combine(json_object *topology_description, json_object *provider_description,
                                    memories_error **error);

@@ -22,13 +22,3 @@ core_sources += \
 	core/config/secrets.c \
 	core/config/surrogates.c core/config/surrogates.h \
 	core/config/write.c
-core_schemas += \
-	core/schemas/actions.json \
-	core/schemas/choices.json \
-	core/schemas/config.json \
-	core/schemas/enter.json \
-	core/schemas/exec.json \
-	core/schemas/provider-description.json \
-	core/schemas/resources.json \
-	core/schemas/spec.json \
-	core/schemas/topology-description.json

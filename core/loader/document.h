@@ -4,7 +4,7 @@
 
 #include "core/loader/loader.h"
 
-/* schema_text: one of core/schemas. what: the document's name, for errors. A mismatch is a defect of the plugin, not
+/* schema_text: one of schemas. what: the document's name, for errors. A mismatch is a defect of the plugin, not
  * the user's fault: MEMORIES_INTERNAL. */
 int document_check(const char *schema_text, json_object *document, const struct plugin *plugin, const char *what,
                    memories_error **error);

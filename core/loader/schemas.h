@@ -13,7 +13,7 @@
 /* The schema of configurations for this pair (config_schema_combine). topology may be NULL. Borrowed. */
 const struct schema *schemas_config(const struct plugin *topology, const struct plugin *provider,
                                     memories_error **error);
-/* text: one of core/schemas. name: for errors. Borrowed. */
+/* text: one of schemas. name: for errors. Borrowed. */
 const struct schema *schemas_document(const struct plugin *plugin, const char *text, const char *name,
                                       memories_error **error);
 void schemas_free(struct known_schema *schemas);

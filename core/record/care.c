@@ -11,7 +11,7 @@
 #include "core/config/care_keys.h"
 #include "core/record/record.h"
 
-/* The defaults, as core/schemas/config.json tells them. */
+/* The defaults, as schemas/config.json tells them. */
 #define HEAL_AFTER_S 120
 #define BACKUPS_KEPT 24
 #define PROVE_EVERY_S 86400

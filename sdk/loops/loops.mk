@@ -1,0 +1,3 @@
+core_sources += \
+	sdk/loops/autoscale.c \
+	sdk/loops/wait.c
