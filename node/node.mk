@@ -2,6 +2,7 @@
 
 # The gateway of a node, which `memories-server --ingress` runs.
 ingress_sources =
+include node/acme/acme.mk
 include node/ingress/ingress.mk
 ingress_libs = node/libingress.a $(service_libs)
 noinst_LIBRARIES += node/libingress.a
