@@ -58,7 +58,7 @@ EXTRA_DIST += core/memories-core.map $(core_schemas)
 
 # A JSON Schema becomes a string that the library carries: schemas/a-b.json -> schema_a_b[] in schemas/a-b.json.c
 core_schema_sources = $(core_schemas:.json=.json.c)
-nodist_core_libcore_la_SOURCES += $(core_schema_sources) $(node_scripts:.sh=.sh.c) node/install_haproxy.sh.c
+nodist_core_libcore_la_SOURCES += $(core_schema_sources) $(node_scripts:.sh=.sh.c) $(install_scripts:.sh=.sh.c)
 CLEANFILES += $(core_schema_sources)
 SUFFIXES = .json .json.c .sh .sh.c .py .py.c
 .json.json.c:

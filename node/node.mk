@@ -27,12 +27,13 @@ EXTRA_DIST += $(node_scripts)
 	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
 
 # The plugins carry the functions of retry.sh for user data, where each byte counts; the core as a part of a script.
-CLEANFILES += node/retry.sh node/retry.sh.c node/install_haproxy.sh node/install_haproxy.sh.c
-EXTRA_DIST += node/scripts/retry.sh node/scripts/install_haproxy.sh
+install_scripts = node/install_haproxy.sh node/install_lego.sh
+CLEANFILES += node/retry.sh node/retry.sh.c $(install_scripts) $(install_scripts:.sh=.sh.c)
+EXTRA_DIST += node/scripts/retry.sh node/scripts/install_haproxy.sh node/scripts/install_lego.sh
 node/retry.sh: node/scripts/retry.sh
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) 's/^ *//; /^#/d; /^$$/d' $(srcdir)/node/scripts/retry.sh > $@.tmp && mv $@.tmp $@
-node/install_haproxy.sh: node/retry.sh node/scripts/install_haproxy.sh
-	$(AM_V_GEN)cat node/retry.sh $(srcdir)/node/scripts/install_haproxy.sh > $@.tmp && mv $@.tmp $@
+$(install_scripts): node/retry.sh node/scripts/install_haproxy.sh node/scripts/install_lego.sh
+	$(AM_V_GEN)cat node/retry.sh $(srcdir)/node/scripts/$(@F) > $@.tmp && mv $@.tmp $@
 
 # The kit sends these with each step on a machine that exists.
 CLEANFILES += node/guest.sh node/guest.sh.c node/guest_packages.sh node/guest_packages.sh.c

@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "core/blueprint/certificates.h"
 #include "core/converge/copies.h"
+#include "core/pki/sites.h"
 #include "core/realize/power.h"
 #include "core/realize/realize.h"
 #include "core/session/secrets.h"
@@ -121,7 +122,10 @@ static int begin(struct session *session, bool authority, memories_error **error
     json_object *detail = json_object_new_object();
     if (is_at_once(session, authority))
         say_at_once(session);
-    int failed = secrets_rotate(session->secrets, authority, error);
+    bool has_begun = secrets_rotation(session->secrets) != ROTATION_NONE; /* each new key costs a site an order */
+    int failed = has_begun ? 0 : sites_rotate_keys(session->secrets, record_spec(session->record), error);
+    if (!failed)
+        failed = secrets_rotate(session->secrets, authority, error);
     if (!failed && !record_has_goal(session->record, "stopped"))
         failed = session_set_goal(session, NULL, "rotating", error);
     if (!failed && json_set_bool(detail, "authority", authority))

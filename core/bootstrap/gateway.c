@@ -11,6 +11,8 @@
 #include "core/bootstrap/shipment.h"
 
 #define MEMBER "memories_gateway"
+/* node/updater/gateway.py makes it. */
+#define ACME_STATE "%c/shipping/certificates"
 
 bool gateway_is_wanted(json_object *node)
 {
@@ -97,7 +99,7 @@ static int lead_to_loopback(json_object *settings)
     return content ? json_set_string(settings, "content", content) : MEMORIES_NO_MEMORY;
 }
 
-static int place(json_object *node, json_object *options, json_object *choices)
+static int place(json_object *node, json_object *options, json_object *choices, bool orders)
 {
     json_object *bootstrap = json_get(node, "bootstrap");
     AUTO_JSON json_object *gateway = json_ref(json_get(bootstrap, MEMBER));
@@ -110,17 +112,33 @@ static int place(json_object *node, json_object *options, json_object *choices)
     if (!shipment || json_set_bool(shipment, "has_gateway", true) || add_files(shipment, files) ||
         add_service(node, gateway, options, choices))
         return MEMORIES_NO_MEMORY;
-    return shipment_is_server(shipment) ? 0 : server_add_haproxy(shipment, choices);
+    return (!shipment_is_server(shipment) && server_add_installer(shipment, choices, script_install_haproxy)) ||
+           (orders && (json_set_bool(shipment, "has_acme", true) ||
+                       server_add_installer(shipment, choices, script_install_lego)));
 }
 
 int gateways_place(json_object *spec, json_object *choices)
 {
     AUTO_JSON json_object *options = options_of(spec, choices);
     json_object *nodes = json_get_array(spec, "nodes");
+    bool orders = json_count(json_get(json_get(json_get(spec, "load_balancer"), "acme"), "certificates"));
     int failed = !options;
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i);
-        failed = gateway_is_wanted(node) && place(node, options, choices);
+        failed = gateway_is_wanted(node) && place(node, options, choices, orders);
     }
     return failed ? MEMORIES_NO_MEMORY : 0;
+}
+
+int gateway_complete_acme(json_object *shipment, json_object *addresses)
+{
+    if (!json_get_bool(shipment, "has_acme", false))
+        return 0;
+    json_object *file = json_find(json_get_array(shipment, "files"), "service", GATEWAY_SERVICE);
+    AUTO_JSON json_object *settings = json_parse(json_get_string(file, "content"), "the gateway's settings", NULL);
+    json_object *acme = json_get_object(settings, "acme");
+    if (json_set_string(acme, "state", ACME_STATE) || json_set(acme, "addresses", json_ref(addresses)))
+        return MEMORIES_NO_MEMORY;
+    AUTO_FREE char *content = json_text(settings);
+    return content ? json_set_string(file, "content", content) : MEMORIES_NO_MEMORY;
 }

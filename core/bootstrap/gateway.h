@@ -16,6 +16,10 @@ bool gateway_is_wanted(json_object *node);
 /* After server_place: adds the gateways to the nodes' shipments. 0 or MEMORIES_NO_MEMORY. */
 int gateways_place(json_object *spec, json_object *choices);
 
+/* In a shipment that is about to be sent: tells a gateway that orders certificates where to keep them, and where their
+ * names have to point. 0 or MEMORIES_NO_MEMORY. */
+int gateway_complete_acme(json_object *shipment, json_object *addresses);
+
 /* How long the balancer needs to follow a gateway's health check. */
 int64_t gateway_drain_s(json_object *spec, json_object *choices);
 

@@ -11,9 +11,6 @@
 
 #define GATEWAY_PAIR "secret:gateway/"
 
-/* The text of node/scripts/retry.sh and install_haproxy.sh. */
-extern const char script_install_haproxy[];
-
 static int set_program(json_object *command, const char *program)
 {
     json_object *word = json_object_new_string(program);
@@ -86,21 +83,22 @@ static int add_shipped_service(json_object *shipment, json_object *service, json
            json_take_members(shipped, service, (const char *const[]){ "stop_timeout_ms", NULL });
 }
 
-/* HAProxy is no package of the bootstrap, because a node that reaches no mirror would then start nothing at all. */
-int server_add_haproxy(json_object *shipment, json_object *choices)
+/* These are no packages of the bootstrap, because a node that reaches no mirror would then start nothing at all. */
+int server_add_installer(json_object *shipment, json_object *choices, const char *script)
 {
     if (json_get_bool(choices, "own_programs", false))
         return 0;
     json_object *command = json_object_new_array();
     return json_add(json_ensure_array(shipment, "commands"), command) || json_add_string(command, "sh") ||
-           json_add_string(command, "-c") || json_add_string(command, script_install_haproxy);
+           json_add_string(command, "-c") || json_add_string(command, script);
 }
 
 static int ship(json_object *node, json_object *service, json_object *server, json_object *choices)
 {
     json_object *shipment = shipment_ensure(node, json_get_int(server, "receiver_port", 0));
     json_object *given = json_get_array(server, "files"), *worker = json_get_object(server, "worker");
-    int failed = !shipment || json_set_bool(shipment, "is_server", true) || server_add_haproxy(shipment, choices) ||
+    int failed = !shipment || json_set_bool(shipment, "is_server", true) ||
+                 server_add_installer(shipment, choices, script_install_haproxy) ||
                  add_shipped_service(shipment, service, server);
     json_object *files = failed ? NULL : json_set_new_array(shipment, "files");
     for (size_t i = 0; files && !failed && i < json_count(given); i++)

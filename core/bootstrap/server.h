@@ -22,7 +22,9 @@
  * cases. 0 or MEMORIES_NO_MEMORY. */
 int server_place(json_object *spec, json_object *choices);
 
-/* Adds the command that installs HAProxy, unless the node runs this machine's programs. 0 or MEMORIES_NO_MEMORY. */
-int server_add_haproxy(json_object *shipment, json_object *choices);
+/* The texts of node/scripts/install_*.sh, each behind that of retry.sh. */
+extern const char script_install_haproxy[], script_install_lego[];
+/* Adds one of them to a shipment's commands, unless the node has this machine's programs. 0 or non-zero. */
+int server_add_installer(json_object *shipment, json_object *choices, const char *script);
 
 #endif

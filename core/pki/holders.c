@@ -7,6 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/pki/pki.h"
+#include "core/pki/sites.h"
 #include "core/pki/tokens.h"
 
 static char *join_addresses(json_object *choice)
@@ -87,6 +88,16 @@ bool secrets_revocations_are_read(json_object *spec)
     return false;
 }
 
+/* Without the authority's key nothing can be shipped, and the gateways go on with what they have. */
+static int prepare_sites(struct secrets *secrets, json_object *spec, enum secrets_renewal renewal,
+                         memories_error **error)
+{
+    if (!sites_of(spec) || !secrets_have_authority(secrets))
+        return 0;
+    int failed = secrets_renew_holder(secrets, SITES_HOLDER, "", renewal, error);
+    return failed ? failed : sites_prepare_keys(secrets, spec, error);
+}
+
 int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object *choices, enum secrets_renewal renewal,
                         memories_error **error)
 {
@@ -103,5 +114,7 @@ int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object 
     int failed = tokens_of(spec) ? tokens_make(secrets_directory(secrets), tokens_of(spec), error) : 0;
     if (!failed)
         failed = secrets_renew(secrets, names, addresses, count, renewal, error);
+    if (!failed)
+        failed = prepare_sites(secrets, spec, renewal, error);
     return !failed && secrets_revocations_are_read(spec) ? secrets_prepare_revocations(secrets, error) : failed;
 }

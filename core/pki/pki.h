@@ -50,7 +50,7 @@ int secrets_renew_holder(struct secrets *secrets, const char *holder, const char
                          enum secrets_renewal renewal, memories_error **error);
 
 /* For all nodes of a spec, and for the groups that the files of nodes name; addresses are those of choices.nodes. It
- * also makes the tokens that the spec names. */
+ * also makes the tokens that the spec names, and what its sites need. */
 int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object *choices, enum secrets_renewal renewal,
                         memories_error **error);
 
@@ -93,9 +93,9 @@ int64_t secrets_revocations_number(const struct secrets *secrets);
 /* The number of trusted authorities: two while one replaces the other. */
 size_t secrets_authorities(struct secrets *secrets);
 
-/* Begins a rotation of all keys, and with `authority` of the certificate authority too; continues one that has begun. The
- * step is on disk when it returns, and secrets_renew does what the step asks for. Unless secrets_have_authority that is
- * ROTATION_AT_ONCE, whatever is known of the former certificates. */
+/* Begins a rotation of all keys, and with `authority` of the certificate authority too; continues one that has begun.
+ * The step is on disk when it returns, and secrets_renew does what the step asks for. Unless secrets_have_authority
+ * that is ROTATION_AT_ONCE, whatever is known of the former certificates. */
 int secrets_rotate(struct secrets *secrets, bool authority, memories_error **error);
 enum rotation secrets_rotation(const struct secrets *secrets);
 /* Goes to the next step. All nodes must have the files of the present one. */

@@ -3,7 +3,7 @@
  *
  *     DIRECTORY/ca.crt ca.key client.crt client.key nodes/NAME.crt nodes/NAME.key groups/NAME.crt groups/NAME.key
  *
- * and those of rotation.c, revocation.c and tokens.c.
+ * and those of rotation.c, revocation.c, sites.c and tokens.c.
  */
 #include "core/pki/secrets.h"
 
@@ -14,11 +14,13 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
+#include "common/product/sites.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/pki/revocation.h"
+#include "core/pki/sites.h"
 #include "core/pki/tokens.h"
 
 #define PEM_MAX_BYTES 65536
@@ -135,6 +137,10 @@ char *secrets_file_of(const char *reference)
     if (!strncmp(reference, SECRET_TOKEN, strlen(SECRET_TOKEN))) {
         const char *token = reference + strlen(SECRET_TOKEN);
         return holder_is_name(token) ? text_format(TOKENS_DIRECTORY "/%s", token) : NULL;
+    }
+    if (text_begins_with(reference, SITES_SECRET)) {
+        const char *file = reference + strlen(SITES_SECRET);
+        return holder_is_name(file) ? text_format(SITES_DIRECTORY "/%s", file) : NULL;
     }
     static const char prefix[] = "secret:";
     bool is_secret = !strncmp(reference, prefix, strlen(prefix));

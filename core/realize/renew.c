@@ -5,8 +5,10 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/converge/run.h"
+#include "core/pki/sites.h"
 #include "core/realize/create.h"
 #include "core/realize/power.h"
+#include "core/realize/ship.h"
 #include "core/realize/ship_server.h"
 #include "core/session/secrets.h"
 #include "core/session/server_secrets.h"
@@ -73,6 +75,8 @@ int renew_finish_rotation(struct session *session, memories_error **error)
         if (!failed)
             failed = session_converge(session, error);
         json_object_put(STEAL(session->shipped)); /* they have the certificate of the round before */
+        if (!failed && sites_of(record_spec(session->record)))
+            failed = ship_all(session, error);
         if (!failed)
             failed = ship_server(session, error);
     }

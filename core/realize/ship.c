@@ -3,9 +3,11 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
+#include "common/product/sites.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/bootstrap/gateway.h"
 #include "core/bootstrap/shipment.h"
 #include "core/converge/repeat.h"
 #include "core/converge/run.h"
@@ -15,9 +17,11 @@
 #include "core/node/node_command.h"
 #include "core/node/receiver.h"
 #include "core/node/units.h"
+#include "core/pki/sites.h"
 #include "core/realize/own_programs.h"
 #include "core/realize/revive.h"
 #include "core/record/names.h"
+#include "core/session/balancer.h"
 #include "core/session/topology_request.h"
 #include "core/status/programs.h"
 
@@ -34,7 +38,7 @@ struct delivery {
     struct receiver receiver;
     const struct shipping *shipping;
     const struct own_programs *programs;
-    json_object *resources, *settings;
+    json_object *resources, *entrances, *settings;
     int64_t began_ms, answered_ms, transfers;
     bool has_restarted;                          /* programs of the last node */
     size_t turn;                                 /* the index of the present node */
@@ -102,15 +106,16 @@ static bool can_restart_services(const struct plugin *provider)
 
 /* The settings for the receiver. It is not to end programs whose supervisor is on this machine: a restart that this is
  * asked for does not count as a crash, and does not wait for the pause after one. New reference. */
-static json_object *settings_of(json_object *shipment, const struct plugin *provider)
+static json_object *settings_of(const struct delivery *delivery, json_object *shipment)
 {
+    const struct plugin *provider = delivery->receiver.session->provider;
     AUTO_JSON json_object *settings = json_copy(shipment);
     json_object *services = json_get_array(settings, "services");
     bool is_here = can_restart_services(provider) && json_get_bool(provider->description, "local_data", false);
     for (size_t i = 0; is_here && i < json_count(services); i++)
         if (json_set_string(json_object_array_get_idx(services, i), "restart", "never"))
             return NULL;
-    return STEAL(settings);
+    return gateway_complete_acme(settings, delivery->entrances) ? NULL : STEAL(settings);
 }
 
 /* For programs that their supervisor would not start again if the receiver ended them. */
@@ -153,7 +158,7 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
     if (!delivery->receiver.address)
         return error_set(error, MEMORIES_CONFLICT, "%s of %s has no address to which its files could be sent", name,
                          session->id);
-    AUTO_JSON json_object *settings = settings_of(shipment, session->provider);
+    AUTO_JSON json_object *settings = settings_of(delivery, shipment);
     AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL;
     AUTO_FREE char *doing = text_format("bringing %s its files", name);
     if (!settings || !doing || own_programs_add(delivery->programs, name, settings))
@@ -202,6 +207,22 @@ static int64_t sum_generations(json_object *resources)
     return sum;
 }
 
+/* What makes shipments outdated while the configuration stays. It holds no secret. New reference. */
+static json_object *stamp_of(struct session *session, json_object *resources)
+{
+    if (!sites_of(record_spec(session->record)))
+        return json_object_new_int64(sum_generations(resources));
+    struct dates dates = { 0 };
+    secrets_dates(session->secrets, "secret:" SITES_HOLDER "/certificate", &dates);
+    AUTO_JSON json_object *stamp = json_object_new_object();
+    if (json_set_int(stamp, "generations", sum_generations(resources)) ||
+        json_set_int(stamp, "valid_until_ms", dates.until_ms) ||
+        json_set_string(stamp, "thumbprint", secrets_get(session->secrets, SITES_THUMBPRINT, NULL, NULL)) ||
+        json_set_new(stamp, "addresses", balancer_entrances(session, resources)))
+        return NULL;
+    return STEAL(stamp);
+}
+
 /* So a version that is broken gets to one node only, and the others go on serving. */
 static int await_turn(struct session *session, json_object *nodes, size_t index, memories_error **error)
 {
@@ -224,7 +245,7 @@ static void begin_early(struct delivery *delivery, json_object *nodes, json_obje
     struct receiver receiver = delivery->receiver;
     for (size_t i = 1; i < json_count(nodes) && i < SIDE_BY_SIDE_MAX; i++) {
         json_object *node = json_at(nodes, i), *shipment = shipment_of(json_get(wanted, json_get_string(node, "name")));
-        AUTO_JSON json_object *settings = shipment ? settings_of(shipment, receiver.session->provider) : NULL;
+        AUTO_JSON json_object *settings = shipment ? settings_of(delivery, shipment) : NULL;
         address_to(&receiver, node, shipment);
         if (settings && receiver.address && !own_programs_add(delivery->programs, receiver.node, settings))
             delivery->early[i] = early_offer_begin(&receiver, json_copy(settings));
@@ -246,9 +267,11 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
         return MEMORIES_FAILED;
     __attribute__((cleanup(shipper_clear))) struct shipper shipper = { 0 };
     AUTO_OWN_PROGRAMS struct own_programs programs = { 0 };
-    struct delivery delivery = {
-        { .session = session, .shipper = &shipper }, shipping, &programs, .resources = resources
-    };
+    struct delivery delivery = { { .session = session, .shipper = &shipper },
+                                 shipping,
+                                 &programs,
+                                 .resources = resources,
+                                 .entrances = json_get(json_get(request, "load_balancer"), "addresses") };
     /* The request's spec has the values of the secrets. */
     AUTO_JSON json_object *wanted = json_index(json_get_array(json_get_object(request, "spec"), "nodes"), "name");
     json_object *nodes = json_get_array(request, "nodes");
@@ -279,7 +302,7 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
     end_early(&delivery);
     if (failed || !is_whole)
         return failed;
-    return session_set_pending(session, PENDING_SHIPPED, json_object_new_int64(sum_generations(resources)), error);
+    return session_set_pending(session, PENDING_SHIPPED, stamp_of(session, resources), error);
 }
 
 int ship_all(struct session *session, memories_error **error)
@@ -291,8 +314,8 @@ int ship_all(struct session *session, memories_error **error)
     json_object *noted = pending_get(session->record, PENDING_SHIPPED);
     if (!resources)
         return MEMORIES_FAILED;
-    bool is_done =
-        record_has_worked(session->record) && noted && json_object_get_int64(noted) == sum_generations(resources);
+    AUTO_JSON json_object *stamp = stamp_of(session, resources);
+    bool is_done = record_has_worked(session->record) && noted && json_equal(noted, stamp);
     const struct shipping shipping = { .hands_over = traffic_can_hand_over(session) &&
                                                      reasons[session->reason].has_new_config &&
                                                      record_has_worked(session->record) };

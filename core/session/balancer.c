@@ -18,9 +18,15 @@ static json_object *choice_of(json_object *record)
     return json_get_object(record_choices(record), "load_balancer");
 }
 
+/* Whether clients find the real ports at the nodes' own addresses. */
+static bool is_on_nodes(json_object *record)
+{
+    return json_get_bool(balancer_of(record), "direct", false) || json_get_bool(balancer_of(record), "shared", false);
+}
+
 bool balancer_is_provided(const struct session *session)
 {
-    return json_get_bool(session->provider->description, "load_balancer", false);
+    return json_get_bool(session->provider->description, "load_balancer", false) && !is_on_nodes(session->record);
 }
 
 int64_t balancer_drain_s(json_object *record)
@@ -58,7 +64,7 @@ json_object *balancer_entrances(const struct session *session, json_object *reso
 
 int balancer_entrance_port(const struct session *session, json_object *port)
 {
-    bool is_real = balancer_is_provided(session) || json_get_bool(balancer_of(session->record), "direct", false);
+    bool is_real = balancer_is_provided(session) || is_on_nodes(session->record);
     return (int)json_get_int(port, is_real ? "port" : "node_port", 0);
 }
 
@@ -76,6 +82,7 @@ int balancer_tell(const struct session *session, json_object *record, json_objec
     const char *address = balancer_address(session, resources);
     json_object *told = json_set_new_object(request, "load_balancer");
     return json_set_int(told, "drain_s", balancer_drain_s(record)) ||
+           json_set_new(told, "addresses", balancer_entrances(session, resources)) ||
            (address && json_set_string(told, "address", address)) ||
            json_take_members(told, choice_of(record), (const char *const[]){ "proxy_from", NULL });
 }

@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "common/base/text.h"
+#include "common/product/sites.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/pki/gateway.h"
+#include "core/pki/sites.h"
 #include "core/pki/tokens.h"
 #include "core/session/balancer.h"
 
@@ -87,14 +89,33 @@ static int add_value(json_object *values, struct secrets *secrets, const char *k
     return text ? json_set_string(values, key, text) : 0;
 }
 
-static int add_pem(json_object *values)
+static int add_pem(json_object *values, struct secrets *secrets, const char *key, const char *holder)
 {
-    const char *certificate = json_get_string(values, "secret:gateway/certificate");
-    const char *key = json_get_string(values, "secret:gateway/key");
-    if (!certificate || !key)
+    AUTO_FREE char *first = text_format("secret:%s/certificate", holder),
+                   *second = text_format("secret:%s/key", holder);
+    if (!first || !second)
+        return MEMORIES_NO_MEMORY;
+    const char *certificate = secrets_get(secrets, first, NULL, NULL);
+    const char *private_key = secrets_get(secrets, second, NULL, NULL);
+    if (!certificate || !private_key)
         return 0;
-    AUTO_FREE char *pem = text_format("%s%s", certificate, key);
-    return !pem || json_set_string(values, "secret:gateway/pem", pem);
+    AUTO_FREE char *pem = text_format("%s%s", certificate, private_key);
+    return !pem || json_set_string(values, key, pem);
+}
+
+static int add_sites(json_object *values, struct secrets *secrets, json_object *orders)
+{
+    static const char *const shared[] = { SITES_ACCOUNT_KEY, SITES_THUMBPRINT, SITES_PEER_KEY };
+    int failed = add_pem(values, secrets, SITES_DEFAULT_CERTIFICATE, SITES_HOLDER);
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(shared); i++)
+        failed = add_value(values, secrets, shared[i], shared[i]);
+    for (size_t i = 0; !failed && i < json_count(orders); i++) {
+        const char *id = json_get_string(json_at(orders, i), "id");
+        AUTO_FREE char *key = text_format(SITES_KEY_FORMAT, id), *request = text_format(SITES_REQUEST_FORMAT, id);
+        failed =
+            !key || !request || add_value(values, secrets, key, key) || add_value(values, secrets, request, request);
+    }
+    return failed;
 }
 
 json_object *server_secrets_values(struct session *session, json_object *record)
@@ -102,12 +123,15 @@ json_object *server_secrets_values(struct session *session, json_object *record)
     json_object *recorded = record_secrets(record), *tokens = tokens_of(record_spec(record));
     struct secrets *secrets = session->secrets;
     AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
+    if (sites_of(record_spec(record)) && add_sites(values, secrets, sites_orders_of(record_spec(record))))
+        return NULL;
     if (!values || !tokens)
         return STEAL(values);
     int failed = add_value(values, secrets, SECRET_DIGESTS, SECRET_DIGESTS) ||
                  add_value(values, secrets, "secret:gateway/authority", "secret:ca/certificate") ||
                  add_value(values, secrets, "secret:gateway/certificate", "secret:" GATEWAY_HOLDER "/certificate") ||
-                 add_value(values, secrets, "secret:gateway/key", "secret:" GATEWAY_HOLDER "/key") || add_pem(values);
+                 add_value(values, secrets, "secret:gateway/key", "secret:" GATEWAY_HOLDER "/key") ||
+                 add_pem(values, secrets, "secret:gateway/pem", GATEWAY_HOLDER);
     for (size_t i = 0; !failed && i < json_count(tokens); i++) {
         AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(tokens, i));
         failed = !reference || add_value(values, secrets, reference, reference);

@@ -11,8 +11,8 @@ int server_secrets_certify(struct session *session, enum secrets_renewal renewal
  * needs them. */
 int server_secrets_drop_revoked(struct session *session, memories_error **error);
 
-/* The values for secret_values_put: those of the record, and the server's by their references. New reference; NULL
- * without memory. */
+/* The values for secret_values_put: those of the record, and the server's and the sites' by their references. New
+ * reference; NULL without memory. */
 json_object *server_secrets_values(struct session *session, json_object *record);
 
 #endif

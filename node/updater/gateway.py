@@ -1,11 +1,12 @@
 """Tells the gateway of a load balancer, if the node has one, to hold requests, to drain, and to serve again."""
 import os
 import socket
+import subprocess
 from contextlib import ExitStack
 from typing import Any
 
 from .accounts import uid_of
-from .node import GATEWAY, USERS, control_directory, spawn
+from .node import GATEWAY, SHIPPING, USERS, control_directory, has_systemd, spawn, stem
 from .processes import change, programs, running
 
 ANSWER_S = 40  # The gateway waits 30 s for the requests that are open.
@@ -19,6 +20,18 @@ def prepare_control() -> None:
         os.makedirs(directory, 0o700, exist_ok=True)
         os.chmod(directory, 0o700)
         os.chown(directory, uid_of(GATEWAY), -1)
+
+
+def prepare_certificates(settings: Any) -> None:
+    """The gateway keeps what it has ordered outside of the data. For a unit of systemd, %c is read-only."""
+    if settings.get("has_acme"):
+        path = SHIPPING + "/certificates"
+        directory = f"/var/lib/{stem()}-gateway" if has_systemd() else path
+        os.makedirs(directory, 0o700, exist_ok=True)
+        os.chmod(directory, 0o700)
+        subprocess.call(["chown", "-fhR", str(uid_of(GATEWAY)), directory])  # It may have had another account.
+        if not os.path.lexists(path):
+            os.symlink(directory, path)
 
 
 def tell_gateway(word: str, stack: ExitStack) -> str:

@@ -10,7 +10,7 @@ from typing import Any
 
 from .accounts import accounts, find_accounts, give_data, owners
 from .files import put_files
-from .gateway import end_drain, hold, prepare_control
+from .gateway import end_drain, hold, prepare_certificates, prepare_control
 from .node import APP, DATA, GATEWAY, TREES, USERS, Refusal, digest_of, load, remember, remove, require, spawn, state
 from .plan import (bundles_of, check_programs, check_start, directory_of, expand, files_of, programs_of, tree_of,
                    trees_of)
@@ -133,6 +133,7 @@ def switch(settings: Any, wanted: dict[str, Any]) -> dict[str, list[str]]:
 def apply(settings: Any) -> dict[str, Any]:
     former = state["settings"]
     await_bootstrap()
+    prepare_certificates(settings)
     for digest in trees_of(settings):
         if not has_tree(digest):
             forget_commands_in(digest)
@@ -232,6 +233,7 @@ def resume() -> None:
     try:  # Whatever fails here, the receiver has to go on: new settings may be the cure.
         offer(programs_of(state["settings"]))
         prepare_control()
+        prepare_certificates(state["settings"])
         for path in "objects", "manifests", TREES, "incoming":
             os.makedirs(path, exist_ok=True)
         put_files(files_of(state["settings"]), not any(map(is_alive, running.values())))
