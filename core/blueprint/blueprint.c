@@ -157,6 +157,19 @@ static int add_traits(json_object *request, json_object *description)
            (json_get_bool(description, "direct_gateways", false) && json_set_bool(request, "direct_gateways", true));
 }
 
+/* A note would not do: the application would be served without TLS. */
+static int require_sites(const struct plugin *topology, const struct blueprint *blueprint, memories_error **error)
+{
+    json_object *network = json_get(blueprint->config, "network");
+    const char *key = json_get(network, "domain") ? "domain" : json_count(json_get(network, "sites")) ? "sites" : NULL;
+    if (!key || json_get(json_get(blueprint->spec, "load_balancer"), "sites"))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "the topology %s serves no sites", topology->name);
+    error_where(error, "config.network.%s", key);
+    error_hint(error, "leave it out; a topology that has gateways gets sites when it is built with today's kit");
+    return MEMORIES_INVALID;
+}
+
 static int ask_topology(const struct plugin *topology, const struct plugin *provider,
                         const struct call_environment *environment, struct blueprint *blueprint, memories_error **error)
 {
@@ -166,6 +179,8 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
                                &blueprint->spec, error);
     if (!failed)
         failed = document_check(schema_spec, blueprint->spec, topology, "spec", error);
+    if (!failed)
+        failed = require_sites(topology, blueprint, error);
     if (!failed)
         failed = shipments_split(blueprint->spec, error);
     return failed ? failed : bootstrap_bring_programs(blueprint->spec, provider->description, error);
@@ -337,6 +352,19 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
                : 0;
 }
 
+/* A provider would make a balancer for gateways that need none, unless it knows such. New reference. */
+static json_object *spec_for(const struct plugin *provider, json_object *spec)
+{
+    AUTO_JSON json_object *stripped = shipments_strip(spec);
+    if (!json_get_bool(json_get(stripped, "load_balancer"), "direct", false) ||
+        json_get_bool(provider->description, "direct_gateways", false))
+        return STEAL(stripped);
+    json_object *copy = json_copy(stripped);
+    if (copy)
+        json_object_object_del(copy, "load_balancer");
+    return copy;
+}
+
 static int prepare(const struct plugin *provider, void *instance, const struct call_environment *environment,
                    json_object *earlier_choices, struct blueprint *blueprint, memories_error **error)
 {
@@ -347,7 +375,7 @@ static int prepare(const struct plugin *provider, void *instance, const struct c
     AUTO_JSON json_object *request = json_object_new_object();
     AUTO_JSON json_object *answer = NULL;
     if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", environment->deployment) ||
-        json_set_new(request, "spec", shipments_strip(blueprint->spec)) ||
+        json_set_new(request, "spec", spec_for(provider, blueprint->spec)) ||
         json_set(request, "choices", json_ref(earlier_choices)) ||
         (blueprint->proven && json_set(request, "proven_choices", json_ref(blueprint->proven))) ||
         (blueprint->replaced && json_set(request, "replaced", json_ref(blueprint->replaced))) ||
@@ -391,7 +419,7 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
     bool renewed;
     AUTO_JSON json_object *request = json_object_new_object();
     AUTO_JSON json_object *answer = NULL;
-    AUTO_JSON json_object *spec = shipments_strip(blueprint->spec);
+    AUTO_JSON json_object *spec = spec_for(provider, blueprint->spec);
     json_object *whole = spec ? secret_values_put(spec, blueprint->secrets) : NULL;
     if (!whole || json_set(request, "spec", whole) || json_set_int(request, "version", 1) ||
         json_set_string(request, "deployment", environment->deployment) ||

@@ -122,7 +122,7 @@ bool server_is_balanced(const struct spec *spec)
 
 bool server_steps_aside(const struct spec *spec)
 {
-    return balancer_is_direct(spec) && server_is_balanced(spec);
+    return balancer_is_always_direct(spec) && server_is_balanced(spec);
 }
 
 int server_node_port(const struct spec *spec)

@@ -1,9 +1,11 @@
 /* balancer_node.c - the gateway as a service of a node, see balancer.h */
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "sdk/kit/balancer.h"
 
 #define PROXY "haproxy"
+#define PEERS_MAX 16 /* every gateway asks each of them */
 
 /* Other nodes install it when they get the gateway. On this machine memories installs nothing. */
 static void require_proxy(struct spec *spec, json_object *bootstrap)
@@ -27,8 +29,36 @@ void balancer_add_to_node(const struct balancer_setup *plan, struct spec *spec, 
     for (size_t i = 0; i < plan->file_count; i++) {
         json_object *file = json_add_new_object(files);
         spec->failed |= json_set_string(file, "path", plan->files[i].path);
-        spec->failed |= json_set_string(file, "content", plan->files[i].content);
+        spec->failed |= json_set_string(file, plan->files[i].is_source ? "source" : "content", plan->files[i].content);
     }
     if (json_get_bool(spec->request, "on_this_machine", false))
         require_proxy(spec, bootstrap);
+}
+
+/* Returns whether the node has a gateway. */
+static bool set_peers(struct spec *spec, json_object *node, json_object *peers)
+{
+    json_object *file = json_at(json_get(json_get(json_get(node, "bootstrap"), "memories_gateway"), "files"), 0);
+    if (!file)
+        return false;
+    struct balancer_file settings = { .content = json_get_string(file, "content") };
+    balancer_set_acme(&(struct balancer_setup){ &settings, 1 }, spec, "peers", peers);
+    spec->failed |= json_set_string(file, "content", settings.content);
+    return true;
+}
+
+void balancer_introduce_peers(struct spec *spec)
+{
+    json_object *balancer = json_get(spec->document, "load_balancer"), *members = json_get_array(balancer, "nodes");
+    if (!json_get(balancer, "acme") || json_count(members) < 2)
+        return;
+    int port = spec_inner_port(spec, GATEWAY_CHECK_PORT);
+    AUTO_JSON json_object *peers = json_object_new_array();
+    for (size_t i = 0; i < json_count(members) && i < PEERS_MAX; i++)
+        SPEC_ADD_WORDS(spec, peers, plugin_format(spec->call, "%%{%s}:%d", json_string_at(members, i), port));
+    bool has_any = false;
+    for (size_t i = 0; i < json_count(spec->nodes); i++)
+        has_any |= set_peers(spec, json_at(spec->nodes, i), peers);
+    if (has_any)
+        spec_open(spec, &(struct spec_opening){ "memories-gateway-peers", "tcp", "network", &port, 1 });
 }

@@ -2,6 +2,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/balancer.h"
+#include "sdk/kit/sites.h"
 #include "sdk/kit/text.h"
 
 #define WHERE "config.network.load_balancer"
@@ -14,8 +15,8 @@ struct planner {
     struct spec *spec;
     const struct balancer_options *options;
     struct balancer_setup *plan;
-    json_object *ports;  /* of the spec */
-    json_object *routes; /* of the settings */
+    json_object *ports; /* of the spec */
+    json_object *settings;
 };
 
 static json_object *asked_of(const struct spec *spec)
@@ -23,10 +24,26 @@ static json_object *asked_of(const struct spec *spec)
     return json_get(json_get(spec->config, "network"), "load_balancer");
 }
 
-bool balancer_is_wanted(const struct spec *spec)
+static bool is_asked_for(const struct spec *spec)
 {
     json_object *asked = asked_of(spec);
     return json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
+}
+
+bool balancer_is_wanted(const struct spec *spec)
+{
+    return is_asked_for(spec) || sites_are_wanted(spec);
+}
+
+static bool belongs_to_sites(const struct spec *spec, int port)
+{
+    return (port == SITE_HTTP_PORT || port == SITE_HTTPS_PORT) && sites_are_wanted(spec);
+}
+
+/* Whether an offered port is balanced without being listed. */
+static bool is_implied(const struct spec *spec, int port)
+{
+    return is_asked_for(spec) && !json_get(asked_of(spec), "ports") && !belongs_to_sites(spec, port);
 }
 
 /* An entry of the configuration's `ports` is a number or a mapping. */
@@ -46,18 +63,23 @@ bool balancer_takes(const struct spec *spec, int port)
     for (size_t i = 0; i < json_count(ports); i++)
         if (inner_port(json_at(ports, i)) == port)
             return true;
-    return !ports && balancer_is_wanted(spec);
+    return is_implied(spec, port) || sites_lead_to(spec, port);
+}
+
+bool balancer_is_always_direct(const struct spec *spec)
+{
+    return json_get_bool(spec->request, "direct_gateways", false);
 }
 
 bool balancer_is_direct(const struct spec *spec)
 {
-    return json_get_bool(spec->request, "direct_gateways", false);
+    return balancer_is_always_direct(spec) || (sites_are_wanted(spec) && !is_asked_for(spec));
 }
 
 bool balancer_displaces(const struct spec *spec, int port)
 {
     json_object *ports = json_get_array(asked_of(spec), "ports");
-    bool is_outer = !ports;
+    bool is_outer = is_implied(spec, port) || belongs_to_sites(spec, port);
     for (size_t i = 0; i < json_count(ports); i++)
         is_outer |= outer_port(json_at(ports, i)) == port;
     return is_outer && balancer_is_direct(spec);
@@ -70,7 +92,7 @@ int64_t balancer_hold_s(const struct spec *spec)
 
 /* ---- Checks ---- */
 
-static const struct balancer_offer *find_offer(const struct balancer_options *options, int port)
+const struct balancer_offer *balancer_find_offer(const struct balancer_options *options, int port)
 {
     for (size_t i = 0; i < options->offer_count; i++)
         if (options->offers[i].port == port)
@@ -86,13 +108,13 @@ static bool has_port(json_object *ports, const char *key, int port)
     return false;
 }
 
-static int32_t refuse_unknown_port(const struct planner *planner, const char *where, int port)
+int32_t balancer_refuse_port(struct memories_call *call, const struct balancer_options *options, const char *where,
+                             int port)
 {
-    struct memories_call *call = planner->spec->call;
     struct buffer hint = plugin_buffer(call);
     buffer_add(&hint, "let `to` name one of the deployment's TCP ports:");
-    for (size_t i = 0; i < planner->options->offer_count; i++)
-        buffer_printf(&hint, "%s %d", i ? "," : "", planner->options->offers[i].port);
+    for (size_t i = 0; i < options->offer_count; i++)
+        buffer_printf(&hint, "%s %d", i ? "," : "", options->offers[i].port);
     return plugin_fail(call, MEMORIES_INVALID, where, buffer_text(&hint), "nothing serves port %d", port);
 }
 
@@ -110,10 +132,14 @@ static int32_t check_for_server(struct memories_call *call, json_object *asked, 
 static int32_t check_port(const struct planner *planner, json_object *asked, const char *where)
 {
     struct memories_call *call = planner->spec->call;
-    const struct balancer_offer *offer = find_offer(planner->options, inner_port(asked));
+    const struct balancer_offer *offer = balancer_find_offer(planner->options, inner_port(asked));
     int port = outer_port(asked);
+    if (belongs_to_sites(planner->spec, port))
+        return plugin_fail(call, MEMORIES_INVALID, where,
+                           "leave it out, since sites need no entry here; or choose another port",
+                           "port %d belongs to %s", port, sites_where(planner->spec));
     if (!offer)
-        return refuse_unknown_port(planner, where, inner_port(asked));
+        return balancer_refuse_port(call, planner->options, where, inner_port(asked));
     if (has_port(planner->ports, "port", port))
         return plugin_fail(call, MEMORIES_INVALID, where, "list each port once", "port %d is listed twice", port);
     int first =
@@ -122,7 +148,7 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
     if (port >= first && port <= last)
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another port",
                            "memories itself needs the ports %d to %d", first, last);
-    if (port != offer->port && find_offer(planner->options, port) && !balancer_takes(planner->spec, port))
+    if (port != offer->port && balancer_find_offer(planner->options, port) && !balancer_takes(planner->spec, port))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another port",
                            "port %d would lead to %d, but another program has it on the nodes", port, offer->port);
     if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
@@ -136,22 +162,22 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
 /* It follows from the port, so that it stays when others come and go. */
 static int choose_node_port(const struct planner *planner, int port)
 {
-    const struct balancer_offer *holder = find_offer(planner->options, port);
+    const struct balancer_offer *holder = balancer_find_offer(planner->options, port);
     bool is_free = !holder || holder->is_server;
     if (!planner->options->shares_ports || (is_free && balancer_is_direct(planner->spec)))
         return port;
     int chosen = GATEWAY_PORT_BASE + port % GATEWAY_PORT_SPAN;
-    while (find_offer(planner->options, chosen) || has_port(planner->ports, "node_port", chosen) ||
+    while (balancer_find_offer(planner->options, chosen) || has_port(planner->ports, "node_port", chosen) ||
            (json_get(asked_of(planner->spec), "ports") && balancer_displaces(planner->spec, chosen)))
         chosen++;
     return chosen;
 }
 
 /* Rules for the port itself go before those for the one that it leads to. New reference. */
-static json_object *find_sources(struct spec *spec, json_object *asked)
+static json_object *find_sources(struct spec *spec, int port, int to)
 {
     json_object *sources = json_object_new_array();
-    if (spec_add_sources(spec, sources, outer_port(asked)) || spec_add_sources(spec, sources, inner_port(asked)))
+    if (spec_add_sources(spec, sources, port) || spec_add_sources(spec, sources, to))
         return sources;
     if (json_get_bool(asked_of(spec), "internal", false))
         SPEC_ADD_WORDS(spec, sources, "network", "10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16");
@@ -176,30 +202,25 @@ static const char *scheme_of(json_object *asked, const struct balancer_offer *of
     return offer->is_server || json_get(asked, "certificate") ? "https" : "http";
 }
 
-static const char *add_file(struct planner *planner, size_t index, const char *name, const char *content)
-{
-    const char *path = name ? plugin_format(planner->spec->call, "%s%s", planner->options->directory, name) : NULL;
-    planner->spec->failed |= !path || !content;
-    planner->plan->files[index] = (struct balancer_file){ path, content };
-    return path;
-}
-
 static void add_route(struct planner *planner, json_object *asked, const struct balancer_offer *offer, int node_port)
 {
     struct spec *spec = planner->spec;
     const char *check = json_get(asked, "check") ? json_get_string(asked, "check") : offer->check;
     const char *certificate = json_get_string(asked, "certificate");
-    json_object *route = json_add_new_object(planner->routes);
+    const char *host = offer->check_host ? offer->check_host : sites_host_of(spec, offer->port);
+    json_object *route = json_add_new_object(json_get(planner->settings, "routes"));
     spec->failed |= json_set_int(route, "port", node_port) | json_set_int(route, "public_port", outer_port(asked));
     spec->failed |= json_set_string(route, "protocol", protocol_of(asked, offer));
     SPEC_ADD_WORDS(spec, json_set_new_array(route, "targets"), offer->target);
     if (check)
         spec->failed |= json_set_string(route, "check", check);
+    if (check && host && !offer->is_server)
+        spec->failed |= json_set_string(route, "check_host", host);
     if (offer->is_server || json_get_bool(asked, "proxy_protocol", false))
         spec->failed |= json_set_bool(route, "proxy_protocol", true);
     if (certificate) {
         const char *name = plugin_format(spec->call, "port-%d.pem", outer_port(asked));
-        const char *path = add_file(planner, planner->plan->file_count++, name, certificate);
+        const char *path = balancer_add_file(planner->plan, spec, planner->options, name, certificate);
         spec->failed |= json_set_string(route, "certificate", path);
     }
 }
@@ -214,43 +235,132 @@ static void swap_ports(struct spec *spec, const int ports[2])
     spec_open_bypass(spec, ports[1], ports[0]);
 }
 
-/* A passthrough balancer's packets keep their port until the node has taken them, so the rule has both. */
-static int32_t add_port(struct planner *planner, json_object *asked, const char *where)
+/* ports: the clients' and the gateway's. A passthrough balancer's packets keep their port until the node has taken
+ * them, so the rule has both. */
+static void open_port(struct spec *spec, json_object *entry, const int ports[2], json_object *sources)
 {
-    int32_t code = check_port(planner, asked, where);
-    if (code)
-        return code;
-    struct spec *spec = planner->spec;
-    const struct balancer_offer *offer = find_offer(planner->options, inner_port(asked));
-    const int ports[] = { outer_port(asked), choose_node_port(planner, outer_port(asked)) };
-    AUTO_JSON json_object *sources = find_sources(spec, asked);
-    json_object *entry = json_add_new_object(planner->ports);
-    spec->failed |= json_set_int(entry, "port", ports[0]) | json_set_int(entry, "node_port", ports[1]);
-    spec->failed |= json_set_int(entry, "to", offer->port) | json_set_string(entry, "scheme", scheme_of(asked, offer));
     spec->failed |= json_set_new(entry, "source_ranges", json_ref(sources));
     spec_add_rule(spec, plugin_format(spec->call, GATEWAY_RULE_PREFIX "%d", ports[0]), ports,
                   ports[0] == ports[1] || balancer_is_direct(spec) ? 1 : 2, sources);
     spec_listen(spec, "tcp", balancer_is_direct(spec) ? ports[0] : ports[1], SPEC_ANYWHERE);
     if (balancer_is_direct(spec) && ports[0] != ports[1])
         swap_ports(spec, ports);
+}
+
+static int32_t add_port(struct planner *planner, json_object *asked, const char *where)
+{
+    int32_t code = check_port(planner, asked, where);
+    if (code)
+        return code;
+    struct spec *spec = planner->spec;
+    const struct balancer_offer *offer = balancer_find_offer(planner->options, inner_port(asked));
+    const int ports[] = { outer_port(asked), choose_node_port(planner, outer_port(asked)) };
+    AUTO_JSON json_object *sources = find_sources(spec, ports[0], offer->port);
+    json_object *entry = json_add_new_object(planner->ports);
+    spec->failed |= json_set_int(entry, "port", ports[0]) | json_set_int(entry, "node_port", ports[1]);
+    spec->failed |= json_set_int(entry, "to", offer->port) | json_set_string(entry, "scheme", scheme_of(asked, offer));
+    open_port(spec, entry, ports, sources);
     add_route(planner, asked, offer, ports[1]);
     return MEMORIES_OK;
 }
 
+/* ---- The sites' ports ---- */
+
+static int32_t check_site_port(const struct planner *planner, int port)
+{
+    const struct spec *spec = planner->spec;
+    if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
+        return plugin_fail(spec->call, MEMORIES_INVALID, WHERE, "list those that need the balancer in " WHERE ".ports",
+                           "a balancer takes at most %d ports, of which the sites need two", GATEWAY_ROUTES_MAX);
+    if (!balancer_find_offer(planner->options, port))
+        return MEMORIES_OK;
+    bool is_in_the_way = planner->options->shares_ports && balancer_is_direct(spec) && !balancer_is_always_direct(spec);
+    if (is_in_the_way || !balancer_takes(spec, port))
+        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec),
+                           "give the program another port, such as 8080, and let a site lead there",
+                           "sites need port %d, but a program of the deployment has it", port);
+    return MEMORIES_OK;
+}
+
+static int target_of_site(const struct spec *spec, size_t index)
+{
+    return (int)json_get_int(json_at(sites_of(spec->document), index), "to", 0);
+}
+
+/* A site must not open a port that rules have closed, and the firewall can't tell one site from another. */
+static int32_t check_site_sources(struct spec *spec, json_object *sources)
+{
+    for (size_t i = 1; i < json_count(sites_of(spec->document)); i++) {
+        AUTO_JSON json_object *own = find_sources(spec, SITE_HTTPS_PORT, target_of_site(spec, i));
+        if (!spec->failed && !(json_has_strings(own, sources) && json_has_strings(sources, own)))
+            return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.security.rules",
+                               "say who may reach all sites, by a rule for port 443",
+                               "the ports %d and %d are open to different sources, but their sites share port 443",
+                               target_of_site(spec, 0), target_of_site(spec, i));
+    }
+    return MEMORIES_OK;
+}
+
+static int32_t add_site_port(struct planner *planner, int port)
+{
+    struct spec *spec = planner->spec;
+    bool has_tls = port == SITE_HTTPS_PORT; /* the other one leads to no program */
+    AUTO_JSON json_object *sources = find_sources(spec, port, has_tls ? target_of_site(spec, 0) : port);
+    int32_t code = check_site_port(planner, port);
+    if (code || (has_tls && (code = check_site_sources(spec, sources))))
+        return code;
+    const int ports[] = { port, choose_node_port(planner, port) };
+    json_object *entry = json_add_new_object(planner->ports), *served = json_ensure_object(planner->settings, "sites");
+    spec->failed |= json_set_int(entry, "port", ports[0]) || json_set_int(entry, "node_port", ports[1]) ||
+                    json_set_bool(entry, "sites", true) || json_set_string(entry, "scheme", has_tls ? "https" : "http");
+    spec->failed |= json_set_int(served, has_tls ? "https_port" : "http_port", ports[1]);
+    open_port(spec, entry, ports, sources);
+    return MEMORIES_OK;
+}
+
+static int32_t add_sites(struct planner *planner)
+{
+    int32_t code = add_site_port(planner, SITE_HTTP_PORT);
+    if (code || (code = add_site_port(planner, SITE_HTTPS_PORT)))
+        return code;
+    sites_add_routes(planner->plan, planner->spec, planner->options, planner->settings);
+    return sites_add_orders(planner->plan, planner->spec, planner->options, planner->settings);
+}
+
 /* ---- All of it ---- */
+
+/* A server that does not listen on the nodes keeps its port at the gateways: memories has no other way to it. */
+static int32_t add_unlisted_port(struct planner *planner, const struct balancer_offer *offer)
+{
+    struct spec *spec = planner->spec;
+    bool has_site = sites_lead_to(spec, offer->port);
+    bool is_needed =
+        has_site && offer->is_server && !planner->options->shares_ports && !has_port(planner->ports, "to", offer->port);
+    if (!is_needed && !is_implied(spec, offer->port))
+        return MEMORIES_OK;
+    if (has_site && !offer->is_server)
+        spec_warn(spec,
+                  "beside its site, port %d is balanced as it is, without TLS: network.load_balancer.ports lists those "
+                  "that should be, and may be []",
+                  offer->port);
+    AUTO_JSON json_object *port = json_object_new_int(offer->port);
+    return port ? add_port(planner, port, WHERE) : plugin_no_memory(spec->call);
+}
 
 static int32_t add_ports(struct planner *planner)
 {
-    struct memories_call *call = planner->spec->call;
-    json_object *listed = json_get_array(asked_of(planner->spec), "ports");
-    int32_t code = MEMORIES_OK;
+    struct spec *spec = planner->spec;
+    json_object *listed = json_get_array(asked_of(spec), "ports");
+    bool has_sites = sites_are_wanted(spec);
+    if (listed && !json_count(listed) && !has_sites)
+        return plugin_fail(spec->call, MEMORIES_INVALID, WHERE ".ports", "list a port, or leave the key out for all",
+                           "the balancer has neither a port nor a site");
+    int32_t code = has_sites ? sites_read(spec, planner->options) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(listed); i++)
-        code = add_port(planner, json_at(listed, i), plugin_format(call, WHERE ".ports[%zu]", i));
-    for (size_t i = 0; !code && !listed && i < planner->options->offer_count; i++) {
-        AUTO_JSON json_object *port = json_object_new_int(planner->options->offers[i].port);
-        code = port ? add_port(planner, port, WHERE) : plugin_no_memory(call);
-    }
-    return code;
+        code = add_port(planner, json_at(listed, i), plugin_format(spec->call, WHERE ".ports[%zu]", i));
+    for (size_t i = 0; !code && i < planner->options->offer_count; i++)
+        code = add_unlisted_port(planner, &planner->options->offers[i]);
+    return code || !has_sites ? code : add_sites(planner);
 }
 
 static json_object *add_document(struct spec *spec)
@@ -268,44 +378,27 @@ static json_object *add_document(struct spec *spec)
     return document;
 }
 
-static const char *write_settings(struct spec *spec, json_object *settings)
-{
-    AUTO_FREE char *text = settings ? json_write(settings, JSON_C_TO_STRING_NOSLASHESCAPE) : NULL;
-    const char *copy = plugin_copy(spec->call, text);
-    spec->failed |= !copy;
-    return copy;
-}
-
 int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options)
 {
-    *plan = (struct balancer_setup){ .file_count = 1 };
-    plan->files = plugin_allocate(spec->call, (1 + GATEWAY_ROUTES_MAX) * sizeof *plan->files);
-    if (!plan->files)
-        return plugin_no_memory(spec->call);
+    int32_t code = balancer_begin_files(plan, spec, options);
+    if (code)
+        return code;
     if (!options->offer_count)
-        return plugin_fail(spec->call, MEMORIES_INVALID, WHERE, "leave it out, or name the ports of your programs",
-                           "the deployment has no TCP port that a balancer could take");
+        return plugin_fail(spec->call, MEMORIES_INVALID, is_asked_for(spec) ? WHERE : sites_where(spec),
+                           "leave it out, or name the ports of your programs",
+                           "the deployment has no TCP port that a %s could take",
+                           is_asked_for(spec) ? "balancer" : "site");
     AUTO_JSON json_object *settings = json_object_new_object();
     json_object *document = add_document(spec);
     spec->failed |= json_set_int(settings, "hold_s", json_get_int(document, "hold_s", 0));
-    struct planner planner = { spec, options, plan, json_set_new_array(document, "ports"),
-                               json_set_new_array(settings, "routes") };
-    int32_t code = planner.ports && planner.routes ? add_ports(&planner) : plugin_no_memory(spec->call);
+    struct planner planner = { spec, options, plan, json_set_new_array(document, "ports"), settings };
+    code = planner.ports && json_set_new_array(settings, "routes") ? add_ports(&planner) : plugin_no_memory(spec->call);
     if (code)
         return code;
     int checked = spec_inner_port(spec, GATEWAY_CHECK_PORT);
     spec_open(spec, &(struct spec_opening){ GATEWAY_SERVICE, "tcp", SPEC_OPERATORS, &checked, 1 });
-    add_file(&planner, 0, BALANCER_SETTINGS_FILE, write_settings(spec, settings));
+    plan->files[0].content = balancer_write_settings(spec, settings);
     return spec->failed ? plugin_no_memory(spec->call) : MEMORIES_OK;
-}
-
-void balancer_set_fallbacks(struct balancer_setup *plan, struct spec *spec, json_object *fallbacks)
-{
-    AUTO_JSON json_object *settings = spec->failed ? NULL : json_tokener_parse(plan->files[0].content);
-    json_object *routes = json_get_array(settings, "routes");
-    for (size_t i = 0; i < json_count(routes); i++)
-        spec->failed |= json_set(json_at(routes, i), "fallbacks", json_ref(fallbacks));
-    plan->files[0].content = write_settings(spec, settings);
 }
 
 void balancer_add_member(struct spec *spec, const char *node)

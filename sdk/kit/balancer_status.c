@@ -72,12 +72,29 @@ static int add_endpoint(struct memories_call *call, json_object *endpoints, json
     return authority && (!endpoint || json_add_string(endpoints, endpoint));
 }
 
+static int add_site(struct memories_call *call, json_object *endpoints, json_object *site)
+{
+    json_object *names = json_get_array(site, "names");
+    const char *path = json_get_string(site, "path");
+    int failed = 0;
+    for (size_t i = 0; i < json_count(names); i++) {
+        const char *url = plugin_format(call, "https://%s%s", json_string_at(names, i), path ? path : "");
+        failed |= !url || json_add_string(endpoints, url);
+    }
+    return failed;
+}
+
 int balancer_add_endpoints(struct memories_call *call, json_object *request, json_object *endpoints)
 {
     json_object *ports = planned(request, "ports"), *nodes = json_get_array(request, "nodes");
+    json_object *sites = planned(request, "sites");
     int failed = 0;
+    for (size_t i = 0; i < json_count(sites); i++)
+        failed |= add_site(call, endpoints, json_at(sites, i));
     for (size_t i = 0; i < json_count(ports); i++) {
         json_object *entry = json_at(ports, i);
+        if (json_get_bool(entry, "sites", false))
+            continue;
         if (!is_direct(request))
             failed |= add_endpoint(call, endpoints, entry, balancer_authority(call, request, entry));
         for (size_t k = 0; is_direct(request) && k < json_count(nodes); k++)

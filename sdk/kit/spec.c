@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "sdk/kit/balancer.h"
 
 /* The keys that describe a machine, in the words of all clouds. Each provider reads those that it knows. */
 static const char *const machine_keys[] = {
@@ -117,6 +118,10 @@ void spec_warn(struct spec *spec, const char *format, ...)
 
 int32_t spec_finish(struct spec *spec)
 {
+    balancer_introduce_peers(spec);
+    if (json_get(json_get(spec->config, "network"), "acme") &&
+        !json_get(json_get(spec->document, "load_balancer"), "acme"))
+        spec_warn(spec, "network.acme has no effect: no name of network.domain or network.sites needs a certificate");
     spec->failed |= copy_member(spec->document, "monitoring", spec->config, NULL);
     spec->failed |= copy_member(spec->document, "logging", spec->config, NULL);
     spec->failed |= json_set(spec->document, "warnings", json_ref(spec->warnings));

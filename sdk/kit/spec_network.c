@@ -4,6 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "sdk/kit/balancer.h"
 #include "sdk/kit/block.h"
 #include "sdk/kit/spec.h"
 
@@ -29,6 +30,13 @@ static void add_subnet(struct spec *spec, json_object *list, const char *name, j
         spec->failed |= json_set_string(entry, "region", json_get_string(subnet, "region"));
 }
 
+/* Whether DNS records will point at nodes whose addresses would change when they are stopped or replaced. */
+static bool is_named_in_dns(const struct spec *spec)
+{
+    return balancer_is_direct(spec) && !balancer_is_always_direct(spec) &&
+           !json_get_bool(spec->request, "on_this_machine", false);
+}
+
 /* The nodes live in the public subnet as long as they have public addresses. `subnet_name` names the subnet they are
  * in; the other one gets a suffix. */
 static int32_t add_subnets(struct spec *spec, json_object *network, json_object *document, const char *network_name)
@@ -46,7 +54,7 @@ static int32_t add_subnets(struct spec *spec, json_object *network, json_object 
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.public_ip",
                            "enable config.network.subnets.public, or set public_ip to false",
                            "public addresses need a public subnet, and only the private one is enabled");
-    spec->static_ips = json_get_bool(network, "static_ips", false);
+    spec->static_ips = json_get_bool(network, "static_ips", spec->public_ip && is_named_in_dns(spec));
     if (spec->static_ips && !spec->public_ip)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.static_ips",
                            "leave it out: private addresses stay the same without it",

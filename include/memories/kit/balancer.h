@@ -1,4 +1,4 @@
-/* memories/kit/balancer.h - config.network.load_balancer in a topology: ports, and the gateways' settings */
+/* memories/kit/balancer.h - a load balancer and sites in a topology: ports, and the gateways' settings */
 #ifndef MEMORIES_KIT_BALANCER_H
 #define MEMORIES_KIT_BALANCER_H
 
@@ -12,10 +12,11 @@ extern "C" {
 
 /* A TCP port of the topology that a balancer may take. */
 struct balancer_offer {
-    int port;           /* as the configuration knows it */
-    const char *target; /* "host:port", where a gateway finds the program */
-    const char *check;  /* the path that the program answers if it works; or NULL */
-    bool is_server;     /* private: it is the Memories Server, which has TLS itself */
+    int port;               /* as the configuration knows it */
+    const char *target;     /* "host:port", where a gateway finds the program */
+    const char *check;      /* the path that the program answers if it works; or NULL */
+    bool is_server;         /* private: it is the Memories Server, which has TLS itself */
+    const char *check_host; /* the Host of that check; NULL: the name of the site that leads here, if one does */
 };
 
 /* What a topology asks of balancer_plan. */
@@ -35,9 +36,9 @@ struct balancer_setup {
     size_t file_count;
 };
 
-/* Whether the configuration asks for a balancer. */
+/* Whether the configuration asks for gateways: by network.load_balancer, domain or sites. */
 bool balancer_is_wanted(const struct spec *spec);
-/* Whether the balancer takes this port, if it is offered. */
+/* Whether the balancer or a site takes this port, if it is offered. */
 bool balancer_takes(const struct spec *spec, int port);
 
 /* After spec_network: adds spec.load_balancer, as yet without nodes, and the firewall's rules for it. */
@@ -60,7 +61,8 @@ json_object *balancer_port_to(json_object *spec, int port);
 /* For `converge` and `status`: "address:port" at which clients reach an entry of the balanced ports. Where the provider
  * has no balancer, that is the gateway of the first member that runs. NULL: there is no address now. */
 const char *balancer_authority(struct memories_call *call, json_object *request, json_object *entry);
-/* Adds these of all balanced ports to an array, as URLs where their scheme is known. 0 or non-zero. */
+/* Adds these of all balanced ports to an array, as URLs where their scheme is known, after those of the sites. 0 or
+ * non-zero. */
 int balancer_add_endpoints(struct memories_call *call, json_object *request, json_object *endpoints);
 
 #ifdef __cplusplus

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/server.h"
+#include "sdk/kit/sites.h"
 
 /* The balancer's own port counts too: the firewall opens it on the nodes, and some providers redirect it there. */
 static bool is_taken(const struct spec *spec, int port)
@@ -21,11 +22,15 @@ static int32_t check_port(const struct spec *spec, int port, const char *where)
     if (!is_taken(spec, port))
         return MEMORIES_OK;
     return plugin_fail(spec->call, MEMORIES_INVALID, where, "choose another port for etcd, or for the balancer",
-                       "port %d belongs to config.network.load_balancer", port);
+                       "port %d belongs to %s", port,
+                       sites_are_wanted(spec) ? "the nodes' gateways" : "config.network.load_balancer");
 }
 
 int32_t plan_balancer(struct balancer_setup *plan, struct spec *spec, int client_port, int peer_port)
 {
+    if (!json_get(spec->config, "server") && sites_are_wanted(spec))
+        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "add `server: {}`, or leave it out",
+                           "a cluster's sites lead to the Memories Server, and this one has none");
     if (!json_get(spec->config, "server"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.load_balancer",
                            "add `server: {}`, or leave it out and give etcd's clients all endpoints",

@@ -9,6 +9,7 @@
 #include "common/base/text.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/standalone/standalone.h"
+#include "sdk/kit/sites.h"
 
 int64_t balancing_patience_s(json_object *spec)
 {
@@ -53,7 +54,20 @@ static const char *check_of(struct spec *spec, int port)
 static struct balancer_offer workload_offer(struct spec *spec, int port)
 {
     const char *target = plugin_format(spec->call, "%%a:%d", port);
-    return (struct balancer_offer){ .port = port, .target = target, .check = check_of(spec, port) };
+    json_object *health = json_get(spec->document, "health");
+    const char *host = json_get_int(health, "port", 0) == port ? json_get_string(health, "host") : NULL;
+    return (struct balancer_offer){ .port = port, .target = target, .check = check_of(spec, port), .check_host = host };
+}
+
+/* A port that is only for the check belongs to the same application, and so gets the first site's name. */
+static void name_health_host(struct spec *spec)
+{
+    json_object *health = json_get(spec->document, "health"), *first = json_at(sites_of(spec->document), 0);
+    if (!first || !json_get(health, "path") || json_get(health, "host"))
+        return;
+    const char *host = sites_host_of(spec, (int)json_get_int(health, "port", 0));
+    spec->failed |=
+        json_set_string(health, "host", host ? host : sites_host_of(spec, (int)json_get_int(first, "to", 0)));
 }
 
 static void warn_of_slow_start(struct spec *spec)
@@ -83,6 +97,8 @@ int32_t balancing_plan(struct spec *spec, json_object *bootstrap, bool is_server
         code = balancer_plan(&plan, spec, &wish);
     if (code)
         return code;
+    if (!is_server)
+        name_health_host(spec);
     server_open_aside(spec);
     balancer_add_member(spec, NODE);
     balancer_add_to_node(&plan, spec, bootstrap);

@@ -7,6 +7,7 @@
 #include "plugins/topologies/standalone/balancing.h"
 #include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
+#include "sdk/kit/sites.h"
 
 #define SNAPSHOT_TIMEOUT_S 3600
 /* Before this revision of the bootstrap, the server has only /healthz and /v1/info. */
@@ -55,6 +56,9 @@ static int32_t read_health(struct wish *wish)
     if (!health)
         return MEMORIES_OK;
     wish->health_path = json_get_string(health, "path");
+    if (json_get(health, "host") && !wish->health_path)
+        return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.workload.health.host",
+                           "add path, or leave host out", "a check without a path only connects, and sends no Host");
     wish->health_port = (int)json_get_int(health, "port", wish->port_count ? wish->ports[0] : 0);
     if (!wish->health_port && !wish->health_path && json_get(health, "start_period_s"))
         return MEMORIES_OK;
@@ -62,6 +66,8 @@ static int32_t read_health(struct wish *wish)
         return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.workload.health",
                            "add port, or list the workload's ports in config.workload.ports",
                            "expected a port to check, found none");
+    if (wish->port_count == 1 || wish->health_path) /* a port beside the only listed one is for the check alone */
+        sites_prefer_port(wish->spec, wish->port_count == 1 ? wish->ports[0] : wish->health_port);
     return add_port(wish, wish->health_port);
 }
 
@@ -226,6 +232,7 @@ static void add_health(struct wish *wish)
         return;
     wish->spec->failed |= json_set_string(health, "path", wish->health_path);
     wish->spec->failed |= json_set_int(health, "port", wish->health_port);
+    copy(wish, asked, health, "host");
 }
 
 /* The workload itself decides what it logs. `info` is the default, which nobody may have asked for. */

@@ -46,13 +46,15 @@ static int32_t set_problem(struct probe *probe, const char *problem)
     return problem ? MEMORIES_OK : plugin_no_memory(probe->call);
 }
 
-static int32_t probe_http(struct probe *probe, const char *authority, const char *path)
+static int32_t probe_http(struct probe *probe, const char *authority, const char *path, const char *host)
 {
     struct memories_call *call = probe->call;
     struct memories_http_request request =
         http_node_request(plugin_format(call, "http://%s%s", authority, path), authority, NULL);
     /* A connection that is kept would block a server that serves one at a time, and hide that it accepts no more. */
-    static const char *const headers[] = { "Connection: close", NULL };
+    const char *const headers[] = { "Connection: close", host ? plugin_format(call, "Host: %s", host) : NULL, NULL };
+    if (host && !headers[1])
+        return plugin_no_memory(call);
     request.headers = headers;
     const struct memories_http_response *response = NULL;
     int32_t code = http_send_all(call, &request, 1, &response);
@@ -63,7 +65,7 @@ static int32_t probe_http(struct probe *probe, const char *authority, const char
         probe->server = server_judge(call, response);
     if (probe->is_server && probe->server.state != SERVER_WAITING)
         return MEMORIES_OK;
-    if (!probe->is_server && response->status >= 200 && response->status <= 299)
+    if (!probe->is_server && response->status >= 200 && response->status <= 399) /* as the gateway judges */
         return MEMORIES_OK;
     const char *reason = probe->is_server ? probe->server.reason : http_problem(call, response);
     return set_problem(probe, reason ? plugin_format(call, "%s: %s", request.url, reason) : NULL);
@@ -100,7 +102,7 @@ static int32_t probe_workload(struct probe *probe)
         return plugin_no_memory(probe->call);
     probe->authority = authority;
     if (path)
-        return probe_http(probe, authority, path);
+        return probe_http(probe, authority, path, json_get_string(health, "host"));
     const char *reason = tcp_problem(address, port, NODE_TIMEOUT_MS);
     return reason ? set_problem(probe, plugin_format(probe->call, "%s: %s", authority, reason)) : MEMORIES_OK;
 }

@@ -75,6 +75,7 @@ static int32_t add_accounts(struct accounts *accounts, const struct node_definit
             continue;
         const struct passwd *known = getpwnam(name);
         struct account account = { .name = name, .is_added = !known, .is_apart = are_apart };
+        account.has_low_ports = definition->services[i].has_low_ports;
         account.uid = known ? known->pw_uid : choose_id(accounts, name);
         account.gid = known ? known->pw_gid : are_apart ? account.uid : accounts->group;
         if (account.is_added && !account.uid)
@@ -296,7 +297,7 @@ static int keep_low_ports(void)
 
 int accounts_become(const struct accounts *accounts, const struct account *account)
 {
-    bool has_low_port = accounts->has_low_port && !account->is_apart;
+    bool has_low_port = account->is_apart ? account->has_low_ports : accounts->has_low_port;
     if (accounts->sharing > 1 && !account->is_apart)
         umask(002);
     if (initgroups(account->name, account->is_apart ? account->gid : accounts->group) || setgid(account->gid) ||

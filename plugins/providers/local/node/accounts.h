@@ -22,6 +22,7 @@ struct account {
     uid_t uid;
     gid_t gid;
     bool is_added; /* this machine does not have it */
+    bool has_low_ports;
     bool is_apart; /* it is not in the group */
 };
 

@@ -21,6 +21,7 @@ struct service_definition {
     char **command;     /* ended by NULL */
     char **environment; /* "KEY=value", ended by NULL */
     char *user;         /* NULL: the supervisor's */
+    bool has_low_ports; /* it may listen below 1024, although it is apart */
     bool is_apart;      /* its account shares nothing with the others */
     enum restart_policy restart;
     uint32_t start_delay_ms;
@@ -48,7 +49,7 @@ struct node_definition {
     uint32_t vcpus;
     char *cgroup;
     char **private_directories; /* ended by NULL */
-    char ***commands; /* command_count of them, each ended by NULL */
+    char ***commands;           /* command_count of them, each ended by NULL */
     size_t command_count;
     json_object *command_list; /* the same, as node.json has them; NULL: none */
     json_object *files;        /* as node.json has them; NULL: none */
