@@ -32,15 +32,33 @@
 /* The firewall's rule for a balanced port has this name, and the port behind it. */
 #define GATEWAY_RULE_PREFIX "memories-port-"
 
-#define GATEWAY_ROUTES_MAX 16
+#define GATEWAY_ROUTES_MAX 16 /* of ports */
+#define GATEWAY_SITES_MAX 32
+#define GATEWAY_NAMES_MAX 100 /* different ones, of all sites */
+#define GATEWAY_NAME_BYTES_MAX 253
+#define GATEWAY_PATH_BYTES_MAX 255
+
+#define GATEWAY_ALPHANUMERICS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
 /* Whether a gateway can ask its targets for this path. It goes into HAProxy's file as it is. */
 static inline bool gateway_can_check(const char *path)
 {
-    static const char characters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._~?=&-";
-    enum { PATH_BYTES_MAX = 255 };
-    size_t bytes = strspn(path, characters);
-    return *path == '/' && !path[bytes] && bytes <= PATH_BYTES_MAX;
+    size_t bytes = strspn(path, GATEWAY_ALPHANUMERICS "/._~?=&-");
+    return *path == '/' && !path[bytes] && bytes <= GATEWAY_PATH_BYTES_MAX;
+}
+
+/* Likewise, for the header Host of a check. */
+static inline bool gateway_can_send_host(const char *host)
+{
+    size_t bytes = strspn(host, GATEWAY_ALPHANUMERICS "._:[]-");
+    return bytes && !host[bytes] && bytes < GATEWAY_NAME_BYTES_MAX + sizeof ":65535";
+}
+
+/* Likewise, for the path of a site. */
+static inline bool gateway_can_route(const char *path)
+{
+    size_t bytes = strspn(path, GATEWAY_ALPHANUMERICS "/._~%@:+=-");
+    return *path == '/' && !path[bytes] && bytes <= GATEWAY_PATH_BYTES_MAX;
 }
 
 #endif
