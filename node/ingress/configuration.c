@@ -4,18 +4,22 @@
  *     http:  "port-N" ───────────────────────────────────> "http-N" ─┐
  *     auto:  "port-N" ─┬─> "sorted-N" ──> "requests-N" ──> "http-N" ─┼─> targets, else fallbacks,
  *                      └─────────────────────────────────> "tcp-N" ──┤   else the queue (placeholder.h)
- *     tcp:   "port-N" ───────────────────────────────────> "tcp-N" ──┘
+ *     tcp:   "port-N" ───────────────────────────────────> "tcp-N" ──┤
+ *     sites: "port-N" ── name, path (site_rules.h) ─────> "http-ID" ─┘
  */
 #include "node/ingress/configuration.h"
 
 #include <sys/socket.h>
 
+#include "common/service/gateway/forwarding.h"
 #include "common/service/gateway/haproxy.h"
 #include "node/ingress/figures.h"
+#include "node/ingress/pairs.h"
 #include "node/ingress/placeholder.h"
 #include "node/ingress/runtime.h"
+#include "node/ingress/site_rules.h"
 
-#define ROUTE_CLIENTS_MAX 8192ul
+#define PORT_CLIENTS_MAX 8192ul
 #define CONNECTIONS_MAX 32768ul
 #define SPARE_CONNECTIONS_MAX 4096ul /* their descriptors are for the checks of servers that are added later */
 #define CLIENT_PATIENCE_S 60u        /* beyond the time in the queue, where a TCP client counts as silent */
@@ -30,13 +34,13 @@ static unsigned long connections_max(const struct blueprint *blueprint)
     return possible < wanted ? possible : wanted;
 }
 
-/* Each route has its share, so that the clients of one can't keep out those of another. A client of `auto` may take two
+/* Each port has its share, so that the clients of one can't keep out those of another. A client of `auto` may take two
  * connections. */
-static unsigned long route_clients_max(const struct blueprint *blueprint, const struct port_route *route)
+static unsigned long port_clients_max(const struct blueprint *blueprint, enum protocol protocol)
 {
     unsigned long all = connections_max(blueprint) * CONNECTIONS_MAX / (CONNECTIONS_MAX + SPARE_CONNECTIONS_MAX);
-    unsigned long share = all / blueprint->settings->route_count / (route->protocol == PROTOCOL_AUTO ? 2 : 1);
-    return share < ROUTE_CLIENTS_MAX ? share : ROUTE_CLIENTS_MAX;
+    unsigned long share = all / blueprint->settings->port_count / (protocol == PROTOCOL_AUTO ? 2 : 1);
+    return share < PORT_CLIENTS_MAX ? share : PORT_CLIENTS_MAX;
 }
 
 /* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit. */
@@ -106,52 +110,87 @@ static void write_sorting(struct buffer *text, unsigned port)
 }
 
 /* With `auto`, a client that can speak nothing but HTTP/2, as with gRPC, gets that, and its connection is passed on. */
-static void write_tls(struct buffer *text, const struct port_route *route)
+static void write_tls(struct buffer *text, const struct ingress_route *route)
 {
-    buffer_printf(text, " ssl crt " ROUTE_CERTIFICATE_FILE, route->port);
+    buffer_printf(text, " ssl crt " ROUTE_PAIR_FILE, route->id);
     if (route->protocol != PROTOCOL_TCP)
         buffer_add(text, route->protocol == PROTOCOL_HTTP ? " alpn http/1.1" : " alpn http/1.1,h2");
 }
 
-static void write_frontend(struct buffer *text, const struct blueprint *blueprint, size_t index)
+/* It ends within the line `bind`. */
+static void begin_frontend(struct buffer *text, const struct blueprint *blueprint, unsigned port,
+                           enum protocol protocol)
 {
-    const struct port_route *route = &blueprint->settings->routes[index];
+    const struct settings *settings = blueprint->settings;
     buffer_printf(text,
                   "\nfrontend " FRONTEND_PREFIX "%u\n"
                   "    mode %s\n"
                   "    maxconn %lu\n"
                   "    bind fd@%d",
-                  route->port, mode_name(route->protocol == PROTOCOL_HTTP ? MODE_HTTP : MODE_TCP),
-                  route_clients_max(blueprint, route), blueprint->listeners[index]);
+                  port, mode_name(protocol == PROTOCOL_HTTP ? MODE_HTTP : MODE_TCP),
+                  port_clients_max(blueprint, protocol),
+                  blueprint->listeners[settings_find_port(settings, port) - settings->ports]);
+}
+
+static void end_bind(struct buffer *text, const struct blueprint *blueprint, bool are_all_proxied)
+{
+    buffer_add(text, are_all_proxied ? " accept-proxy\n" : "\n");
+    if (blueprint->proxy_from && !are_all_proxied)
+        buffer_printf(text, "    tcp-request connection expect-proxy layer4 if { src %s }\n", blueprint->proxy_from);
+}
+
+static void write_client_rules(struct buffer *text)
+{
+    buffer_add(text, "    option disable-h2-upgrade\n"
+                     "    http-after-response set-header Connection close if { var(" CLOSING_VARIABLE ") -m bool } "
+                     "{ status ge 200 }\n");
+}
+
+static void write_site_frontends(struct buffer *text, const struct blueprint *blueprint)
+{
+    const struct sites *sites = &blueprint->settings->sites;
+    begin_frontend(text, blueprint, sites->http_port, PROTOCOL_HTTP);
+    end_bind(text, blueprint, sites->accepts_proxy_protocol);
+    write_client_rules(text);
+    site_rules_write_http(text, blueprint->settings->acme.thumbprint);
+
+    begin_frontend(text, blueprint, sites->https_port, PROTOCOL_HTTP);
+    buffer_add(text, " ssl crt-list " SITE_PAIRS_FILE " alpn http/1.1");
+    end_bind(text, blueprint, sites->accepts_proxy_protocol);
+    write_client_rules(text);
+    site_rules_write_https(text, blueprint->settings->acme.thumbprint);
+}
+
+static void write_port_frontend(struct buffer *text, const struct blueprint *blueprint,
+                                const struct ingress_route *route)
+{
+    begin_frontend(text, blueprint, route->id, route->protocol);
     if (route->certificate)
         write_tls(text, route);
-    buffer_add(text, "\n");
-    if (blueprint->proxy_from)
-        buffer_printf(text, "    tcp-request connection expect-proxy layer4 if { src %s }\n", blueprint->proxy_from);
+    end_bind(text, blueprint, false);
     if (route->protocol == PROTOCOL_AUTO)
-        write_sorting(text, route->port);
+        write_sorting(text, route->id);
     if (route_has_mode(route, MODE_HTTP))
-        buffer_add(text, "    option disable-h2-upgrade\n");
+        write_client_rules(text);
     buffer_printf(text, "    default_backend " BACKEND_NAME "\n",
-                  mode_name(route_has_mode(route, MODE_HTTP) ? MODE_HTTP : MODE_TCP), route->port);
+                  mode_name(route_has_mode(route, MODE_HTTP) ? MODE_HTTP : MODE_TCP), route->id);
 }
 
 /* Each request gets a connection of its own. On one that was kept, nobody could tell whether the target had closed it
  * before a request or died of it, and the request could not be sent again. */
-static void write_http_rules(struct buffer *text, const struct port_route *route)
+static void write_http_rules(struct buffer *text, const struct ingress_route *route)
 {
+    buffer_add(text, "    option http-server-close\n"
+                     "    http-reuse never\n"
+                     "    retry-on conn-failure empty-response\n"
+                     "    http-request disable-l7-retry unless { method GET HEAD OPTIONS }\n");
+    forwarding_write_rules(text);
     buffer_printf(text,
-                  "    option http-server-close\n"
-                  "    http-reuse never\n"
-                  "    retry-on conn-failure empty-response\n"
-                  "    http-request disable-l7-retry unless { method GET HEAD OPTIONS }\n"
-                  "    http-request del-header Forwarded\n"
-                  "    http-request set-header X-Forwarded-For %%[src]\n"
                   "    http-request set-header X-Forwarded-Proto %s\n"
-                  "    http-request set-header X-Forwarded-Port %u\n"
-                  "    http-after-response set-header Connection close if { var(" CLOSING_VARIABLE ") -m bool } "
-                  "{ status ge 200 }\n",
-                  route->certificate ? "https" : "http", route->public_port);
+                  "    http-request set-header X-Forwarded-Port %u\n",
+                  route->certificate || route_is_site(route) ? "https" : "http", route->public_port);
+    if (route->hsts_s)
+        buffer_printf(text, "    http-after-response set-header Strict-Transport-Security max-age=%u\n", route->hsts_s);
 }
 
 /* One connection that fails takes the server out, so that the next attempt goes elsewhere or waits. */
@@ -159,19 +198,22 @@ void ingress_write_server(struct buffer *text, const struct server *server)
 {
     buffer_printf(text,
                   " %s minconn %d maxconn %d check inter 1s fastinter 250ms downinter 250ms rise 1 fall 2"
-                  " observe layer4 error-limit 1 on-error mark-down%s%s",
+                  " observe layer4 error-limit 1 on-error mark-down%s%s%s",
                   server->address, SERVER_REQUESTS_MAX, SERVER_REQUESTS_MAX,
                   server->role & ROLE_FALLBACK ? " backup" : "",
-                  server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "");
+                  server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "",
+                  server->role & ROLE_TLS ? " ssl check-ssl verify none" : "");
 }
 
 /* HAProxy 2.4 can't add a server with a check while it runs, so it gets unused ones: enough for each role to double. */
-static void write_spare_slots(struct buffer *text, const struct lineup *lineup)
+static void write_spare_slots(struct buffer *text, const struct ingress_route *route, const struct lineup *lineup)
 {
     size_t number = lineup->working.count;
     buffer_add(text, ".if version_before(2.6)\n"
                      "    server " FIXED_SLOTS_MARK " " UNUSED_ADDRESS " disabled\n");
     for (enum role role = 0; role < ROLE_COUNT; role++) {
+        if (role & ROLE_TLS && !route->sends_tls)
+            continue;
         size_t count = SPARE_SLOTS_MIN + 2 * servers_count_role(&lineup->wanted, role) -
                        servers_count_role(&lineup->working, role);
         while (count--) {
@@ -183,29 +225,29 @@ static void write_spare_slots(struct buffer *text, const struct lineup *lineup)
     buffer_add(text, ".endif\n");
 }
 
-static void write_servers(struct buffer *text, const struct lineup *lineup)
+static void write_servers(struct buffer *text, const struct ingress_route *route, const struct lineup *lineup)
 {
     for (size_t i = 0; i < lineup->working.count; i++) {
         buffer_printf(text, "    server " SERVER_NAME, role_name(lineup->working.items[i].role), i);
         ingress_write_server(text, &lineup->working.items[i]);
         buffer_add(text, "\n");
     }
-    write_spare_slots(text, lineup);
+    write_spare_slots(text, route, lineup);
 }
 
-static void write_backend(struct buffer *text, const struct port_route *route, enum mode mode,
+static void write_backend(struct buffer *text, const struct ingress_route *route, enum mode mode,
                           const struct lineup *lineup)
 {
-    buffer_printf(text, "\nbackend " BACKEND_NAME "\n    mode %s\n", mode_name(mode), route->port, mode_name(mode));
-    placeholder_write_rules(text);
+    buffer_printf(text, "\nbackend " BACKEND_NAME "\n    mode %s\n", mode_name(mode), route->id, mode_name(mode));
     if (mode == MODE_HTTP)
         write_http_rules(text, route);
+    placeholder_write_rules(text);
     if (route->check)
-        buffer_printf(text, "    option httpchk\n    http-check send meth GET uri %s ver HTTP/1.1 hdr Host localhost\n",
-                      route->check);
+        buffer_printf(text, "    option httpchk\n    http-check send meth GET uri %s ver HTTP/1.1 hdr Host %s\n",
+                      route->check, route->check_host);
     if (lineup)
-        write_servers(text, lineup);
-    placeholder_write_frontend(text, mode, route->port);
+        write_servers(text, route, lineup);
+    placeholder_write_frontend(text, mode, route->id);
 }
 
 void ingress_write_configuration(struct buffer *text, const struct blueprint *blueprint, const struct lineup *lineups)
@@ -214,8 +256,11 @@ void ingress_write_configuration(struct buffer *text, const struct blueprint *bl
     write_global(text, blueprint);
     write_defaults(text, settings);
     placeholder_write_common(text);
+    if (settings->sites.https_port)
+        write_site_frontends(text, blueprint);
     for (size_t i = 0; i < settings->route_count; i++) {
-        write_frontend(text, blueprint, i);
+        if (!route_is_site(&settings->routes[i]))
+            write_port_frontend(text, blueprint, &settings->routes[i]);
         for (enum mode mode = 0; mode < MODE_COUNT; mode++)
             if (route_has_mode(&settings->routes[i], mode))
                 write_backend(text, &settings->routes[i], mode, lineups ? &lineups[i] : NULL);

@@ -5,17 +5,16 @@
 #include "common/base/buffer.h"
 #include "node/ingress/servers.h"
 
-#define ROUTE_CERTIFICATE_FILE "certificate-%u.pem" /* with the route's port */
-#define CLOSING_VARIABLE "proc.closing"             /* while it is true, HTTP clients are told to close */
+#define CLOSING_VARIABLE "proc.closing" /* while it is true, HTTP clients are told to close */
 
 #define INGRESS_OPEN_FILES_MIN 1024
 
 /* What HAProxy's file is written from. */
 struct blueprint {
-    const struct settings *settings;
-    int listeners[GATEWAY_ROUTES_MAX]; /* of each route */
-    const char *proxy_from;            /* an IP address, or NULL */
-    unsigned long open_files;          /* that a process may have; at least INGRESS_OPEN_FILES_MIN */
+    struct settings *settings;
+    int listeners[INGRESS_PORTS_MAX]; /* of each port */
+    const char *proxy_from;           /* an IP address, or NULL */
+    unsigned long open_files;         /* that a process may have; at least INGRESS_OPEN_FILES_MIN */
 };
 
 /* The servers of a route at HAProxy's start. */

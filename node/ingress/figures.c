@@ -60,13 +60,16 @@ static bool read_slot(char *const *cells, struct slot *slot)
 /* The line of a backend follows those of its servers. `next` is where the next slot goes. */
 static void read_line(char *const *cells, struct figures *figures, struct slot **next)
 {
-    if (text_begins_with(cells[PROXY], FRONTEND_PREFIX) && !strcmp(cells[SERVER], "FRONTEND"))
+    if (text_begins_with(cells[PROXY], FRONTEND_PREFIX) && !strcmp(cells[SERVER], "FRONTEND") &&
+        figures->port_count < ARRAY_COUNT(figures->ports)) {
+        figures->ports[figures->port_count++] = number_in(cells[PROXY] + strlen(FRONTEND_PREFIX));
         figures->clients += number_in(cells[SESSIONS]);
+    }
     if (figures->backend_count == ARRAY_COUNT(figures->backends))
         return;
     struct backend *backend = &figures->backends[figures->backend_count];
     for (enum mode mode = 0; mode < MODE_COUNT; mode++) {
-        if (!read_name(cells[PROXY], mode_name(mode), &backend->port))
+        if (!read_name(cells[PROXY], mode_name(mode), &backend->id))
             continue;
         if (read_slot(cells, *next)) {
             ++*next;
@@ -109,10 +112,10 @@ void figures_clear(struct figures *figures)
     *figures = (struct figures){ 0 };
 }
 
-const struct backend *figures_find(const struct figures *figures, unsigned port)
+const struct backend *figures_find(const struct figures *figures, unsigned id)
 {
     for (size_t i = 0; i < figures->backend_count; i++)
-        if (figures->backends[i].port == port)
+        if (figures->backends[i].id == id)
             return &figures->backends[i];
     return NULL;
 }

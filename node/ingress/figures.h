@@ -23,7 +23,7 @@ struct slot {
 
 struct backend {
     enum mode mode;
-    unsigned port;
+    unsigned id; /* of its route */
     unsigned held;
     struct slot *slots;
     size_t slot_count;
@@ -33,8 +33,10 @@ struct backend {
 /* At first all zero. */
 struct figures {
     struct arena arena;
-    unsigned clients; /* connections to the routes' ports */
-    struct backend backends[GATEWAY_ROUTES_MAX * MODE_COUNT];
+    unsigned ports[INGRESS_PORTS_MAX];
+    size_t port_count;
+    unsigned clients; /* connections to them */
+    struct backend backends[INGRESS_ROUTES_MAX * MODE_COUNT];
     size_t backend_count;
 };
 
@@ -42,7 +44,7 @@ struct figures {
 int figures_read(const char *directory, struct figures *figures, struct problem *problem);
 void figures_clear(struct figures *figures);
 
-/* A backend of the route with this port, or NULL. Two of one route have the same servers. */
-const struct backend *figures_find(const struct figures *figures, unsigned port);
+/* A backend of the route with this id, or NULL. Two of one route have the same servers. */
+const struct backend *figures_find(const struct figures *figures, unsigned id);
 
 #endif

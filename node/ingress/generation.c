@@ -7,12 +7,12 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/base/fnv.h"
 #include "common/service/support/failure.h"
+#include "node/ingress/routes.h"
 #include "node/ingress/runtime.h"
+#include "node/ingress/site_rules.h"
 #include "node/ingress/steering.h"
 
-#define NAME_BYTES 32
 /* An HAProxy that has told no figures for so long hangs. */
 #define SILENCE_MS 15000
 
@@ -38,50 +38,36 @@ static int open_messages(struct generation *generation, struct problem *problem)
 static int write_files(const char *directory, const struct blueprint *blueprint, const struct lineup *lineups,
                        struct problem *problem)
 {
-    const struct settings *settings = blueprint->settings;
-    for (const struct port_route *route = settings->routes; route < settings->routes + settings->route_count; route++) {
-        AUTO_BUFFER struct buffer certificate = { 0 };
-        char name[NAME_BYTES];
-        if (!route->certificate)
-            continue;
-        snprintf(name, sizeof name, ROUTE_CERTIFICATE_FILE, route->port);
-        buffer_add(&certificate, route->certificate);
-        if (haproxy_write_file(directory, name, &certificate, problem))
-            return problem->status;
-    }
+    AUTO_BUFFER struct buffer names = { 0 };
+    AUTO_BUFFER struct buffer routes = { 0 };
     AUTO_BUFFER struct buffer configuration = { 0 };
+    site_rules_write_names(&names, &blueprint->settings->sites);
+    site_rules_write_routes(&routes, blueprint->settings);
     ingress_write_configuration(&configuration, blueprint, lineups);
+    if (haproxy_write_file(directory, SITE_NAMES_FILE, &names, problem) ||
+        haproxy_write_file(directory, SITE_ROUTES_FILE, &routes, problem))
+        return problem->status;
     return haproxy_write_file(directory, CONFIGURATION_FILE, &configuration, problem);
 }
 
-/* HAProxy has read them, and a key should not lie about if this process is killed. */
-static void remove_certificates(const char *directory, const struct settings *settings)
-{
-    char path[SCRATCH_PATH_BYTES + NAME_BYTES];
-    for (size_t i = 0; i < settings->route_count; i++) {
-        snprintf(path, sizeof path, "%s/" ROUTE_CERTIFICATE_FILE, directory, settings->routes[i].port);
-        unlink(path);
-    }
-}
-
-static int explain_refusal(const struct generation *generation, const struct settings *settings,
-                           struct problem *problem)
+static int explain_refusal(const struct generation *generation, struct settings *settings, struct problem *problem)
 {
     AUTO_BUFFER struct buffer messages = { 0 };
     read_messages(generation, &messages);
     if (!messages.length)
         return problem->status;
     fputs(messages.data, stderr);
-    for (const struct port_route *route = settings->routes; route < settings->routes + settings->route_count; route++) {
-        char name[NAME_BYTES];
-        snprintf(name, sizeof name, ROUTE_CERTIFICATE_FILE, route->port);
-        if (strstr(messages.data, name))
-            return FAIL(problem,
-                        "HAProxy refuses the certificate of port %u: it has to be PEM, with its own key and without a "
-                        "password; the gateway's log says more",
-                        route->public_port);
-    }
+    pairs_blame(settings, messages.data, problem);
     return problem->status;
+}
+
+static int remember_routes(struct generation *generation, const struct settings *settings, struct problem *problem)
+{
+    for (size_t i = 0; i < settings->route_count; i++)
+        if (!route_remember(&settings->routes[i], &generation->arena, &generation->routes[i].route))
+            return problem_no_memory(problem);
+    generation->route_count = settings->route_count;
+    return 0;
 }
 
 static int start(struct generation *generation, const struct blueprint *blueprint, const struct lineup *lineups,
@@ -89,18 +75,13 @@ static int start(struct generation *generation, const struct blueprint *blueprin
 {
     const char *directory = generation->scratch.path;
     if (scratch_ensure(&generation->scratch, problem) || open_messages(generation, problem) ||
+        pairs_write(directory, blueprint->settings, &generation->pairs, problem) ||
         write_files(directory, blueprint, lineups, problem))
         return problem->status;
-    if (haproxy_start(&generation->haproxy, blueprint->listeners, blueprint->settings->route_count, problem))
+    if (haproxy_start(&generation->haproxy, blueprint->listeners, blueprint->settings->port_count, problem))
         return explain_refusal(generation, blueprint->settings, problem);
-    remove_certificates(directory, blueprint->settings);
+    pairs_remove(directory, blueprint->settings);
     return placeholders_occupy(&generation->placeholders, directory, blueprint->settings, problem);
-}
-
-static struct route_check check_of(const struct port_route *route)
-{
-    size_t length = route->check ? strlen(route->check) : 0;
-    return (struct route_check){ .port = route->port, .digest = fnv1a_64(FNV1A_64_START, route->check, length) };
 }
 
 int generation_start(const char *program, const struct blueprint *blueprint, const struct lineup *lineups,
@@ -111,9 +92,7 @@ int generation_start(const char *program, const struct blueprint *blueprint, con
         return problem_no_memory(problem);
     generation->haproxy = (struct haproxy){ .program = program, .directory = generation->scratch.path, .messages = -1 };
     generation->messages = -1;
-    for (size_t i = 0; i < blueprint->settings->route_count; i++)
-        generation->checks[i] = check_of(&blueprint->settings->routes[i]);
-    if (start(generation, blueprint, lineups, problem)) {
+    if (remember_routes(generation, blueprint->settings, problem) || start(generation, blueprint, lineups, problem)) {
         generation_end(generation);
         return problem->status;
     }
@@ -150,25 +129,34 @@ static int retire(struct generation *generation, struct problem *problem)
 {
     AUTO_BUFFER struct buffer commands = { 0 };
     const struct figures *figures = &generation->figures;
-    for (size_t i = 0; i < figures->backend_count; i++)
-        buffer_printf(&commands, "%sset maxconn frontend " FRONTEND_PREFIX "%u 0", i ? ";" : "",
-                      figures->backends[i].port);
-    if (figures->backend_count && runtime_run(generation->scratch.path, &commands, NULL, problem))
+    for (size_t i = 0; i < figures->port_count; i++)
+        buffer_printf(&commands, "%sset maxconn frontend " FRONTEND_PREFIX "%u 0", i ? ";" : "", figures->ports[i]);
+    if (figures->port_count && runtime_run(generation->scratch.path, &commands, NULL, problem))
         return problem->status;
     generation->is_retired = true;
     return 0;
 }
 
-/* A check stays outdated even if the route gets it back, since steer_health may have switched it off. */
-static bool is_check_outdated(struct generation *generation, const struct port_route *route)
+static struct known_route *find_known(struct generation *generation, const struct backend *backend)
 {
-    for (struct route_check *check = generation->checks; check < generation->checks + GATEWAY_ROUTES_MAX; check++) {
-        if (check->port != route->port)
-            continue;
-        check->is_outdated |= check->digest != check_of(route).digest;
-        return check->is_outdated;
-    }
-    return false;
+    for (size_t i = 0; i < generation->route_count; i++)
+        if (generation->routes[i].route.id == backend->id)
+            return &generation->routes[i];
+    return NULL;
+}
+
+const struct ingress_route *generation_find_route(struct generation *generation, const struct backend *backend,
+                                                  const struct settings *settings)
+{
+    const struct known_route *known = find_known(generation, backend);
+    return known ? route_find_counterpart(settings, &known->route) : NULL;
+}
+
+/* A check stays outdated even if the route gets it back, since steer_health may have switched it off. */
+static bool is_check_outdated(struct known_route *known, const struct ingress_route *route)
+{
+    known->is_check_outdated |= !routes_check_alike(&known->route, route);
+    return known->is_check_outdated;
 }
 
 /* A route that the settings have no more gets no requests, since nobody follows its addresses. */
@@ -178,10 +166,11 @@ static int steer_backends(struct generation *generation, const struct course *co
     static const struct servers none;
     for (size_t i = 0; i < generation->figures.backend_count; i++) {
         const struct backend *backend = &generation->figures.backends[i];
-        const struct port_route *route = settings_find_route(course->settings, backend->port);
+        struct known_route *known = find_known(generation, backend);
+        const struct ingress_route *route = known ? route_find_counterpart(course->settings, &known->route) : NULL;
         const struct servers *wanted = route ? &course->wanted[route - course->settings->routes] : &none;
-        const struct backend *model = figures_find(course->newest, backend->port);
-        bool is_outdated = route && model && is_check_outdated(generation, route);
+        const struct backend *model = route ? figures_find(course->newest, route->id) : NULL;
+        bool is_outdated = model && is_check_outdated(known, route);
         if ((is_outdated && steer_health(generation->scratch.path, backend, model, has_changed, problem)) ||
             steer(generation->scratch.path, backend, wanted, course->are_targets_held, has_changed, problem))
             return problem->status;
@@ -219,5 +208,6 @@ void generation_end(struct generation *generation)
     cleanup_fd(&generation->messages);
     cleanup_fd(&generation->haproxy.messages);
     scratch_remove(&generation->scratch);
+    arena_clear(&generation->arena);
     free(generation);
 }

@@ -1,5 +1,5 @@
 /*
- * generation.h - one process of HAProxy, with the ports and certificates that it was started with
+ * generation.h - one process of HAProxy, with the ports and routes that it was started with
  *
  * When these change, the next generation takes over the listeners. This one retires: it accepts no more clients, but
  * goes on checking, following and holding for those that it has. HAProxy's own soft stop would end all that.
@@ -11,6 +11,7 @@
 #include "common/service/program/scratch.h"
 #include "node/ingress/configuration.h"
 #include "node/ingress/figures.h"
+#include "node/ingress/pairs.h"
 #include "node/ingress/placeholder.h"
 
 struct generation {
@@ -18,11 +19,13 @@ struct generation {
     struct scratch scratch;
     int messages; /* the end of the pipe on which HAProxy's come */
     struct placeholders placeholders;
-    struct route_check {
-        unsigned port;
-        uint64_t digest; /* of the path */
-        bool is_outdated;
-    } checks[GATEWAY_ROUTES_MAX]; /* those that it was started with */
+    struct loaded_pairs pairs;
+    struct arena arena;
+    struct known_route {
+        struct ingress_route route; /* as route_remember leaves it */
+        bool is_check_outdated;
+    } routes[INGRESS_ROUTES_MAX]; /* those that it was started with */
+    size_t route_count;
     struct figures figures;
     bool has_figures;  /* they were read after the last command */
     int64_t silent_ms; /* for how long they have been waited for in vain */
@@ -38,7 +41,8 @@ struct course {
     bool is_closing; /* HTTP clients are told to close their connections */
 };
 
-/* `lineups`: as in ingress_write_configuration. The problem is fit for anybody; HAProxy's own words go to the log. */
+/* `lineups`: as in ingress_write_configuration. The problem is fit for anybody; HAProxy's own words go to the log. A
+ * failure may give names of the settings a fault (pairs_blame). */
 int generation_start(const char *program, const struct blueprint *blueprint, const struct lineup *lineups,
                      struct generation **generation, struct problem *problem);
 
@@ -48,6 +52,10 @@ bool generation_has_failed(struct generation *generation, struct problem *proble
 /* Steers it, and reads its figures. */
 int generation_follow(struct generation *generation, const struct course *course, bool retires,
                       struct problem *problem);
+
+/* The route of these settings for which one of its backends works now, or NULL. */
+const struct ingress_route *generation_find_route(struct generation *generation, const struct backend *backend,
+                                                  const struct settings *settings);
 
 /* Kills the process. Takes NULL. */
 void generation_end(struct generation *generation);

@@ -35,7 +35,7 @@ void placeholder_write_common(struct buffer *text)
                      "    tcp-request connection reject\n");
 }
 
-void placeholder_write_frontend(struct buffer *text, enum mode mode, unsigned port)
+void placeholder_write_frontend(struct buffer *text, enum mode mode, unsigned id)
 {
     const char *name = mode_name(mode);
     buffer_printf(text,
@@ -44,25 +44,25 @@ void placeholder_write_frontend(struct buffer *text, enum mode mode, unsigned po
                   "    bind unix@" CLIENT_SOCKET "\n"
                   "    timeout client 1h\n"
                   "    default_backend " BACKEND_NAME "\n",
-                  name, port, name, name, port, name, port);
+                  name, id, name, name, id, name, id);
 }
 
-static int occupy(struct placeholder *placeholder, const char *directory, int listener, enum mode mode, unsigned port,
+static int occupy(struct placeholder *placeholder, const char *directory, int listener, enum mode mode, unsigned id,
                   struct problem *problem)
 {
     static const char head[] = "POST / HTTP/1.1\r\nHost: placeholder\r\nContent-Length: 2000000000\r\n\r\n";
     AUTO_BUFFER struct buffer command = { 0 };
     char name[sizeof "http-4294967295.sock"];
     *placeholder = (struct placeholder){ -1, -1 };
-    snprintf(name, sizeof name, CLIENT_SOCKET, mode_name(mode), port);
+    snprintf(name, sizeof name, CLIENT_SOCKET, mode_name(mode), id);
     if (local_socket_connect(directory, name, &placeholder->client, problem))
         return problem->status;
     if (send(placeholder->client, head, strlen(head), MSG_NOSIGNAL) < 0 ||
         TEMP_FAILURE_RETRY(poll(&(struct pollfd){ .fd = listener, .events = POLLIN }, 1, ARRIVAL_TIMEOUT_MS)) < 0 ||
         (placeholder->server = accept4(listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)) < 0)
         return FAIL(problem, "can't make HAProxy hold requests: %m");
-    buffer_printf(&command, "set weight " BACKEND_NAME "/placeholder 1;", mode_name(mode), port);
-    buffer_printf(&command, "set server " BACKEND_NAME "/starting state maint", mode_name(mode), port);
+    buffer_printf(&command, "set weight " BACKEND_NAME "/placeholder 1;", mode_name(mode), id);
+    buffer_printf(&command, "set server " BACKEND_NAME "/starting state maint", mode_name(mode), id);
     return runtime_run(directory, &command, NULL, problem);
 }
 
@@ -73,10 +73,11 @@ int placeholders_occupy(struct placeholders *placeholders, const char *directory
     if (local_socket_listen(directory, SERVER_SOCKET, &listener, problem))
         return problem->status;
     placeholders->fed_ms = clock_monotonic_ms();
-    for (const struct port_route *route = settings->routes; route < settings->routes + settings->route_count; route++)
+    for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
+         route++)
         for (enum mode mode = 0; mode < MODE_COUNT; mode++)
             if (route_has_mode(route, mode) &&
-                occupy(&placeholders->items[placeholders->count++], directory, listener, mode, route->port, problem))
+                occupy(&placeholders->items[placeholders->count++], directory, listener, mode, route->id, problem))
                 return problem->status;
     return 0;
 }

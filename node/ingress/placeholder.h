@@ -16,7 +16,7 @@
 struct placeholders {
     struct placeholder {
         int client, server; /* both ends of the request */
-    } items[GATEWAY_ROUTES_MAX * MODE_COUNT];
+    } items[INGRESS_ROUTES_MAX * MODE_COUNT];
     size_t count;
     int64_t fed_ms;
 };
@@ -24,7 +24,7 @@ struct placeholders {
 /* For HAProxy's file: a section that is there once, the lines in each backend, and the section behind that. */
 void placeholder_write_common(struct buffer *text);
 void placeholder_write_rules(struct buffer *text);
-void placeholder_write_frontend(struct buffer *text, enum mode mode, unsigned port);
+void placeholder_write_frontend(struct buffer *text, enum mode mode, unsigned id);
 
 /* For the HAProxy that has just started in this directory with these settings. */
 int placeholders_occupy(struct placeholders *placeholders, const char *directory, const struct settings *settings,

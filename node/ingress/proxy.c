@@ -10,6 +10,8 @@
 #include "common/service/program/sockets.h"
 #include "common/service/support/failure.h"
 #include "node/ingress/log.h"
+#include "node/ingress/routes.h"
+#include "node/ingress/site_rules.h"
 #include "node/ingress/steering.h"
 
 int proxy_init(struct proxy *proxy, const char *address, const char *proxy_from, struct problem *problem)
@@ -40,8 +42,8 @@ static void end_generation(struct proxy *proxy, size_t index)
 /* Closes the listeners of the ports that the other settings have not. HAProxy may still have them too. */
 static void close_listeners(const struct blueprint *blueprint, const struct settings *other)
 {
-    for (size_t i = 0; i < blueprint->settings->route_count; i++) {
-        if (blueprint->listeners[i] < 0 || settings_find_route(other, blueprint->settings->routes[i].port))
+    for (size_t i = 0; i < blueprint->settings->port_count; i++) {
+        if (blueprint->listeners[i] < 0 || settings_find_port(other, blueprint->settings->ports[i]))
             continue;
         shutdown(blueprint->listeners[i], SHUT_RDWR);
         close(blueprint->listeners[i]);
@@ -51,13 +53,13 @@ static void close_listeners(const struct blueprint *blueprint, const struct sett
 /* Those that are not reached stay -1. */
 static int open_listeners(const struct proxy *proxy, struct blueprint *blueprint, struct problem *problem)
 {
-    for (size_t i = 0; i < GATEWAY_ROUTES_MAX; i++)
+    for (size_t i = 0; i < INGRESS_PORTS_MAX; i++)
         blueprint->listeners[i] = -1;
-    for (size_t i = 0; i < blueprint->settings->route_count; i++) {
-        long port = blueprint->settings->routes[i].port;
-        const struct port_route *former = settings_find_route(&proxy->settings, (unsigned)port);
+    for (size_t i = 0; i < blueprint->settings->port_count; i++) {
+        long port = blueprint->settings->ports[i];
+        const unsigned *former = settings_find_port(&proxy->settings, (unsigned)port);
         if (former)
-            blueprint->listeners[i] = proxy->blueprint.listeners[former - proxy->settings.routes];
+            blueprint->listeners[i] = proxy->blueprint.listeners[former - proxy->settings.ports];
         else if (socket_listen(proxy->address, &port, &blueprint->listeners[i], problem))
             return FAIL(problem, "can't listen on port %ld: %m", port);
     }
@@ -68,6 +70,8 @@ static int find_shape(const struct blueprint *blueprint, uint64_t *shape, struct
 {
     AUTO_BUFFER struct buffer text = { 0 };
     ingress_write_configuration(&text, blueprint, NULL);
+    site_rules_write_routes(&text, blueprint->settings);
+    buffer_add_string(&text, blueprint->settings->sites.default_pair);
     for (size_t i = 0; i < blueprint->settings->route_count; i++)
         buffer_add_string(&text, blueprint->settings->routes[i].certificate);
     *shape = fnv1a_64(FNV1A_64_START, text.data, text.length);
@@ -75,7 +79,7 @@ static int find_shape(const struct blueprint *blueprint, uint64_t *shape, struct
 }
 
 static int find_wanted(const struct proxy *proxy, const struct settings *settings, struct arena *arena,
-                       struct servers wanted[GATEWAY_ROUTES_MAX], struct problem *problem)
+                       struct servers wanted[INGRESS_ROUTES_MAX], struct problem *problem)
 {
     for (size_t i = 0; i < settings->route_count; i++)
         if (!servers_of_route(&settings->routes[i], &proxy->names, arena, &wanted[i]))
@@ -98,12 +102,26 @@ static int line_up(const struct servers *wanted, const struct backend *backend, 
 }
 
 /* The route's backend in the newest generation. NULL if there is none, or if that has another check. */
-static const struct backend *find_checked_alike(const struct proxy *proxy, const struct port_route *route)
+static const struct backend *find_checked_alike(const struct proxy *proxy, const struct ingress_route *route)
 {
-    const struct port_route *former = settings_find_route(&proxy->settings, route->port);
-    if (!former || !newest(proxy) || strcmp(former->check ? former->check : "", route->check ? route->check : ""))
+    const struct ingress_route *former = route_find_counterpart(&proxy->settings, route);
+    if (!former || !newest(proxy) || !routes_check_alike(former, route))
         return NULL;
-    return figures_find(&newest(proxy)->figures, route->port);
+    return figures_find(&newest(proxy)->figures, former->id);
+}
+
+/* HAProxy ends at the first certificate that it refuses. If that is a site's, the others must not suffer. */
+static int start_generation(const struct proxy *proxy, const struct blueprint *blueprint, const struct lineup *lineups,
+                            struct generation **generation, struct problem *problem)
+{
+    struct settings *settings = blueprint->settings;
+    for (;;) {
+        size_t faults = pairs_count_faults(&settings->sites);
+        if (!generation_start(proxy->program, blueprint, lineups, generation, problem))
+            return 0;
+        if (pairs_count_faults(&settings->sites) == faults || pairs_choose(settings, &proxy->settings, problem))
+            return problem->status;
+    }
 }
 
 /* It begins with the servers that have passed the same check in the one before it, so that no request waits. */
@@ -111,23 +129,31 @@ static int add_generation(struct proxy *proxy, const struct blueprint *blueprint
 {
     const struct settings *settings = blueprint->settings;
     AUTO_ARENA struct arena arena = { 0 };
-    struct servers wanted[GATEWAY_ROUTES_MAX];
-    struct lineup lineups[GATEWAY_ROUTES_MAX];
+    struct servers wanted[INGRESS_ROUTES_MAX];
+    struct lineup lineups[INGRESS_ROUTES_MAX];
     struct generation *generation;
     if (find_wanted(proxy, settings, &arena, wanted, problem))
         return problem->status;
     for (size_t i = 0; i < settings->route_count; i++)
         if (line_up(&wanted[i], find_checked_alike(proxy, &settings->routes[i]), &arena, &lineups[i], problem))
             return problem->status;
-    if (generation_start(proxy->program, blueprint, lineups, &generation, problem))
+    if (start_generation(proxy, blueprint, lineups, &generation, problem))
         return problem->status;
     if (proxy->generation_count == GENERATIONS_MAX) {
-        ingress_log("closes %u connections that are older than the last %d changes of its ports or certificates",
+        ingress_log("closes %u connections that are older than the last %d changes of its routes",
                     proxy->generations[0]->figures.clients, GENERATIONS_MAX);
         end_generation(proxy, 0);
     }
     proxy->generations[proxy->generation_count++] = generation;
     return 0;
+}
+
+/* Returns whether the newest generation can go on with these settings. */
+static bool update_in_place(const struct proxy *proxy, const struct settings *settings, uint64_t shape)
+{
+    struct generation *generation = newest(proxy);
+    return generation && shape == proxy->shape &&
+           pairs_renew(generation->scratch.path, &settings->sites, &generation->pairs);
 }
 
 int proxy_apply(struct proxy *proxy, struct settings *settings, struct problem *problem)
@@ -136,7 +162,8 @@ int proxy_apply(struct proxy *proxy, struct settings *settings, struct problem *
     uint64_t shape;
     blueprint.settings = settings;
     if (open_listeners(proxy, &blueprint, problem) || find_shape(&blueprint, &shape, problem) ||
-        (shape != proxy->shape && add_generation(proxy, &blueprint, problem))) {
+        pairs_choose(settings, &proxy->settings, problem) ||
+        (!update_in_place(proxy, settings, shape) && add_generation(proxy, &blueprint, problem))) {
         close_listeners(&blueprint, &proxy->settings);
         return problem->status;
     }
@@ -169,7 +196,7 @@ static int restart_if_failed(struct proxy *proxy, struct problem *problem)
 static bool is_outgrown(const struct generation *generation, const struct course *course)
 {
     for (size_t i = 0; i < course->settings->route_count; i++) {
-        const struct backend *backend = figures_find(&generation->figures, course->settings->routes[i].port);
+        const struct backend *backend = figures_find(&generation->figures, course->settings->routes[i].id);
         if (backend && !steering_has_room(backend, &course->wanted[i]))
             return true;
     }
@@ -205,7 +232,7 @@ int proxy_attend(struct proxy *proxy, bool are_targets_held, bool is_closing, st
                  struct problem *problem)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    struct servers wanted[GATEWAY_ROUTES_MAX];
+    struct servers wanted[INGRESS_ROUTES_MAX];
     struct course course = { &proxy->settings, wanted, NULL, are_targets_held, is_closing };
     if (restart_if_failed(proxy, problem) || find_wanted(proxy, &proxy->settings, &arena, wanted, problem))
         return problem->status;

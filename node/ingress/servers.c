@@ -11,14 +11,17 @@ const char *mode_name(enum mode mode)
     return mode == MODE_HTTP ? "http" : "tcp";
 }
 
-bool route_has_mode(const struct port_route *route, enum mode mode)
+bool route_has_mode(const struct ingress_route *route, enum mode mode)
 {
     return route->protocol != (mode == MODE_HTTP ? PROTOCOL_TCP : PROTOCOL_HTTP);
 }
 
 const char *role_name(enum role role)
 {
-    static const char *const names[ROLE_COUNT] = { "target", "fallback", "proxied_target", "proxied_fallback" };
+    static const char *const names[ROLE_COUNT] = {
+        "target",     "fallback",     "proxied_target",     "proxied_fallback",
+        "tls_target", "tls_fallback", "proxied_tls_target", "proxied_tls_fallback",
+    };
     return names[role];
 }
 
@@ -60,7 +63,7 @@ static void sort_and_drop_repeated(struct servers *servers)
     servers->count = kept;
 }
 
-bool servers_of_route(const struct port_route *route, const struct names *names, struct arena *arena,
+bool servers_of_route(const struct ingress_route *route, const struct names *names, struct arena *arena,
                       struct servers *servers)
 {
     size_t room = 1;
@@ -72,8 +75,8 @@ bool servers_of_route(const struct port_route *route, const struct names *names,
     if (!servers->items)
         return false;
     for (const struct target *target = route->targets; target < route->targets + route->target_count; target++) {
-        enum role role =
-            (target->is_fallback ? ROLE_FALLBACK : 0) | (route->sends_proxy_protocol ? ROLE_PROXY_PROTOCOL : 0);
+        enum role role = (target->is_fallback ? ROLE_FALLBACK : 0) |
+                         (route->sends_proxy_protocol ? ROLE_PROXY_PROTOCOL : 0) | (route->sends_tls ? ROLE_TLS : 0);
         add_target(servers, role, &target->endpoint, names);
     }
     sort_and_drop_repeated(servers);

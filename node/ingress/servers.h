@@ -10,16 +10,16 @@
 #include "node/ingress/names.h"
 
 #define ADDRESS_BYTES (INET6_ADDRSTRLEN + sizeof "[]:65535")
-#define BACKEND_NAME "%s-%u" /* with the names of mode_name, and the route's port */
+#define BACKEND_NAME "%s-%u" /* with the names of mode_name, and the route's id */
 #define SERVER_NAME "%s-%zu" /* with the names of role_name */
 
 enum mode { MODE_HTTP, MODE_TCP, MODE_COUNT };
 
 const char *mode_name(enum mode mode);
-bool route_has_mode(const struct port_route *route, enum mode mode);
+bool route_has_mode(const struct ingress_route *route, enum mode mode);
 
 /* Bits. */
-enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_COUNT = 4 };
+enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_TLS = 4, ROLE_COUNT = 8 };
 
 const char *role_name(enum role role);
 
@@ -37,7 +37,7 @@ struct servers {
 int server_compare(const void *left, const void *right);
 
 /* False if memory runs out. */
-bool servers_of_route(const struct port_route *route, const struct names *names, struct arena *arena,
+bool servers_of_route(const struct ingress_route *route, const struct names *names, struct arena *arena,
                       struct servers *servers);
 
 size_t servers_count_role(const struct servers *servers, enum role role);

@@ -9,10 +9,13 @@
 #include "common/service/json/json_members.h"
 #include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
+#include "node/ingress/routes.h"
 
 #define DEFAULT_HOLD_S 90
 #define HOLD_MAX_S 3600
 #define TARGETS_MAX 4096
+#define FIRST_SITE_ID 100000u
+#define SITES_PUBLIC_PORT 443
 
 static int read_file(struct settings *settings, const char *path, const char **text, struct problem *problem)
 {
@@ -54,14 +57,21 @@ static int read_flag(const struct json_member *member, bool *flag, struct proble
     return 0;
 }
 
-static int read_check(const struct json_member *member, struct arena *arena, const char **check,
-                      struct problem *problem)
+struct text_form {
+    bool (*fits)(const char *text);
+    const char *description;
+};
+
+static const struct text_form check_form = { gateway_can_check, "/ and then letters, digits and / . _ ~ ? = & -" };
+static const struct text_form path_form = { gateway_can_route, "/ and then letters, digits and / . _ ~ % @ : + = -" };
+static const struct text_form host_form = { gateway_can_send_host, "NAME or NAME:PORT" };
+
+/* `text` stays if the member is absent. */
+static int read_text(const struct json_member *member, const struct text_form *form, struct arena *arena,
+                     const char **text, struct problem *problem)
 {
-    if (!member->value.length)
-        return 0;
-    const char *path = *check = json_member_text(member, arena);
-    if (!path || !gateway_can_check(path))
-        return problem_invalid(problem, member->name, "expected / and then letters, digits and / . _ ~ ? = & -");
+    if (member->value.length && (!(*text = json_member_text(member, arena)) || !form->fits(*text)))
+        return problem_invalid(problem, member->name, "expected %s", form->description);
     return 0;
 }
 
@@ -118,7 +128,7 @@ static int read_list(const struct json_member *member, bool are_fallbacks, struc
 }
 
 static int read_targets(const struct json_member *targets, const struct json_member *fallbacks, struct arena *arena,
-                        struct port_route *route, struct problem *problem)
+                        struct ingress_route *route, struct problem *problem)
 {
     route->target_count = count_items(targets) + count_items(fallbacks);
     if (route->target_count > TARGETS_MAX)
@@ -129,46 +139,186 @@ static int read_targets(const struct json_member *targets, const struct json_mem
     return read_list(targets, false, &next, problem) ? problem->status : read_list(fallbacks, true, &next, problem);
 }
 
-static int read_route(struct json_span object, struct settings *settings, struct port_route *route,
-                      struct problem *problem)
+static const char *default_check_host(const struct ingress_route *route)
 {
-    enum { PORT, PUBLIC_PORT, PROTOCOL, TARGETS, FALLBACKS, CHECK, CERTIFICATE, PROXY_PROTOCOL, END };
+    for (size_t i = 0; i < route->name_count; i++)
+        if (*route->names[i] != '*')
+            return route->names[i];
+    return "localhost";
+}
+
+/* The members that the routes of ports and of sites have alike. */
+static int read_destination(struct json_span object, struct arena *arena, struct ingress_route *route,
+                            struct problem *problem)
+{
+    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, PROXY_PROTOCOL, TLS, END };
+    struct json_member members[END + 1] = {
+        [TARGETS].name = "targets",       [FALLBACKS].name = "fallbacks",           [CHECK].name = "check",
+        [CHECK_HOST].name = "check_host", [PROXY_PROTOCOL].name = "proxy_protocol", [TLS].name = "tls",
+    };
+    route->check_host = default_check_host(route);
+    if (json_members_take(object, members, NULL, problem) ||
+        read_targets(&members[TARGETS], &members[FALLBACKS], arena, route, problem) ||
+        read_text(&members[CHECK], &check_form, arena, &route->check, problem) ||
+        read_text(&members[CHECK_HOST], &host_form, arena, &route->check_host, problem) ||
+        read_flag(&members[PROXY_PROTOCOL], &route->sends_proxy_protocol, problem))
+        return problem->status;
+    return read_flag(&members[TLS], &route->sends_tls, problem);
+}
+
+static int read_port(const struct json_member *member, struct settings *settings, unsigned *port,
+                     struct problem *problem)
+{
+    if (read_number(member, UINT16_MAX, port, problem))
+        return problem->status;
+    if (settings_find_port(settings, *port))
+        return problem_invalid(problem, member->name, "another route has it too");
+    settings->ports[settings->port_count++] = *port;
+    return 0;
+}
+
+static int read_port_route(struct json_span object, struct settings *settings, struct ingress_route *route,
+                           struct problem *problem)
+{
+    enum { PORT, PUBLIC_PORT, PROTOCOL, CERTIFICATE, END };
     struct json_member members[END + 1] = {
         [PORT].name = "port",
         [PUBLIC_PORT].name = "public_port",
         [PROTOCOL].name = "protocol",
-        [TARGETS].name = "targets",
-        [FALLBACKS].name = "fallbacks",
-        [CHECK].name = "check",
         [CERTIFICATE].name = "certificate",
-        [PROXY_PROTOCOL].name = "proxy_protocol",
     };
-    if (json_members_take(object, members, NULL, problem) ||
-        read_number(&members[PORT], UINT16_MAX, &route->port, problem))
+    if (json_members_take(object, members, NULL, problem) || read_port(&members[PORT], settings, &route->id, problem))
         return problem->status;
-    if (settings_find_route(settings, route->port))
-        return problem_invalid(problem, "port", "another route has it too");
-    route->public_port = route->port;
+    route->public_port = route->id;
     if (read_number(&members[PUBLIC_PORT], UINT16_MAX, &route->public_port, problem) ||
-        read_protocol(&members[PROTOCOL], &route->protocol, problem) ||
-        read_targets(&members[TARGETS], &members[FALLBACKS], &settings->arena, route, problem) ||
-        read_check(&members[CHECK], &settings->arena, &route->check, problem) ||
-        read_flag(&members[PROXY_PROTOCOL], &route->sends_proxy_protocol, problem))
+        read_protocol(&members[PROTOCOL], &route->protocol, problem))
         return problem->status;
     return read_certificate(&members[CERTIFICATE], settings, &route->certificate, problem);
 }
 
-static int read_routes(const struct json_member *member, struct settings *settings, struct problem *problem)
+static bool is_site_name(const char *name)
+{
+    const char *host = text_begins_with(name, "*.") ? name + 2 : name;
+    size_t length = strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789_.-");
+    return length && !host[length] && *host != '.' && host[length - 1] != '.' && !strstr(host, "..") &&
+           strlen(name) <= GATEWAY_NAME_BYTES_MAX;
+}
+
+/* The route has its path. */
+static int read_names(const struct json_member *member, struct settings *settings, struct ingress_route *route,
+                      struct problem *problem)
 {
     struct json_reader reader = json_member_reader(member);
-    if (!json_reader_enter(&reader, JSON_KIND_ARRAY) || count_items(member) > GATEWAY_ROUTES_MAX)
-        return problem_invalid(problem, member->name, "expected a list of at most %d routes", GATEWAY_ROUTES_MAX);
-    for (struct json_span object; json_reader_item(&reader) && json_reader_skip(&reader, &object);) {
-        if (read_route(object, settings, &settings->routes[settings->route_count], problem))
-            return problem_within(problem, "routes[%zu]", settings->route_count);
+    struct sites *sites = &settings->sites;
+    route->name_count = count_items(member);
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY) || !route->name_count || route->name_count > GATEWAY_NAMES_MAX)
+        return problem_invalid(problem, member->name, "expected a list of 1 to %d names", GATEWAY_NAMES_MAX);
+    const char **names = arena_take(&settings->arena, route->name_count, sizeof *names);
+    if (!(route->names = names))
+        return problem_no_memory(problem);
+    for (size_t i = 0; json_reader_item(&reader); i++) {
+        struct json_span string;
+        names[i] = json_reader_string(&reader, &string) ? json_span_text(string, &settings->arena, NULL) : NULL;
+        if (!names[i] || !is_site_name(names[i]))
+            return problem_invalid(problem, member->name, "item %zu is not a name in lower-case ASCII", i + 1);
+        const struct ingress_route *rival = route_find_by_name(settings, names[i], route->path);
+        if (rival && !strcmp(rival->path, route->path))
+            return problem_invalid(problem, member->name, "another route has item %zu with the same path", i + 1);
+        if (sites_find_name(sites, names[i]))
+            continue;
+        if (sites->name_count == GATEWAY_NAMES_MAX)
+            return problem_invalid(problem, member->name, "expected at most %d in all sites", GATEWAY_NAMES_MAX);
+        sites->names[sites->name_count++].name = names[i];
+    }
+    return 0;
+}
+
+static int read_path(const struct json_member *member, struct arena *arena, const char **path, struct problem *problem)
+{
+    const char *text = "";
+    if (read_text(member, &path_form, arena, &text, problem))
+        return problem->status;
+    size_t length = strlen(text);
+    while (length && text[length - 1] == '/')
+        length--;
+    return (*path = arena_copy(arena, text, length)) ? 0 : problem_no_memory(problem);
+}
+
+/* A file that can't be used is a fault of these names alone. A name has the first certificate among its routes. */
+static int read_own_certificate(const struct json_member *member, struct settings *settings,
+                                const struct ingress_route *route, struct problem *problem)
+{
+    const char *pair = NULL, *fault = NULL;
+    if (!member->value.length)
+        return 0;
+    if (read_certificate(member, settings, &pair, problem) &&
+        !(fault = arena_copy(&settings->arena, problem->message, strlen(problem->message))))
+        return problem_no_memory(problem);
+    for (size_t i = 0; i < settings->sites.name_count; i++) {
+        struct site_name *name = &settings->sites.names[i];
+        if (!name->is_own && text_is_among(name->name, route->names, route->name_count))
+            *name = (struct site_name){ .name = name->name, .is_own = true, .offered = pair, .fault = fault };
+    }
+    return 0;
+}
+
+static int read_site_route(struct json_span object, struct settings *settings, struct ingress_route *route,
+                           struct problem *problem)
+{
+    enum { NAMES, PATH, HSTS, CERTIFICATE, END };
+    struct json_member members[END + 1] = {
+        [NAMES].name = "names", [PATH].name = "path", [HSTS].name = "hsts_s", [CERTIFICATE].name = "certificate"
+    };
+    route->id = FIRST_SITE_ID + (unsigned)settings->route_count;
+    route->public_port = SITES_PUBLIC_PORT;
+    route->protocol = PROTOCOL_HTTP;
+    if (json_members_take(object, members, NULL, problem) ||
+        read_path(&members[PATH], &settings->arena, &route->path, problem) ||
+        read_names(&members[NAMES], settings, route, problem) ||
+        (members[HSTS].value.length && read_number(&members[HSTS], INT32_MAX, &route->hsts_s, problem)))
+        return problem->status;
+    return read_own_certificate(&members[CERTIFICATE], settings, route, problem);
+}
+
+typedef int route_reader(struct json_span object, struct settings *settings, struct ingress_route *route,
+                         struct problem *problem);
+
+static int read_routes(const struct json_member *member, route_reader *read_route, size_t most,
+                       struct settings *settings, struct problem *problem)
+{
+    struct json_reader reader = json_member_reader(member);
+    struct json_span object;
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY) || count_items(member) > most)
+        return problem_invalid(problem, member->name, "expected a list of at most %zu routes", most);
+    for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &object); i++) {
+        struct ingress_route *route = &settings->routes[settings->route_count];
+        if (read_route(object, settings, route, problem) || read_destination(object, &settings->arena, route, problem))
+            return problem_within(problem, "routes[%zu]", i);
         settings->route_count++;
     }
     return 0;
+}
+
+static int read_sites(struct json_span object, struct settings *settings, struct problem *problem)
+{
+    enum { HTTP_PORT, HTTPS_PORT, ACCEPT_PROXY, DEFAULT_CERTIFICATE, ROUTES, END };
+    struct json_member members[END + 1] = {
+        [HTTP_PORT].name = "http_port",
+        [HTTPS_PORT].name = "https_port",
+        [ACCEPT_PROXY].name = "accept_proxy",
+        [DEFAULT_CERTIFICATE].name = "default_certificate",
+        [ROUTES].name = "routes",
+    };
+    struct sites *sites = &settings->sites;
+    if (json_members_take(object, members, NULL, problem) ||
+        read_port(&members[HTTP_PORT], settings, &sites->http_port, problem) ||
+        read_port(&members[HTTPS_PORT], settings, &sites->https_port, problem) ||
+        read_flag(&members[ACCEPT_PROXY], &sites->accepts_proxy_protocol, problem) ||
+        read_certificate(&members[DEFAULT_CERTIFICATE], settings, &sites->default_pair, problem))
+        return problem->status;
+    if (!sites->default_pair)
+        return problem_invalid(problem, members[DEFAULT_CERTIFICATE].name, "expected the path of a file");
+    return read_routes(&members[ROUTES], read_site_route, GATEWAY_SITES_MAX, settings, problem);
 }
 
 static int read_resolver(const struct json_member *member, struct endpoint *resolver, struct problem *problem)
@@ -182,15 +332,19 @@ static int read_resolver(const struct json_member *member, struct endpoint *reso
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
-    enum { HOLD, RESOLVER, ROUTES, END };
+    enum { HOLD, RESOLVER, ROUTES, SITES, ACME, END };
     struct json_member members[END + 1] = {
-        [HOLD].name = "hold_s", [RESOLVER].name = "resolver", [ROUTES].name = "routes"
+        [HOLD].name = "hold_s", [RESOLVER].name = "resolver", [ROUTES].name = "routes",
+        [SITES].name = "sites", [ACME].name = "acme",
     };
     if (json_members_take((struct json_span){ text, strlen(text) }, members, NULL, problem) ||
         read_number(&members[HOLD], HOLD_MAX_S, &settings->hold_s, problem) ||
-        read_resolver(&members[RESOLVER], &settings->resolver, problem))
+        read_resolver(&members[RESOLVER], &settings->resolver, problem) ||
+        read_routes(&members[ROUTES], read_port_route, GATEWAY_ROUTES_MAX, settings, problem))
         return problem->status;
-    return read_routes(&members[ROUTES], settings, problem);
+    if (members[SITES].value.length && read_sites(members[SITES].value, settings, problem))
+        return problem_within(problem, "sites");
+    return acme_settings_read(&members[ACME], &settings->arena, &settings->acme, problem);
 }
 
 int settings_read(const char *path, struct settings *settings, struct problem *problem)
@@ -211,10 +365,18 @@ void settings_clear(struct settings *settings)
     *settings = (struct settings){ 0 };
 }
 
-const struct port_route *settings_find_route(const struct settings *settings, unsigned port)
+const unsigned *settings_find_port(const struct settings *settings, unsigned port)
 {
-    for (size_t i = 0; i < settings->route_count; i++)
-        if (settings->routes[i].port == port)
-            return &settings->routes[i];
+    for (size_t i = 0; i < settings->port_count; i++)
+        if (settings->ports[i] == port)
+            return &settings->ports[i];
+    return NULL;
+}
+
+const struct site_name *sites_find_name(const struct sites *sites, const char *name)
+{
+    for (size_t i = 0; i < sites->name_count; i++)
+        if (!strcmp(sites->names[i].name, name))
+            return &sites->names[i];
     return NULL;
 }

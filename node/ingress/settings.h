@@ -8,6 +8,10 @@
 #include "common/product/gateway.h"
 #include "common/service/support/endpoint.h"
 #include "common/service/support/problem.h"
+#include "node/acme/settings.h"
+
+#define INGRESS_ROUTES_MAX (GATEWAY_ROUTES_MAX + GATEWAY_SITES_MAX)
+#define INGRESS_PORTS_MAX (GATEWAY_ROUTES_MAX + 2)
 
 enum protocol { PROTOCOL_AUTO, PROTOCOL_HTTP, PROTOCOL_TCP };
 
@@ -16,14 +20,46 @@ struct target {
     bool is_fallback;
 };
 
-struct port_route {
-    unsigned port, public_port;
+/* It takes all clients of a port, or the requests for a site. */
+struct ingress_route {
+    unsigned id; /* its port; for a site a number beyond the ports, which other settings may give to another site */
+    unsigned public_port;
     enum protocol protocol;
+    const char *certificate; /* of a port: the text of its file, or NULL */
+
+    const char *const *names; /* only a site has some, and the other members of this group */
+    size_t name_count;
+    const char *path; /* without a slash at its end, so it may be empty */
+    unsigned hsts_s;
+
     const struct target *targets;
     size_t target_count;
-    const char *check;       /* a path, or NULL */
-    const char *certificate; /* the text of its file, or NULL */
-    bool sends_proxy_protocol;
+    const char *check; /* a path, or NULL */
+    const char *check_host;
+    bool sends_proxy_protocol, sends_tls;
+};
+
+static inline bool route_is_site(const struct ingress_route *route)
+{
+    return route->name_count;
+}
+
+/* A pair is the text of a chain and its key. */
+struct site_name {
+    const char *name;    /* may begin with "*." */
+    bool is_own;         /* its pair is the user's, and none is ordered */
+    const char *offered; /* the pair that it should have, or NULL */
+    const char *fault;   /* why it can't have that, or NULL */
+    const char *pair;    /* that it has (pairs.h); NULL: the default */
+};
+
+/* All zero without sites. */
+struct sites {
+    unsigned http_port, https_port;
+    bool accepts_proxy_protocol;
+    const char *default_pair;
+    struct site_name names[GATEWAY_NAMES_MAX];
+    size_t name_count;
 };
 
 /* At first all zero. */
@@ -32,15 +68,20 @@ struct settings {
     uint64_t digest; /* of the file and the certificates, as far as they could be read */
     unsigned hold_s;
     struct endpoint resolver; /* its port is 0 if there is none */
-    struct port_route routes[GATEWAY_ROUTES_MAX];
+    struct ingress_route routes[INGRESS_ROUTES_MAX];
     size_t route_count;
+    unsigned ports[INGRESS_PORTS_MAX]; /* on which it listens */
+    size_t port_count;
+    struct sites sites;
+    struct acme_settings acme;
 };
 
 /* The caller clears them, also after a failure. The problem quotes nothing from the file, since anybody may see it. */
 int settings_read(const char *path, struct settings *settings, struct problem *problem);
 void settings_clear(struct settings *settings);
 
-/* NULL if no route has this port. */
-const struct port_route *settings_find_route(const struct settings *settings, unsigned port);
+/* Each gives NULL if there is none. */
+const unsigned *settings_find_port(const struct settings *settings, unsigned port);
+const struct site_name *sites_find_name(const struct sites *sites, const char *name);
 
 #endif

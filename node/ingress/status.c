@@ -40,8 +40,10 @@ static int answer_status(struct request *request)
     buffer_add(text, ",\"routes\":[");
     for (size_t i = 0; i < report.traffic.route_count; i++) {
         const struct route_traffic *route = &report.traffic.routes[i];
-        buffer_printf(text, "%s{\"port\":%u,\"targets\":%u,\"working\":%u,\"held\":%u}", i ? "," : "", route->port,
-                      route->targets, route->working, route->held);
+        buffer_printf(text, "%s{\"port\":%u,", i ? "," : "", route->port);
+        if (*route->site)
+            buffer_printf(text, "\"site\":\"%s\",", route->site);
+        buffer_printf(text, "\"targets\":%u,\"working\":%u,\"held\":%u}", route->targets, route->working, route->held);
     }
     buffer_add(text, "]}");
     return 0;

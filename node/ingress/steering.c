@@ -21,7 +21,7 @@ struct steering {
 /* How commands name a server. */
 static const char *path_of(const struct backend *backend, enum role role, size_t number, char path[PATH_BYTES])
 {
-    snprintf(path, PATH_BYTES, BACKEND_NAME "/" SERVER_NAME, mode_name(backend->mode), backend->port, role_name(role),
+    snprintf(path, PATH_BYTES, BACKEND_NAME "/" SERVER_NAME, mode_name(backend->mode), backend->id, role_name(role),
              number);
     return path;
 }

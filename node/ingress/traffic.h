@@ -13,7 +13,8 @@ struct traffic {
         unsigned port;             /* the public one */
         unsigned targets, working; /* addresses, with those of fallbacks */
         unsigned held;
-    } routes[GATEWAY_ROUTES_MAX];
+        char site[GATEWAY_NAME_BYTES_MAX + GATEWAY_PATH_BYTES_MAX + 1]; /* its first name and its path, or empty */
+    } routes[INGRESS_ROUTES_MAX];
     size_t route_count;
 };
 

@@ -16,6 +16,15 @@ static void refuse(struct watch *watch, const struct problem *problem)
     watch->refusal = *problem;
 }
 
+/* The file is in force, but a site may lack its certificate. */
+static void settle(struct watch *watch, const struct proxy *proxy)
+{
+    struct problem fault = { 0 };
+    if (pairs_have_fault(&proxy->settings.sites, &fault))
+        refuse(watch, &fault);
+    *watch = (struct watch){ .path = watch->path, .refusal = fault };
+}
+
 static void apply(struct watch *watch, struct proxy *proxy, struct settings *settings)
 {
     struct problem problem;
@@ -24,7 +33,7 @@ static void apply(struct watch *watch, struct proxy *proxy, struct settings *set
         return;
     if (!proxy_apply(proxy, settings, &problem)) {
         ingress_log("%s: in force, with %zu routes", watch->path, proxy->settings.route_count);
-        *watch = (struct watch){ .path = watch->path };
+        settle(watch, proxy);
         return;
     }
     refuse(watch, &problem);
@@ -44,7 +53,7 @@ void watch_attend(struct watch *watch, struct proxy *proxy)
         refuse(watch, &problem);
         watch->refused_digest = 0;
     } else if (settings.digest == proxy->settings.digest) {
-        *watch = (struct watch){ .path = watch->path };
+        settle(watch, proxy);
     } else {
         apply(watch, proxy, &settings);
     }

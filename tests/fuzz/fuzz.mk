@@ -160,6 +160,21 @@ tests_fuzz_fuzz_server_tokens_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_server_tokens_LDADD = $(server_libs)
 endif
 
+# The settings of a node's gateway
+EXTRA_DIST += tests/fuzz/corpus-routes
+check_PROGRAMS += tests/fuzz/replay_routes
+tests_fuzz_replay_routes_SOURCES = tests/fuzz/fuzz_routes.c tests/fuzz/replay.c
+tests_fuzz_replay_routes_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-routes"'
+tests_fuzz_replay_routes_CFLAGS = $(service_cflags)
+tests_fuzz_replay_routes_LDADD = $(ingress_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_routes
+tests_fuzz_fuzz_routes_SOURCES = tests/fuzz/fuzz_routes.c
+tests_fuzz_fuzz_routes_CFLAGS = $(service_cflags)
+tests_fuzz_fuzz_routes_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_routes_LDADD = $(ingress_libs)
+endif
+
 # What a node's gateway reads from DNS
 EXTRA_DIST += tests/fuzz/corpus-dns
 check_PROGRAMS += tests/fuzz/replay_dns

@@ -8,6 +8,7 @@
 #include "common/base/hex.h"
 #include "common/product/gateway.h"
 #include "common/service/gateway/configuration.h"
+#include "common/service/gateway/forwarding.h"
 #include "common/service/gateway/refuser.h"
 #include "common/service/http/error.h"
 
@@ -278,14 +279,19 @@ static void write_sizes(struct buffer *text, const struct gateway_settings *sett
     refuse_sizes(text, settings, "req.body_len");
 }
 
+static void write_scheme(struct buffer *text)
+{
+    buffer_add(text, "    http-request set-header X-Forwarded-Proto https if { ssl_fc }\n"
+                     "    http-request set-header X-Forwarded-Proto http unless { ssl_fc }\n");
+}
+
 /* Another service learns what the token may do, and not the token. CGI and its heirs take "_" in a header's name for
  * "-", so such headers are dropped. */
 void policy_write_forwarding(struct buffer *text, const struct gateway_settings *settings)
 {
+    forwarding_write_rules(text);
+    write_scheme(text);
     buffer_add(text, "    option http-restrict-req-hdr-names delete\n"
-                     "    http-request set-header X-Forwarded-For %[src]\n"
-                     "    http-request del-header Forwarded\n"
-                     "    http-request del-header X-Forwarded-Host\n"
                      "    http-request del-header Memories-Right\n"
                      "    http-request del-header Memories-Space\n");
     if (settings->tokens->count)
@@ -323,7 +329,6 @@ void policy_write_rules(struct buffer *text, const struct gateway_settings *sett
     if (!settings->server_count)
         write_rate_of_changes(text, settings);
     write_sizes(text, settings);
-    buffer_add(text, "    http-request set-header X-Forwarded-Proto https if { ssl_fc }\n"
-                     "    http-request set-header X-Forwarded-Proto http unless { ssl_fc }\n");
+    write_scheme(text);
     write_backends(text, settings);
 }

@@ -14,11 +14,16 @@ import unittest
 import unittest.mock
 
 from gateway_parts import PATIENCE_S, PROGRAM, PROXY_SIGNATURE, Gateway, Load, Pending, Resolver, Target
-from gateway_parts import bind, kill_and_await, wait_until
+from gateway_parts import bind, kill_and_await, make_pair, wait_until
 
 REQUEST = b"POST / HTTP/1.1\r\nHost: shop\r\nContent-Length: 2\r\n\r\n{}"
 SHORTEST_BALANCER_MEMORY_S = 60  # Google's
 KEEP_ALIVE_TIMER = "02"  # in /proc/net/tcp
+FORWARDING = ("Forwarded", "Forwarded-For", "X-Forwarded", "X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Port",
+              "X-Forwarded-Host", "X-Forwarded-Ssl", "X-Forwarded-Prefix", "X-Original-Forwarded-For", "X-Real-IP",
+              "Client-IP", "True-Client-IP", "CF-Connecting-IP", "X-Original-URL", "X-Scheme", "SCRIPT-NAME", "Proxy")
+FORGED = {**{name.replace("-", sign): "forged" for name in FORWARDING for sign in "-_."},
+          "Connection": "X-Forwarded-For, forged", "Api_Key": "kept", "X-Hostname": "kept"}
 
 
 def seconds_until_probe(port, client_port):
@@ -93,6 +98,13 @@ class Case(unittest.TestCase):
         with connection, connection.makefile("rb") as stream:
             return stream.read()
 
+    def assert_vouches(self, answer, client, scheme, port):
+        """For the answer to a request with FORGED."""
+        self.assertEqual([answer["x-forwarded-" + name] for name in ("for", "proto", "port")],
+                         [[client], [scheme], [str(port)]])
+        self.assertNotIn("forged", str(answer))
+        self.assertEqual(answer["api_key"] + answer["x-hostname"], ["kept", "kept"])
+
     def assert_echoes(self, connection, data=b"ping\n"):
         connection.sendall(data)
         self.assertEqual(connection.recv(100), data)
@@ -105,11 +117,7 @@ class Protocols(Case):
         for protocol, public_port in ("auto", 80), ("http", 81):
             self.gateway.set(self.route(target, protocol=protocol, public_port=public_port))
             self.gateway.await_route(port=public_port, working=1)
-            answer = self.ask(headers={"X-Forwarded-For": "192.0.2.1", "X-Forwarded-Proto": "https",
-                                       "X-Forwarded-Port": "1", "Forwarded": "for=192.0.2.1"})
-            self.assertEqual([answer["x-forwarded-" + name] for name in ("for", "proto", "port")],
-                             [["127.0.0.1"], ["http"], [str(public_port)]])
-            self.assertNotIn("forwarded", answer)
+            self.assert_vouches(self.ask(headers=FORGED), "127.0.0.1", "http", public_port)
             self.assertEqual(self.ask("POST", body=bytes(3 << 20))["bytes"], 3 << 20)
 
     def test_auto_passes_other_protocols(self):
@@ -319,12 +327,6 @@ class FixedSlots(Case):
 
 
 class Settings(Case):
-    def certificate(self, name):
-        made = subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-                               "-nodes", "-subj", f"/CN={name}", "-keyout", "-"],
-                              check=True, capture_output=True, text=True)
-        return made.stdout
-
     def connect_by_tls(self):
         connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE_S, context=self.context)
         self.addCleanup(connection.close)
@@ -338,14 +340,14 @@ class Settings(Case):
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self.context.check_hostname, self.context.verify_mode = False, ssl.CERT_NONE
         gateway, target = self.start(), self.target("a").start()
-        gateway.set(self.route(target, certificate=gateway.write("site.pem", self.certificate("site-0"))))
+        gateway.set(self.route(target, certificate=gateway.write("site.pem", make_pair("site-0"))))
         gateway.await_route(working=1)
         with Load("4 certificates, and one refused", self.connect_by_tls):
             for name in "site-1", "site-2", "site-3", "site-4":
-                gateway.write("site.pem", self.certificate(name))
+                gateway.write("site.pem", make_pair(name))
                 wait_until(lambda: self.shows(name))
             begin = "-----BEGIN CERTIFICATE"
-            key, certificate = self.certificate("x").split(begin)[0], self.certificate("y").split(begin)[1]
+            key, certificate = make_pair("x").split(begin)[0], make_pair("y").split(begin)[1]
             gateway.write("site.pem", key + begin + certificate)
             gateway.await_message("refuses the certificate of port 80")
             self.assertTrue(self.shows("site-4"))

@@ -39,6 +39,12 @@ def bind(host, port):
     return bound
 
 
+def make_pair(name):
+    """A key, and a certificate that it has signed."""
+    return subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                           "-subj", f"/CN={name}", "-keyout", "-"], check=True, capture_output=True, text=True).stdout
+
+
 def in_thread(function, *arguments):
     thread = threading.Thread(target=function, args=arguments, daemon=True)
     thread.start()
@@ -52,7 +58,7 @@ class Target:
     def __init__(self, name, host, port, reads_proxy=False):
         self.name, self.host, self.port, self.reads_proxy = name, host, port, reads_proxy
         self.address = f"{host}:{port}"
-        self.is_ready, self.checks, self.requests = True, 0, []
+        self.is_ready, self.checks, self.checked_host, self.requests = True, 0, None, []
         self.may_answer = threading.Event()
         self.listener, self.connections = None, set()
 
@@ -111,6 +117,7 @@ class Target:
         if path == "/ready":
             status = 200 if self.is_ready else 500
             self.checks += 1
+            self.checked_host = headers["Host"]
             return connection.sendall(b"HTTP/1.1 %d -\r\nContent-Length: 0\r\n\r\n" % status)
         self.requests.append((method, path))
         if path == "/mute":

@@ -324,6 +324,10 @@ class OtherService(unittest.TestCase):
             self.assertEqual([seen.get(name) for name in ("memories-right", "memories-space", "x-forwarded-for",
                                                           "authorization")], [["read"], ["anna"], ["127.0.0.1"], None])
             self.assertNotIn("memories_space", seen)
+            claims = {"X-Real-IP": "forged", "X-Forwarded-Ssl": "forged", "Connection": "Memories-Space, forged"}
+            seen = gateway.ask("GET", "/a", token="reader", headers=claims).json
+            self.assertNotIn("forged", str(seen))
+            self.assertEqual(seen["x-forwarded-proto"], ["http"])
             self.assertNotIn("memories-right", gateway.ask("GET", "/well", token=None, headers=forged).json)
 
     def test_only_servers_that_are_well_get_requests_and_each_once(self):

@@ -1,0 +1,197 @@
+/* pairs.c - chooses, writes and renews certificates; see pairs.h */
+#include "node/ingress/pairs.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/base/fnv.h"
+#include "common/service/gateway/haproxy.h"
+#include "common/service/support/failure.h"
+#include "node/ingress/runtime.h"
+#include "node/ingress/site_rules.h"
+
+#define DEFAULT_PAIR_FILE "default.pem"
+#define NAME_PAIR_FILE "name-%zu.pem"
+#define FILE_NAME_BYTES 32
+#define FILES_MAX (GATEWAY_ROUTES_MAX + 1 + GATEWAY_NAMES_MAX)
+#define COMMAND_BYTES_MAX 15000 /* it has to fit one buffer of HAProxy */
+#define DEMANDS "it has to be PEM, with its own key and without a password; the gateway's log says more"
+
+static const char refused[] = "HAProxy refuses it: " DEMANDS;
+
+struct pair_file {
+    char name[FILE_NAME_BYTES];
+    const char *text;
+    unsigned public_port; /* 0 for those of the sites */
+};
+
+static bool is_offered(const struct site_name *name, const char *pair)
+{
+    return name->offered && !strcmp(name->offered, pair);
+}
+
+int pairs_choose(struct settings *settings, const struct settings *former, struct problem *problem)
+{
+    for (size_t i = 0; i < settings->sites.name_count; i++) {
+        struct site_name *name = &settings->sites.names[i];
+        const struct site_name *was = sites_find_name(&former->sites, name->name);
+        if (!name->is_own)
+            name->offered = acme_find_pair(&settings->acme, name->name);
+        if (was && was->fault == refused && is_offered(name, was->offered))
+            name->fault = refused;
+        if (name->offered && !name->fault)
+            name->pair = name->offered;
+        else if (!was || !was->pair || is_offered(name, was->pair))
+            name->pair = NULL;
+        else if (!(name->pair = arena_copy(&settings->arena, was->pair, strlen(was->pair))))
+            return problem_no_memory(problem);
+    }
+    return 0;
+}
+
+bool pairs_have_fault(const struct sites *sites, struct problem *problem)
+{
+    for (const struct site_name *name = sites->names; name < sites->names + sites->name_count; name++)
+        if (name->fault)
+            return FAIL(problem, "the certificate of %s is not in force: %s", name->name, name->fault);
+    return false;
+}
+
+size_t pairs_count_faults(const struct sites *sites)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < sites->name_count; i++)
+        count += sites->names[i].fault != NULL;
+    return count;
+}
+
+static struct pair_file file_of_name(const struct sites *sites, size_t index)
+{
+    struct pair_file file = { .text = sites->names[index].pair ? sites->names[index].pair : sites->default_pair };
+    snprintf(file.name, sizeof file.name, NAME_PAIR_FILE, index);
+    return file;
+}
+
+static size_t list_files(const struct settings *settings, struct pair_file files[FILES_MAX])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < settings->route_count; i++) {
+        const struct ingress_route *route = &settings->routes[i];
+        if (!route->certificate)
+            continue;
+        files[count] = (struct pair_file){ .text = route->certificate, .public_port = route->public_port };
+        snprintf(files[count++].name, FILE_NAME_BYTES, ROUTE_PAIR_FILE, route->id);
+    }
+    if (settings->sites.default_pair)
+        files[count++] = (struct pair_file){ .name = DEFAULT_PAIR_FILE, .text = settings->sites.default_pair };
+    for (size_t i = 0; i < settings->sites.name_count; i++)
+        files[count++] = file_of_name(&settings->sites, i);
+    return count;
+}
+
+static uint64_t digest_of(const struct site_name *name)
+{
+    return name->pair ? fnv1a_64(FNV1A_64_START, name->pair, strlen(name->pair)) : 0;
+}
+
+/* The first line is for unknown names. With filters, the names within a certificate don't count. */
+static int write_list(const char *directory, const struct sites *sites, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer list = { 0 };
+    buffer_add(&list, DEFAULT_PAIR_FILE " !*\n");
+    for (size_t i = 0; i < sites->name_count; i++)
+        buffer_printf(&list, NAME_PAIR_FILE " %s %s.\n", i, sites->names[i].name, sites->names[i].name);
+    return haproxy_write_file(directory, SITE_PAIRS_FILE, &list, problem);
+}
+
+int pairs_write(const char *directory, const struct settings *settings, struct loaded_pairs *loaded,
+                struct problem *problem)
+{
+    struct pair_file files[FILES_MAX];
+    for (size_t i = list_files(settings, files); i--;) {
+        AUTO_BUFFER struct buffer text = { 0 };
+        buffer_add(&text, files[i].text);
+        if (haproxy_write_file(directory, files[i].name, &text, problem))
+            return problem->status;
+    }
+    for (size_t i = 0; i < settings->sites.name_count; i++)
+        loaded->digests[i] = digest_of(&settings->sites.names[i]);
+    return write_list(directory, &settings->sites, problem);
+}
+
+void pairs_remove(const char *directory, const struct settings *settings)
+{
+    struct pair_file files[FILES_MAX];
+    char path[PATH_MAX];
+    for (size_t i = list_files(settings, files); i--;)
+        if (snprintf(path, sizeof path, "%s/%s", directory, files[i].name) < PATH_MAX)
+            unlink(path);
+}
+
+static int blame_file(struct sites *sites, const struct pair_file *file, struct problem *problem)
+{
+    if (file->public_port)
+        return FAIL(problem, "HAProxy refuses the certificate of port %u: " DEMANDS, file->public_port);
+    if (file->text == sites->default_pair)
+        return FAIL(problem, "HAProxy refuses the default certificate of the sites: " DEMANDS);
+    for (size_t i = 0; i < sites->name_count; i++)
+        if (is_offered(&sites->names[i], file->text))
+            sites->names[i].fault = refused;
+    return FAIL(problem, "HAProxy refuses the certificate of a site: " DEMANDS);
+}
+
+void pairs_blame(struct settings *settings, const char *messages, struct problem *problem)
+{
+    struct pair_file files[FILES_MAX];
+    for (size_t i = 0, count = list_files(settings, files); i < count; i++) {
+        if (strstr(messages, files[i].name)) {
+            blame_file(&settings->sites, &files[i], problem);
+            return;
+        }
+    }
+}
+
+static bool run_and_expect(const char *directory, const struct buffer *command, const char *words)
+{
+    AUTO_BUFFER struct buffer answer = { 0 };
+    struct problem problem;
+    return command->length <= COMMAND_BYTES_MAX && !runtime_run(directory, command, &answer, &problem) &&
+           answer.length && strstr(answer.data, words);
+}
+
+/* An empty line would end the pair, and what follows would be taken for commands. */
+static bool send_pair(const char *directory, const struct pair_file *file)
+{
+    AUTO_BUFFER struct buffer command = { 0 };
+    buffer_printf(&command, "set ssl cert %s <<\n", file->name);
+    for (const char *line = file->text; *(line += strspn(line, " \t\r\n"));) {
+        int length = (int)strcspn(line, "\r\n");
+        buffer_printf(&command, "%.*s\n", length, line);
+        line += length;
+    }
+    return run_and_expect(directory, &command, "Transaction ");
+}
+
+static bool renew_name(const char *directory, const struct sites *sites, size_t index)
+{
+    AUTO_BUFFER struct buffer commit = { 0 };
+    AUTO_BUFFER struct buffer mark = { 0 };
+    const struct site_name *name = &sites->names[index];
+    struct pair_file file = file_of_name(sites, index);
+    buffer_printf(&commit, "commit ssl cert %s", file.name);
+    buffer_printf(&mark, "set map " SITE_NAMES_FILE " %s %d", name->name, name->pair != NULL);
+    return send_pair(directory, &file) && run_and_expect(directory, &commit, "Success!") &&
+           run_and_expect(directory, &mark, "\n");
+}
+
+bool pairs_renew(const char *directory, const struct sites *sites, struct loaded_pairs *loaded)
+{
+    for (size_t i = 0; i < sites->name_count; i++) {
+        uint64_t digest = digest_of(&sites->names[i]);
+        if (digest != loaded->digests[i] && !renew_name(directory, sites, i))
+            return false;
+        loaded->digests[i] = digest;
+    }
+    return true;
+}

@@ -1,0 +1,39 @@
+/*
+ * pairs.h - gives HAProxy the certificates with their keys
+ *
+ * Each name of a site has a place of its own there, which a running HAProxy can fill anew. So a renewal needs no new
+ * generation, and touches no connection. A name keeps the pair that it has until a usable one comes.
+ */
+#ifndef NODE_INGRESS_PAIRS_H
+#define NODE_INGRESS_PAIRS_H
+
+#include "node/ingress/settings.h"
+
+#define ROUTE_PAIR_FILE "certificate-%u.pem" /* with the route's port */
+#define SITE_PAIRS_FILE "certificates.list"
+
+/* What an HAProxy has for each name of the sites. */
+struct loaded_pairs {
+    uint64_t digests[GATEWAY_NAMES_MAX];
+};
+
+/* Sets each name's `pair`. `former` may be the same settings. */
+int pairs_choose(struct settings *settings, const struct settings *former, struct problem *problem);
+
+/* Whether a name can't have the pair that is meant for it. `problem` then says why. */
+bool pairs_have_fault(const struct sites *sites, struct problem *problem);
+
+/* The files for HAProxy's start. They are removed after it, so that no key lies about if this process is killed. */
+int pairs_write(const char *directory, const struct settings *settings, struct loaded_pairs *loaded,
+                struct problem *problem);
+void pairs_remove(const char *directory, const struct settings *settings);
+
+/* After HAProxy has not started, with these messages. If a pair is the cause, `problem` says so afterwards; if that
+ * was offered for a name, the name gets a fault, and it is worth choosing and starting again. */
+void pairs_blame(struct settings *settings, const char *messages, struct problem *problem);
+size_t pairs_count_faults(const struct sites *sites);
+
+/* For a running HAProxy with the same names. False if it has not taken all: only a new one tells why. */
+bool pairs_renew(const char *directory, const struct sites *sites, struct loaded_pairs *loaded);
+
+#endif

@@ -1,0 +1,18 @@
+/* site_rules.h - how HAProxy sorts the requests for sites by name and path: its rules, and the tables that they read */
+#ifndef NODE_INGRESS_SITE_RULES_H
+#define NODE_INGRESS_SITE_RULES_H
+
+#include "common/base/buffer.h"
+#include "node/ingress/settings.h"
+
+#define SITE_NAMES_FILE "names.map" /* for each name 1 if it has a certificate, otherwise 0 */
+#define SITE_ROUTES_FILE "routes.map"
+
+/* The last lines of the frontends of HTTP and of HTTPS. `thumbprint` is that of the ACME account, or NULL. */
+void site_rules_write_http(struct buffer *text, const char *thumbprint);
+void site_rules_write_https(struct buffer *text, const char *thumbprint);
+
+void site_rules_write_names(struct buffer *text, const struct sites *sites);
+void site_rules_write_routes(struct buffer *text, const struct settings *settings);
+
+#endif
