@@ -279,6 +279,18 @@ void print_unchecked_addresses(json_object *json)
             print_field("Address Check", json_get_string(json_at(checks, i), "message"));
 }
 
+void print_dns_records(json_object *json)
+{
+    json_object *records = json_get_array(json, "dns_records");
+    for (size_t i = 0; i < json_count(records); i++) {
+        json_object *record = json_at(records, i);
+        char *line = text_format("%s %s %s", json_get_string(record, "name"), json_get_string(record, "type"),
+                                 json_get_string(record, "value"));
+        print_field("DNS Record", line);
+        free(line);
+    }
+}
+
 void print_other_fields(json_object *json, const char *const *known)
 {
     json_object_object_foreach(json, name, value) {

@@ -30,6 +30,8 @@ bool print_is_for_person(void);
 void print_field(const char *label, const char *value);
 /* Prints which addresses of a status or a result are unchecked. */
 void print_unchecked_addresses(json_object *json);
+/* The records that the names of a deployment's sites need. */
+void print_dns_records(json_object *json);
 /* Prints each line of a text, indented. */
 void print_lines(FILE *stream, const char *lines);
 void print_count(const char *label, uint64_t value);

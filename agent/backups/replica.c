@@ -12,7 +12,15 @@
 
 /* Keys that lead to others, or that would keep this machine from checking the nodes. */
 static const char *const left_out[] = {
-    "backup", "notify", "network.join", "network.load_balancer", "network.operators", "network.security",
+    "backup",
+    "notify",
+    "network.acme",
+    "network.domain",
+    "network.join",
+    "network.load_balancer",
+    "network.operators",
+    "network.security",
+    "network.sites",
 };
 
 static void cleanup_config(memories_config **config)

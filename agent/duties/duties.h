@@ -9,6 +9,7 @@ void disk_run(struct visit *visit);
 void data_run(struct visit *visit);
 void health_run(struct visit *visit);
 void alerts_run(struct visit *visit);
+void sites_run(struct visit *visit);
 
 /* In the watch lane. */
 void long_work_run(struct visit *visit);

@@ -26,6 +26,7 @@ static const struct duty health_duties[] = {
     { "data", data_run },
     { "health", health_run },
     { "alerts", alerts_run },
+    { "sites", sites_run },
 
     { "resume", resume_run },
     { "start", start_run },

@@ -187,6 +187,22 @@ static void add_services(const struct family *family, struct buffer *text, json_
     add_each(family, text, entry, "services", "service");
 }
 
+/* With a key its time; without, whether all is well. */
+static void add_sites(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    json_object *sites = json_get_array(json_get(entry, "seen"), "sites");
+    for (size_t i = 0; i < json_count(sites); i++) {
+        json_object *site = json_at(sites, i);
+        int64_t value =
+            family->key ? clock_time_parse(json_get_string(site, family->key)) : json_says(site, "status", "valid");
+        if (value < 0)
+            continue;
+        begin_sample(family, text, entry);
+        add_label(text, ',', "site", json_get_string(site, "name"));
+        end_sample(text, value);
+    }
+}
+
 static const struct family families[] = {
     { "memories_deployment_info", "Always 1, with the topology and the provider.", add_info, NULL },
     { "memories_deployment_status", "Always 1, with the status.", add_status, NULL },
@@ -202,6 +218,9 @@ static const struct family families[] = {
     { "memories_service_replicas", "Tasks that the service is to have.", add_services, "replicas" },
     { "memories_service_running_replicas", "Tasks of the service that run.", add_services, "running" },
     { "memories_certificates_expiry_timestamp_seconds", "Time at which the first certificate ends.", add_expiry, NULL },
+    { "memories_site_certificate_healthy", "1 if the site has a valid certificate and no renewal fails, else 0.",
+      add_sites, NULL },
+    { "memories_site_certificate_expiry_timestamp_seconds", "Time at which it ends.", add_sites, "valid_until" },
     { "memories_backup_timestamp_seconds", "Time of the agent's last backup.", add_backup_time, "last_ms" },
     { "memories_backup_size_bytes", "Size of that backup.", add_backup_size, "last_bytes" },
     { "memories_backup_proven_timestamp_seconds", "Time of the last restore test that passed.", add_backup_time,

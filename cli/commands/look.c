@@ -184,6 +184,7 @@ static int print_details(const struct program *program, const memories_deploymen
     json_object *gateways = json_get_array(json, "gateway_addresses");
     for (size_t i = 0; i < json_count(gateways); i++)
         print_field("Gateway", json_string_at(gateways, i));
+    print_dns_records(json);
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
     if (!count) {
         json_object_put(json);
@@ -339,6 +340,21 @@ static int print_gateways(const struct program *program, json_object *members)
     return print_table(program, table, 1);
 }
 
+/* What is wrong with one stands among the warnings. */
+static int print_sites(const struct program *program, json_object *sites)
+{
+    static const char *const headings[] = { "SITE", "CERTIFICATE", "VALID UNTIL", "NEXT TRY", NULL };
+    static const char *const keys[] = { "name", "status", "valid_until", "next_try", NULL };
+    static const int droppable[] = { 3, -1 };
+    struct table *table = table_new(headings);
+    for (size_t i = 0; i < json_count(sites); i++)
+        for (const char *const *key = keys; *key; key++)
+            table_add(table, json_get_string(json_at(sites, i), *key));
+    table_may_drop(table, droppable);
+    putchar('\n');
+    return print_table(program, table, 1);
+}
+
 /* Prints a number, or nothing if it is unknown. */
 static void print_known(json_object *json, const char *label, const char *key, uint64_t value)
 {
@@ -445,6 +461,7 @@ static int print_status(const struct program *program, const memories_cluster_st
         "address_checks",
         "room",
         "site_certificates",
+        "sites",
         NULL,
     };
     json_object *json = document_read(program, memories_cluster_status_json(status));
@@ -477,6 +494,8 @@ static int print_status(const struct program *program, const memories_cluster_st
     int code = members && json_object_array_length(members) ? print_members(program, members) : EXIT_OK;
     if (code == EXIT_OK && json_get_array(balancer, "members"))
         code = print_gateways(program, json_get_array(balancer, "members"));
+    if (code == EXIT_OK && json_get_array(json, "sites"))
+        code = print_sites(program, json_get_array(json, "sites"));
     if (code == EXIT_OK && services && json_object_array_length(services)) {
         putchar('\n');
         code = services_print(program, services);

@@ -34,33 +34,23 @@ static void print_nodes(const char *label, const memories_deployment *deployment
 /* Prints the fields of the topology that print_deployment does not print. */
 static int print_topology_fields(struct program *program, const memories_deployment *deployment)
 {
-    static const char *const known[] = { "deployment_id",
-                                         "id",
-                                         "name",
-                                         "type",
-                                         "provider",
-                                         "status",
-                                         "created_at",
-                                         "notes",
-                                         "client",
-                                         "holder",
-                                         "instance_id",
-                                         "public_ip",
-                                         "leader_node",
-                                         "follower_nodes",
-                                         "manager_nodes",
-                                         "worker_nodes",
-                                         "manager_count",
-                                         "worker_count",
-                                         "services",
-                                         "topology",
-                                         "forgotten",
-                                         "address_checks",
-                                         NULL };
+    static const char *const known[] = { "deployment_id", "id",
+                                         "name",          "type",
+                                         "provider",      "status",
+                                         "created_at",    "notes",
+                                         "client",        "holder",
+                                         "instance_id",   "public_ip",
+                                         "leader_node",   "follower_nodes",
+                                         "manager_nodes", "worker_nodes",
+                                         "manager_count", "worker_count",
+                                         "services",      "topology",
+                                         "forgotten",     "address_checks",
+                                         "dns_records",   NULL };
     json_object *json = document_read(program, memories_deployment_json(deployment));
     if (!json)
         return EXIT_FAILED;
     print_other_fields(json, known);
+    print_dns_records(json);
     print_unchecked_addresses(json);
     json_object_put(json);
     return EXIT_OK;

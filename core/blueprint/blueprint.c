@@ -86,7 +86,7 @@ static int note_balancer(const struct plugin *provider, struct blueprint *bluepr
         return is_asked_for
                    ? notes_add(blueprint->notes, where, "it is recorded, not honoured: the topology has no gateways")
                    : 0;
-    if (json_get_bool(provider->description, "load_balancer", false) || sites_of(blueprint->spec))
+    if (json_get_bool(provider->description, "load_balancer", false) || sites_in(blueprint->spec))
         return 0;
     if (json_get_bool(json_get(blueprint->spec, "load_balancer"), "direct", false))
         return notes_add(blueprint->notes, where,

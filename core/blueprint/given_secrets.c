@@ -12,6 +12,7 @@
 #include "core/blueprint/secret_values.h"
 #include "core/bootstrap/notes.h"
 #include "core/pki/gateway.h"
+#include "core/pki/sites.h"
 
 /* Certificates for 90 days are renewed 30 days ahead, so an earlier warning would come when nothing is wrong. */
 #define WARNING_MS (14 * INT64_C(86400000))
@@ -24,9 +25,10 @@ static const struct place {
     { "server", NULL, "models", "key", false },
     { "server", "gateway", NULL, "certificate", true },
     { "network", "load_balancer", "ports", "certificate", true },
+    { "network", NULL, "sites", "certificate", true },
 };
 
-/* Adds {"where", "text", "is_certificate"}, if the holder has the key. */
+/* Adds {"where", "text", "is_certificate", "is_site"}, if the holder has the key. */
 static int add_found(json_object *found, const struct place *place, json_object *holder, size_t index)
 {
     if (!json_get_string(holder, place->key))
@@ -42,7 +44,8 @@ static int add_found(json_object *found, const struct place *place, json_object 
     json_object *entry = json_object_new_object();
     return json_add(found, entry) || !where || json_set_string(entry, "where", where) ||
            json_set(entry, "text", json_ref(json_get(holder, place->key))) ||
-           json_set_bool(entry, "is_certificate", place->is_certificate);
+           json_set_bool(entry, "is_certificate", place->is_certificate) ||
+           json_set_bool(entry, "is_site", text_equals(place->list, "sites"));
 }
 
 /* New reference; NULL without memory. */
@@ -78,6 +81,27 @@ int given_secrets_warn(struct blueprint *blueprint, json_object *given)
     return failed;
 }
 
+/* is_new: one that is on record or in a backup may have expired, which must not hold up other changes. */
+static int check_for_sites(json_object *spec, json_object *entry, const char *pem, bool is_new, memories_error **error)
+{
+    json_object *sites = sites_in(spec);
+    const char *lacking = NULL;
+    for (size_t i = 0; !lacking && i < json_count(sites); i++)
+        if (json_says(json_at(sites, i), "certificate", json_get_string(entry, "text")))
+            lacking = gateway_site_lacks(pem, json_get(json_at(sites, i), "names"));
+    int64_t until_ms = gateway_site_dates(pem).until_ms;
+    if (!lacking && !(is_new && until_ms <= clock_true_ms()))
+        return 0;
+    char date[CLOCK_TEXT_BYTES];
+    clock_format(until_ms, false, date);
+    error_set(error, MEMORIES_INVALID, "the site's certificate can't be used: it %s %s",
+              lacking ? "does not cover" : "has expired at", lacking ? lacking : date);
+    error_where(error, "%s", json_get_string(entry, "where"));
+    error_hint(error, "give another one, or leave out `certificate` to have one ordered; this shows what it is for: "
+                      "openssl x509 -noout -dates -ext subjectAltName -in FILE");
+    return MEMORIES_INVALID;
+}
+
 int given_secrets_check(const struct blueprint *blueprint, json_object *given, memories_error **error)
 {
     AUTO_JSON json_object *found = find_all(blueprint->config);
@@ -90,6 +114,9 @@ int given_secrets_check(const struct blueprint *blueprint, json_object *given, m
             continue;
         const char *pem = name ? secret_values_get(blueprint->spec, blueprint->secrets, name) : text;
         const char *fault = pem ? gateway_site_fault(pem) : NULL;
+        if (!fault && pem && json_get_bool(entry, "is_site", false) &&
+            check_for_sites(blueprint->spec, entry, pem, name ? given != NULL : !blueprint->earlier, error))
+            return MEMORIES_INVALID;
         if (!fault)
             continue;
         if (name && !given && !strstr(pem, "-----BEGIN "))
@@ -113,8 +140,10 @@ int given_secrets_report(json_object *record, json_object *status, memories_erro
         json_object *entry = json_object_array_get_idx(found, i);
         const char *text = json_get_string(entry, "text"), *name = secret_name(text);
         const char *pem = name ? secret_values_get(record_spec(record), record_secrets(record), name) : text;
-        int64_t until_ms = json_get_bool(entry, "is_certificate", false) ? gateway_site_until_ms(pem) : 0;
-        if (!until_ms || until_ms - clock_true_ms() > WARNING_MS)
+        const struct dates dates = gateway_site_dates(json_get_bool(entry, "is_certificate", false) ? pem : NULL);
+        int64_t until_ms = dates.until_ms, left_ms = until_ms - clock_true_ms();
+        bool is_young = json_get_bool(entry, "is_site", false) && left_ms > (until_ms - dates.from_ms) / 3;
+        if (!until_ms || left_ms > WARNING_MS || is_young)
             continue;
         char date[CLOCK_TEXT_BYTES];
         clock_format(until_ms, false, date);

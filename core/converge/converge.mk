@@ -7,3 +7,4 @@ core_sources += \
 	core/converge/traffic.c core/converge/traffic.h \
 	core/converge/units_watch.c core/converge/units_watch.h \
 	core/converge/watch.c core/converge/watch.h
+core_sources += core/converge/entrances.c core/converge/entrances.h

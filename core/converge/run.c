@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/blueprint/certificates.h"
+#include "core/converge/entrances.h"
 #include "core/converge/new_keys.h"
 #include "core/converge/repeat.h"
 #include "core/converge/replacement.h"
@@ -37,31 +38,13 @@ static int64_t watch_ms_of(json_object *record)
     return has_new_programs(record) ? json_get_int(wish, "watch_s", WATCH_S) * 1000 : 0;
 }
 
-/* Without a balancer nothing else leads clients to another gateway. */
-static int put_gateways(struct session *session, json_object *resources, json_object *result)
-{
-    json_object *former = json_get_array(record_result(session->record), "gateway_addresses");
-    json_object *addresses = balancer_entrances(session, resources);
-    for (size_t i = 0; former && i < json_count(addresses); i++)
-        if (!json_has(former, json_at(addresses, i)))
-            session_printf(session, MEMORIES_EVENT_WARNING, "balance",
-                           "%s has a gateway now: add it to your DNS records", json_string_at(addresses, i));
-    for (size_t i = 0; addresses && i < json_count(former); i++)
-        if (!json_has(addresses, json_at(former, i)))
-            session_printf(session, MEMORIES_EVENT_WARNING, "balance",
-                           "%s has no gateway any more: remove it from your DNS records", json_string_at(former, i));
-    return json_set_new(result, "gateway_addresses", addresses);
-}
-
 static int store_result(struct session *session, json_object *answer, memories_error **error)
 {
     json_object *result = json_get_object(answer, "result");
     AUTO_JSON json_object *changes = json_object_new_object();
     AUTO_JSON json_object *resources = balancer_of(session->record) ? session_recorded(session, NULL) : NULL;
-    const char *address = balancer_address(session, resources);
     if (record_set_result(changes, result ? json_ref(result) : json_object_new_object()) ||
-        (address && json_set_string(record_result(changes), "load_balancer_address", address)) ||
-        (resources && !balancer_is_provided(session) && put_gateways(session, resources, record_result(changes))) ||
+        (resources && entrances_put(session, resources, record_result(changes))) ||
         (restart_of_topology(session) && pending_put(changes, session->record, PENDING_RESTART, NULL)))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);

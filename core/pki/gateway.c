@@ -89,7 +89,9 @@ const char *gateway_site_fault(const char *pem)
     X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
     EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
     const char *wrong = NULL;
-    if (!certificate)
+    if (strstr(pem, "----------BEGIN"))
+        wrong = "a line end is missing between two of its parts";
+    else if (!certificate)
         wrong = "it has no certificate in PEM";
     else if (!key)
         wrong = "it has no key, or one with a passphrase";
@@ -103,12 +105,25 @@ const char *gateway_site_fault(const char *pem)
     return wrong;
 }
 
-int64_t gateway_site_until_ms(const char *pem)
+struct dates gateway_site_dates(const char *pem)
 {
     ERR_set_mark();
     X509 *certificate = read_first(pem);
-    int64_t until_ms = certificate ? dates_of(certificate).until_ms : 0;
+    struct dates dates = certificate ? dates_of(certificate) : (struct dates){ 0 };
     X509_free(certificate);
     ERR_pop_to_mark();
-    return until_ms;
+    return dates;
+}
+
+const char *gateway_site_lacks(const char *pem, json_object *names)
+{
+    ERR_set_mark();
+    X509 *certificate = read_first(pem);
+    const char *lacking = NULL;
+    for (size_t i = 0; certificate && !lacking && i < json_count(names); i++)
+        if (X509_check_host(certificate, json_string_at(names, i), 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) != 1)
+            lacking = json_string_at(names, i);
+    X509_free(certificate);
+    ERR_pop_to_mark();
+    return lacking;
 }

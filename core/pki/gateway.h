@@ -18,7 +18,9 @@ int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secret
 
 /* Why a certificate of the user's is not PEM with the key that belongs to it; NULL if it is. */
 const char *gateway_site_fault(const char *pem);
-/* When its first certificate ends, in milliseconds since 1970; 0 if it has none. */
-int64_t gateway_site_until_ms(const char *pem);
+/* Of its first certificate; all 0 if it has none. */
+struct dates gateway_site_dates(const char *pem);
+/* The first of these names that it does not cover, or NULL. A wildcard is covered only by the same wildcard. */
+const char *gateway_site_lacks(const char *pem, json_object *names);
 
 #endif

@@ -92,7 +92,7 @@ bool secrets_revocations_are_read(json_object *spec)
 static int prepare_sites(struct secrets *secrets, json_object *spec, enum secrets_renewal renewal,
                          memories_error **error)
 {
-    if (!sites_of(spec) || !secrets_have_authority(secrets))
+    if (!sites_in(spec) || !secrets_have_authority(secrets))
         return 0;
     int failed = secrets_renew_holder(secrets, SITES_HOLDER, "", renewal, error);
     return failed ? failed : sites_prepare_keys(secrets, spec, error);

@@ -22,12 +22,12 @@
 #define COORDINATE_BYTES 32
 #define PEER_KEY_BYTES 32
 
-json_object *sites_of(json_object *spec)
+json_object *sites_in(json_object *spec)
 {
     return json_get_array(json_get(spec, "load_balancer"), "sites");
 }
 
-json_object *sites_orders_of(json_object *spec)
+json_object *sites_orders_in(json_object *spec)
 {
     return json_get_array(json_get(json_get(spec, "load_balancer"), "acme"), "certificates");
 }
@@ -141,7 +141,7 @@ static int prepare_peer_key(struct secrets *secrets, memories_error **error)
 
 int sites_prepare_keys(struct secrets *secrets, json_object *spec, memories_error **error)
 {
-    json_object *orders = sites_orders_of(spec);
+    json_object *orders = sites_orders_in(spec);
     if (!json_count(orders))
         return 0;
     AUTO_FREE char *directory = text_format("%s/" SITES_DIRECTORY, secrets->directory);

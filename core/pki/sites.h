@@ -14,8 +14,8 @@
 #define SITES_HOLDER "group/memories-gateway"
 
 /* Parts of a spec's `load_balancer`: the sites, and the certificates to order. NULL if it has none. Borrowed. */
-json_object *sites_of(json_object *spec);
-json_object *sites_orders_of(json_object *spec);
+json_object *sites_in(json_object *spec);
+json_object *sites_orders_in(json_object *spec);
 
 /* Makes the keys and requests that are missing. */
 int sites_prepare_keys(struct secrets *secrets, json_object *spec, memories_error **error);

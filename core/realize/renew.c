@@ -75,7 +75,7 @@ int renew_finish_rotation(struct session *session, memories_error **error)
         if (!failed)
             failed = session_converge(session, error);
         json_object_put(STEAL(session->shipped)); /* they have the certificate of the round before */
-        if (!failed && sites_of(record_spec(session->record)))
+        if (!failed && sites_in(record_spec(session->record)))
             failed = ship_all(session, error);
         if (!failed)
             failed = ship_server(session, error);

@@ -210,7 +210,7 @@ static int64_t sum_generations(json_object *resources)
 /* What makes shipments outdated while the configuration stays. It holds no secret. New reference. */
 static json_object *stamp_of(struct session *session, json_object *resources)
 {
-    if (!sites_of(record_spec(session->record)))
+    if (!sites_in(record_spec(session->record)))
         return json_object_new_int64(sum_generations(resources));
     struct dates dates = { 0 };
     secrets_dates(session->secrets, "secret:" SITES_HOLDER "/certificate", &dates);

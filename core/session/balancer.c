@@ -75,6 +75,22 @@ char *balancer_endpoint(const char *scheme, const char *host, int port)
                        is_ipv6 ? "]" : "", port);
 }
 
+json_object *balancer_site_urls(json_object *record)
+{
+    json_object *sites = json_get_array(balancer_of(record), "sites");
+    AUTO_JSON json_object *urls = json_object_new_array();
+    for (size_t i = 0; i < json_count(sites); i++) {
+        json_object *names = json_get_array(json_at(sites, i), "names");
+        const char *path = json_get_string(json_at(sites, i), "path");
+        for (size_t k = 0; k < json_count(names); k++) {
+            AUTO_FREE char *url = text_format("https://%s%s", json_string_at(names, k), path ? path : "");
+            if (!url || (*json_string_at(names, k) != '*' && json_add_string(urls, url)))
+                return NULL;
+        }
+    }
+    return STEAL(urls);
+}
+
 int balancer_tell(const struct session *session, json_object *record, json_object *resources, json_object *request)
 {
     if (!balancer_of(record))

@@ -22,6 +22,8 @@ json_object *balancer_entrances(const struct session *session, json_object *reso
 int balancer_entrance_port(const struct session *session, json_object *port);
 /* A URL, or "host:port" if scheme is NULL. A new string. */
 char *balancer_endpoint(const char *scheme, const char *host, int port);
+/* One for each name of each site, but for wildcards. New reference. */
+json_object *balancer_site_urls(json_object *record);
 
 /* Adds "load_balancer" to a topology's request, if the record has one. 0 or non-zero. */
 int balancer_tell(const struct session *session, json_object *record, json_object *resources, json_object *request);

@@ -123,7 +123,7 @@ json_object *server_secrets_values(struct session *session, json_object *record)
     json_object *recorded = record_secrets(record), *tokens = tokens_of(record_spec(record));
     struct secrets *secrets = session->secrets;
     AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
-    if (sites_of(record_spec(record)) && add_sites(values, secrets, sites_orders_of(record_spec(record))))
+    if (sites_in(record_spec(record)) && add_sites(values, secrets, sites_orders_in(record_spec(record))))
         return NULL;
     if (!values || !tokens)
         return STEAL(values);

@@ -9,14 +9,16 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/base/true_clock.h"
 #include "core/bootstrap/shipment.h"
 #include "core/record/names.h"
 #include "core/session/balancer.h"
 #include "core/session/verdict.h"
 #include "core/status/members.h"
+#include "core/status/site_status.h"
 
 #define ANSWER_MS 3000
-#define ANSWER_BYTES_MAX 16384
+#define ANSWER_BYTES_MAX 262144
 /* Beside `drain_s`: how long a balancer may take to find that a new gateway serves. */
 #define NOTICE_MS 30000
 
@@ -116,6 +118,7 @@ static int take_answer(json_object *entry, const struct memories_http_response *
     return json_set_string(entry, "gateway", state) ||
            json_set_int(entry, "since_ms", json_get_int(body, "since_ms", 0)) ||
            json_set_string(entry, "message", json_get_string(body, "message")) ||
+           json_set(entry, "certificates", json_ref(json_get_array(body, "certificates"))) ||
            json_set(entry, "routes", json_ref(json_get_array(body, "routes")));
 }
 
@@ -147,9 +150,12 @@ char *gateway_fault(json_object *entry)
         return text_format("the gateway of %s says: %s", node, message);
     for (size_t i = 0; i < json_count(routes); i++) {
         json_object *route = json_object_array_get_idx(routes, i);
-        if (json_get_int(route, "targets", 0) && !json_get_int(route, "working", 0))
-            return text_format("no program passes the check of port %d at the gateway of %s",
-                               (int)json_get_int(route, "port", 0), node);
+        if (!json_get_int(route, "targets", 0) || json_get_int(route, "working", 0))
+            continue;
+        const char *site = json_get_string(route, "site");
+        return site ? text_format("no program passes the check of %s at the gateway of %s", site, node)
+                    : text_format("no program passes the check of port %d at the gateway of %s",
+                                  (int)json_get_int(route, "port", 0), node);
     }
     return NULL;
 }
@@ -168,6 +174,12 @@ static int add_port(const struct session *session, json_object *list, json_objec
 {
     json_object *entry = json_add_new_object(list);
     int failed = json_take_members(entry, port, (const char *const[]){ "port", "to", "node_port", NULL });
+    if (json_get_bool(port, "sites", false)) { /* they answer only by name, and port 80 redirects */
+        json_object *urls =
+            json_get_int(port, "port", 0) == 443 ? balancer_site_urls(session->record) : json_object_new_array();
+        return json_set_new(entry, "endpoints", urls) || failed ||
+               json_set_string(entry, "endpoint", json_string_at(urls, 0));
+    }
     json_object *endpoints = json_set_new_array(entry, "endpoints");
     for (size_t i = 0; !failed && i < json_count(hosts); i++) {
         AUTO_FREE char *endpoint = balancer_endpoint(json_get_string(port, "scheme"), json_string_at(hosts, i),
@@ -281,7 +293,8 @@ int gateways_report(struct session *session, json_object *resources, json_object
         add_ports(session, resources, report))
         return error_no_memory(error);
     AUTO_FREE char *trouble = json_says(status, "status", "running") ? find_trouble(session, resources, members) : NULL;
-    return (trouble && verdict_lower(status, "degraded", trouble)) || blame_members(session, members, status)
+    return (trouble && verdict_lower(status, "degraded", trouble)) || blame_members(session, members, status) ||
+                   site_status_report(json_get(balancer, "sites"), members, clock_true_ms(), status)
                ? error_no_memory(error)
                : 0;
 }

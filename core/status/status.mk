@@ -6,4 +6,5 @@ core_sources += \
 	core/status/inspect.c core/status/inspect.h \
 	core/status/members.c core/status/members.h \
 	core/status/programs.c core/status/programs.h \
+	core/status/site_status.c core/status/site_status.h \
 	core/status/unattended.c core/status/unattended.h

@@ -76,6 +76,14 @@ function showNodes(deployment) {
     $("all-nodes").hidden = !areMany;
 }
 
+function showSites(sites) {
+    $("sites").parentElement.hidden = !sites;
+    patch($("sites"), sites && makeTable(["Name", "Certificate", "Valid until"], sites.map(site => [
+        [site.name, makeDetail(site.names.slice(1).join(", "))],
+        [makeStatus(site.status), makeDetail(site.problem)],
+        site.valid_until && describeDate(Date.parse(site.valid_until))])));
+}
+
 function makeBackup(state, nowMs) {
     const { last_ms: lastMs, last_file: file, last_bytes: bytes, proven_ms: provenMs, copied_ms: copiedMs } = state;
     if (!lastMs)
@@ -98,6 +106,7 @@ function showBoard({ deployment, incidents, host, now_ms: nowMs }) {
     patch($("notices"), ...makeNotices(listNotices(deployment, incidents), nowMs));
     patch($("backup"), makeBackup(deployment.duties.backup ?? {}, nowMs));
     showNodes(deployment);
+    showSites(deployment.seen?.sites);
     if (deployment.seen?.members)
         offerNodes(deployment.seen.members.map(({ name }) => name));
     $("span").querySelector("[value='10m']").hidden = !deployment.is_cheap; // a cloud would have two points

@@ -5,8 +5,9 @@ import { describeAge, describeMoment, sentence } from "./words.js";
 
 const NOTICES_MAX = 8;
 const TONES = {
-    good: ["running", "healthy", "current"],
-    bad: ["degraded", "unavailable", "unreachable", "failed", "interrupted", "unknown", "unhealthy", "full"],
+    good: ["running", "healthy", "current", "valid"],
+    bad: ["degraded", "unavailable", "unreachable", "failed", "interrupted", "unknown", "unhealthy", "full",
+          "expired", "failing"],
     idle: ["stopped", "deleted"],
 };
 

@@ -92,6 +92,7 @@ int32_t local_doctor(void *instance, struct memories_call *call, const char *req
     } programs[] = { { "etcd", "etcd-server", "topology consensus" },
                      { "dockerd", "docker.io", "topology swarmed" },
                      { "haproxy", "haproxy", "network.load_balancer" },
+                     { "lego", "lego", "network.domain" },
                      { "memories-server", "memories-server", "the Memories Server" } };
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of doctor");
     if (!document)

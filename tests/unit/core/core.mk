@@ -87,7 +87,8 @@ check_PROGRAMS += %D%/node/test_unit_logs %D%/node/test_units
 %C%_node_test_unit_logs_LDADD = $(unit_libs)
 %C%_node_test_units_LDADD = $(unit_libs)
 
-check_PROGRAMS += %D%/pki/test_pki %D%/pki/test_revocation
+check_PROGRAMS += %D%/pki/test_pki %D%/pki/test_revocation %D%/pki/test_sites
+%C%_pki_test_sites_LDADD = $(unit_libs)
 %C%_pki_test_pki_LDADD = $(unit_libs)
 %C%_pki_test_revocation_LDADD = $(unit_libs)
 
@@ -102,7 +103,8 @@ check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize
 %C%_realize_test_static_ips_LDADD = $(api_test_libs)
 %C%_realize_test_orphans_LDADD = $(api_test_libs)
 
-check_PROGRAMS += %D%/status/test_addresses
+check_PROGRAMS += %D%/status/test_addresses %D%/status/test_site_status
+%C%_status_test_site_status_LDADD = $(unit_libs)
 %C%_status_test_addresses_LDADD = $(unit_libs)
 
 check_PROGRAMS += %D%/record/test_lineage

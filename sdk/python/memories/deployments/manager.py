@@ -211,8 +211,8 @@ class DeploymentManager:
         return self.get_deployment(deployment)
 
     def get_cluster_status(self, deployment: str, *, verify: bool = False) -> Document:
-        """The cluster as its members tell: status, members, and what its topology has, such as leader and term.
-        verify: they compare their data first."""
+        """The cluster as its members tell: status, members, sites, and what its topology has, such as leader and
+        term. verify: they compare their data first."""
         status: Document = self._look("cluster_status", "verify" if verify else "status", encode(deployment))
         return status
 
