@@ -8,7 +8,7 @@ example_configs = \
 	examples/custom-network.yaml \
 	examples/monitoring.yaml
 exampleworkloaddir = $(exampledir)/workloads
-dist_exampleworkload_DATA = examples/workloads/balanced.yaml examples/workloads/postgresql.yaml
+dist_exampleworkload_DATA = examples/workloads/balanced.yaml examples/workloads/domain.yaml examples/workloads/postgresql.yaml
 exampleapplicationdir = $(exampledir)/application
 dist_exampleapplication_DATA = examples/application/memories.yaml
 exampleappdir = $(exampleapplicationdir)/app

@@ -3,7 +3,7 @@
 #     memories deploy examples/workloads/balanced.yaml
 #     memories update site --set workload.environment.GREETING=Welcome
 #
-# For HTTPS, add {port: 443, to: 8080, certificate: "secret:site"} to the balancer's ports, and give --secret site=FILE.
+# For HTTPS, see domain.yaml.
 topology: standalone
 provider: local
 name: site

@@ -13,6 +13,7 @@ include %D%/lib/lib.mk
 include %D%/local/local.mk
 include %D%/server/server.mk
 include %D%/shipping/shipping.mk
+include %D%/sites/sites.mk
 include %D%/ssh/ssh.mk
 include %D%/standalone/standalone.mk
 include %D%/swarm/swarm.mk

@@ -358,7 +358,8 @@ static int32_t make_choices(struct preparation *preparation)
         (!is_machine && check_programs(preparation)) || choose_isolation(preparation) ||
         (is_machine ? check_machine_packages(preparation) : choose_accounts(preparation)))
         return preparation->problem.code;
-    if (addresses_choose(preparation) || balancer_choose(preparation) || joins_choose(preparation))
+    if (balancer_check_sites(preparation) || addresses_choose(preparation) || balancer_choose(preparation) ||
+        joins_choose(preparation))
         return preparation->problem.code;
     return add_notes(preparation);
 }

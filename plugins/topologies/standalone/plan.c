@@ -7,6 +7,7 @@
 #include "plugins/topologies/standalone/balancing.h"
 #include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
+#include "sdk/kit/site_name.h"
 #include "sdk/kit/sites.h"
 
 #define SNAPSHOT_TIMEOUT_S 3600
@@ -18,7 +19,7 @@
 struct wish {
     struct spec *spec;
     json_object *workload; /* NULL: the built-in server */
-    const char *health_path;
+    const char *health_path, *health_host;
     int health_port; /* 0: no health check */
     int ports[PORTS_MAX];
     size_t port_count;
@@ -50,15 +51,33 @@ static int32_t read_ports(struct wish *wish)
     return MEMORIES_OK;
 }
 
+/* A name is read as that of a site. What only a Host can be, such as an address or a name with a port, stays as it is.
+ */
+static int32_t read_health_host(struct wish *wish, const char *typed)
+{
+    static const char where[] = "config.workload.health.host";
+    struct memories_call *call = wish->spec->call;
+    if (!wish->health_path)
+        return plugin_fail(call, MEMORIES_INVALID, where, "add path, or leave host out",
+                           "a check without a path only connects, and sends no Host");
+    wish->health_host = typed;
+    if (gateway_can_send_host(typed) && (strpbrk(typed, ":_") || !typed[strspn(typed, "0123456789.")]))
+        return MEMORIES_OK;
+    int32_t code = site_name_read(call, typed, where, &wish->health_host);
+    if (!code && *wish->health_host == '*')
+        return plugin_fail(call, MEMORIES_INVALID, where, "write a name that it covers", "a wildcard can't be a Host");
+    return code;
+}
+
 static int32_t read_health(struct wish *wish)
 {
     json_object *health = json_get_object(wish->workload, "health");
     if (!health)
         return MEMORIES_OK;
     wish->health_path = json_get_string(health, "path");
-    if (json_get(health, "host") && !wish->health_path)
-        return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.workload.health.host",
-                           "add path, or leave host out", "a check without a path only connects, and sends no Host");
+    int32_t code = json_get(health, "host") ? read_health_host(wish, json_get_string(health, "host")) : MEMORIES_OK;
+    if (code)
+        return code;
     wish->health_port = (int)json_get_int(health, "port", wish->port_count ? wish->ports[0] : 0);
     if (!wish->health_port && !wish->health_path && json_get(health, "start_period_s"))
         return MEMORIES_OK;
@@ -232,7 +251,8 @@ static void add_health(struct wish *wish)
         return;
     wish->spec->failed |= json_set_string(health, "path", wish->health_path);
     wish->spec->failed |= json_set_int(health, "port", wish->health_port);
-    copy(wish, asked, health, "host");
+    if (wish->health_host)
+        wish->spec->failed |= json_set_string(health, "host", wish->health_host);
 }
 
 /* The workload itself decides what it logs. `info` is the default, which nobody may have asked for. */

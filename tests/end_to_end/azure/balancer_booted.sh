@@ -1,5 +1,5 @@
 #!/bin/sh
-# balancer_booted.sh [standalone] [swarm] - booted machines behind Azure's balancer lose no request to a change
+# balancer_booted.sh [standalone] [swarm] [domain] - booted machines behind Azure's balancer lose no request to a change
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/azure.sh"
 . "$srcdir/tests/end_to_end/lib/cloud_balancer.sh"

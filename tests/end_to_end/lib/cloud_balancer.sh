@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # what tests/env.sh, cloud.sh and the test that sources this define
 # cloud_balancer.sh - steady load on a simulated cloud's balancer, while the booted machines behind it are changed
 #
-#     balanced_lives [standalone] [swarm]     without an argument both; after cloud_booted_machines "$@" and start_CLOUD
+#     balanced_lives [standalone] [swarm] [domain]     without an argument all; after cloud_booted_machines "$@" and start_CLOUD
 #
 # The test sources this after its cloud's file, and defines machine_of NODE as for cloud_booted.sh. If the balancer has a DNS name, it
 # also defines address_of NAME, which prints one of its addresses.
@@ -9,6 +9,7 @@
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
+. "$srcdir/tests/end_to_end/lib/acme.sh"
 . "$srcdir/tests/end_to_end/lib/cloud_booted.sh"
 
 # The balancer follows two checks and this lag after a gateway, which is just within the drain.
@@ -181,14 +182,57 @@ END_OF_CONFIG
     gone "$id"
 }
 
+# ---- A domain ----
+
+node_address() { pick 'd["public_ip"]' "$(memories show "$id" --json)"; }
+
+# First on the node alone, then behind a balancer, then alone again.
+balanced_domain() {
+    start_acme $client
+    id=domain
+    cat >"$test_dir/domain.yaml" <<END_OF_CONFIG
+topology: standalone
+provider: $cloud_name
+config:
+  region: $cloud_region
+  update: {watch_s: 0}
+  workload: {directory: $test_dir/shop, command: ["%p/shop", "%a", "8080", one], ports: [8080], health: {path: /}}
+  network:
+    domain: shop.test
+    acme: {directory: "$acme_directory", root: "$acme_root", resolver: "$acme_resolver"}
+END_OF_CONFIG
+    expect 0 memories deploy "$test_dir/domain.yaml" --name $id
+    address=$(node_address)
+    set_records a shop.test "$address"
+    wait_until 150 site_curl shop.test "$address"
+    expect 0 memories stop $id
+    expect 0 memories start $id
+    contains "$(site_curl shop.test "$address")" "$client https"
+    say "the domain is at $address, also after a stop"
+
+    expect 0 memories update $id --set "network.load_balancer={drain_s: $drain_s, ports: []}" \
+        --set 'network.sites=[{names: [new.test]}]'
+    address=$(address_of "$(balancer)")
+    for name in shop.test new.test; do set_records a $name "$address"; done
+    contains "$(site_curl shop.test "$address")" "$client https"
+    wait_until 150 site_curl new.test "$address"
+    say "a second name has got its certificate through the balancer"
+
+    expect 0 memories update $id --set network.load_balancer=false
+    contains "$(site_curl new.test "$(node_address)")" "$client https"
+    say "orders: $(acme_orders)"
+    equal "$(acme_orders)" 2
+    gone $id
+}
+
 balanced_lives() {
-    [ $# -gt 0 ] || set -- standalone swarm
+    [ $# -gt 0 ] || set -- standalone swarm domain
     build_shop "$test_dir/shop/shop"
     cloud_steer settings "{\"balancer_lag_ms\": $lag_ms}"
     for life; do
         case $life in
-        standalone | swarm) "balanced_$life" ;;
-        *) fail "there is no life \"$life\": name standalone or swarm" ;;
+        standalone | swarm | domain) "balanced_$life" ;;
+        *) fail "there is no life \"$life\": name standalone, swarm or domain" ;;
         esac
     done
 }

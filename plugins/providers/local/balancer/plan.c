@@ -1,15 +1,18 @@
 /* plan.c - chooses the balancer's addresses, and turns it into resources; see plan.h */
 #include "plugins/providers/local/balancer/plan.h"
 
+#include <netinet/in.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/gateway.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/notes.h"
+#include "plugins/providers/local/port.h"
 #include "plugins/providers/local/rootless/relay.h"
 
 #define WHERE "config.network.load_balancer"
@@ -36,6 +39,39 @@ static int note_shared_ports(json_object *notes, json_object *ports)
     return 0;
 }
 
+/* Without a balancer, only the firewall's rules tell a provider of gateways. */
+static bool has_sites(json_object *spec)
+{
+    json_object *wanted = json_get(spec, "load_balancer");
+    json_object *rules = json_get(json_get(json_get(spec, "network"), "firewall"), "rules");
+    return wanted ? json_get(wanted, "sites") : json_find(rules, "name", GATEWAY_RULE_PREFIX "443");
+}
+
+static bool is_on_loopback(const struct preparation *preparation)
+{
+    return !preparation->has_namespaces || preparation->has_relays;
+}
+
+int32_t balancer_check_sites(struct preparation *preparation)
+{
+    static const uint16_t ports[] = { 80, 443 };
+    struct problem *problem = &preparation->problem;
+    if (!has_sites(preparation->spec) || !is_on_loopback(preparation))
+        return 0;
+    for (size_t i = 0; i < ARRAY_COUNT(ports); i++) {
+        enum port_state state = port_state(INADDR_LOOPBACK, ports[i]);
+        if (state != PORT_DENIED && state != PORT_TAKEN_EVERYWHERE)
+            continue;
+        port_problem(problem, state, ports[i]);
+        problem_where(problem, "config.network");
+        if (state == PORT_DENIED)
+            problem_hint(problem, "a domain needs it: run as root, or allow it to all users with sysctl "
+                                  "net.ipv4.ip_unprivileged_port_start=80");
+        return problem->code;
+    }
+    return 0;
+}
+
 int32_t balancer_choose(struct preparation *preparation)
 {
     json_object *wanted = json_get_object(preparation->spec, "load_balancer");
@@ -47,9 +83,9 @@ int32_t balancer_choose(struct preparation *preparation)
         return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of addresses");
     char address[BLOCK_TEXT_BYTES];
     block_address_format(block.address + LOCAL_BALANCER_HOST, address);
-    bool is_on_loopback = !preparation->has_namespaces || preparation->has_relays;
     if (balancer_check_program(problem) ||
-        (is_on_loopback && balancer_check_ports(preparation->local, address, json_get(wanted, "ports"), problem))) {
+        (is_on_loopback(preparation) &&
+         balancer_check_ports(preparation->local, address, json_get(wanted, "ports"), problem))) {
         problem_where(problem, WHERE);
         return problem->code;
     }

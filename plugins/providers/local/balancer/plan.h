@@ -4,6 +4,9 @@
 
 #include "plugins/providers/local/prepare.h"
 
+/* Before addresses are chosen: refuses sites whose ports can't be had on this machine, with or without a balancer. */
+int32_t balancer_check_sites(struct preparation *preparation);
+
 /* After all addresses are chosen: fills choices.load_balancer, and refuses a balancer that could not run. */
 int32_t balancer_choose(struct preparation *preparation);
 

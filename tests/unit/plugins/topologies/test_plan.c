@@ -136,7 +136,7 @@ static void check_file(const char *path)
 START_TEST(every_configuration_gives_its_golden_spec)
 {
     static const char *const patterns[] = { "examples/*.yaml", "examples/workloads/balanced.yaml",
-                                            "tests/golden/*.yaml" };
+                                            "examples/workloads/domain.yaml", "tests/golden/*.yaml" };
     size_t seen = 0;
     for (size_t i = 0; i < ARRAY_COUNT(patterns); i++) {
         glob_t found = { 0 };

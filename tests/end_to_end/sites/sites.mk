@@ -1,0 +1,5 @@
+# Domains and their certificates.
+plain_tests += %D%/clouds.sh
+plain_tests += %D%/server.sh
+sanitized_tests += %D%/standalone.sh
+EXTRA_DIST += %D%/named_app.py
