@@ -3,3 +3,4 @@ plain_tests += %D%/clouds.sh
 plain_tests += %D%/server.sh
 sanitized_tests += %D%/standalone.sh
 EXTRA_DIST += %D%/named_app.py
+sanitized_tests += %D%/restore_test.sh
