@@ -4,6 +4,7 @@ import json
 import os
 import re
 import socket
+import ssl
 import statistics
 import subprocess
 import sys
@@ -14,6 +15,9 @@ from pathlib import Path
 
 ROUNDS = 3
 CLIENTS = 32
+SITE_ROUNDS = 9
+HOST = "www.shop.example"
+MAKE_PAIR = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout -"
 TARGET = """
 defaults
     mode http
@@ -37,19 +41,22 @@ def wait_until(condition: Callable[[], object]) -> None:
         time.sleep(0.05)
 
 
-def answers(port: int) -> bool:
-    with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as connection:
-        connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
-        return b" 200 " in connection.recv(100)
+def answers(port: int, scheme: str) -> bool:
+    trusting = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    trusting.check_hostname, trusting.verify_mode = False, ssl.CERT_NONE
+    with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as plain:
+        with trusting.wrap_socket(plain) if scheme == "https" else plain as connection:
+            connection.sendall(f"GET /api HTTP/1.0\r\nHost: {HOST}\r\n\r\n".encode())
+            return b" 200 " in connection.recv(100)
     return False
 
 
 @contextlib.contextmanager
-def running(command: list[str], directory: str, port: int) -> Iterator[int]:
+def running(command: list[str], directory: str, port: int, scheme: str = "http") -> Iterator[int]:
     with subprocess.Popen(command, cwd=directory, env={**os.environ, "TMPDIR": directory},
                           stderr=subprocess.DEVNULL) as process:
         try:
-            wait_until(lambda: answers(port))
+            wait_until(lambda: answers(port, scheme))
             yield process.pid
         finally:
             process.terminate()
@@ -87,11 +94,11 @@ def processor_s(pids: list[int]) -> float:
     return sum(int((thread / "schedstat").read_text().split()[0]) for thread in threads) / 1e9
 
 
-def measure(port: int, pids: list[int], seconds: int) -> tuple[float, float]:
+def measure(port: int, pids: list[int], seconds: int, scheme: str = "http") -> tuple[float, float]:
     """Requests a second, and microseconds of these processes for each."""
     before = processor_s(pids)
     report = subprocess.check_output(["wrk", "-t1", f"-c{CLIENTS}", f"-d{seconds}s", "--timeout", "30s",
-                                      f"http://127.0.0.1:{port}/"], text=True)
+                                      "-H", f"Host: {HOST}", f"{scheme}://127.0.0.1:{port}/api/notes"], text=True)
     count = re.search(r"(\d+) requests in", report)
     if not count or "errors" in report or "Non-2xx" in report:
         sys.exit(report)
@@ -122,11 +129,50 @@ def compare(program: str, protocol: str, target: int, seconds: int) -> None:
         print(f"{protocol:5} the steering process alone: {share:.2%} of a processor, {megabytes:.1f} MB", flush=True)
 
 
+def settings_with_tls(pair: str, thumbprint: str, target: int) -> dict[str, tuple[int, dict[str, object]]]:
+    """For each contender its port, and its settings. Challenges are answered, but nothing is ordered."""
+    route = {"targets": [f"127.0.0.1:{target}"], "certificate": pair}
+    acme = {"directory": f"https://127.0.0.1:{target}/", "email": "nobody@shop.example", "account_key": pair,
+            "thumbprint": thumbprint, "peer_key": thumbprint, "state": thumbprint + ".state", "certificates": []}
+    others = [{**route, "names": [f"{label}.{i}.example" for label in "abc"]} for i in range(31)]
+    port = free_port()
+    contenders: dict[str, tuple[int, dict[str, object]]] = {
+        "a port": (port, {"routes": [{**route, "port": port, "protocol": "http"}]})}
+    wildcard = {**route, "names": ["*.shop.example"], "path": "/api"}
+    for name, routes in ("a site", [{**route, "names": [HOST]}]), ("a wildcard among 32 sites", [*others, wildcard]):
+        port = free_port()
+        sites = {"http_port": free_port(), "https_port": port, "default_certificate": pair, "routes": routes}
+        contenders[name] = port, {"routes": [], "sites": sites, "acme": acme}
+    return contenders
+
+
+def compare_sites(program: str, target: int, seconds: int) -> None:
+    with tempfile.TemporaryDirectory(dir="/tmp") as directory, contextlib.ExitStack() as stack:
+        pair, thumbprint = Path(directory, "pair.pem"), Path(directory, "thumbprint")
+        pair.write_bytes(subprocess.check_output(MAKE_PAIR.split(), stderr=subprocess.DEVNULL))
+        thumbprint.write_text("t" * 43)
+        contenders = {}
+        for name, (port, settings) in settings_with_tls(str(pair), str(thumbprint), target).items():
+            file = Path(directory, f"{port}.json")
+            file.write_text(json.dumps(settings))
+            command = [program, "--ingress", str(file), "--port", "0"]
+            pid = stack.enter_context(running(command, directory, port, "https"))
+            contenders[name] = port, [pid, *children(pid)]
+        rounds = [[measure(*each, seconds, "https")[1] for each in contenders.values()] for _ in range(SITE_ROUNDS)]
+        for i, name in enumerate(contenders):
+            cost = statistics.median(costs[i] for costs in rounds)
+            ratio = statistics.median(costs[i] / costs[0] for costs in rounds)
+            print(f"https {name:32} {cost:6.1f} µs each, {ratio:.2f} times that of a port", flush=True)
+
+
 def main() -> None:
-    target = free_port()
+    program, seconds, target = os.path.abspath(sys.argv[1]), int(sys.argv[2]), free_port()
     with haproxy(TARGET.format(port=target), target):
-        for protocol in "http", "auto", "tcp":
-            compare(os.path.abspath(sys.argv[1]), protocol, target, int(sys.argv[2]))
+        for subject in sys.argv[3:] or ("http", "auto", "tcp", "sites"):
+            if subject == "sites":
+                compare_sites(program, target, seconds)
+            else:
+                compare(program, subject, target, seconds)
 
 
 if __name__ == "__main__":
