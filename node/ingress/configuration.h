@@ -11,7 +11,7 @@
 
 /* What HAProxy's file is written from. */
 struct blueprint {
-    struct settings *settings;
+    const struct settings *settings;
     int listeners[INGRESS_PORTS_MAX]; /* of each port */
     const char *proxy_from;           /* an IP address, or NULL */
     unsigned long open_files;         /* that a process may have; at least INGRESS_OPEN_FILES_MIN */

@@ -50,7 +50,8 @@ static int write_files(const char *directory, const struct blueprint *blueprint,
     return haproxy_write_file(directory, CONFIGURATION_FILE, &configuration, problem);
 }
 
-static int explain_refusal(const struct generation *generation, struct settings *settings, struct problem *problem)
+static int explain_refusal(const struct generation *generation, const struct settings *settings,
+                           struct problem *problem)
 {
     AUTO_BUFFER struct buffer messages = { 0 };
     read_messages(generation, &messages);

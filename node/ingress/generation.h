@@ -41,8 +41,7 @@ struct course {
     bool is_closing; /* HTTP clients are told to close their connections */
 };
 
-/* `lineups`: as in ingress_write_configuration. The problem is fit for anybody; HAProxy's own words go to the log. A
- * failure may give names of the settings a fault (pairs_blame). */
+/* `lineups`: as in ingress_write_configuration. The problem is fit for anybody; HAProxy's own words go to the log. */
 int generation_start(const char *program, const struct blueprint *blueprint, const struct lineup *lineups,
                      struct generation **generation, struct problem *problem);
 

@@ -1,18 +1,22 @@
 /* pairs.c - chooses, writes and renews certificates; see pairs.h */
 #include "node/ingress/pairs.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/gateway/haproxy.h"
+#include "common/service/program/scratch.h"
 #include "common/service/support/failure.h"
 #include "node/ingress/runtime.h"
 #include "node/ingress/site_rules.h"
 
 #define DEFAULT_PAIR_FILE "default.pem"
 #define NAME_PAIR_FILE "name-%zu.pem"
+#define TRIED_PAIR_FILE "tried.pem"
 #define FILE_NAME_BYTES 32
 #define FILES_MAX (GATEWAY_ROUTES_MAX + 1 + GATEWAY_NAMES_MAX)
 #define COMMAND_BYTES_MAX 15000 /* it has to fit one buffer of HAProxy */
@@ -26,25 +30,74 @@ struct pair_file {
     unsigned public_port; /* 0 for those of the sites */
 };
 
-static bool is_offered(const struct site_name *name, const char *pair)
+static int write_text(const char *directory, const char *name, const char *text, struct problem *problem)
 {
-    return name->offered && !strcmp(name->offered, pair);
+    AUTO_BUFFER struct buffer content = { 0 };
+    buffer_add(&content, text);
+    return haproxy_write_file(directory, name, &content, problem);
 }
 
-int pairs_choose(struct settings *settings, const struct settings *former, struct problem *problem)
+static int start_with_offer(struct haproxy *haproxy, const struct site_name *name, struct problem *problem)
+{
+    static const char configuration[] = "global\n    maxconn 16\n    nbthread 1\n"
+                                        "defaults\n    timeout client 1m\n"
+                                        "frontend trial\n    bind unix@trial.sock ssl crt " TRIED_PAIR_FILE "\n";
+    if (write_text(haproxy->directory, TRIED_PAIR_FILE, name->offered, problem) ||
+        write_text(haproxy->directory, CONFIGURATION_FILE, configuration, problem))
+        return problem->status;
+    return haproxy_start(haproxy, NULL, 0, problem);
+}
+
+/* In an HAProxy of its own: one for all sites would not start with a bad pair, and a running 3.0 may drop a client's
+ * connection when it refuses one. A refusal is a fault of the name, and no failure. */
+static int try_offer(const char *program, struct site_name *name, struct problem *problem)
+{
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC | O_NONBLOCK))
+        return FAIL(problem, "can't open a pipe: %m");
+    AUTO_FD int reading = ends[0], writing = ends[1];
+    struct scratch scratch = { 0 };
+    struct haproxy haproxy = { .program = program, .directory = scratch.path, .messages = writing };
+    bool has_started = !scratch_ensure(&scratch, problem) && !start_with_offer(&haproxy, name, problem);
+    haproxy_kill(&haproxy);
+    scratch_remove(&scratch);
+    if (has_started)
+        return 0;
+    char messages[PIPE_BUF] = "";
+    if (read(reading, messages, sizeof messages - 1) > 0)
+        fputs(messages, stderr);
+    if (!strstr(messages, TRIED_PAIR_FILE))
+        return problem->status;
+    name->fault = refused;
+    return 0;
+}
+
+/* Returns whether one of the others was offered the same pair. */
+static bool copy_verdict(struct site_name *name, const struct site_name *others, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (others[i].offered && !strcmp(others[i].offered, name->offered)) {
+            name->fault = others[i].fault ? refused : NULL;
+            return true;
+        }
+    }
+    return false;
+}
+
+int pairs_choose(const char *program, struct settings *settings, const struct settings *former, struct problem *problem)
 {
     for (size_t i = 0; i < settings->sites.name_count; i++) {
         struct site_name *name = &settings->sites.names[i];
         const struct site_name *was = sites_find_name(&former->sites, name->name);
         if (!name->is_own)
             name->offered = acme_find_pair(&settings->acme, name->name);
-        if (was && was->fault == refused && is_offered(name, was->offered))
-            name->fault = refused;
+        bool is_new = name->offered && !name->fault && !copy_verdict(name, settings->sites.names, i) &&
+                      !copy_verdict(name, former->sites.names, former->sites.name_count);
+        if (is_new && try_offer(program, name, problem))
+            return problem->status;
         if (name->offered && !name->fault)
             name->pair = name->offered;
-        else if (!was || !was->pair || is_offered(name, was->pair))
-            name->pair = NULL;
-        else if (!(name->pair = arena_copy(&settings->arena, was->pair, strlen(was->pair))))
+        else if (was && was->pair && !(name->pair = arena_copy(&settings->arena, was->pair, strlen(was->pair))))
             return problem_no_memory(problem);
     }
     return 0;
@@ -56,14 +109,6 @@ bool pairs_have_fault(const struct sites *sites, struct problem *problem)
         if (name->fault)
             return FAIL(problem, "the certificate of %s is not in force: %s", name->name, name->fault);
     return false;
-}
-
-size_t pairs_count_faults(const struct sites *sites)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < sites->name_count; i++)
-        count += sites->names[i].fault != NULL;
-    return count;
 }
 
 static struct pair_file file_of_name(const struct sites *sites, size_t index)
@@ -109,12 +154,9 @@ int pairs_write(const char *directory, const struct settings *settings, struct l
                 struct problem *problem)
 {
     struct pair_file files[FILES_MAX];
-    for (size_t i = list_files(settings, files); i--;) {
-        AUTO_BUFFER struct buffer text = { 0 };
-        buffer_add(&text, files[i].text);
-        if (haproxy_write_file(directory, files[i].name, &text, problem))
+    for (size_t i = list_files(settings, files); i--;)
+        if (write_text(directory, files[i].name, files[i].text, problem))
             return problem->status;
-    }
     for (size_t i = 0; i < settings->sites.name_count; i++)
         loaded->digests[i] = digest_of(&settings->sites.names[i]);
     return write_list(directory, &settings->sites, problem);
@@ -129,27 +171,14 @@ void pairs_remove(const char *directory, const struct settings *settings)
             unlink(path);
 }
 
-static int blame_file(struct sites *sites, const struct pair_file *file, struct problem *problem)
-{
-    if (file->public_port)
-        return FAIL(problem, "HAProxy refuses the certificate of port %u: " DEMANDS, file->public_port);
-    if (file->text == sites->default_pair)
-        return FAIL(problem, "HAProxy refuses the default certificate of the sites: " DEMANDS);
-    for (size_t i = 0; i < sites->name_count; i++)
-        if (is_offered(&sites->names[i], file->text))
-            sites->names[i].fault = refused;
-    return FAIL(problem, "HAProxy refuses the certificate of a site: " DEMANDS);
-}
-
-void pairs_blame(struct settings *settings, const char *messages, struct problem *problem)
+void pairs_blame(const struct settings *settings, const char *messages, struct problem *problem)
 {
     struct pair_file files[FILES_MAX];
-    for (size_t i = 0, count = list_files(settings, files); i < count; i++) {
-        if (strstr(messages, files[i].name)) {
-            blame_file(&settings->sites, &files[i], problem);
-            return;
-        }
-    }
+    if (strstr(messages, DEFAULT_PAIR_FILE))
+        FAIL(problem, "HAProxy refuses the default certificate of the sites: " DEMANDS);
+    for (size_t i = list_files(settings, files); i--;)
+        if (files[i].public_port && strstr(messages, files[i].name))
+            FAIL(problem, "HAProxy refuses the certificate of port %u: " DEMANDS, files[i].public_port);
 }
 
 static bool run_and_expect(const char *directory, const struct buffer *command, const char *words)

@@ -17,8 +17,9 @@ struct loaded_pairs {
     uint64_t digests[GATEWAY_NAMES_MAX];
 };
 
-/* Sets each name's `pair`. `former` may be the same settings. */
-int pairs_choose(struct settings *settings, const struct settings *former, struct problem *problem);
+/* Sets each name's `pair`, after HAProxy's `program` has tried those that are new. */
+int pairs_choose(const char *program, struct settings *settings, const struct settings *former,
+                 struct problem *problem);
 
 /* Whether a name can't have the pair that is meant for it. `problem` then says why. */
 bool pairs_have_fault(const struct sites *sites, struct problem *problem);
@@ -28,12 +29,10 @@ int pairs_write(const char *directory, const struct settings *settings, struct l
                 struct problem *problem);
 void pairs_remove(const char *directory, const struct settings *settings);
 
-/* After HAProxy has not started, with these messages. If a pair is the cause, `problem` says so afterwards; if that
- * was offered for a name, the name gets a fault, and it is worth choosing and starting again. */
-void pairs_blame(struct settings *settings, const char *messages, struct problem *problem);
-size_t pairs_count_faults(const struct sites *sites);
+/* After HAProxy has not started, with these messages. If a pair is the cause, `problem` says so afterwards. */
+void pairs_blame(const struct settings *settings, const char *messages, struct problem *problem);
 
-/* For a running HAProxy with the same names. False if it has not taken all: only a new one tells why. */
+/* For a running HAProxy with the same names. False if it has not taken all. */
 bool pairs_renew(const char *directory, const struct sites *sites, struct loaded_pairs *loaded);
 
 #endif

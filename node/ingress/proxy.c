@@ -110,20 +110,6 @@ static const struct backend *find_checked_alike(const struct proxy *proxy, const
     return figures_find(&newest(proxy)->figures, former->id);
 }
 
-/* HAProxy ends at the first certificate that it refuses. If that is a site's, the others must not suffer. */
-static int start_generation(const struct proxy *proxy, const struct blueprint *blueprint, const struct lineup *lineups,
-                            struct generation **generation, struct problem *problem)
-{
-    struct settings *settings = blueprint->settings;
-    for (;;) {
-        size_t faults = pairs_count_faults(&settings->sites);
-        if (!generation_start(proxy->program, blueprint, lineups, generation, problem))
-            return 0;
-        if (pairs_count_faults(&settings->sites) == faults || pairs_choose(settings, &proxy->settings, problem))
-            return problem->status;
-    }
-}
-
 /* It begins with the servers that have passed the same check in the one before it, so that no request waits. */
 static int add_generation(struct proxy *proxy, const struct blueprint *blueprint, struct problem *problem)
 {
@@ -137,7 +123,7 @@ static int add_generation(struct proxy *proxy, const struct blueprint *blueprint
     for (size_t i = 0; i < settings->route_count; i++)
         if (line_up(&wanted[i], find_checked_alike(proxy, &settings->routes[i]), &arena, &lineups[i], problem))
             return problem->status;
-    if (start_generation(proxy, blueprint, lineups, &generation, problem))
+    if (generation_start(proxy->program, blueprint, lineups, &generation, problem))
         return problem->status;
     if (proxy->generation_count == GENERATIONS_MAX) {
         ingress_log("closes %u connections that are older than the last %d changes of its routes",
@@ -162,7 +148,7 @@ int proxy_apply(struct proxy *proxy, struct settings *settings, struct problem *
     uint64_t shape;
     blueprint.settings = settings;
     if (open_listeners(proxy, &blueprint, problem) || find_shape(&blueprint, &shape, problem) ||
-        pairs_choose(settings, &proxy->settings, problem) ||
+        pairs_choose(proxy->program, settings, &proxy->settings, problem) ||
         (!update_in_place(proxy, settings, shape) && add_generation(proxy, &blueprint, problem))) {
         close_listeners(&blueprint, &proxy->settings);
         return problem->status;

@@ -249,12 +249,12 @@ class Certificates(SitesCase):
             self.assertIn("of d.test", self.settle())
             self.own("d", "second")
             self.assertIsNone(self.settle())
-            self.assertEqual(self.gateway.children(), first)
             for text in mismatched, "":
                 self.gateway.write("a", text)
                 self.assertIn("of a.test", self.settle())
                 self.assert_shows("a.test", "first")
                 self.assert_shows("c.test", "second")
+        self.assertEqual(self.gateway.children(), first)
 
 
 if __name__ == "__main__":
