@@ -50,7 +50,7 @@ upward_includes() {
     rule "set-id programs must not obey their caller's environment: secure_getenv" \
         "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/terminal/screen\.c:')"
     rule "a folder uses only those below it in docs/architecture.md" "$(
-        for top in common core agent server/worker; do includes $top | upward_includes $top; done
+        for top in common core agent node server/worker; do includes $top | upward_includes $top; done
         includes server | grep -v '^server/worker/' | upward_includes server)"
     # The library, the plugins and the command don't link common/service.
     base='common/(base|product)'

@@ -108,10 +108,10 @@ static int start(struct run *run)
     const struct spawn spawn = {
         .program = child->arguments[0],
         .arguments = child->arguments,
-        .environment = child->has_own_environment ? spawn_own_environment(&own) : NULL,
+        .environment = child->has_own_environment ? spawn_own_environment(&own) : child->environment,
         .input = child->given ? given : child->input,
         .output = is_read ? output : run->file,
-        .errors = is_read ? messages : run->file,
+        .errors = is_read ? (child->joins_errors ? output : messages) : run->file,
         .apart = child->is_unattended ? POSIX_SPAWN_SETSID : POSIX_SPAWN_SETPGROUP,
     };
     return spawn_start(&spawn, &run->pid);

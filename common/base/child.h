@@ -27,6 +27,8 @@ struct child {
     int64_t timeout_ms;       /* from its start; 0: no limit */
     int64_t deadline_ms;      /* by clock_monotonic_ms, even if it has not had its turn; 0: none */
     bool has_own_environment; /* see spawn_own_environment; false: it gets the user's, as ssh has to */
+    char *const *environment; /* instead of either; or NULL */
+    bool joins_errors;        /* its standard error goes where its standard output does */
     /* It has no terminal, and is over when it exits, even if a daemon that it leaves holds its output open. Until then
      * it dies with this process. */
     bool is_unattended;

@@ -1,8 +1,8 @@
 /*
  * acme.h - gets and renews the certificates of a gateway's sites (docs/gateway-certificates.md)
  *
- * A thread does all that waits: for DNS, for peers, for the authority. The gateway's loop gives it the settings, and
- * takes the pairs of chain and key.
+ * Threads do all that waits: for DNS, for peers, for the authority. The gateway's loop gives them the settings, and
+ * takes the pairs of chain and key. Only acme_write_offer may be called by other threads than the loop's.
  */
 #ifndef NODE_ACME_ACME_H
 #define NODE_ACME_ACME_H
@@ -11,8 +11,29 @@
 
 struct acme;
 
-/* Adds the pairs that serve now to settings that were just read, and continues the digest with both. */
+/* NULL if memory runs out. */
+struct acme *acme_new(void);
+/* Ends the orders that are under way. It may be NULL. */
+void acme_free(struct acme *acme);
+
+/* Adds the pairs that serve now to the settings, and continues the digest with both. */
 int acme_supply(struct acme *acme, struct acme_settings *settings, struct arena *arena, uint64_t *digest,
                 struct problem *problem);
+
+/* Whether acme_supply would give these settings other pairs now. */
+bool acme_has_new_pairs(struct acme *acme, const struct acme_settings *settings);
+
+/* To be called in each round, with the settings that are in force. What fails is tried again by the next call. */
+int acme_follow(struct acme *acme, const struct acme_settings *settings, struct problem *problem);
+
+/* Whether there are settings, and each of their certificates is here or the peers were asked for it. */
+bool acme_has_asked_peers(struct acme *acme);
+
+/* Add items of "certificates" in /status, after a comma unless the text is empty. */
+void acme_write_status(struct acme *acme, struct buffer *text);
+void acme_write_own_status(const struct text_list *names, const char *pair, const char *fault, struct buffer *text);
+
+/* For a peer's request, whose path has this end behind OFFER_PATH. False if there is no answer to it. */
+bool acme_write_offer(struct acme *acme, const char *question, struct buffer *text);
 
 #endif

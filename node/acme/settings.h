@@ -36,6 +36,7 @@ struct acme_settings {
     struct text_list addresses;
     struct wanted_certificate *certificates;
     size_t certificate_count;
+    uint64_t pairs_digest;
 };
 
 /* The member may be absent. All that the settings point to is in the arena. The problem quotes no file. */
@@ -46,8 +47,8 @@ int acme_settings_read(const struct json_member *member, struct arena *arena, st
 int acme_read_names(const struct json_member *member, struct arena *arena, struct text_list *names,
                     struct problem *problem);
 
-/* The chain and key that serve this name, as PEM, once acme_supply has added them; NULL if there are none. Names with
- * the same pair get the same pointer. A former pair may also cover names that another one serves. */
+/* The chain and key that serve this name, as PEM, once acme_supply has added them; NULL if there are none.
+ * A former pair may also cover names that another one serves. */
 const char *acme_find_pair(const struct acme_settings *settings, const char *name);
 
 #endif

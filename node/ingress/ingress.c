@@ -25,6 +25,7 @@ struct ingress {
     bool has_sigterm;
     struct proxy proxy;
     struct watch watch;
+    struct acme *acme;
     struct control control;
     struct status status;
     struct report report;
@@ -36,6 +37,8 @@ static int start(struct ingress *ingress, const char *address, long port, struct
     const struct ingress_options *options = ingress->options;
     if (proxy_init(&ingress->proxy, address, options->proxy_from, problem))
         return problem->status;
+    if (!(ingress->acme = ingress->status.acme = acme_new()))
+        return problem_no_memory(problem);
     if ((ingress->signals = signalfd(-1, &ingress->daemon.signals, SFD_NONBLOCK | SFD_CLOEXEC)) < 0)
         return FAIL(problem, "can't wait for signals: %m");
     status_publish(&ingress->status, &ingress->report);
@@ -58,6 +61,14 @@ static void log_changes(const struct traffic *former, const struct traffic *traf
     }
 }
 
+/* Returns whether those that the peers have are in force. */
+static bool attend_certificates(struct ingress *ingress)
+{
+    const struct settings *settings = &ingress->proxy.settings;
+    bool has_asked = !settings->acme.digest || acme_has_asked_peers(ingress->acme);
+    return status_publish_certificates(&ingress->status, settings) && has_asked;
+}
+
 /* The status is published before a command is answered, so that whoever has the answer sees its effect. */
 static int run_round(struct ingress *ingress, struct problem *problem)
 {
@@ -65,13 +76,13 @@ static int run_round(struct ingress *ingress, struct problem *problem)
     struct phase *phase = &report->phase;
     const struct traffic former = report->traffic;
     if (!ingress->proxy.is_closed)
-        watch_attend(&ingress->watch, &ingress->proxy);
+        watch_attend(&ingress->watch, &ingress->proxy, ingress->acme);
     if (proxy_attend(&ingress->proxy, control_holds(&ingress->control), phase_is_draining(phase), &report->traffic,
                      problem))
         return problem->status;
     if (!ingress->proxy.is_closed)
         log_changes(&former, &report->traffic);
-    phase->has_settings = ingress->proxy.settings.digest;
+    phase->has_settings |= attend_certificates(ingress) && ingress->proxy.settings.digest;
     phase_advance(phase, &report->traffic);
     memcpy(report->message, ingress->watch.refusal.message, sizeof report->message);
     status_publish(&ingress->status, report);
@@ -144,6 +155,8 @@ int ingress_run(const struct ingress_options *options, const char *address, long
     proxy_clear(&ingress.proxy);
     daemon_stop(&ingress.daemon);
     daemon_clear(&ingress.daemon);
+    acme_free(ingress.acme);
+    buffer_clear(&ingress.status.certificates);
     cleanup_fd(&ingress.signals);
     if (!status)
         ingress_log("the gateway has ended");

@@ -10,10 +10,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/program/sockets.h"
-#include "common/service/program/text_file.h"
-#include "node/ingress/dns.h"
+#include "node/acme/lookup.h"
 
-#define DNS_PORT 53
 #define DOCKER_DNS "127.0.0.11"
 #define ASK_EVERY_MS 150
 #define ASK_UNKNOWN_EVERY_MS 500 /* such questions may leave the machine */
@@ -31,23 +29,6 @@ static struct name *find(const struct names *names, const char *host)
 const struct name *names_find(const struct names *names, const char *host)
 {
     return find(names, host);
-}
-
-/* The first server of /etc/resolv.conf; without one, that of this machine, as in resolv.conf(5). */
-static struct endpoint find_system_server(void)
-{
-    struct endpoint server = { .host = "127.0.0.1", .port = DNS_PORT };
-    struct problem ignored;
-    AUTO_FREE char *text = NULL;
-    if (text_file_read("/etc/resolv.conf", &text, &ignored))
-        return server;
-    for (char *rest = text, address[INET6_ADDRSTRLEN]; rest;) {
-        if (sscanf(strsep(&rest, "\n"), "nameserver %45s", address) == 1 && socket_is_address(address)) {
-            snprintf(server.host, sizeof server.host, "%s", address);
-            break;
-        }
-    }
-    return server;
 }
 
 static bool is_name(const struct endpoint *endpoint)
@@ -78,7 +59,7 @@ int names_set(struct names *names, const struct settings *settings, struct probl
     if (!items)
         return problem_no_memory(problem);
     *names = (struct names){ .fd = -1, .items = items };
-    names->server = settings->resolver.port ? settings->resolver : find_system_server();
+    names->server = settings->resolver.port ? settings->resolver : lookup_system_server();
     for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
          route++)
         for (const struct target *target = route->targets; target < route->targets + route->target_count; target++)
@@ -161,7 +142,7 @@ static bool take_answers(struct names *names)
         if (length < 0)
             break;
         for (struct name *name = names->items; name < names->items + names->count; name++) {
-            if (!dns_read_answer(name->host, message, (size_t)length, &answer) || !is_news(name, answer.id))
+            if (!dns_read_answer(name->host, ns_t_a, message, (size_t)length, &answer) || !is_news(name, answer.id))
                 continue;
             name->answered_id = answer.id;
             name->silent_since_ms = 0;
@@ -177,7 +158,7 @@ static bool take_answers(struct names *names)
 static void ask(struct names *names, struct name *name, int64_t now_ms)
 {
     uint8_t query[DNS_QUERY_BYTES_MAX];
-    size_t length = dns_write_query(name->host, ++name->asked_id, query);
+    size_t length = dns_write_query(name->host, ns_t_a, ++name->asked_id, query);
     name->asked_ms = now_ms;
     if (!name->silent_since_ms)
         name->silent_since_ms = now_ms;

@@ -5,7 +5,7 @@
 #include "node/ingress/traffic.h"
 
 enum state {
-    STATE_WAITING, /* for its first settings */
+    STATE_WAITING, /* for its first settings, and for the certificates that its peers have */
     STATE_SERVING,
     STATE_DRAINING,
     STATE_DRAINED,

@@ -164,6 +164,19 @@ int proxy_apply(struct proxy *proxy, struct settings *settings, struct problem *
     return 0;
 }
 
+int proxy_renew(struct proxy *proxy, struct problem *problem)
+{
+    const struct settings former = proxy->settings;
+    struct sites *sites = &proxy->settings.sites;
+    for (size_t i = 0; i < sites->name_count; i++)
+        if (!sites->names[i].is_own)
+            sites->names[i].fault = NULL;
+    if (pairs_choose(proxy->program, &proxy->settings, &former, problem))
+        return problem->status;
+    return update_in_place(proxy, &proxy->settings, proxy->shape) ? 0
+                                                                  : add_generation(proxy, &proxy->blueprint, problem);
+}
+
 static int restart_if_failed(struct proxy *proxy, struct problem *problem)
 {
     struct generation *generation = newest(proxy);

@@ -30,6 +30,9 @@ void proxy_clear(struct proxy *proxy);
 /* Puts the settings in force and takes them over. After a failure they stay the caller's, and the former ones go on. */
 int proxy_apply(struct proxy *proxy, struct settings *settings, struct problem *problem);
 
+/* After the settings in force were given other pairs for their sites. */
+int proxy_renew(struct proxy *proxy, struct problem *problem);
+
 /* To be called several times a second, and when names have changed. Fails only if HAProxy can't be kept running. */
 int proxy_attend(struct proxy *proxy, bool are_targets_held, bool is_closing, struct traffic *traffic,
                  struct problem *problem);

@@ -1,9 +1,10 @@
-/* status.c - /healthz and /status, see status.h */
+/* status.c - /healthz, /status and the route for peers, see status.h */
 #include "node/ingress/status.h"
 
 #include <inttypes.h>
 
 #include "common/base/clock.h"
+#include "node/acme/offer.h"
 
 #define REQUEST_TIMEOUT_MS 10000
 
@@ -20,6 +21,64 @@ void status_publish(struct status *status, const struct report *report)
     pthread_mutex_lock(&status->lock);
     status->report = *report;
     pthread_mutex_unlock(&status->lock);
+}
+
+static bool is_same_text(const char *one, const char *other)
+{
+    return one && other ? !strcmp(one, other) : one == other;
+}
+
+/* One item for all names that have the same pair. */
+static void write_own_certificates(const struct sites *sites, struct buffer *text)
+{
+    bool is_told[GATEWAY_NAMES_MAX] = { false };
+    const char *items[GATEWAY_NAMES_MAX];
+    for (size_t i = 0; i < sites->name_count; i++) {
+        const struct site_name *first = &sites->names[i];
+        struct text_list names = { items, 0 };
+        if (!first->is_own || is_told[i])
+            continue;
+        for (size_t k = i; k < sites->name_count; k++) {
+            const struct site_name *name = &sites->names[k];
+            if (name->is_own && is_same_text(name->pair, first->pair) && is_same_text(name->fault, first->fault)) {
+                items[names.count++] = name->name;
+                is_told[k] = true;
+            }
+        }
+        acme_write_own_status(&names, first->pair, first->fault, text);
+    }
+}
+
+bool status_publish_certificates(struct status *status, const struct settings *settings)
+{
+    AUTO_BUFFER struct buffer text = { 0 };
+    acme_write_status(status->acme, &text);
+    write_own_certificates(&settings->sites, &text);
+    if (text.failed || acme_has_new_pairs(status->acme, &settings->acme))
+        return false;
+    pthread_mutex_lock(&status->lock);
+    const struct buffer former = status->certificates;
+    status->certificates = text;
+    text = former;
+    pthread_mutex_unlock(&status->lock);
+    return true;
+}
+
+static void add_certificates(struct status *status, struct buffer *text)
+{
+    pthread_mutex_lock(&status->lock);
+    if (status->certificates.length)
+        buffer_printf(text, ",\"certificates\":[%s]", status->certificates.data);
+    pthread_mutex_unlock(&status->lock);
+}
+
+static int answer_peer(struct request *request)
+{
+    const struct status *status = request->context;
+    if (!acme_write_offer(status->acme, request->argument, &request->answer))
+        return problem_set(&request->problem, 404, "not_found", "this gateway orders no such certificate");
+    request->content_type = "text/plain";
+    return 0;
 }
 
 static int answer_health(struct request *request)
@@ -45,7 +104,9 @@ static int answer_status(struct request *request)
             buffer_printf(text, "\"site\":\"%s\",", route->site);
         buffer_printf(text, "\"targets\":%u,\"working\":%u,\"held\":%u}", route->targets, route->working, route->held);
     }
-    buffer_add(text, "]}");
+    buffer_add(text, "]");
+    add_certificates(request->context, text);
+    buffer_add(text, "}");
     return 0;
 }
 
@@ -54,6 +115,7 @@ int status_serve(struct status *status, struct daemon *daemon, struct problem *p
     static const struct route probes[] = {
         { .method = "GET", .path = GATEWAY_CHECK_PATH, .answer = answer_health },
         { .method = "GET", .path = GATEWAY_STATUS_PATH, .answer = answer_status },
+        { .method = "GET", .path = OFFER_PATH "*", .answer = answer_peer },
         { 0 },
     };
     static const struct route *const none[] = { NULL };

@@ -1,15 +1,18 @@
-/* status.h - the port on which the gateway tells a balancer its health, and memories its state */
+/* status.h - the port on which the gateway tells a balancer its health, memories its state, and peers its chains */
 #ifndef NODE_INGRESS_STATUS_H
 #define NODE_INGRESS_STATUS_H
 
 #include <pthread.h>
 
 #include "common/service/program/daemon.h"
+#include "node/acme/acme.h"
 #include "node/ingress/phase.h"
 
 /* The requests have threads of their own, so a check is answered even while HAProxy is being started. */
 struct status {
+    struct acme *acme;
     pthread_mutex_t lock;
+    struct buffer certificates; /* the items of the list, as JSON */
     struct report {
         struct phase phase;
         struct traffic traffic;
@@ -21,5 +24,8 @@ struct status {
 int status_serve(struct status *status, struct daemon *daemon, struct problem *problem);
 
 void status_publish(struct status *status, const struct report *report);
+
+/* Returns false, and leaves the former ones, while a certificate has come that is not in force yet. */
+bool status_publish_certificates(struct status *status, const struct settings *settings);
 
 #endif

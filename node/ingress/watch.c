@@ -44,12 +44,24 @@ static void apply(struct watch *watch, struct proxy *proxy, struct settings *set
     watch->retry_ms = clock_monotonic_ms() + watch->retry_pause_ms;
 }
 
+/* Renewals go on while the file is refused. */
+static void renew(struct proxy *proxy, struct acme *acme)
+{
+    struct settings *settings = &proxy->settings;
+    struct problem problem;
+    if (acme_has_new_pairs(acme, &settings->acme) &&
+        (acme_supply(acme, &settings->acme, &settings->arena, &settings->digest, &problem) ||
+         proxy_renew(proxy, &problem)))
+        ingress_log("can't put a new certificate in force: %s", problem.message);
+}
+
 /* The files are small, so they are simply read. That works however they are replaced, and on any file system. */
-void watch_attend(struct watch *watch, struct proxy *proxy)
+void watch_attend(struct watch *watch, struct proxy *proxy, struct acme *acme)
 {
     struct settings settings;
     struct problem problem;
-    if (settings_read(watch->path, &settings, &problem)) {
+    if (settings_read(watch->path, &settings, &problem) ||
+        acme_supply(acme, &settings.acme, &settings.arena, &settings.digest, &problem)) {
         refuse(watch, &problem);
         watch->refused_digest = 0;
     } else if (settings.digest == proxy->settings.digest) {
@@ -58,4 +70,7 @@ void watch_attend(struct watch *watch, struct proxy *proxy)
         apply(watch, proxy, &settings);
     }
     settings_clear(&settings);
+    renew(proxy, acme);
+    if (acme_follow(acme, &proxy->settings.acme, &problem))
+        refuse(watch, &problem);
 }

@@ -2,6 +2,7 @@
 #ifndef NODE_INGRESS_WATCH_H
 #define NODE_INGRESS_WATCH_H
 
+#include "node/acme/acme.h"
 #include "node/ingress/proxy.h"
 
 /* At first all zero, but for the path. */
@@ -12,6 +13,6 @@ struct watch {
     int64_t retry_ms, retry_pause_ms; /* what the proxy has refused may work later, as when a port was in use */
 };
 
-void watch_attend(struct watch *watch, struct proxy *proxy);
+void watch_attend(struct watch *watch, struct proxy *proxy, struct acme *acme);
 
 #endif

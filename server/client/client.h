@@ -7,8 +7,8 @@
 #ifndef SERVER_CLIENT_CLIENT_H
 #define SERVER_CLIENT_CLIENT_H
 
+#include "common/service/http/reply.h"
 #include "common/service/support/problem.h"
-#include "server/client/reply.h"
 
 struct client;
 

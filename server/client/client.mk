@@ -1,1 +1,1 @@
-server_sources += %D%/client.c %D%/client.h %D%/reply.c %D%/reply.h
+server_sources += %D%/client.c %D%/client.h

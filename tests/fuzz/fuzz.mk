@@ -190,6 +190,21 @@ tests_fuzz_fuzz_dns_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_dns_LDADD = $(ingress_libs)
 endif
 
+# What a node's gateway reads of certificates: from its disk, its peers and lego
+EXTRA_DIST += tests/fuzz/corpus-acme
+check_PROGRAMS += tests/fuzz/replay_acme
+tests_fuzz_replay_acme_SOURCES = tests/fuzz/fuzz_acme.c tests/fuzz/replay.c
+tests_fuzz_replay_acme_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-acme"'
+tests_fuzz_replay_acme_CFLAGS = $(service_cflags)
+tests_fuzz_replay_acme_LDADD = $(ingress_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_acme
+tests_fuzz_fuzz_acme_SOURCES = tests/fuzz/fuzz_acme.c
+tests_fuzz_fuzz_acme_CFLAGS = $(service_cflags)
+tests_fuzz_fuzz_acme_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_acme_LDADD = $(ingress_libs)
+endif
+
 # What the worker reads from a STAC API
 EXTRA_DIST += tests/fuzz/corpus-stac
 if HAVE_GDAL

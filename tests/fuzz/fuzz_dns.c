@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "node/ingress/dns.h"
+#include "node/acme/dns.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -11,14 +11,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static struct dns_answer answer;
     for (size_t length = 1; length <= size; length++) {
         AUTO_FREE uint8_t *part = malloc(length);
-        if (part && dns_read_answer("shop", memcpy(part, data, length), length, &answer) &&
+        if (part && dns_read_answer("shop", ns_t_a, memcpy(part, data, length), length, &answer) &&
             answer.count * sizeof *answer.addresses > length)
             abort();
     }
     AUTO_FREE char *name = strndup((const char *)data, size);
     uint8_t query[DNS_QUERY_BYTES_MAX];
-    size_t length = name ? dns_write_query(name, 1, query) : 0;
-    if (length && dns_read_answer(name, query, length, &answer))
+    size_t length = name ? dns_write_query(name, ns_t_a, 1, query) : 0;
+    if (length && dns_read_answer(name, ns_t_a, query, length, &answer))
         abort();
     return 0;
 }

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/client/reply.h"
+#include "common/service/http/reply.h"
 #include "server/embedding/model.h"
 #include "server/log/wire.h"
 

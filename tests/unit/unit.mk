@@ -6,6 +6,7 @@ include %D%/support/support.mk
 include %D%/agent/agent.mk
 include %D%/common/common.mk
 include %D%/core/core.mk
+include %D%/node/node.mk
 include %D%/plugins/common/common.mk
 include %D%/plugins/providers/aws/aws.mk
 include %D%/plugins/providers/azure/azure.mk

@@ -2,6 +2,7 @@
 #include "common/service/program/sockets.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <string.h>
@@ -58,15 +59,25 @@ int socket_listen(const char *text, long *port, int *fd, struct problem *problem
     return 0;
 }
 
-int socket_connect_datagrams(const char *text, long port)
+static int begin_connection(const char *text, long port, int type)
 {
     union address address;
     socklen_t size = make_address(text, port, &address);
-    int fd = socket(address.any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (fd < 0 || !connect(fd, &address.any, size))
+    int fd = socket(address.any.sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (fd < 0 || !connect(fd, &address.any, size) || errno == EINPROGRESS)
         return fd;
     close(fd);
     return -1;
+}
+
+int socket_connect_datagrams(const char *text, long port)
+{
+    return begin_connection(text, port, SOCK_DGRAM);
+}
+
+int socket_connect_stream(const char *text, long port)
+{
+    return begin_connection(text, port, SOCK_STREAM);
 }
 
 int socket_check_health(const char *text, long port, struct health_answer *answer, struct problem *problem)

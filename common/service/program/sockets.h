@@ -14,6 +14,8 @@ int socket_listen(const char *address, long *port, int *fd, struct problem *prob
 
 /* A socket for UDP to this address, which does not block; -1 if it can't be reached. */
 int socket_connect_datagrams(const char *address, long port);
+/* The same for TCP. The connection may still be on its way. */
+int socket_connect_stream(const char *address, long port);
 
 #define HEALTH_HEADER_BYTES 512
 

@@ -9,4 +9,4 @@ EXTRA_DIST += %D%/aws.sh %D%/aws_cloud.py %D%/azure.sh %D%/azure_cloud.py %D%/cl
 EXTRA_DIST += %D%/agent_backups.sh
 EXTRA_DIST += %D%/cloud_trial.sh
 EXTRA_DIST += %D%/hosts.sh %D%/with-hosts
-EXTRA_DIST += %D%/acme.sh %D%/sites.sh
+EXTRA_DIST += %D%/acme.sh %D%/acme_gateways.sh %D%/sites.sh

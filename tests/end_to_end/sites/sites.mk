@@ -1,4 +1,5 @@
 # Domains and their certificates.
+sanitized_tests += %D%/limits.sh %D%/ordering.sh %D%/renewal.sh
 plain_tests += %D%/clouds.sh
 plain_tests += %D%/server.sh
 sanitized_tests += %D%/standalone.sh

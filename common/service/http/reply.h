@@ -1,6 +1,6 @@
 /* reply.h - reads the reply to an HTTP/1.1 request (RFC 9112), in pieces of any size */
-#ifndef SERVER_CLIENT_REPLY_H
-#define SERVER_CLIENT_REPLY_H
+#ifndef COMMON_SERVICE_HTTP_REPLY_H
+#define COMMON_SERVICE_HTTP_REPLY_H
 
 #include <stdint.h>
 

@@ -1,12 +1,14 @@
 /* dns.c - writes a question for DNS, and reads its answer; see dns.h */
-#include "node/ingress/dns.h"
+#include "node/acme/dns.h"
 
-#include <arpa/nameser.h>
 #include <ctype.h>
+#include <resolv.h>
 #include <string.h>
 
 #define FLAG_ANSWER 0x8000
+#define FLAG_AUTHORITATIVE 0x0400
 #define FLAG_RECURSION 0x0100
+#define CODE_MASK 0x000f
 
 /* Where the fields of the header are, and those of a record behind its name. */
 enum { HEADER_FLAGS = 2, HEADER_QUESTIONS = 4, HEADER_ANSWERS = 6 };
@@ -27,9 +29,9 @@ static uint16_t word_at(const uint8_t *at)
 }
 
 /* Returns the end; NULL for a name that DNS can't have. */
-static uint8_t *put_question(uint8_t *at, const char *name)
+static uint8_t *put_question(uint8_t *at, const char *name, ns_type type)
 {
-    static const uint16_t kind[] = { ns_t_a, ns_c_in };
+    const uint16_t kind[] = { (uint16_t)type, ns_c_in };
     if (strlen(name) + 2 > NS_MAXCDNAME)
         return NULL;
     while (*name) {
@@ -45,11 +47,11 @@ static uint8_t *put_question(uint8_t *at, const char *name)
 }
 
 /* Without the record OPT (RFC 6891), an answer has room for about 30 addresses. */
-size_t dns_write_query(const char *name, uint16_t id, uint8_t query[DNS_QUERY_BYTES_MAX])
+size_t dns_write_query(const char *name, ns_type type, uint16_t id, uint8_t query[DNS_QUERY_BYTES_MAX])
 {
     const uint16_t header[] = { id, FLAG_RECURSION, 1, 0, 0, 1 };
     static const uint16_t option[] = { ns_t_opt, DNS_ANSWER_BYTES_MAX, 0, 0, 0 };
-    uint8_t *at = put_question(put_words(query, header, sizeof header), name);
+    uint8_t *at = put_question(put_words(query, header, sizeof header), name, type);
     if (!at)
         return 0;
     *at++ = 0;
@@ -57,10 +59,10 @@ size_t dns_write_query(const char *name, uint16_t id, uint8_t query[DNS_QUERY_BY
 }
 
 /* Returns where the records begin; 0 if the message has another question. */
-static size_t pass_question(const char *name, const uint8_t *message, size_t length)
+static size_t pass_question(const char *name, ns_type type, const uint8_t *message, size_t length)
 {
     uint8_t question[DNS_QUERY_BYTES_MAX];
-    const uint8_t *end = put_question(question, name);
+    const uint8_t *end = put_question(question, name, type);
     size_t at = NS_HFIXEDSZ;
     if (!end || word_at(message + HEADER_QUESTIONS) != 1)
         return 0;
@@ -78,13 +80,37 @@ static size_t pass_name(const uint8_t *message, size_t length, size_t at)
     return at + (at < length && message[at] ? 2 : 1);
 }
 
-bool dns_read_answer(const char *name, const uint8_t *message, size_t length, struct dns_answer *answer)
+static void take_name(const uint8_t *message, size_t length, const uint8_t *at, char name[DNS_NAME_BYTES])
 {
-    size_t at = length < NS_HFIXEDSZ ? 0 : pass_question(name, message, length);
+    if (dn_expand(message, message + length, at, name, DNS_NAME_BYTES) < 0)
+        *name = '\0';
+}
+
+/* The record lies within the message. */
+static void take_record(const uint8_t *message, size_t length, const uint8_t *record, struct dns_answer *answer)
+{
+    const uint8_t *data = record + NS_RRFIXEDSZ;
+    unsigned type = word_at(record), bytes = word_at(record + RECORD_LENGTH);
+    if (type == ns_t_a && bytes == NS_INADDRSZ)
+        memcpy(&answer->addresses[answer->count++], data, bytes);
+    else if (type == ns_t_aaaa && bytes == NS_IN6ADDRSZ && answer->ipv6_count < DNS_IPV6_ADDRESSES_MAX)
+        memcpy(&answer->ipv6_addresses[answer->ipv6_count++], data, bytes);
+    else if (type == ns_t_cname)
+        take_name(message, length, data, answer->canonical_name);
+    else if (type == ns_t_ns)
+        take_name(message, length, data, answer->name_server);
+}
+
+bool dns_read_answer(const char *name, ns_type type, const uint8_t *message, size_t length, struct dns_answer *answer)
+{
+    size_t at = length < NS_HFIXEDSZ ? 0 : pass_question(name, type, message, length);
     if (!at || !(word_at(message + HEADER_FLAGS) & FLAG_ANSWER))
         return false;
     answer->id = word_at(message);
-    answer->count = 0;
+    answer->code = word_at(message + HEADER_FLAGS) & CODE_MASK;
+    answer->is_authoritative = word_at(message + HEADER_FLAGS) & FLAG_AUTHORITATIVE;
+    answer->count = answer->ipv6_count = 0;
+    *answer->canonical_name = *answer->name_server = '\0';
     for (unsigned left = word_at(message + HEADER_ANSWERS); left && answer->count < DNS_ADDRESSES_MAX; left--) {
         at = pass_name(message, length, at);
         if (at + NS_RRFIXEDSZ > length)
@@ -93,8 +119,8 @@ bool dns_read_answer(const char *name, const uint8_t *message, size_t length, st
         size_t data_bytes = word_at(record + RECORD_LENGTH);
         if ((at += NS_RRFIXEDSZ + data_bytes) > length)
             return false;
-        if (word_at(record) == ns_t_a && word_at(record + RECORD_CLASS) == ns_c_in && data_bytes == NS_INADDRSZ)
-            memcpy(&answer->addresses[answer->count++], record + NS_RRFIXEDSZ, NS_INADDRSZ);
+        if (word_at(record + RECORD_CLASS) == ns_c_in)
+            take_record(message, length, record, answer);
     }
     return true;
 }

@@ -1,5 +1,5 @@
 /* reply.c - reads the reply to an HTTP/1.1 request, see reply.h */
-#include "server/client/reply.h"
+#include "common/service/http/reply.h"
 
 #include <stdio.h>
 #include <stdlib.h>

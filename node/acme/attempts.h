@@ -1,0 +1,45 @@
+/* attempts.h - the latest orders of one certificate, by all gateways of a deployment */
+#ifndef NODE_ACME_ATTEMPTS_H
+#define NODE_ACME_ATTEMPTS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum outcome {
+    OUTCOME_UNKNOWN, /* under way, or cut off: it may have counted for any of the authority's limits */
+    OUTCOME_UNSENT,  /* it has ended before there was an order */
+    OUTCOME_REFUSED,
+    OUTCOME_ISSUED,
+    OUTCOME_COUNT,
+};
+
+/* Of each outcome, so that many cheap attempts do not push out those that count. */
+#define ATTEMPTS_KEPT 16
+
+struct attempt {
+    uint32_t id; /* random */
+    enum outcome outcome;
+    int64_t at; /* seconds since 1970 */
+};
+
+/* All zero is none. */
+struct attempts {
+    struct attempt items[OUTCOME_COUNT * ATTEMPTS_KEPT + 1]; /* the latest is last */
+    size_t count;
+};
+
+/* Adds an attempt, or the outcome of one that is known. Returns whether that was news. */
+bool attempts_note(struct attempts *attempts, struct attempt attempt);
+bool attempts_merge(struct attempts *attempts, const struct attempts *others);
+
+/* Dates those of the future to now, so that a clock which was wrong blocks nothing. Returns whether there were any. */
+bool attempts_clamp(struct attempts *attempts, int64_t now);
+
+/* NULL if there is none. */
+const struct attempt *attempts_last(const struct attempts *attempts);
+
+/* How many there were since the last certificate. */
+unsigned attempts_count_failures(const struct attempts *attempts);
+
+#endif

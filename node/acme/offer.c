@@ -1,0 +1,60 @@
+/* offer.c - signs and checks offers, see offer.h */
+#include "node/acme/offer.h"
+
+#include <inttypes.h>
+#include <nettle/hmac.h>
+#include <nettle/memops.h>
+#include <string.h>
+
+#include "common/base/hex.h"
+
+#define HMAC_LINE_BYTES (2 * SHA256_DIGEST_SIZE + 1)
+
+static void sign(const char *key, const char *id, const char *nonce, struct json_span body, char line[HMAC_LINE_BYTES])
+{
+    struct hmac_sha256_ctx hmac;
+    uint8_t digest[SHA256_DIGEST_SIZE];
+    hmac_sha256_set_key(&hmac, strlen(key), (const uint8_t *)key);
+    hmac_sha256_update(&hmac, strlen(id) + 1, (const uint8_t *)id);
+    hmac_sha256_update(&hmac, strlen(nonce) + 1, (const uint8_t *)nonce);
+    hmac_sha256_update(&hmac, body.length, (const uint8_t *)body.bytes);
+    hmac_sha256_digest(&hmac, sizeof digest, digest);
+    hex_write(digest, sizeof digest, line);
+    line[HMAC_LINE_BYTES - 1] = '\n';
+}
+
+void offer_write(const struct record *record, int64_t sender, const char *peer_key, const char *nonce,
+                 struct buffer *text)
+{
+    buffer_extend(text, HMAC_LINE_BYTES);
+    size_t begin = text->length;
+    buffer_printf(text, "{\"sender\":%" PRId64 ",\"leader\":%s,\"claimed_ms\":%" PRId64 ",", sender,
+                  record->is_leader ? "true" : "false", record->claimed_ms);
+    progress_write(&record->progress, text);
+    buffer_add(text, "}");
+    if (!text->failed)
+        sign(peer_key, record->id, nonce, (struct json_span){ text->data + begin, text->length - begin },
+             text->data + begin - HMAC_LINE_BYTES);
+}
+
+bool offer_read(const struct buffer *text, const struct record *record, const char *peer_key, const char *nonce,
+                struct offer *offer)
+{
+    enum { SENDER, LEADER, CLAIMED, END };
+    struct json_member members[END + 1] = {
+        [SENDER].name = "sender", [LEADER].name = "leader", [CLAIMED].name = "claimed_ms"
+    };
+    char expected[HMAC_LINE_BYTES];
+    struct problem ignored;
+    *offer = (struct offer){ 0 };
+    if (text->length < HMAC_LINE_BYTES)
+        return false;
+    const struct json_span body = { text->data + HMAC_LINE_BYTES, text->length - HMAC_LINE_BYTES };
+    sign(peer_key, record->id, nonce, body, expected);
+    if (!memeql_sec(expected, text->data, sizeof expected) || json_members_take(body, members, NULL, &ignored))
+        return false;
+    offer->sender = record_read_number(&members[SENDER]);
+    offer->is_leader = json_member_is_boolean(&members[LEADER], true);
+    offer->claimed_ms = record_read_number(&members[CLAIMED]);
+    return progress_read(body, record->key, &offer->progress);
+}

@@ -1,0 +1,166 @@
+/* preflight.c - holds DNS against the deployment's addresses, and tries a challenge; see preflight.h */
+#include "node/acme/preflight.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/program/sockets.h"
+#include "node/acme/lookup.h"
+#include "node/acme/survey.h"
+
+#define CHALLENGE_PATH "/.well-known/acme-challenge/"
+#define CHALLENGE_PORT 80
+#define CHALLENGE_BYTES_MAX 256
+#define LISTED_MAX 6
+
+_Static_assert(LOOKUP_ADDRESSES_MAX <= SURVEY_TARGETS_MAX, "one survey tries all addresses of a name");
+
+struct check {
+    const struct acme_settings *settings;
+    struct resolver resolver;
+    struct addresses of_balancers; /* of the names among the settings' addresses */
+};
+
+enum response { RESPONSE_NONE, RESPONSE_WRONG, RESPONSE_RIGHT };
+
+/* Addresses for a message. */
+struct listing {
+    char text[400];
+    size_t count;
+};
+
+static void list(struct listing *listing, const char *address)
+{
+    size_t length = strlen(listing->text);
+    if (listing->count <= LISTED_MAX)
+        snprintf(listing->text + length, sizeof listing->text - length, "%s%s", length ? ", " : "",
+                 listing->count < LISTED_MAX ? address : "...");
+    listing->count++;
+}
+
+static bool is_ipv6(const char *address)
+{
+    return strchr(address, ':');
+}
+
+static bool lookup_both(const struct resolver *resolver, const char *name, struct addresses *found)
+{
+    return lookup(resolver, name, ns_t_a, found) && lookup(resolver, name, ns_t_aaaa, found);
+}
+
+static bool is_ours(const struct check *check, const char *host)
+{
+    for (size_t i = 0; i < check->settings->addresses.count; i++)
+        if (!strcasecmp(check->settings->addresses.items[i], host))
+            return true;
+    for (size_t i = 0; i < check->of_balancers.count; i++)
+        if (!strcmp(check->of_balancers.items[i], host))
+            return true;
+    return false;
+}
+
+/* Any gateway of the deployment answers a token that is made up here, and nobody else does. */
+static void challenge(const struct check *check, const char *name, const struct addresses *found,
+                      enum response responses[LOOKUP_ADDRESSES_MAX])
+{
+    char path[sizeof CHALLENGE_PATH + 32], expected[CHALLENGE_BYTES_MAX];
+    snprintf(path, sizeof path, CHALLENGE_PATH "memories-%08x%08x", arc4random(), arc4random());
+    snprintf(expected, sizeof expected, "%s.%s", path + strlen(CHALLENGE_PATH), check->settings->thumbprint);
+    AUTO_SURVEY struct survey survey = { name, path, CHALLENGE_BYTES_MAX, check->resolver.cancel,
+                                         .count = found->count };
+    for (size_t i = 0; i < found->count; i++)
+        survey.targets[i] = (struct survey_target){ .address = found->items[i], .port = CHALLENGE_PORT };
+    survey_run(&survey);
+    for (size_t i = 0; i < found->count; i++) {
+        const struct survey_target *target = &survey.targets[i];
+        bool is_right = target->is_answered && target->reply.status == 200 &&
+                        !strncmp(target->reply.body.data, expected, strlen(expected));
+        responses[i] = is_right ? RESPONSE_RIGHT : target->is_connected ? RESPONSE_WRONG : RESPONSE_NONE;
+    }
+}
+
+static bool refuse_records(const struct check *check, const char *name, const struct addresses *found,
+                           const struct listing *wrong, struct trouble *obstacle)
+{
+    const struct text_list *addresses = &check->settings->addresses;
+    const char *record = addresses->count && !socket_is_address(addresses->items[0]) ? "a CNAME record" : "an A record";
+    struct listing wanted = { 0 };
+    char alias[DNS_NAME_BYTES + 32] = "";
+    for (size_t i = 0; i < addresses->count; i++)
+        list(&wanted, addresses->items[i]);
+    if (!wanted.count)
+        list(&wanted, "the deployment's public address");
+    if (*found->canonical_name)
+        snprintf(alias, sizeof alias, " (a CNAME for %s)", found->canonical_name);
+    if (!wrong->count)
+        return trouble_set(obstacle, CAUSE_DNS, "%s%s has no A record in DNS: create %s that points to %s", name, alias,
+                           record, wanted.text);
+    return trouble_set(obstacle, CAUSE_DNS, "%s%s points to %s, but should point to %s: change its DNS record", name,
+                       alias, wrong->text, wanted.text);
+}
+
+/* Returns whether an order may work. */
+static bool judge(const struct check *check, const char *name, const struct addresses *found, struct preflight *result)
+{
+    enum response responses[LOOKUP_ADDRESSES_MAX];
+    struct listing wrong = { 0 }, wrong_ipv6 = { 0 };
+    bool leads_here = false, has_front = false, has_ipv6_stranger = false;
+    challenge(check, name, found, responses);
+    for (size_t i = 0; i < found->count; i++) {
+        const char *address = found->items[i];
+        if (is_ours(check, address) || is_ours(check, found->canonical_name)) {
+            leads_here = true;
+            result->is_unreached |= responses[i] != RESPONSE_RIGHT && !is_ipv6(address);
+        } else if (responses[i] == RESPONSE_RIGHT) {
+            leads_here = has_front = true;
+        } else {
+            list(is_ipv6(address) ? &wrong_ipv6 : &wrong, address);
+            has_ipv6_stranger |= is_ipv6(address) && responses[i] == RESPONSE_WRONG;
+        }
+    }
+    if (wrong.count || !leads_here)
+        return refuse_records(check, name, found, &wrong, &result->obstacle);
+    if (wrong_ipv6.count && (!has_front || has_ipv6_stranger))
+        return trouble_set(&result->obstacle, CAUSE_AAAA,
+                           "%s has an AAAA record for %s, which does not lead to this deployment, and the certificate "
+                           "authority prefers IPv6: delete that record",
+                           name, wrong_ipv6.text);
+    result->has_untested_ipv6 |= wrong_ipv6.count > 0;
+    return true;
+}
+
+static bool check_name(const struct check *check, const char *name, struct preflight *result)
+{
+    struct addresses cached = { 0 }, fresh = { 0 };
+    const struct preflight before = *result;
+    if (!lookup_both(&check->resolver, name, &cached)) {
+        result->is_dns_silent = true;
+        return trouble_set(&result->obstacle, CAUSE_DNS,
+                           "the DNS server %s port %u does not answer for %s, or fails: check the domain's name "
+                           "servers, or name another server in network.acme.resolver",
+                           check->resolver.server.host, check->resolver.server.port, name);
+    }
+    if (judge(check, name, &cached, result))
+        return true;
+    /* A cache keeps a wrong record, or that there was none, for up to hours. The authority has no such cache. */
+    if (check->settings->resolver.port || !lookup_at_source(&check->resolver, name, &fresh) ||
+        !memcmp(&fresh, &cached, sizeof fresh))
+        return false;
+    *result = before;
+    return judge(check, name, &fresh, result);
+}
+
+void preflight_run(const struct acme_settings *settings, const struct text_list *names, const atomic_int *cancel,
+                   struct preflight *result)
+{
+    struct check check = {
+        settings, .resolver = { settings->resolver.port ? settings->resolver : lookup_system_server(), cancel }
+    };
+    *result = (struct preflight){ 0 };
+    for (size_t i = 0; i < settings->addresses.count; i++)
+        if (!socket_is_address(settings->addresses.items[i]))
+            lookup_both(&check.resolver, settings->addresses.items[i], &check.of_balancers);
+    for (size_t i = 0; i < names->count && check_name(&check, names->items[i], result); i++)
+        continue;
+}

@@ -1,0 +1,242 @@
+/* record.c - creates, merges, writes and reads records; see record.h */
+#include "node/acme/record.h"
+
+#include <inttypes.h>
+#include <nettle/sha2.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/hex.h"
+
+#define RECORD_FORMAT 1
+#define NUMBER_MAX (INT64_C(1) << 53) /* leaves room for sums */
+
+static const char *const outcome_names[OUTCOME_COUNT] = { "unknown", "unsent", "refused", "issued" };
+
+int64_t record_read_number(const struct json_member *member)
+{
+    struct json_reader reader = json_member_reader(member);
+    int64_t number;
+    return json_reader_integer(&reader, &number) && number > 0 && number < NUMBER_MAX ? number : 0;
+}
+
+void record_write_names(const struct text_list *names, struct buffer *text)
+{
+    buffer_add(text, "\"names\":[");
+    for (size_t i = 0; i < names->count; i++) {
+        buffer_add(text, i ? "," : "");
+        buffer_add_string(text, names->items[i]);
+    }
+    buffer_add(text, "]");
+}
+
+/* ---- Progress ---- */
+
+void progress_clear(struct progress *progress)
+{
+    free(STEAL(progress->chain));
+}
+
+bool progress_set_chain(struct progress *progress, const char *chain, const char *key, int64_t obtained_at)
+{
+    struct term term = { .obtained_at = obtained_at };
+    if (strlen(chain) > CHAIN_BYTES_MAX || !x509_read_validity(chain, &term.validity) || !x509_chain_fits(chain, key))
+        return false;
+    char *copy = strdup(chain);
+    if (!copy)
+        return false;
+    free(progress->chain);
+    progress->chain = copy;
+    progress->term = term;
+    return true;
+}
+
+/* Not the one that ends last: an authority may shorten its lives. */
+static bool is_newer(const struct validity *one, const struct validity *other)
+{
+    return one->not_before != other->not_before ? one->not_before > other->not_before
+                                                : one->not_after > other->not_after;
+}
+
+bool progress_merge(struct progress *progress, struct progress *other, int64_t now)
+{
+    attempts_clamp(&other->attempts, now);
+    bool has_news = attempts_merge(&progress->attempts, &other->attempts);
+    if (has_news && attempts_last(&progress->attempts)->id == attempts_last(&other->attempts)->id)
+        progress->failure = other->failure;
+    if (!other->chain || (progress->chain && !is_newer(&other->term.validity, &progress->term.validity)))
+        return has_news;
+    free(progress->chain);
+    progress->chain = STEAL(other->chain);
+    progress->term = other->term;
+    return true;
+}
+
+void progress_write(const struct progress *progress, struct buffer *text)
+{
+    buffer_add(text, "\"chain\":");
+    buffer_add_string(text, progress->chain);
+    buffer_printf(text, ",\"obtained_at\":%" PRId64 ",\"attempts\":[", progress->term.obtained_at);
+    for (size_t i = 0; i < progress->attempts.count; i++) {
+        const struct attempt *attempt = &progress->attempts.items[i];
+        buffer_printf(text, "%s{\"id\":%" PRIu32 ",\"at\":%" PRId64 ",\"outcome\":\"%s\"}", i ? "," : "", attempt->id,
+                      attempt->at, outcome_names[attempt->outcome]);
+    }
+    buffer_add(text, "],\"cause\":");
+    buffer_add_string(text, cause_name(progress->failure.cause));
+    buffer_add(text, ",\"problem\":");
+    buffer_add_string(text, progress->failure.text);
+}
+
+static bool read_attempt(struct json_span object, struct attempts *attempts)
+{
+    enum { ID, AT, OUTCOME, END };
+    struct json_member members[END + 1] = { [ID].name = "id", [AT].name = "at", [OUTCOME].name = "outcome" };
+    struct problem ignored;
+    if (json_members_take(object, members, NULL, &ignored))
+        return false;
+    struct attempt attempt = { .id = (uint32_t)record_read_number(&members[ID]),
+                               .at = record_read_number(&members[AT]) };
+    for (enum outcome outcome = 0; outcome < OUTCOME_COUNT; outcome++)
+        if (json_member_is(&members[OUTCOME], outcome_names[outcome]))
+            attempt.outcome = outcome;
+    attempts_note(attempts, attempt);
+    return true;
+}
+
+/* A broken chain is left out, and the attempts still count. */
+bool progress_read(struct json_span object, const char *key, struct progress *progress)
+{
+    enum { CHAIN, OBTAINED, ATTEMPTS, CAUSE, PROBLEM, END };
+    struct json_member members[END + 1] = {
+        [CHAIN].name = "chain", [OBTAINED].name = "obtained_at", [ATTEMPTS].name = "attempts",
+        [CAUSE].name = "cause", [PROBLEM].name = "problem",
+    };
+    AUTO_ARENA struct arena arena = { 0 };
+    struct problem ignored;
+    if (json_members_take(object, members, NULL, &ignored))
+        return false;
+    struct json_reader reader = json_member_reader(&members[ATTEMPTS]);
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
+        return false;
+    for (struct json_span item; json_reader_item(&reader) && json_reader_skip(&reader, &item);)
+        if (!read_attempt(item, &progress->attempts))
+            return false;
+    const char *chain = json_member_text(&members[CHAIN], &arena), *words = json_member_text(&members[PROBLEM], &arena);
+    if (chain)
+        progress_set_chain(progress, chain, key, record_read_number(&members[OBTAINED]));
+    for (enum cause cause = CAUSE_NONE + 1; words && cause < CAUSE_COUNT; cause++)
+        if (json_member_is(&members[CAUSE], cause_name(cause)))
+            trouble_set(&progress->failure, cause, "%s", words);
+    return true;
+}
+
+/* ---- Records ---- */
+
+static void digest_text(struct sha256_ctx *hash, const char *text)
+{
+    sha256_update(hash, strlen(text) + 1, (const uint8_t *)text);
+}
+
+static void set_id(struct record *record)
+{
+    struct sha256_ctx hash;
+    uint8_t digest[RECORD_ID_LENGTH / 2];
+    sha256_init(&hash);
+    digest_text(&hash, record->directory);
+    digest_text(&hash, record->key);
+    for (size_t i = 0; i < record->names.count; i++)
+        digest_text(&hash, record->names.items[i]);
+    sha256_digest(&hash, sizeof digest, digest);
+    hex_write(digest, sizeof digest, record->id);
+}
+
+static bool keep(struct record *record, const char *text, const char **kept)
+{
+    return (*kept = arena_copy(&record->arena, text, strlen(text)));
+}
+
+struct record *record_new(const char *directory, const struct text_list *names, const char *key)
+{
+    struct record *record = calloc(1, sizeof *record);
+    if (!record)
+        return NULL;
+    const char **items = arena_take(&record->arena, names->count, sizeof *items);
+    bool is_whole = items && keep(record, directory, &record->directory) && keep(record, key, &record->key);
+    for (size_t i = 0; is_whole && i < names->count; i++)
+        is_whole = keep(record, names->items[i], &items[i]);
+    if (!is_whole) {
+        record_free(record);
+        return NULL;
+    }
+    qsort(items, names->count, sizeof *items, text_compare_elements);
+    record->names = (struct text_list){ items, names->count };
+    set_id(record);
+    return record;
+}
+
+void record_free(struct record *record)
+{
+    if (!record)
+        return;
+    progress_clear(&record->progress);
+    arena_clear(&record->arena);
+    free(record);
+}
+
+void record_write(const struct record *record, struct buffer *text)
+{
+    buffer_printf(text, "{\"format\":%d,", RECORD_FORMAT);
+    record_write_names(&record->names, text);
+    buffer_add(text, ",\"directory\":");
+    buffer_add_string(text, record->directory);
+    buffer_add(text, ",\"key\":");
+    buffer_add_string(text, record->key);
+    buffer_printf(text, ",\"circumstances\":%" PRIu32 ",\"changed_at\":%" PRId64 ",", record->circumstances,
+                  record->changed_at);
+    progress_write(&record->progress, text);
+    buffer_add(text, "}\n");
+}
+
+struct record *record_read(const char *text, size_t length)
+{
+    enum { FORMAT, NAMES, DIRECTORY, KEY, CIRCUMSTANCES, CHANGED, END };
+    struct json_member members[END + 1] = {
+        [FORMAT].name = "format",
+        [NAMES].name = "names",
+        [DIRECTORY].name = "directory",
+        [KEY].name = "key",
+        [CIRCUMSTANCES].name = "circumstances",
+        [CHANGED].name = "changed_at",
+    };
+    const struct json_span object = { text, length };
+    AUTO_ARENA struct arena arena = { 0 };
+    struct text_list names;
+    struct problem ignored;
+    if (json_members_take(object, members, NULL, &ignored) || record_read_number(&members[FORMAT]) != RECORD_FORMAT ||
+        acme_read_names(&members[NAMES], &arena, &names, &ignored))
+        return NULL;
+    const char *directory = json_member_text(&members[DIRECTORY], &arena),
+               *key = json_member_text(&members[KEY], &arena);
+    struct record *record = directory && key ? record_new(directory, &names, key) : NULL;
+    if (!record || !progress_read(object, key, &record->progress)) {
+        record_free(record);
+        return NULL;
+    }
+    record->circumstances = (uint32_t)record_read_number(&members[CIRCUMSTANCES]);
+    record->changed_at = record_read_number(&members[CHANGED]);
+    return record;
+}
+
+bool record_covers(const struct record *record, const char *name)
+{
+    return bsearch(&name, record->names.items, record->names.count, sizeof name, text_compare_elements);
+}
+
+bool record_is_for(const struct record *record, const char *directory, const struct text_list *names)
+{
+    bool is_same = record->names.count == names->count && !strcmp(record->directory, directory);
+    for (size_t i = 0; is_same && i < names->count; i++)
+        is_same = record_covers(record, names->items[i]);
+    return is_same;
+}

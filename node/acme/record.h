@@ -1,0 +1,65 @@
+/* record.h - what a gateway knows of one certificate, and its JSON for the disk and for peers (docs/formats.md) */
+#ifndef NODE_ACME_RECORD_H
+#define NODE_ACME_RECORD_H
+
+#include "node/acme/schedule.h"
+#include "node/acme/settings.h"
+#include "node/acme/trouble.h"
+
+#define RECORD_ID_LENGTH 32
+#define RECORD_BYTES_MAX (128 << 10)
+#define CHAIN_BYTES_MAX (64 << 10)
+
+/* The part that gateways share. At first all zero. */
+struct progress {
+    char *chain; /* PEM, or NULL */
+    struct term term;
+    struct attempts attempts;
+    struct trouble failure; /* of the last attempt */
+};
+
+void progress_clear(struct progress *progress);
+
+/* Keeps a copy. False, without a change, unless it is a chain for this key. */
+bool progress_set_chain(struct progress *progress, const char *chain, const char *key, int64_t obtained_at);
+
+/* Takes the attempts of the other, and its chain if that is newer. Returns whether there was any news. */
+bool progress_merge(struct progress *progress, struct progress *other, int64_t now);
+
+/* As members of an object. The caller clears what was read, also after a failure. */
+void progress_write(const struct progress *progress, struct buffer *text);
+bool progress_read(struct json_span object, const char *key, struct progress *progress);
+
+struct record {
+    struct arena arena;
+    char id[RECORD_ID_LENGTH + 1]; /* a digest of the next three, which never change */
+    const char *directory, *key;
+    struct text_list names; /* sorted */
+
+    struct progress progress;
+    uint32_t circumstances; /* a digest of what an order depends on; 0 before the first look */
+    int64_t changed_at;     /* of the circumstances */
+
+    /* Not stored */
+    bool is_wanted, is_unsaved;
+    bool is_leader;     /* this gateway wants it, and is among those that all others ask */
+    int64_t claimed_ms; /* since when this gateway is ordering, by the time of day; or 0 */
+    struct record *next;
+};
+
+/* Each gives NULL if memory runs out, or the text is not a record. */
+struct record *record_new(const char *directory, const struct text_list *names, const char *key);
+struct record *record_read(const char *text, size_t length);
+void record_free(struct record *record);
+
+void record_write(const struct record *record, struct buffer *text);
+
+/* Whether it is for this authority and exactly these names, for which the authority counts its limits. */
+bool record_is_for(const struct record *record, const char *directory, const struct text_list *names);
+bool record_covers(const struct record *record, const char *name);
+
+/* The value of a member that is a time or a count; 0 if it is not. */
+int64_t record_read_number(const struct json_member *member);
+void record_write_names(const struct text_list *names, struct buffer *text);
+
+#endif

@@ -1,0 +1,140 @@
+/* schedule.c - renewal, backoff, limits and ranks; see schedule.h */
+#include "node/acme/schedule.h"
+
+#include <sys/param.h>
+
+#define MINUTE INT64_C(60)
+#define HOUR (60 * MINUTE)
+#define DAY (24 * HOUR)
+
+#define SHORT_LIFE_S (10 * DAY)
+#define BACKDATED_MAX_S DAY
+#define CLOCK_SKEW_MAX_S (5 * MINUTE)
+#define WAIT_MIN_S 2
+
+/* Let's Encrypt issues 5 certificates for a set of names, and then one each 34 hours. It allows 5 failures an hour. One
+ * of each is left for a deployment that has lost all its disks. */
+#define CERTIFICATES_AT_ONCE 4
+#define CERTIFICATE_EVERY_S (42 * HOUR)
+#define FAILURES_AN_HOUR 4
+#define FAILURES_A_DAY 12
+
+#define LONE_ORDERERS 3
+#define FIRST_ORDER_STEP_S 8
+
+/* A wait for long lives; for short ones this part of the life. */
+static int64_t scaled(int64_t wait_s, int64_t life_s, int parts)
+{
+    return life_s ? MIN(wait_s, MAX(life_s / parts, WAIT_MIN_S)) : wait_s;
+}
+
+int64_t schedule_life_s(const struct term *term)
+{
+    int64_t stated_s = term->validity.not_after - term->validity.not_before;
+    int64_t backdated_s = term->obtained_at - term->validity.not_before;
+    return backdated_s > 0 && backdated_s < stated_s ? stated_s - MIN(backdated_s, BACKDATED_MAX_S) : stated_s;
+}
+
+int64_t schedule_renewal(const struct term *term, int64_t now)
+{
+    int64_t life_s = schedule_life_s(term);
+    int64_t due = term->validity.not_after - life_s / (life_s < SHORT_LIFE_S ? 2 : 3);
+    if (term->obtained_at > now + CLOCK_SKEW_MAX_S)
+        return due;
+    /* To a clock that is far ahead, each new certificate looks old. */
+    return MAX(due, term->obtained_at + life_s / 4);
+}
+
+bool schedule_is_urgent(const struct term *term, int64_t now)
+{
+    return term->validity.not_after && term->validity.not_after - now <= schedule_life_s(term) / 6;
+}
+
+static int64_t grow(int64_t first_s, int factor, unsigned failures, int64_t most_s)
+{
+    int64_t wait_s = first_s;
+    for (unsigned i = 1; i < failures && wait_s < most_s; i++)
+        wait_s *= factor;
+    return MIN(wait_s, most_s);
+}
+
+int64_t schedule_retry(const struct attempts *attempts, int64_t life_s, int64_t changed_at, int64_t not_after)
+{
+    unsigned failures = attempts_count_failures(attempts), sent = 0;
+    if (!failures)
+        return 0;
+    const struct attempt *last = attempts_last(attempts);
+    for (size_t i = attempts->count - failures; i < attempts->count; i++)
+        sent += attempts->items[i].outcome != OUTCOME_UNSENT;
+    /* Changes that have not helped so often are DNS that flaps. */
+    if (changed_at > last->at && sent < ATTEMPTS_KEPT)
+        return 0;
+    int64_t first_s = scaled(MINUTE, life_s, 24);
+    int64_t wait_s = last->outcome == OUTCOME_UNSENT
+                         ? grow(MIN(first_s, 10), 2, failures - sent, scaled(10 * MINUTE, life_s, 8))
+                         : grow(first_s, 10, sent, scaled(sent < ATTEMPTS_KEPT ? 6 * HOUR : DAY, life_s, 4));
+    if (not_after > last->at)
+        wait_s = MIN(wait_s, MAX((not_after - last->at) / 4, first_s));
+    return last->at + wait_s;
+}
+
+static bool may_be(const struct attempt *attempt, enum outcome outcome)
+{
+    return attempt->outcome == outcome || attempt->outcome == OUTCOME_UNKNOWN;
+}
+
+/* A token bucket, like the authority's. */
+static int64_t allow_certificate(const struct attempts *attempts, int64_t every_s)
+{
+    int64_t full_at = 0;
+    for (size_t i = 0; i < attempts->count; i++)
+        if (may_be(&attempts->items[i], OUTCOME_ISSUED))
+            full_at = MAX(full_at, attempts->items[i].at) + every_s;
+    return full_at - (CERTIFICATES_AT_ONCE - 1) * every_s;
+}
+
+static int64_t allow_failure(const struct attempts *attempts, unsigned most, int64_t window_s)
+{
+    for (size_t i = attempts->count; i--;)
+        if (may_be(&attempts->items[i], OUTCOME_REFUSED) && !--most)
+            return attempts->items[i].at + window_s;
+    return 0;
+}
+
+int64_t schedule_allowance(const struct attempts *attempts, int64_t life_s)
+{
+    int64_t by_certificates = allow_certificate(attempts, scaled(CERTIFICATE_EVERY_S, life_s, 4));
+    int64_t by_hour = allow_failure(attempts, FAILURES_AN_HOUR, scaled(HOUR, life_s, 3));
+    int64_t by_day = allow_failure(attempts, FAILURES_A_DAY, scaled(DAY, life_s, 1));
+    return MAX(by_certificates, MAX(by_hour, by_day));
+}
+
+bool schedule_may_order(const struct standing *standing, bool is_urgent)
+{
+    if (!standing->heard)
+        return standing->position < LONE_ORDERERS || is_urgent;
+    return standing->is_leader || !standing->rivals;
+}
+
+int64_t schedule_rollout_s(const struct term *serving, int64_t now)
+{
+    return MAX(MIN((serving->validity.not_after - now) / 3, 15 * MINUTE), 2 * FIRST_ORDER_STEP_S);
+}
+
+int64_t schedule_delay_s(const struct standing *standing, const struct term *term, unsigned failures, bool is_reached)
+{
+    /* After a failure the next one is first: the fault may be a node's own. */
+    unsigned count = standing->rivals + 1, steps = (standing->rivals_before + count - failures % count) % count;
+    /* A silent peer may be starting, with the certificate on its disk; a balancer may not have found its members yet.
+     */
+    steps += (standing->silent ? 1 : 0) + (is_reached ? 0 : 2);
+    int64_t life_s = schedule_life_s(term);
+    return steps * (life_s ? scaled(MINUTE, life_s, 24) : FIRST_ORDER_STEP_S);
+}
+
+int64_t schedule_pause_s(int64_t life_s, int64_t due_for_s)
+{
+    if (due_for_s < 0)
+        return MIN(scaled(MINUTE, life_s, 12), -due_for_s);
+    return scaled(due_for_s < 10 * MINUTE ? 5 : 20, life_s, 24);
+}

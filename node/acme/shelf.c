@@ -1,0 +1,154 @@
+/* shelf.c - loads, finds, saves and deletes records; see shelf.h */
+#include "node/acme/shelf.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/fs.h"
+#include "node/acme/log.h"
+
+#define SUFFIX ".json"
+#define ATTEMPTS_COUNT_FOR_S (7 * 24 * 3600)
+
+static void add(struct shelf *shelf, struct record *record)
+{
+    record->next = shelf->first;
+    shelf->first = record;
+}
+
+static void load_file(struct shelf *shelf, int directory, const char *name)
+{
+    size_t length;
+    AUTO_FREE char *text = fs_read(directory, name, RECORD_BYTES_MAX, &length);
+    struct record *record = text ? record_read(text, length) : NULL;
+    if (!record || strncmp(record->id, name, RECORD_ID_LENGTH))
+        acme_log(name, "its file in %s is ignored: %s", shelf->path, text ? "it is damaged" : strerror(errno));
+    else if (!shelf_find_id(shelf, record->id))
+        add(shelf, STEAL(record));
+    record_free(record);
+}
+
+bool shelf_load(struct shelf *shelf, const char *path)
+{
+    if (shelf->path && !strcmp(shelf->path, path))
+        return true;
+    char *copy = strdup(path);
+    if (!copy)
+        return false;
+    free(shelf->path);
+    shelf->path = copy;
+    DIR *listing = opendir(path);
+    if (!listing)
+        return true;
+    for (const struct dirent *entry; (entry = readdir(listing));)
+        if (strlen(entry->d_name) > RECORD_ID_LENGTH && !strcmp(entry->d_name + RECORD_ID_LENGTH, SUFFIX))
+            load_file(shelf, dirfd(listing), entry->d_name);
+    closedir(listing);
+    return true;
+}
+
+static void drop(struct record **link)
+{
+    struct record *record = *link;
+    *link = record->next;
+    record_free(record);
+}
+
+void shelf_clear(struct shelf *shelf)
+{
+    while (shelf->first)
+        drop(&shelf->first);
+    free(STEAL(shelf->path));
+}
+
+static char *file_of(const char *path, const struct record *record)
+{
+    return text_format("%s/%s" SUFFIX, path, record->id);
+}
+
+int shelf_save(const char *path, const struct record *record)
+{
+    AUTO_BUFFER struct buffer text = { 0 };
+    AUTO_FREE char *file = file_of(path, record);
+    record_write(record, &text);
+    if (!file || text.failed)
+        return ENOMEM;
+    int error = fs_make_directory(path, 0700, FS_SYNC_NAME, NULL);
+    return error ? error : fs_replace(file, text.data, text.length, FS_OWNER_ONLY, FS_DURABLE | FS_SOLE_WRITER, NULL);
+}
+
+struct record *shelf_find_id(const struct shelf *shelf, const char *id)
+{
+    struct record *record = shelf->first;
+    while (record && strcmp(record->id, id))
+        record = record->next;
+    return record;
+}
+
+struct record *shelf_find(const struct shelf *shelf, const char *directory, const struct wanted_certificate *wanted)
+{
+    struct record *record = shelf->first;
+    while (record && (strcmp(record->key, wanted->key) || !record_is_for(record, directory, &wanted->names)))
+        record = record->next;
+    return record;
+}
+
+struct record *shelf_ensure(struct shelf *shelf, const char *directory, const struct wanted_certificate *wanted)
+{
+    struct record *record = shelf_find(shelf, directory, wanted);
+    if (record || !(record = record_new(directory, &wanted->names, wanted->key)))
+        return record;
+    for (const struct record *former = shelf->first; former; former = former->next)
+        if (record_is_for(former, directory, &wanted->names) &&
+            attempts_merge(&record->progress.attempts, &former->progress.attempts))
+            record->progress.failure = former->progress.failure;
+    add(shelf, record);
+    return record;
+}
+
+static int64_t end_of(const struct record *record)
+{
+    return record ? record->progress.term.validity.not_after : 0;
+}
+
+/* One that has ended still serves if there is no other: this clock may be wrong. */
+const struct record *shelf_find_serving(const struct shelf *shelf, const struct record *own, const char *name,
+                                        int64_t now)
+{
+    const struct record *best = NULL;
+    if (end_of(own) > now)
+        return own;
+    for (const struct record *record = shelf->first; record; record = record->next)
+        if (end_of(record) > end_of(best) && record_covers(record, name))
+            best = record;
+    return best;
+}
+
+static bool has_new_key(const struct shelf *shelf, const struct record *former)
+{
+    for (const struct record *record = shelf->first; record; record = record->next)
+        if (record->is_wanted && record->progress.chain && !record->is_unsaved &&
+            record_is_for(record, former->directory, &former->names))
+            return true;
+    return false;
+}
+
+static bool is_useless(const struct shelf *shelf, const struct record *record, int64_t now)
+{
+    const struct attempt *last = attempts_last(&record->progress.attempts);
+    return has_new_key(shelf, record) || (end_of(record) < now && (!last || last->at + ATTEMPTS_COUNT_FOR_S < now));
+}
+
+void shelf_sweep(struct shelf *shelf, int64_t now)
+{
+    for (struct record **link = &shelf->first; *link;) {
+        AUTO_FREE char *file =
+            !(*link)->is_wanted && is_useless(shelf, *link, now) ? file_of(shelf->path, *link) : NULL;
+        if (file && (!unlink(file) || errno == ENOENT))
+            drop(link);
+        else
+            link = &(*link)->next;
+    }
+}

@@ -1,0 +1,66 @@
+/* survey.c - requests side by side, see survey.h */
+#include "node/acme/survey.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/program/sockets.h"
+#include "node/acme/await.h"
+
+#define TIMEOUT_MS 2500
+#define PIECE_BYTES (16 << 10)
+
+/* Returns whether more is to come. The request is so short that a new connection takes it whole. */
+static bool advance(struct survey_target *target, struct pollfd *polled, const char *request, size_t body_bytes_max)
+{
+    char piece[PIECE_BYTES];
+    struct reply *reply = &target->reply;
+    if (!target->is_connected) {
+        polled->events = POLLIN;
+        return target->is_connected = send(polled->fd, request, strlen(request), MSG_NOSIGNAL) > 0;
+    }
+    ssize_t count = recv(polled->fd, piece, sizeof piece, 0);
+    if (count < 0)
+        return errno == EAGAIN;
+    const char *flaw = count ? reply_take(reply, piece, (size_t)count) : reply_take_end(reply);
+    if (flaw || reply->body.length > body_bytes_max || !buffer_text(&reply->body))
+        return false;
+    target->is_answered = reply->part == REPLY_WHOLE;
+    return count && !target->is_answered;
+}
+
+void survey_run(struct survey *survey)
+{
+    struct pollfd polled[SURVEY_TARGETS_MAX];
+    size_t open = 0;
+    AUTO_FREE char *request = text_format("GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: memories-gateway\r\n"
+                                          "Connection: close\r\n\r\n",
+                                          survey->path, survey->host);
+    if (!request)
+        return;
+    for (size_t i = 0; i < survey->count; i++) {
+        const struct survey_target *target = &survey->targets[i];
+        polled[i] = (struct pollfd){ .fd = socket_connect_stream(target->address, target->port), .events = POLLOUT };
+        open += polled[i].fd >= 0;
+    }
+    int64_t deadline_ms = clock_monotonic_ms() + TIMEOUT_MS;
+    while (open && await_ready(polled, survey->count, deadline_ms, survey->cancel)) {
+        for (size_t i = 0; i < survey->count; i++) {
+            if (!polled[i].revents || advance(&survey->targets[i], &polled[i], request, survey->body_bytes_max))
+                continue;
+            close(polled[i].fd);
+            polled[i].fd = -1;
+            open--;
+        }
+    }
+    for (size_t i = 0; i < survey->count; i++)
+        cleanup_fd(&polled[i].fd);
+}
+
+void survey_clear(struct survey *survey)
+{
+    for (size_t i = 0; i < survey->count; i++)
+        buffer_clear(&survey->targets[i].reply.body);
+}

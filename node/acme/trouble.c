@@ -1,0 +1,31 @@
+/* trouble.c - words a trouble, see trouble.h */
+#include "node/acme/trouble.h"
+
+#include <ctype.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+const char *cause_name(enum cause cause)
+{
+    static const char *const names[CAUSE_COUNT] = { NULL, "dns", "aaaa", "port", "authority", "client" };
+    return names[cause];
+}
+
+/* The text quotes other servers, and ends up in terminals. */
+bool trouble_set(struct trouble *trouble, enum cause cause, const char *format, ...)
+{
+    char raw[sizeof trouble->text], *end = trouble->text;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(raw, sizeof raw, format, arguments);
+    va_end(arguments);
+    for (const unsigned char *at = (unsigned char *)raw; *at; at++) {
+        if (!isspace(*at))
+            *end++ = *at > ' ' && *at <= '~' ? (char)*at : '?';
+        else if (at[1] && !isspace(at[1]))
+            *end++ = ' ';
+    }
+    *end = '\0';
+    trouble->cause = cause;
+    return false;
+}

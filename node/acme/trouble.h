@@ -1,0 +1,23 @@
+/* trouble.h - why a site does not get its certificate */
+#ifndef NODE_ACME_TROUBLE_H
+#define NODE_ACME_TROUBLE_H
+
+#include <stdbool.h>
+
+#include "common/base/text.h"
+
+enum cause { CAUSE_NONE, CAUSE_DNS, CAUSE_AAAA, CAUSE_PORT, CAUSE_AUTHORITY, CAUSE_CLIENT, CAUSE_COUNT };
+
+/* All zero is none. */
+struct trouble {
+    enum cause cause;
+    char text[1024]; /* one line of printable ASCII */
+};
+
+/* NULL for CAUSE_NONE. */
+const char *cause_name(enum cause cause);
+
+/* Returns false. The arguments may point into the former text. */
+bool trouble_set(struct trouble *trouble, enum cause cause, const char *format, ...) PRINTF_LIKE(3, 4);
+
+#endif

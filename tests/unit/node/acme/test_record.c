@@ -1,0 +1,188 @@
+/* test_record.c - records take only chains that fit, come through the disk and offers, and go when they are useless */
+#include <check.h>
+#include <openssl/pem.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "node/acme/offer.h"
+#include "node/acme/shelf.h"
+
+#define DAY INT64_C(86400)
+#define T0 INT64_C(1800000000)
+#define PEM_BYTES 4096
+#define STAGING "https://staging.test/dir"
+#define PRODUCTION "https://production.test/dir"
+
+static const char *names[] = { "www.shop.test", "shop.test" };
+static struct key {
+    EVP_PKEY *pair;
+    char pem[PEM_BYTES];
+} ec, rsa;
+static char directory[PATH_MAX];
+static struct shelf shelf;
+
+static void take_text(BIO *bio, char text[PEM_BYTES])
+{
+    memset(text, 0, PEM_BYTES);
+    ck_assert_int_gt(BIO_read(bio, text, PEM_BYTES - 1), 0);
+    BIO_free(bio);
+}
+
+static void set_key(struct key *key, EVP_PKEY *pair)
+{
+    BIO *bio = BIO_new(BIO_s_mem());
+    PEM_write_bio_PrivateKey(bio, key->pair = pair, NULL, NULL, 0, NULL, NULL);
+    take_text(bio, key->pem);
+}
+
+static void set_up(void)
+{
+    set_key(&ec, EVP_PKEY_Q_keygen(NULL, NULL, "EC", "P-256"));
+    set_key(&rsa, EVP_RSA_gen(1024));
+    snprintf(directory, sizeof directory, "%s/record.XXXXXX", getenv("TMPDIR") ? getenv("TMPDIR") : "/tmp");
+    ck_assert(mkdtemp(directory) && shelf_load(&shelf, directory));
+}
+
+static void tear_down(void)
+{
+    shelf_clear(&shelf);
+    EVP_PKEY_free(ec.pair);
+    EVP_PKEY_free(rsa.pair);
+    ck_assert_int_eq(rmdir(directory), 0);
+}
+
+/* It lasts until the next call. */
+static const char *chain_for(const struct key *key, int64_t not_before, int64_t life_s)
+{
+    static char text[PEM_BYTES];
+    X509 *certificate = X509_new();
+    BIO *bio = BIO_new(BIO_s_mem());
+    ASN1_TIME_set(X509_getm_notBefore(certificate), not_before);
+    ASN1_TIME_set(X509_getm_notAfter(certificate), not_before + life_s);
+    X509_set_pubkey(certificate, key->pair);
+    X509_sign(certificate, key->pair, EVP_sha256());
+    PEM_write_bio_X509(bio, certificate);
+    X509_free(certificate);
+    take_text(bio, text);
+    return text;
+}
+
+static struct record *ensure(const char *authority, size_t name_count, const struct key *key)
+{
+    return shelf_ensure(&shelf, authority,
+                        &(struct wanted_certificate){ .names = { names, name_count }, .key = key->pem });
+}
+
+static struct record *issue(const char *authority, size_t name_count, const struct key *key)
+{
+    struct record *record = ensure(authority, name_count, key);
+    ck_assert(progress_set_chain(&record->progress, chain_for(key, T0, 90 * DAY), key->pem, T0));
+    attempts_note(&record->progress.attempts, (struct attempt){ 7, OUTCOME_ISSUED, T0 });
+    return record;
+}
+
+START_TEST(a_chain_has_to_be_whole_and_fit_the_key)
+{
+    struct progress *progress = &ensure(STAGING, 1, &ec)->progress;
+    const char *chain = chain_for(&ec, T0, 10000 * DAY); /* beyond 2049, dates have another form */
+    AUTO_FREE char *cut = text_format("%s%.100s", chain, chain);
+    ck_assert(!progress_set_chain(progress, chain, rsa.pem, T0));
+    ck_assert(!progress_set_chain(progress, cut, ec.pem, T0));
+    ck_assert(progress_set_chain(progress, chain, ec.pem, T0));
+    ck_assert_int_eq(progress->term.validity.not_before, T0);
+    ck_assert_int_eq(progress->term.validity.not_after, T0 + 10000 * DAY);
+}
+END_TEST
+
+START_TEST(the_newer_chain_wins_even_if_it_ends_first)
+{
+    struct progress *own = &issue(STAGING, 1, &ec)->progress, other = { 0 };
+    ck_assert(progress_set_chain(&other, chain_for(&ec, T0 - DAY, 200 * DAY), ec.pem, T0));
+    ck_assert(!progress_merge(own, &other, T0));
+    ck_assert(progress_set_chain(&other, chain_for(&ec, T0 + 60 * DAY, 6 * DAY), ec.pem, T0));
+    ck_assert(progress_merge(own, &other, T0));
+    ck_assert_int_eq(own->term.validity.not_after, T0 + 66 * DAY);
+}
+END_TEST
+
+START_TEST(an_offer_can_be_neither_changed_nor_replayed)
+{
+    const struct record *record = issue(STAGING, 1, &ec);
+    AUTO_BUFFER struct buffer text = { 0 };
+    struct offer offer;
+    offer_write(record, 5, "key", "nonce", &text);
+    ck_assert_ptr_null(strstr(text.data, "PRIVATE"));
+    ck_assert(!offer_read(&text, record, "another", "nonce", &offer));
+    ck_assert(!offer_read(&text, record, "key", "another", &offer));
+    ck_assert(!offer_read(&text, ensure(PRODUCTION, 1, &ec), "key", "nonce", &offer));
+    for (size_t i = 0; i < text.length; i++) {
+        text.data[i] ^= 1;
+        ck_assert(!offer_read(&text, record, "key", "nonce", &offer));
+        text.data[i] ^= 1;
+    }
+    ck_assert(offer_read(&text, record, "key", "nonce", &offer));
+    ck_assert_str_eq(offer.progress.chain, record->progress.chain);
+    progress_clear(&offer.progress);
+}
+END_TEST
+
+START_TEST(a_former_pair_serves_until_the_new_one_is_there)
+{
+    const struct record *former = issue(STAGING, 1, &ec), *wider = ensure(STAGING, 2, &ec);
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, wider, names[0], T0), former);
+    ck_assert_ptr_null(shelf_find_serving(&shelf, wider, names[1], T0));
+    const struct record *trusted = ensure(PRODUCTION, 1, &ec);
+    ck_assert_uint_eq(trusted->progress.attempts.count, 0);
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, trusted, names[0], T0), former);
+    issue(PRODUCTION, 1, &ec);
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, trusted, names[0], T0), trusted);
+}
+END_TEST
+
+START_TEST(a_new_key_inherits_the_attempts_and_ends_the_old_one)
+{
+    ck_assert_int_eq(shelf_save(directory, issue(STAGING, 1, &ec)), 0);
+    struct record *rotated = ensure(STAGING, 1, &rsa);
+    rotated->is_wanted = true;
+    ck_assert_uint_eq(rotated->progress.attempts.count, 1);
+    shelf_sweep(&shelf, T0);
+    ck_assert_ptr_nonnull(shelf.first->next);
+    issue(STAGING, 1, &rsa);
+    shelf_sweep(&shelf, T0);
+    ck_assert(shelf.first == rotated && !rotated->next);
+}
+END_TEST
+
+START_TEST(a_removed_site_keeps_its_pair_until_that_ends)
+{
+    ck_assert_int_eq(shelf_save(directory, issue(STAGING, 2, &ec)), 0);
+    shelf_sweep(&shelf, T0 + 89 * DAY);
+    shelf_clear(&shelf);
+    ck_assert(shelf_load(&shelf, directory));
+    const struct progress *loaded = &ensure(STAGING, 2, &ec)->progress;
+    ck_assert_int_eq(loaded->term.validity.not_after, T0 + 90 * DAY);
+    ck_assert_int_eq(loaded->attempts.items[0].outcome, OUTCOME_ISSUED);
+    shelf_sweep(&shelf, T0 + 91 * DAY);
+    ck_assert_ptr_null(shelf.first);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("record");
+    TCase *tests = tcase_create("record");
+    tcase_set_timeout(tests, 120);
+    tcase_add_checked_fixture(tests, set_up, tear_down);
+    tcase_add_test(tests, a_chain_has_to_be_whole_and_fit_the_key);
+    tcase_add_test(tests, the_newer_chain_wins_even_if_it_ends_first);
+    tcase_add_test(tests, an_offer_can_be_neither_changed_nor_replayed);
+    tcase_add_test(tests, a_former_pair_serves_until_the_new_one_is_there);
+    tcase_add_test(tests, a_new_key_inherits_the_attempts_and_ends_the_old_one);
+    tcase_add_test(tests, a_removed_site_keeps_its_pair_until_that_ends);
+    suite_add_tcase(suite, tests);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed != 0;
+}

@@ -1,0 +1,165 @@
+/* test_schedule.c - renewals come in time, and no run of failures or crashes reaches the authority's limits */
+#include <check.h>
+#include <sys/param.h>
+
+#include "common/base/cleanup.h"
+#include "node/acme/schedule.h"
+
+#define HOUR INT64_C(3600)
+#define DAY (24 * HOUR)
+#define T0 INT64_C(1800000000)
+
+static void add(struct attempts *attempts, enum outcome outcome, int64_t at)
+{
+    static uint32_t id;
+    ck_assert(attempts_note(attempts, (struct attempt){ ++id, outcome, at }));
+}
+
+static const struct {
+    int64_t life_s, backdated_s, renewal_s;
+} lives[] = {
+    { 90 * DAY, 0, 60 * DAY },
+    { 45 * DAY, HOUR, 30 * DAY },
+    { 160 * HOUR, HOUR, 80 * HOUR },
+    { 120, 0, 60 },
+    { 120, 60, 60 },
+    { 120, HOUR, 60 },
+};
+
+START_TEST(no_limit_holds_up_renewals)
+{
+    struct attempts attempts = { 0 };
+    for (int64_t now = T0, round = 0; round < 100; round++, now += lives[_i].renewal_s) {
+        const struct term term = { { now - lives[_i].backdated_s, now + lives[_i].life_s }, now };
+        ck_assert_int_le(schedule_allowance(&attempts, schedule_life_s(&term)), now);
+        add(&attempts, OUTCOME_ISSUED, now);
+        ck_assert_int_eq(schedule_renewal(&term, now - 1), now + lives[_i].renewal_s);
+    }
+}
+END_TEST
+
+START_TEST(a_failed_renewal_is_tried_often_before_the_end)
+{
+    struct attempts attempts = { 0 };
+    int64_t life_s = lives[_i].life_s, now = T0 + lives[_i].renewal_s;
+    for (int i = 0; i < 5; i++) {
+        ck_assert_int_lt(now, T0 + life_s);
+        add(&attempts, OUTCOME_REFUSED, now);
+        now = MAX(schedule_retry(&attempts, life_s, 0, T0 + life_s), schedule_allowance(&attempts, life_s));
+    }
+}
+END_TEST
+
+START_TEST(a_wrong_clock_neither_floods_nor_blocks)
+{
+    const int64_t ahead = T0 + 400 * DAY;
+    const struct term term = { { T0, T0 + 90 * DAY }, ahead };
+    struct attempts attempts = { 0 };
+    ck_assert_int_gt(schedule_renewal(&term, ahead), ahead + 20 * DAY);
+    ck_assert_int_eq(schedule_renewal(&term, T0), T0 + 60 * DAY);
+    add(&attempts, OUTCOME_REFUSED, ahead);
+    ck_assert(attempts_clamp(&attempts, T0));
+    ck_assert_int_eq(schedule_retry(&attempts, 0, 0, 0), T0 + 60);
+}
+END_TEST
+
+START_TEST(the_backoff_grows_and_a_change_ends_it)
+{
+    static const int64_t waits_s[] = { 60, 600, 6000, 6 * HOUR, 6 * HOUR };
+    struct attempts attempts = { 0 };
+    for (size_t i = 0; i < ARRAY_COUNT(waits_s); i++) {
+        add(&attempts, OUTCOME_REFUSED, T0);
+        ck_assert_int_eq(schedule_retry(&attempts, 0, T0, 0), T0 + waits_s[i]);
+    }
+    ck_assert_int_eq(schedule_retry(&attempts, 0, T0 + 1, 0), 0);
+    add(&attempts, OUTCOME_ISSUED, T0);
+    ck_assert_int_eq(schedule_retry(&attempts, 0, 0, 0), 0);
+    add(&attempts, OUTCOME_UNSENT, T0);
+    ck_assert_int_eq(schedule_retry(&attempts, 0, 0, 0), T0 + 10);
+}
+END_TEST
+
+/* For a year DNS flaps, no chain is ever kept, and each attempt is made by a new gateway with what a peer has told it.
+ * The bits of _i are the outcomes that occur. The limits are those of Let's Encrypt. */
+START_TEST(the_limits_are_never_used_up)
+{
+    struct attempts attempts = { 0 };
+    double certificates = 5, failures = 5;
+    unsigned seed = 1, failures_in_a_row = 0, count = 0;
+    for (int64_t now = T0; now < T0 + 365 * DAY && count < 3000;) {
+        enum outcome outcome = (enum outcome)(rand_r(&seed) % OUTCOME_COUNT);
+        if (!(_i >> outcome & 1))
+            continue;
+        int64_t next = MAX(schedule_retry(&attempts, 0, now + 1, 0), schedule_allowance(&attempts, 0));
+        int64_t waited_s = MAX(next - now, 1);
+        bool may_fail = outcome == OUTCOME_REFUSED || outcome == OUTCOME_UNKNOWN;
+        certificates = MIN(5, certificates + (double)waited_s / (34 * HOUR)) -
+                       (outcome == OUTCOME_ISSUED || outcome == OUTCOME_UNKNOWN);
+        failures = MIN(5, failures + 5.0 * (double)waited_s / HOUR) - may_fail;
+        failures_in_a_row = outcome == OUTCOME_ISSUED ? 0 : failures_in_a_row + may_fail;
+        if (certificates < 1 || failures < 1 || failures_in_a_row >= 1152)
+            ck_abort_msg("left: %g certificates, %g failures; %u in a row", certificates, failures, failures_in_a_row);
+        struct attempts successor = { 0 };
+        attempts_merge(&successor, &attempts);
+        attempts_note(&successor, (struct attempt){ ++count, outcome, now += waited_s });
+        attempts = successor;
+    }
+    ck_assert_uint_gt(count, 200);
+}
+END_TEST
+
+START_TEST(an_outcome_spreads_and_is_not_undone)
+{
+    struct attempts own = { 0 }, peer = { 0 };
+    add(&own, OUTCOME_UNKNOWN, T0);
+    ck_assert(attempts_merge(&peer, &own));
+    own.items[0].outcome = OUTCOME_ISSUED;
+    ck_assert(!attempts_merge(&own, &peer));
+    ck_assert(attempts_merge(&peer, &own));
+    ck_assert_uint_eq(peer.count, 1);
+    ck_assert_uint_eq(attempts_count_failures(&peer), 0);
+}
+END_TEST
+
+START_TEST(gateways_take_turns)
+{
+    const struct term term = { { T0, T0 + 120 }, T0 };
+    const struct standing second = { .position = 1, .heard = 2, .rivals = 2, .rivals_before = 1, .is_leader = true };
+    const struct standing survivor = { .position = 25, .heard = 1, .silent = 25, .rivals = 1, .is_leader = true };
+    ck_assert_int_eq(schedule_delay_s(&second, &term, 0, true), 5);
+    ck_assert_int_eq(schedule_delay_s(&second, &term, 1, true), 0);
+    ck_assert_int_eq(schedule_delay_s(&second, &term, 2, true), 10);
+    ck_assert_int_eq(schedule_delay_s(&survivor, &term, 0, true), 5);
+    ck_assert(schedule_may_order(&survivor, false));
+}
+END_TEST
+
+START_TEST(a_gateway_that_nobody_asks_does_not_order)
+{
+    ck_assert(schedule_may_order(&(struct standing){ .position = 2, .silent = 26 }, false));
+    ck_assert(!schedule_may_order(&(struct standing){ .position = 3, .silent = 26 }, false));
+    ck_assert(schedule_may_order(&(struct standing){ .position = 3, .silent = 26 }, true));
+    ck_assert(!schedule_may_order(&(struct standing){ .heard = 1, .rivals = 1 }, true));
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("schedule");
+    TCase *tests = tcase_create("schedule");
+    tcase_set_timeout(tests, 120);
+    tcase_add_loop_test(tests, no_limit_holds_up_renewals, 0, ARRAY_COUNT(lives));
+    tcase_add_loop_test(tests, a_failed_renewal_is_tried_often_before_the_end, 0, ARRAY_COUNT(lives));
+    tcase_add_test(tests, a_wrong_clock_neither_floods_nor_blocks);
+    tcase_add_test(tests, the_backoff_grows_and_a_change_ends_it);
+    tcase_add_loop_test(tests, the_limits_are_never_used_up, 1, 1 << OUTCOME_COUNT);
+    tcase_add_test(tests, an_outcome_spreads_and_is_not_undone);
+    tcase_add_test(tests, gateways_take_turns);
+    tcase_add_test(tests, a_gateway_that_nobody_asks_does_not_order);
+    suite_add_tcase(suite, tests);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed != 0;
+}
