@@ -105,13 +105,14 @@ static json_object *ask_members(struct session *session, json_object *resources,
 }
 
 /* The status with a look at the programs: a node may be ready while its program hangs or keeps ending. The members are
- * asked if reads cost nothing, which is true on this machine. Elsewhere they may not be reachable, and are asked only
- * if something was wrong at the last look. */
+ * asked on this machine, and if the provider has just logged in to them. Elsewhere they may not be reachable, and are
+ * asked only if something was wrong at the last look. */
 static const char *judged_status(struct session *session, json_object *resources)
 {
     const char *shown = shown_status(session->record, resources);
+    bool is_near = is_cheap(session) || json_get_bool(session->provider->description, "read_probes", false);
     if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status ||
-        !(is_cheap(session) || unwell_is_noted(session->context->state_dir, session->id)))
+        !(is_near || unwell_is_noted(session->context->state_dir, session->id)))
         return shown;
     AUTO_JSON json_object *status = ask_members(session, resources, 0, NULL);
     const char *judged = json_get_string(status, "status");

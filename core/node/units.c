@@ -49,10 +49,11 @@ static int add_program(json_object *programs, const char *node, const char *line
     if (sscanf(line, "%255s %15[a-z] %11lld %11lld %11lld %11lld %15[a-z0-9 ]", name, state, &restarts, &short_runs,
                &started_s, &up_s, exit) < 6)
         return 0;
-    bool is_launcher = !strcmp(state, "launching");
+    bool is_launcher = !strcmp(state, "launching"), is_stopped = !strcmp(state, "stopped");
+    const char *told = is_launcher ? "waiting" : is_stopped ? "exited" : state;
     json_object *added = json_object_new_object();
     if (json_add(programs, added) || json_set_string(added, "node", node) || json_set_string(added, "name", name) ||
-        json_set_string(added, "state", is_launcher ? "waiting" : state) ||
+        json_set_string(added, "state", told) || (is_stopped && json_set_bool(added, "stopped", true)) ||
         (is_launcher && json_set_bool(added, "launcher", true)) ||
         json_set_string(added, "exit", *exit ? exit : NULL) || json_set_int(added, "restarts", restarts) ||
         json_set_int(added, "short_runs", short_runs) ||

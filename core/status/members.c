@@ -20,7 +20,7 @@ static const char *trouble_of(json_object *programs)
     size_t halted = 0, failed = 0, troubled = 0, waiting = 0, finished = 0;
     for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_object_array_get_idx(programs, i);
-        halted += json_says(program, "state", "halted");
+        halted += json_says(program, "state", "halted") || json_get_bool(program, "stopped", false);
         failed += json_says(program, "state", "failed");
         troubled += program_is_in_trouble(program);
         waiting += program_is_waiting(program);

@@ -8,7 +8,7 @@
 #
 #     NAME STATE RESTARTS SHORT_RUNS STARTED_S UP_S [exit CODE | signal NUMBER]
 #
-# The STATE "launching" is "waiting" with a "launcher".
+# The STATE "launching" is "waiting" with a "launcher", and "stopped" is "exited" with "stopped".
 # STARTED_S is the time of the last start, in seconds since 1970. It is -1 if there was none, as is UP_S if nothing runs. A line "!node" or
 # "!program" after the log says that a restart of the node, or of this program, is due.
 set -u
@@ -30,11 +30,15 @@ is_launcher() {
     tr '\000' ' ' 2>/dev/null <"/proc/$(property MainPID)/cmdline" | grep -Eq '/shipping/receiver.py launch [^ ]+ [^ ]+ $'
 }
 
+# systemd would have started it again, had it ended by itself.
+is_stopped() { [ "$(property Restart)" = always ] && [ "$(property ExecMainCode)" != 0 ] && [ -z "$(property Job)" ]; }
+
 state() {
     case $(property ActiveState)/$(property SubState) in
     failed/*) echo failed ;;
     */auto-restart* | */start-pre) echo waiting ;;
-    inactive/* | */exited) echo exited ;;
+    inactive/*) if is_stopped; then echo stopped; else echo exited; fi ;;
+    */exited) echo exited ;;
     *) if is_halted; then echo halted; elif is_launcher; then echo launching; else echo running; fi ;;
     esac
 }

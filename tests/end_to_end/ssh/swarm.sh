@@ -2,6 +2,7 @@
 # swarm.sh - a swarm on hosts: it scales onto a spare and back, and leaves nothing that runs
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/hosts.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
 
 hosts_network "$@"
 hosts_start 3
@@ -28,6 +29,7 @@ config:
   hosts: [admin@host1, host2, host3]
   swarm: {manager_nodes: 1, worker_nodes: 1}
   server: {}
+  healing: {after: 10s}
 END
 expect 0 memories deploy swarm.yaml
 on_host 2 iptables -S FORWARD | finds '^-P FORWARD ACCEPT'
@@ -39,6 +41,24 @@ contains "$err" "no host is free for worker-3"
 expect 0 memories heal swarm --node worker-2 --yes
 expect 0 memories scale swarm --worker-nodes 1
 for path in memories.guests containerd docker; do on_host 3 test ! -e /var/lib/$path; done
+
+echo "a host without its engine does not run, and the agent starts that"
+on_host 2 "systemctl stop 'memories*-dockerd.service'"
+expect 0 memories show swarm --json
+contains "$out" '"degraded"'
+expect 1 memories wait swarm --timeout 1
+agent_clock 10
+agent_start
+wait_until 120 events_have swarm "halted"
+expect 0 memories wait swarm --timeout 3m
+agent_stop
+
+echo "a silent host ends a change"
+host_cut_power 2
+expect 1 memories scale swarm --worker-nodes 2 --timeout 200
+contains "$err" "neither the machine of worker-1 nor its engine answers"
+host_boot 2
+expect 0 memories scale swarm --worker-nodes 1
 
 expect 0 memories backup swarm backup
 expect 0 memories stop swarm
