@@ -257,6 +257,7 @@ static int32_t read_node(struct swarm *swarm, struct swarm_node *node, json_obje
     node->name = json_get_string(from, "name");
     node->role = json_get_string(from, "role");
     node->state = json_get_string(from, "state");
+    node->is_unseen = json_get_bool(from, "unseen", false);
     if (!node->name || !node->state)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has a node without name or state");
     node->private_address = json_get_string(outputs, "private_address");

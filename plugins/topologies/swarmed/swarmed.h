@@ -129,6 +129,7 @@ struct swarm_node {
     const char *swarm_state;     /* inactive, pending, active, error or locked; NULL without an answer */
     const char *node_id;         /* in the swarm */
     bool is_manager;             /* now */
+    bool is_unseen;              /* the provider can't tell its state now: `state` is the recorded one */
     bool is_too_old;             /* its engine does not speak the API that is used here */
     bool is_late;                /* it accepts connections, but answers too late: managers do so in an election */
     const char *problem;         /* why it does not answer, or what its engine complains about */

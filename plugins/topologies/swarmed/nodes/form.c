@@ -17,6 +17,8 @@
 /* After so long a manager hangs, or an engine does not answer although its supervisor has restarted it several times.
  */
 #define LOST_MS 120000
+/* The same, if its provider does not reach the machine either. */
+#define UNSEEN_MS 15000
 /* Docker tries to join for 20 s at a time. */
 #define JOIN_MS 180000
 /* A node that joins gets its entry first, and tells its name within seconds. */
@@ -89,6 +91,23 @@ static int32_t give_up(struct swarm *swarm, const struct swarm_node *silent)
                        "the engine of %s does not answer, although the node runs: %s", silent->name, silent->problem);
 }
 
+/* Fails for a node that neither this machine, nor its provider, nor the managers reach. */
+static int32_t give_up_unseen(struct swarm *swarm, const struct swarm_node *silent)
+{
+    if (swarm_waits_for_ms(swarm) < UNSEEN_MS || swarm_comes_back(swarm) || !swarm->manager)
+        return MEMORIES_OK;
+    int32_t code = swarm_read(swarm);
+    if (code || !silent->listed || !swarm_node_is_gone(silent))
+        return code;
+    const char *hint = plugin_format(
+        swarm->call,
+        "when it is back, run: memories resume %s; if it is gone for good: memories heal %s --node %s --forget",
+        swarm->deployment, swarm->deployment, silent->name);
+    return plugin_fail(swarm->call, MEMORIES_FAILED, silent->name, hint,
+                       "neither the machine of %s nor its engine answers, and the managers count it as down: %s",
+                       silent->name, silent->problem);
+}
+
 int32_t form_await_engines(struct swarm *swarm)
 {
     size_t wanted = 0, answering = 0;
@@ -102,7 +121,8 @@ int32_t form_await_engines(struct swarm *swarm)
             return code;
         wanted++;
         answering += node->swarm_state != NULL;
-        silent = silent || node->swarm_state ? silent : node;
+        if (!node->swarm_state && (!silent || (node->is_unseen && !silent->is_unseen)))
+            silent = node;
     }
     if (!silent)
         return MEMORIES_OK;
@@ -110,7 +130,8 @@ int32_t form_await_engines(struct swarm *swarm)
                         swarm_keep(swarm, plugin_format(swarm->call, "%zu of %zu engines answer; waiting for %s",
                                                         answering, wanted, silent->name)),
                         silent->problem);
-    return give_up(swarm, silent);
+    int32_t code = silent->is_unseen ? give_up_unseen(swarm, silent) : MEMORIES_OK;
+    return code ? code : give_up(swarm, silent);
 }
 
 /* ---- a swarm ---- */
