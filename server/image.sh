@@ -1,10 +1,11 @@
 #!/bin/sh
 # image.sh - an image of one static program, as an archive that `docker load` takes
 #
-#   image.sh [--with OTHER | --haproxy-of-node] PROGRAM OUTPUT NAME:TAG [ARGUMENT...]
+#   image.sh [--with OTHER]... [--with-roots] [--haproxy-of-node] PROGRAM OUTPUT NAME:TAG [ARGUMENT...]
 #
 # The program gets the ARGUMENTs where a container is given none. They may not hold quotes or backslashes.
 # OTHER is a program of this machine. It lies beside the first, and brings its libraries and their packages' licenses.
+# --with-roots: the image trusts the certificate authorities that this machine does.
 # --haproxy-of-node: a label asks for the node's /usr to be mounted, and links lead to the libraries in there.
 #
 # No base image, no registry, no engine. The same files give the same bytes: times, owners and order are fixed. The
@@ -13,11 +14,15 @@
 set -eu
 umask 022 # modes of what is made here are part of the image
 . "$(dirname "$0")/gather.sh"
-other= labels=
-case $1 in
---with) other=$2 && shift 2 ;;
---haproxy-of-node) labels=',"Labels":{"memories.haproxy":"node"}' && shift ;;
-esac
+others= roots= labels=
+while :; do
+    case $1 in
+    --with) others="$others $2" && shift 2 ;;
+    --with-roots) roots=/etc/ssl/certs/ca-certificates.crt && shift ;;
+    --haproxy-of-node) labels=',"Labels":{"memories.haproxy":"node"}' && shift ;;
+    *) break ;;
+    esac
+done
 program=$1 output=$2 reference=$3
 name=$(basename "$program")
 shift 3
@@ -36,11 +41,15 @@ esac
 mkdir "$work/root" "$work/root/data" "$work/root/tmp" "$work/image"
 install -m 0755 "$program" "$work/root/$name"
 # shellcheck disable=SC2086 # a list of paths without spaces
-if [ -n "$other" ]; then
+for other in $others; do
     libraries=$(libraries_of "$other")
     install -m 0755 "$other" "$work/root/"
     [ -z "$libraries" ] || add_libraries "$work/root" "$other" $libraries
     add_licenses "$work/root" "$other" $libraries
+done
+if [ -n "$roots" ]; then
+    install -D -m 0644 $roots "$work/root$roots"
+    [ ! -d /usr/share/ca-certificates/mozilla ] || add_licenses "$work/root" /usr/share/ca-certificates/mozilla
 fi
 if [ -n "$labels" ]; then
     mkdir "$work/root/usr"

@@ -57,12 +57,19 @@ include server/cross.mk
 # machine's HAProxy if it has one.
 EXTRA_DIST += server/gather.sh server/image.sh
 image_archive = server/image/memories-server.tar
-image_DATA = $(image_archive)
+image_DATA = $(image_archive) $(if $(and $(image_haproxy),$(image_lego),$(image_roots)),$(gateway_archive))
 image_haproxy = $(firstword $(wildcard /usr/sbin/haproxy /usr/local/sbin/haproxy /usr/bin/haproxy))
 $(image_archive): $(static_server) $(image_haproxy) server/image.sh server/gather.sh
 	$(AM_V_GEN)$(SHELL) $(srcdir)/server/image.sh $(addprefix --with ,$(image_haproxy)) $(static_server) $@ \
 	  memories-server:$(VERSION) --listen 0.0.0.0 >server/image/id
-image: $(image_archive)
+# The same with lego and the public authorities' roots, for gateways that order certificates.
+gateway_archive = server/image/memories-gateway.tar
+image_lego = $(firstword $(wildcard /usr/bin/lego /usr/local/bin/lego))
+image_roots = $(wildcard /etc/ssl/certs/ca-certificates.crt)
+$(gateway_archive): $(static_server) $(image_haproxy) $(image_lego) $(image_roots) server/image.sh server/gather.sh
+	$(AM_V_GEN)$(SHELL) $(srcdir)/server/image.sh --with $(image_haproxy) --with $(image_lego) --with-roots \
+	  $(static_server) $@ memories-gateway:$(VERSION) >/dev/null
+image: $(image_DATA)
 	@cat server/image/id
 .PHONY: image
-CLEANFILES += $(image_archive) $(static_server) server/image/id
+CLEANFILES += $(image_archive) $(gateway_archive) $(static_server) server/image/id

@@ -136,7 +136,7 @@ upgrade() {
 
     say "What nodes get follows the libraries of this machine"
     get install --reinstall libpcre2-8-0
-    [ "$(grep -c ^Assembling apt.log)" = 2 ] || fail "not both were assembled"
+    [ "$(grep -cE '^Assembling .*-(server|worker)' apt.log)" = 2 ] || fail "not both were assembled"
     get install --reinstall libltdl7
     ! grep -q "^Assembling $images/memories-server.tar" apt.log || fail "the image has no libltdl, and was assembled"
     get install --reinstall libgomp1

@@ -61,6 +61,16 @@ expect 0 "$program" --check --port "$(sed -n 's/.*listens on 127.0.0.1 port \([0
 kill -TERM "$pid"
 wait "$pid" || fail "it ended with $?"
 
+# Only the image for gateways that order certificates has lego, and the roots.
+archive=$builddir/server/image/memories-gateway.tar
+if [ -f "$archive" ] && [ "$(id -u)" -eq 0 ]; then
+    mkdir "$test_dir/gateway"
+    tar -xOf "$archive" --wildcards '*/layer.tar' | tar -x -C "$test_dir/gateway"
+    expect 0 chroot "$test_dir/gateway" /lego --version
+    expect 0 chroot "$test_dir/gateway" /haproxy -v
+    cmp /etc/ssl/certs/ca-certificates.crt "$test_dir/gateway/etc/ssl/certs/ca-certificates.crt"
+fi
+
 # With its gateway it keeps a note where there is nothing but the image: no users, shell, /dev or /proc.
 [ -n "$haproxy" ] && [ "$(id -u)" -eq 0 ] && command -v curl >/dev/null || exit 0
 chown 65534 "$root/data"
