@@ -60,6 +60,7 @@ contains "$err" "neither the machine of worker-1 nor its engine answers"
 host_boot 2
 expect 0 memories scale swarm --worker-nodes 1
 
+# Docker has lost track of a container with the volume, which must not hold up what follows.
 expect 0 memories backup swarm backup
 expect 0 memories stop swarm
 expect 1 on_host 1 pgrep "'dockerd|memories-server'"

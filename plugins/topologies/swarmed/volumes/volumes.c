@@ -10,6 +10,8 @@
 #include "sdk/kit/text.h"
 
 #define SERVICE_ID_LABEL "com.docker.swarm.service.id"
+/* By then an engine has removed the containers of the tasks that it knows. */
+#define REMOVAL_MS 3000
 
 /* ---- Where they are ---- */
 
@@ -141,19 +143,35 @@ static const char *containers_path(struct swarm *swarm, json_object *places)
     return text ? buffer_text(&path) : NULL;
 }
 
-/* Whether one of the listed containers still runs for a service that the swarm no longer has. */
-static bool has_orphan(const struct swarm *swarm, json_object *containers)
+/* Whether a listed container is of a service that the swarm no longer has. */
+static bool is_orphan(const struct swarm *swarm, json_object *container)
 {
-    for (size_t i = 0; i < json_count(containers); i++) {
-        const char *state = json_get_string(json_at(containers, i), "State");
-        const char *id = json_get_string(json_get_object(json_at(containers, i), "Labels"), SERVICE_ID_LABEL);
-        bool is_orphan = id && state && !strcmp(state, "running");
-        for (size_t k = 0; is_orphan && k < json_count(swarm->services_listed); k++)
-            is_orphan = strcmp(id, json_get_string(json_at(swarm->services_listed, k), "ID")) != 0;
-        if (is_orphan)
+    const char *id = json_get_string(json_get_object(container, "Labels"), SERVICE_ID_LABEL);
+    return id && !json_find(swarm->services_listed, "ID", id);
+}
+
+static bool has_running_orphan(const struct swarm *swarm, json_object *containers)
+{
+    for (size_t i = 0; i < json_count(containers); i++)
+        if (json_says(json_at(containers, i), "State", "running") && is_orphan(swarm, json_at(containers, i)))
             return true;
-    }
     return false;
+}
+
+/* An engine that was off when the managers forgot a task keeps its container for ever. The next list tells whether the
+ * removal has worked. */
+static int32_t remove_ended_orphans(struct swarm *swarm, const struct swarm_node *node, json_object *containers)
+{
+    int32_t code = MEMORIES_OK;
+    for (size_t i = 0; !code && i < json_count(containers); i++) {
+        json_object *container = json_at(containers, i);
+        const char *id = json_get_string(container, "Id");
+        if (!id || json_says(container, "State", "running") || !is_orphan(swarm, container))
+            continue;
+        const struct memories_http_response **responses;
+        code = swarm_ask_all(swarm, &node, 1, "DELETE", plugin_format(swarm->call, "/containers/%s", id), &responses);
+    }
+    return code;
 }
 
 /* Nodes that are about to leave are skipped: their volumes are in no backup, and their engines may be gone already.
@@ -180,8 +198,10 @@ static int32_t await_containers(struct swarm *swarm, json_object *places, bool o
         if (!json_object_is_type(left, json_type_array))
             swarm_wait(swarm, "asking %s for its containers: %s", nodes[i]->name,
                        http_problem(swarm->call, responses[i]));
-        else if (orphans_only ? has_orphan(swarm, left) : json_count(left) > 0)
+        else if (orphans_only ? has_running_orphan(swarm, left) : json_count(left) > 0)
             swarm_wait(swarm, "waiting for the tasks on %s to end", nodes[i]->name);
+        if (swarm_waits_for_ms(swarm) >= REMOVAL_MS)
+            code = remove_ended_orphans(swarm, nodes[i], left);
     }
     return code;
 }
