@@ -21,6 +21,8 @@ void balancer_set_acme(struct balancer_setup *plan, struct spec *spec, const cha
 /* How long requests wait while nothing can serve them. */
 int64_t balancer_hold_s(const struct spec *spec);
 
+/* Whether config.network.load_balancer is set. Sites have gateways without it too. */
+bool balancer_is_asked_for(const struct spec *spec);
 /* Whether clients connect to the gateways themselves, at the balancer's ports. */
 bool balancer_is_direct(const struct spec *spec);
 /* Whether they would with config.network.load_balancer too. Such a provider honours spec.redirects. */

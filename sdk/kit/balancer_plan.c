@@ -24,7 +24,7 @@ static json_object *asked_of(const struct spec *spec)
     return json_get(json_get(spec->config, "network"), "load_balancer");
 }
 
-static bool is_asked_for(const struct spec *spec)
+bool balancer_is_asked_for(const struct spec *spec)
 {
     json_object *asked = asked_of(spec);
     return json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
@@ -32,7 +32,7 @@ static bool is_asked_for(const struct spec *spec)
 
 bool balancer_is_wanted(const struct spec *spec)
 {
-    return is_asked_for(spec) || sites_are_wanted(spec);
+    return balancer_is_asked_for(spec) || sites_are_wanted(spec);
 }
 
 static bool belongs_to_sites(const struct spec *spec, int port)
@@ -43,7 +43,7 @@ static bool belongs_to_sites(const struct spec *spec, int port)
 /* Whether an offered port is balanced without being listed. */
 static bool is_implied(const struct spec *spec, int port)
 {
-    return is_asked_for(spec) && !json_get(asked_of(spec), "ports") && !belongs_to_sites(spec, port);
+    return balancer_is_asked_for(spec) && !json_get(asked_of(spec), "ports") && !belongs_to_sites(spec, port);
 }
 
 /* An entry of the configuration's `ports` is a number or a mapping. */
@@ -73,7 +73,7 @@ bool balancer_is_always_direct(const struct spec *spec)
 
 bool balancer_is_direct(const struct spec *spec)
 {
-    return balancer_is_always_direct(spec) || (sites_are_wanted(spec) && !is_asked_for(spec));
+    return balancer_is_always_direct(spec) || (sites_are_wanted(spec) && !balancer_is_asked_for(spec));
 }
 
 bool balancer_displaces(const struct spec *spec, int port)
@@ -384,10 +384,10 @@ int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const stru
     if (code)
         return code;
     if (!options->offer_count)
-        return plugin_fail(spec->call, MEMORIES_INVALID, is_asked_for(spec) ? WHERE : sites_where(spec),
+        return plugin_fail(spec->call, MEMORIES_INVALID, balancer_is_asked_for(spec) ? WHERE : sites_where(spec),
                            "leave it out, or name the ports of your programs",
                            "the deployment has no TCP port that a %s could take",
-                           is_asked_for(spec) ? "balancer" : "site");
+                           balancer_is_asked_for(spec) ? "balancer" : "site");
     AUTO_JSON json_object *settings = json_object_new_object();
     json_object *document = add_document(spec);
     spec->failed |= json_set_int(settings, "hold_s", json_get_int(document, "hold_s", 0));

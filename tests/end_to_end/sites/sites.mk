@@ -3,5 +3,6 @@ sanitized_tests += %D%/limits.sh %D%/ordering.sh %D%/renewal.sh
 plain_tests += %D%/clouds.sh
 plain_tests += %D%/server.sh
 sanitized_tests += %D%/standalone.sh
+system_tests += %D%/swarm.sh %D%/swarm_server.sh
 EXTRA_DIST += %D%/named_app.py
 sanitized_tests += %D%/restore_test.sh

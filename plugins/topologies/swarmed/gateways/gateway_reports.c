@@ -8,6 +8,13 @@
 #include "sdk/kit/http.h"
 #include "sdk/kit/text.h"
 
+static const char *name_route(struct memories_call *call, json_object *route)
+{
+    const char *site = json_get_string(route, "site");
+    return site ? plugin_format(call, SITE_ROUTE "%s", site)
+                : plugin_format(call, PORT_ROUTE "%d", (int)json_get_int(route, "port", 0));
+}
+
 static void take_report(struct swarm *swarm, struct gateway_report *report,
                         const struct memories_http_response *response)
 {
@@ -22,9 +29,9 @@ static void take_report(struct swarm *swarm, struct gateway_report *report,
     report->since_ms = json_get_int(body, "since_ms", 0);
     report->message = message ? swarm_keep(swarm, plugin_copy(swarm->call, message)) : NULL;
     json_object *routes = json_get_array(body, "routes");
-    for (size_t i = 0; i < json_count(routes) && i < GATEWAY_ROUTES_MAX; i++)
+    for (size_t i = 0; i < json_count(routes) && i < ROUTES_MAX; i++)
         report->routes[report->route_count++] = (struct gateway_route){
-            .port = (int)json_get_int(json_at(routes, i), "port", 0),
+            .name = swarm_keep(swarm, name_route(swarm->call, json_at(routes, i))),
             .working = json_get_int(json_at(routes, i), "working", 0),
         };
 }
@@ -64,22 +71,22 @@ int32_t gateway_reports_read(struct swarm *swarm)
     return MEMORIES_OK;
 }
 
-int64_t gateway_report_working(const struct gateway_report *report, int port)
+int64_t gateway_report_working(const struct gateway_report *report, const char *route)
 {
     for (size_t i = 0; i < report->route_count; i++)
-        if (report->routes[i].port == port)
+        if (!strcmp(report->routes[i].name, route))
             return report->routes[i].working;
     return -1;
 }
 
 /* A gateway that has just started has not checked all tasks yet. */
-static int64_t count_reached(const struct swarm *swarm, const int *ports, size_t port_count)
+static int64_t count_reached(const struct swarm *swarm, const char *const *routes, size_t route_count)
 {
     int64_t least = -1;
-    for (size_t k = 0; k < port_count; k++) {
+    for (size_t k = 0; k < route_count; k++) {
         int64_t most = -1;
         for (size_t i = 0; i < swarm->gateway_count; i++) {
-            int64_t working = gateway_report_working(&swarm->gateways[i], ports[k]);
+            int64_t working = gateway_report_working(&swarm->gateways[i], routes[k]);
             most = working > most ? working : most;
         }
         least = most >= 0 && (least < 0 || most < least) ? most : least;
@@ -89,23 +96,23 @@ static int64_t count_reached(const struct swarm *swarm, const int *ports, size_t
 
 int32_t gateway_reports_judge(struct swarm *swarm, json_object *service, struct verdict *verdict)
 {
-    int ports[GATEWAY_ROUTES_MAX];
-    size_t port_count = gateways_checked_ports(swarm, service, ports);
+    const char *routes[ROUTES_MAX];
+    size_t route_count = gateways_checked_routes(swarm, service, routes);
     *verdict = (struct verdict){ 0 };
-    int32_t code = port_count ? gateway_reports_read(swarm) : MEMORIES_OK;
-    for (size_t i = 0; !code && port_count && i < swarm->gateway_count; i++) {
+    int32_t code = route_count ? gateway_reports_read(swarm) : MEMORIES_OK;
+    for (size_t i = 0; !code && route_count && i < swarm->gateway_count; i++) {
         const struct gateway_report *report = &swarm->gateways[i];
         verdict->silent = report->silence ? report : verdict->silent;
-        for (size_t k = 0; report->is_serving && k < port_count; k++) {
-            int64_t working = gateway_report_working(report, ports[k]);
+        for (size_t k = 0; report->is_serving && k < route_count; k++) {
+            int64_t working = gateway_report_working(report, routes[k]);
             verdict->is_served |= working > 0;
             if (working < 0 || (verdict->node && working >= verdict->working))
                 continue;
             verdict->node = report->node;
-            verdict->port = ports[k];
+            verdict->route = routes[k];
             verdict->working = working;
         }
     }
-    verdict->reached = count_reached(swarm, ports, port_count);
+    verdict->reached = count_reached(swarm, routes, route_count);
     return code;
 }

@@ -11,6 +11,7 @@
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/services/services.h"
+#include "sdk/kit/sites.h"
 
 /* After its drain a gateway gives open requests 30 s. */
 #define FINISH_S 45
@@ -27,6 +28,11 @@ bool service_is_gateway(json_object *service)
     return text_equals(json_get_string(service, "name"), GATEWAY_SERVICE);
 }
 
+bool service_orders_certificates(json_object *service)
+{
+    return json_get_bool(service, "orders_certificates", false);
+}
+
 json_object *gateways_service(const struct swarm *swarm)
 {
     return balancer_of(swarm) ? service_of_spec(swarm, GATEWAY_SERVICE) : NULL;
@@ -39,14 +45,49 @@ int64_t gateways_drain_ms(const struct swarm *swarm)
 
 /* ---- The definition ---- */
 
+int gateways_mount_state(json_object *service, json_object *container)
+{
+    if (!service_orders_certificates(service))
+        return 0;
+    json_object *mount = json_add_new_object(json_ensure_array(container, "Mounts"));
+    return json_set_string(mount, "Type", "volume") || json_set_string(mount, "Source", GATEWAY_VOLUME) ||
+           json_set_string(mount, "Target", GATEWAY_STATE);
+}
+
+static bool is_of_worker(const struct swarm *swarm, const char *address)
+{
+    for (const struct swarm_node *node = swarm->nodes; node < swarm->nodes + swarm->count; node++)
+        if (text_equals(node->role, WORKERS) && text_equals(node->address, address))
+            return true;
+    return false;
+}
+
+/* Other settings replace all gateways, so workers, which come and go, are left out. A name that points to one gets its
+ * certificate all the same, as it does behind NAT. */
+static int settle_acme(const struct swarm *swarm, json_object *file)
+{
+    json_object *told = json_get_array(json_get(swarm->request, "load_balancer"), "addresses");
+    AUTO_JSON json_object *settings = json_tokener_parse(json_get_string(file, "content"));
+    json_object *addresses = json_set_new_array(json_get(settings, "acme"), "addresses");
+    int failed = !addresses;
+    for (size_t i = 0; i < json_count(told); i++)
+        if (!is_of_worker(swarm, json_string_at(told, i)))
+            failed |= json_add_string(addresses, json_string_at(told, i));
+    AUTO_FREE char *text = failed ? NULL : json_write(settings, JSON_C_TO_STRING_NOSLASHESCAPE);
+    return !text || json_set_string(file, "content", text);
+}
+
 /* The label lets anybody who has Docker's lists know what a gateway does. Its certificates are only named there. */
 int32_t gateways_settle(struct swarm *swarm)
 {
     json_object *gateway = gateways_service(swarm), *command = json_get_array(gateway, "command");
     if (!gateway)
         return MEMORIES_OK;
+    json_object *file = json_at(json_get_array(gateway, "files"), 0);
+    if (service_orders_certificates(gateway) && settle_acme(swarm, file))
+        return plugin_no_memory(swarm->call);
     const char *proxy = json_get_string(json_get_object(swarm->request, "load_balancer"), "proxy_from");
-    const char *settings = json_get_string(json_at(json_get_array(gateway, "files"), 0), "content");
+    const char *settings = json_get_string(file, "content");
     int64_t drain_s = gateways_drain_ms(swarm) / 1000;
     const char *seconds = plugin_format(swarm->call, "%lld", (long long)drain_s);
     int failed = !seconds || json_add_string(command, "--drain") || json_add_string(command, seconds) ||
@@ -95,7 +136,7 @@ static json_object *find_route(json_object *settings, json_object *port)
 
 static bool checks_alike(json_object *one, json_object *two)
 {
-    static const char *const keys[] = { "targets", "check", "proxy_protocol" };
+    static const char *const keys[] = { "targets", "check", "check_host", "proxy_protocol", "tls" };
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (!json_object_equal(json_get(one, keys[i]), json_get(two, keys[i])))
             return false;
@@ -110,7 +151,29 @@ static bool is_in_network(const struct swarm *swarm, json_object *listed)
     return text_equals(json_get_string(json_at(networks, 0), "Target"), services_network(swarm));
 }
 
-size_t gateways_checked_ports(const struct swarm *swarm, json_object *service, int ports[GATEWAY_ROUTES_MAX])
+static json_object *site_routes(json_object *settings)
+{
+    return json_get_array(json_get(settings, "sites"), "routes");
+}
+
+/* Whether a present site leads to the service, and checks it as one of the wanted settings does, under any name. */
+static bool site_judges(json_object *site, json_object *service, json_object *wanted)
+{
+    const char *port = text_after(json_string_at(json_get(site, "targets"), 0), json_get_string(service, "name"));
+    for (size_t i = 0; port && *port == ':' && i < json_count(site_routes(wanted)); i++)
+        if (checks_alike(site, json_at(site_routes(wanted), i)))
+            return true;
+    return false;
+}
+
+/* Gateways call a site by its first name and its path. */
+static const char *name_site(struct swarm *swarm, json_object *site)
+{
+    const char *name = json_string_at(json_get(site, "names"), 0), *path = json_get_string(site, "path");
+    return swarm_keep(swarm, plugin_format(swarm->call, SITE_ROUTE "%s%s", name ? name : "", path ? path : ""));
+}
+
+size_t gateways_checked_routes(struct swarm *swarm, json_object *service, const char *routes[ROUTES_MAX])
 {
     json_object *listed = gateways_listed(swarm), *entries = json_get_array(balancer_of(swarm), "ports");
     const char *file = json_get_string(json_at(json_get_array(gateways_service(swarm), "files"), 0), "content");
@@ -122,8 +185,12 @@ size_t gateways_checked_ports(const struct swarm *swarm, json_object *service, i
     for (size_t i = 0; i < json_count(entries) && count < GATEWAY_ROUTES_MAX; i++) {
         json_object *port = json_get(json_at(entries, i), "port");
         if (leads_to(json_at(entries, i), service) && checks_alike(find_route(present, port), find_route(wanted, port)))
-            ports[count++] = json_object_get_int(port);
+            routes[count++] = swarm_keep(swarm, plugin_format(swarm->call, PORT_ROUTE "%d", json_object_get_int(port)));
     }
+    json_object *sites = site_routes(present);
+    for (size_t i = 0; i < json_count(sites) && count < ROUTES_MAX; i++)
+        if (site_judges(json_at(sites, i), service, wanted))
+            routes[count++] = name_site(swarm, json_at(sites, i));
     return count;
 }
 
@@ -142,12 +209,19 @@ bool gateways_exist(const struct swarm *swarm)
     return gateways_listed(swarm);
 }
 
+static bool listens_at(json_object *settings, json_object *port)
+{
+    json_object *sites = json_get(settings, "sites");
+    return find_route(settings, port) || json_object_equal(json_get(sites, "http_port"), port) ||
+           json_object_equal(json_get(sites, "https_port"), port);
+}
+
 static bool has_port_of(json_object *task, json_object *ports)
 {
     AUTO_JSON json_object *settings = json_tokener_parse(settings_of_task(task));
     for (size_t i = 0; i < json_count(ports); i++)
         if (text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp") &&
-            find_route(settings, json_get(json_at(ports, i), "published")))
+            listens_at(settings, json_get(json_at(ports, i), "published")))
             return true;
     return false;
 }
@@ -170,6 +244,14 @@ int gateways_add_addresses(struct swarm *swarm, json_object *service, json_objec
         const char *authority = balancer_authority(swarm->call, swarm->request, entry);
         if (authority && leads_to(entry, service))
             failed |= json_add_string(addresses, authority);
+    }
+    json_object *sites = json_get_array(balancer_of(swarm), "sites");
+    for (size_t i = 0; i < json_count(sites); i++) {
+        const char *name = json_string_at(json_get(json_at(sites, i), "names"), 0);
+        if (!name || *name == '*' || !leads_to(json_at(sites, i), service))
+            continue;
+        const char *authority = swarm_keep(swarm, plugin_format(swarm->call, "%s:%d", name, SITE_HTTPS_PORT));
+        failed |= !json_has_string(addresses, authority) && json_add_string(addresses, authority);
     }
     return failed;
 }

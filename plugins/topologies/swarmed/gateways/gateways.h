@@ -4,20 +4,29 @@
 
 #include "plugins/topologies/swarmed/swarmed.h"
 
+/* A route is named as in messages: "port 80", "site example.org/api". */
+#define PORT_ROUTE "port "
+#define SITE_ROUTE "site "
+#define ROUTES_MAX (GATEWAY_ROUTES_MAX + GATEWAY_SITES_MAX)
+
 /* gateways.c: their service in the spec, and in Docker's list; NULL: there is none. Borrowed. */
 json_object *gateways_service(const struct swarm *swarm);
 json_object *gateways_listed(const struct swarm *swarm);
 /* Whether a service of the spec has their name. */
 bool service_is_gateway(json_object *service);
+/* Whether it is theirs, and runs lego. */
+bool service_orders_certificates(json_object *service);
+/* Gives the ContainerSpec of such a service its volume. Non-zero: no memory. */
+int gateways_mount_state(json_object *service, json_object *container);
 /* Whether the swarm has their service, or still a task of it. */
 bool gateways_exist(const struct swarm *swarm);
 /* The time that the balancer needs to follow a gateway. */
 int64_t gateways_drain_ms(const struct swarm *swarm);
 /* A step of converge: completes their service in the spec by what the request tells of the balancer. */
 int32_t gateways_settle(struct swarm *swarm);
-/* The balancer's ports that lead to a service of the spec, and whose targets the listed gateways check as the spec
+/* The names of the routes that lead to a service of the spec, and whose targets the listed gateways check as the spec
  * says. Returns their number. */
-size_t gateways_checked_ports(const struct swarm *swarm, json_object *service, int ports[GATEWAY_ROUTES_MAX]);
+size_t gateways_checked_routes(struct swarm *swarm, json_object *service, const char *routes[ROUTES_MAX]);
 /* Whether a gateway has a port that the service is to publish. */
 bool gateways_hold_port_of(const struct swarm *swarm, json_object *service);
 /* Adds to an array where clients reach a service. Non-zero: no memory. */
@@ -40,23 +49,23 @@ struct gateway_report {
     int64_t since_ms;    /* in its state */
     const char *message; /* what is wrong; or NULL */
     struct gateway_route {
-        int port;
+        const char *name;
         int64_t working; /* targets that pass the check */
-    } routes[GATEWAY_ROUTES_MAX];
+    } routes[ROUTES_MAX];
     size_t route_count;
 };
 /* Fills swarm->gateways, once in a call, in the order of containers_find. */
 int32_t gateway_reports_read(struct swarm *swarm);
-/* -1: it has no such port. */
-int64_t gateway_report_working(const struct gateway_report *report, int port);
+/* -1: it has no such route. */
+int64_t gateway_report_working(const struct gateway_report *report, const char *route);
 /* The worst that a gateway says of a service. */
 struct verdict {
     const struct swarm_node *node; /* NULL: none can tell */
-    int port;
+    const char *route;
     int64_t working;
     const struct gateway_report *silent; /* one that does not answer; or NULL */
-    bool is_served;                      /* some gateway has a working task at some port */
-    int64_t reached;                     /* tasks that work for the gateway which has most, at the worst port */
+    bool is_served;                      /* some gateway has a working task on some route */
+    int64_t reached;                     /* tasks that work for the gateway which has most, on the worst route */
 };
 int32_t gateway_reports_judge(struct swarm *swarm, json_object *service, struct verdict *verdict);
 

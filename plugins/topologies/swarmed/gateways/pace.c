@@ -362,36 +362,37 @@ static int32_t judge_service(const struct survey *survey)
         survey,
         "look at its command, its target port and the check; if it needs longer to start, give it a `health` "
         "check or raise config.network.load_balancer.hold_s",
-        plugin_format(swarm->call, "after %lld s its new task does not pass the check of port %d at the gateway on %s",
-                      (long long)pace_patience_ms(swarm, survey->service) / 1000, verdict.port, verdict.node->name));
+        plugin_format(swarm->call, "after %lld s its new task does not pass the check of %s at the gateway on %s",
+                      (long long)pace_patience_ms(swarm, survey->service) / 1000, verdict.route, verdict.node->name));
 }
 
-/* A port at which the gateway has no working target, though a former one has; 0: there is none. */
-static int find_lost_port(const struct swarm *swarm, const struct gateway_report *report)
+/* A route on which the gateway has no working target, though a former one has; NULL: there is none. */
+static const char *find_lost_route(const struct swarm *swarm, const struct gateway_report *report)
 {
     for (const struct gateway_route *route = report->routes; route < report->routes + report->route_count; route++)
         for (size_t i = 0; !route->working && i < swarm->gateway_count; i++)
-            if (swarm->gateways[i].is_former && gateway_report_working(&swarm->gateways[i], route->port) > 0)
-                return route->port;
-    return 0;
+            if (swarm->gateways[i].is_former && gateway_report_working(&swarm->gateways[i], route->name) > 0)
+                return route->name;
+    return NULL;
 }
 
 static int32_t judge_gateway(const struct survey *survey, const struct gateway_report *report)
 {
-    static const char hint[] = "look at config.network.load_balancer.ports";
     struct swarm *swarm = survey->swarm;
+    const char *hint = json_get(json_get(swarm->spec, "load_balancer"), "sites")
+                           ? "look at the sites and ports of config.network"
+                           : "look at config.network.load_balancer.ports";
     const char *node = report->node->name;
-    int port = find_lost_port(swarm, report);
+    const char *route = find_lost_route(swarm, report);
     if (report->silence)
         return doubt_silent(survey, report);
     if (report->message || !report->is_serving)
         return doubt(survey, hint,
                      plugin_format(swarm->call, "the gateway on %s does not serve: %s", node,
                                    report->message ? report->message : "it tells no reason"));
-    if (port)
-        return doubt(
-            survey, hint,
-            plugin_format(swarm->call, "no task passes the check of port %d at the gateway on %s", port, node));
+    if (route)
+        return doubt(survey, hint,
+                     plugin_format(swarm->call, "no task passes the check of %s at the gateway on %s", route, node));
     if (survey->former && report->since_ms < gateways_drain_ms(swarm))
         swarm_wait(swarm, "waiting for the load balancer to use the new gateway on %s", node);
     return MEMORIES_OK;

@@ -6,12 +6,14 @@
  *     {"image_id": "sha256:…", "architecture": "arm64", "haproxy": "node"}
  *
  * Without "architecture" it is the one for this machine. An image for another processor has no HAProxy: the nodes
- * install their distribution's, and the containers get the node's /usr, read-only.
+ * install their distribution's, and the containers get the node's /usr, read-only. So it is with lego and the roots.
  */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/product/architecture.h"
+#include "common/product/sites.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 
 /* server/image.sh sets it. */
@@ -37,6 +39,14 @@ const char *builtin_path(struct memories_call *call, json_object *request, json_
     return plugin_copy(call, path);
 }
 
+const char *builtin_archive(json_object *request, json_object *service)
+{
+    const char *architecture = architecture_for(request, service);
+    bool uses_nodes_lego =
+        architecture_has(architecture, BUILTIN_IMAGE ".tar") && !architecture_has(architecture, GATEWAY_IMAGE ".tar");
+    return service_orders_certificates(service) && !uses_nodes_lego ? GATEWAY_IMAGE ".tar" : BUILTIN_IMAGE ".tar";
+}
+
 static int pin_text(json_object *result, json_object *service, const char *key, const char *value)
 {
     if (!value)
@@ -53,22 +63,38 @@ int builtin_pin_architecture(json_object *request, json_object *service, const c
     return pin_text(result, service, "architecture", architecture);
 }
 
+static int add_package(json_object *result, const char *name, const char *command)
+{
+    json_object *packages = json_ensure_array(result, "packages");
+    if (json_find(packages, "name", name))
+        return 0;
+    json_object *package = json_add_new_object(packages);
+    return json_set_string(package, "name", name) || json_add_string(json_set_new_array(package, "commands"), command);
+}
+
 int builtin_pin_haproxy(json_object *request, json_object *service, json_object *configuration, json_object *result)
 {
     json_object *kept = pinned_in(request, service), *labels = json_get(json_get(configuration, "config"), "Labels");
     const char *whose = kept ? json_get_string(kept, "haproxy") : json_get_string(labels, LABEL_HAPROXY);
     if (!text_equals(whose, "node"))
         return 0;
-    json_object *package = json_add_new_object(json_set_new_array(result, "packages"));
-    return pin_text(result, service, "haproxy", whose) || json_set_string(package, "name", "haproxy") ||
-           json_add_string(json_set_new_array(package, "commands"), "haproxy");
+    if (pin_text(result, service, "haproxy", whose) || add_package(result, "haproxy", "haproxy"))
+        return MEMORIES_NO_MEMORY;
+    return service_orders_certificates(service) && (add_package(result, SITES_ACME_CLIENT, SITES_ACME_CLIENT) ||
+                                                    add_package(result, "ca-certificates", "update-ca-certificates"));
+}
+
+static int mount_from_node(json_object *container, const char *path)
+{
+    json_object *mount = json_add_new_object(json_ensure_array(container, "Mounts"));
+    return json_set_string(mount, "Type", "bind") || json_set_string(mount, "Source", path) ||
+           json_set_string(mount, "Target", path) || json_set_bool(mount, "ReadOnly", true);
 }
 
 int builtin_mount_haproxy(json_object *spec, json_object *service, json_object *container)
 {
     if (!json_get(pinned_in(spec, service), "haproxy"))
         return 0;
-    json_object *mount = json_add_new_object(json_ensure_array(container, "Mounts"));
-    return json_set_string(mount, "Type", "bind") || json_set_string(mount, "Source", "/usr") ||
-           json_set_string(mount, "Target", "/usr") || json_set_bool(mount, "ReadOnly", true);
+    return mount_from_node(container, "/usr") ||
+           (service_orders_certificates(service) && mount_from_node(container, "/etc/ssl/certs"));
 }

@@ -62,7 +62,7 @@ static int32_t find_archive(struct memories_call *call, json_object *request, js
     *path = own_archive(request, service);
     if (*path || !image_is_archive(service))
         return MEMORIES_OK;
-    *path = builtin_path(call, request, service, BUILTIN_IMAGE ".tar");
+    *path = builtin_path(call, request, service, builtin_archive(request, service));
     return *path ? MEMORIES_OK : plugin_no_memory(call);
 }
 
@@ -72,7 +72,8 @@ static int32_t fail_on_archive(struct swarm *swarm, json_object *service, const 
     if (image_archive_is_kept(service))
         return plugin_fail(swarm->call, MEMORIES_INVALID, "config.services",
                            "make it with `docker save`, and give its path as image_archive",
-                           "the archive of service %s's image can't be used: %s", json_get_string(service, "name"), why);
+                           "the archive of service %s's image can't be used: %s", json_get_string(service, "name"),
+                           why);
     return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, path,
                        builtin ? "install it (apt-get install memories-server), or name another image"
                                : "make it with `docker save`, and give its absolute path",
@@ -299,15 +300,15 @@ static int32_t find_running(struct swarm *swarm, const char **id)
 }
 
 /* The server keeps its image as long as a node has it. */
-static int32_t choose_builtin(struct swarm *swarm, json_object *service, const char *path)
+static int32_t choose_builtin(struct swarm *swarm, json_object *service, const char *path, const char **chosen)
 {
     const char *kept = pinned_id(swarm->spec, service), *why, *present = find_id(swarm->call, service, path, &why);
     const struct swarm_node *holder = NULL;
     int32_t code = kept || !server_is_outdated(swarm->spec) ? MEMORIES_OK : find_running(swarm, &kept);
     if (!code && kept && !text_equals(kept, present))
         code = find_holder(swarm, kept, &holder);
-    swarm->builtin_image = holder ? kept : present;
-    return code || swarm->builtin_image ? code : fail_on_archive(swarm, service, path, why);
+    *chosen = holder ? kept : present;
+    return code || *chosen ? code : fail_on_archive(swarm, service, path, why);
 }
 
 int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
@@ -317,8 +318,9 @@ int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
     const char *path, *pinned = pinned_id(swarm->spec, service);
     int32_t code = find_archive(swarm->call, swarm->request, service, &path);
     if (!code && is_of_server(service)) {
-        code = swarm->builtin_image ? MEMORIES_OK : choose_builtin(swarm, service, path);
-        *image = swarm->builtin_image;
+        const char **chosen = service_orders_certificates(service) ? &swarm->gateway_image : &swarm->builtin_image;
+        code = *chosen ? MEMORIES_OK : choose_builtin(swarm, service, path, chosen);
+        *image = *chosen;
         return code;
     }
     *image = pinned ? pinned : json_get_string(service, "image");

@@ -48,9 +48,11 @@ int32_t built_image_load(struct swarm *swarm, json_object *service, const struct
 
 /* builtin.c: the path of the installation's file or folder that a service's image is made of. NULL: no memory. */
 const char *builtin_path(struct memories_call *call, json_object *request, json_object *service, const char *name);
+/* The name of the installation's archive that has the service's image. */
+const char *builtin_archive(json_object *request, json_object *service);
 /* Notes in result.pinned for which processor that is, unless for this machine's. Non-zero here and below: no memory. */
 int builtin_pin_architecture(json_object *request, json_object *service, const char *name, json_object *result);
-/* If the image of this configuration runs the node's HAProxy: notes that, and asks for the package. */
+/* If the image of this configuration runs the node's HAProxy: notes that, and asks for the packages. */
 int builtin_pin_haproxy(json_object *request, json_object *service, json_object *configuration, json_object *result);
 /* Lets the container of such a service reach it. */
 int builtin_mount_haproxy(json_object *spec, json_object *service, json_object *container);

@@ -88,7 +88,7 @@ static int32_t check_managers(const struct check *check)
 static const char *own_volume(json_object *task)
 {
     json_object *container = json_get_object(json_get_object(task, "Spec"), "ContainerSpec");
-    json_object *mounts = json_get_array(container, "Mounts");
+    json_object *mounts = container_data_mounts(container);
     for (size_t i = 0; i < json_count(mounts); i++) {
         json_object *mount = json_at(mounts, i);
         const char *type = json_get_string(mount, "Type"), *name = json_get_string(mount, "Source");

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -84,11 +85,25 @@ static int pin_archive(struct memories_call *call, json_object *request, json_ob
         image_read_configuration(call, request, service, &configuration))
         return MEMORIES_NO_MEMORY;
     bool is_installed = image_is_archive(service) && !json_get(service, "image_archive");
-    if (is_installed && (builtin_pin_architecture(request, service, BUILTIN_IMAGE ".tar", result) ||
+    if (is_installed && (builtin_pin_architecture(request, service, builtin_archive(request, service), result) ||
                          builtin_pin_haproxy(request, service, configuration, result) ||
                          warn_if_missing(call, request, service, result)))
         return MEMORIES_NO_MEMORY;
     return add_executable(call, result, service, index, json_get_string(configuration, "architecture"));
+}
+
+/* After the service has been pinned. It has lego in its image, or from its node. */
+static int32_t require_lego(struct memories_call *call, json_object *request, json_object *service, json_object *result)
+{
+    json_object *pinned = json_get(json_get(result, "pinned"), GATEWAY_SERVICE);
+    if (json_get(json_get(request, "pinned"), GATEWAY_SERVICE) || json_get(pinned, "haproxy") ||
+        (json_get(pinned, "image_id") && !strcmp(builtin_archive(request, service), GATEWAY_IMAGE ".tar")))
+        return MEMORIES_OK;
+    return plugin_fail(
+        call, MEMORIES_UNSUPPORTED, "config.network",
+        "run: apt-get install lego ca-certificates; if memories was built from its sources, build and install it again",
+        "a swarm orders its certificates with lego, and this installation has no image with it (" GATEWAY_IMAGE
+        ".tar)");
 }
 
 int32_t swarm_pin(struct memories_call *call, json_object *request)
@@ -105,6 +120,8 @@ int32_t swarm_pin(struct memories_call *call, json_object *request)
         if (image_has_programs(service) && (code = built_image_pin(call, request, service, &programs, result)))
             return code;
         failed = (image_has_programs(service) ? pin_worker : pin_archive)(call, request, service, i, result);
+        if (!failed && service_orders_certificates(service) && (code = require_lego(call, request, service, result)))
+            return code;
     }
     return plugin_result(call, failed ? NULL : STEAL(result));
 }

@@ -1,8 +1,8 @@
 /*
- * plan_gateway.c - config.network.load_balancer: the gateways as a service of the spec
+ * plan_gateway.c - a load balancer and sites: the gateways as a service of the spec
  *
  * The gateways publish the balancer's ports on the members, and find a service's tasks by its name. So a port that the
- * balancer takes moves from the `ports` of its service to its `balanced_ports`, which no node publishes.
+ * balancer or a site takes moves from the `ports` of its service to its `balanced_ports`, which no node publishes.
  */
 #include <string.h>
 
@@ -11,6 +11,7 @@
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
+#include "sdk/kit/sites.h"
 
 /* Clouds limit the members of a balancer. These reach the tasks of all nodes. */
 #define WORKERS_WITH_GATEWAY_MAX 20
@@ -68,7 +69,13 @@ static int32_t check_service(struct spec *spec, json_object *service, size_t ind
     if (service_is_gateway(service))
         return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.services[%zu].name", index),
                            "give the service another name",
-                           "the name " GATEWAY_SERVICE " belongs to the gateways of config.network.load_balancer");
+                           "the name " GATEWAY_SERVICE " belongs to the gateways of %s",
+                           sites_are_wanted(spec) ? sites_where(spec) : "config.network.load_balancer");
+    if (sites_are_wanted(spec) && json_find(json_get(service, "volumes"), "name", GATEWAY_VOLUME))
+        return plugin_fail(spec->call, MEMORIES_INVALID,
+                           plugin_format(spec->call, "config.services[%zu].volumes", index),
+                           "give the volume another name",
+                           "the volume " GATEWAY_VOLUME " belongs to the gateways of %s", sites_where(spec));
     for (size_t i = 0; i < json_count(ports); i++)
         if (json_get_int(json_at(ports, i), "published", 0) == GATEWAY_CHECK_PORT &&
             text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp"))
@@ -102,8 +109,26 @@ static void publish(struct spec *spec, json_object *gateway, int64_t number)
     spec->failed |= json_set_string(port, "protocol", "tcp");
 }
 
+static void add_config(struct spec *spec, json_object *gateway, const struct balancer_file *from)
+{
+    json_object *file = json_add_new_object(json_ensure_array(gateway, "files"));
+    spec->failed |= json_set_string(file, "path", from->path) | json_set_string(file, "mode", "0444");
+    spec->failed |= json_set_string(file, from->is_source ? "source" : "content", from->content);
+}
+
+/* The gateways must not get a health check of Docker's: its DNS would hide those that start from their peers. */
+static void order_certificates(struct spec *spec, struct balancer_setup *plan, json_object *gateway)
+{
+    AUTO_JSON json_object *state = json_object_new_string(GATEWAY_STATE);
+    AUTO_JSON json_object *peers = json_object_new_array();
+    SPEC_ADD_WORDS(spec, peers, "tasks." GATEWAY_SERVICE ":" MEMORIES_STRINGIFY(GATEWAY_CHECK_PORT));
+    balancer_set_acme(plan, spec, "state", state);
+    balancer_set_acme(plan, spec, "peers", peers);
+    spec->failed |= json_set_bool(gateway, "orders_certificates", true);
+}
+
 /* What only the provider knows is added by gateways_settle. */
-static void add_gateway(struct spec *spec, const struct balancer_setup *plan, json_object *ports)
+static void add_gateway(struct spec *spec, struct balancer_setup *plan, json_object *ports)
 {
     json_object *gateway = json_add_new_object(json_get_array(spec->document, "services"));
     spec->failed |= json_set_string(gateway, "name", GATEWAY_SERVICE);
@@ -113,18 +138,23 @@ static void add_gateway(struct spec *spec, const struct balancer_setup *plan, js
     for (size_t i = 0; i < json_count(ports); i++)
         publish(spec, gateway, json_get_int(json_at(ports, i), "node_port", 0));
     publish(spec, gateway, GATEWAY_CHECK_PORT);
-    json_object *settings = json_add_new_object(json_set_new_array(gateway, "files"));
-    spec->failed |= json_set_string(settings, "path", plan->files[0].path) | json_set_string(settings, "mode", "0444");
-    spec->failed |= json_set_string(settings, "content", plan->files[0].content);
-    for (size_t i = 1; i < plan->file_count; i++)
-        plan_secret(spec, gateway, plan->files[i].path, plan->files[i].content);
+    if (json_get(json_get(spec->document, "load_balancer"), "acme"))
+        order_certificates(spec, plan, gateway);
+    for (size_t i = 0; i < plan->file_count; i++) {
+        if (i == 0 || plan->files[i].is_source)
+            add_config(spec, gateway, &plan->files[i]);
+        else
+            plan_secret(spec, gateway, plan->files[i].path, plan->files[i].content);
+    }
 }
 
-/* The managers come first among the nodes. */
+/* The managers come first among the nodes. Without a balancer the members are named in DNS, which workers should not
+ * be: they come and go. */
 static void add_members(struct spec *spec, int managers)
 {
     json_object *nodes = json_get_array(spec->document, "nodes");
-    for (size_t i = 0; i < json_count(nodes) && i < (size_t)managers + WORKERS_WITH_GATEWAY_MAX; i++)
+    size_t most = (size_t)managers + (balancer_is_asked_for(spec) ? WORKERS_WITH_GATEWAY_MAX : 0);
+    for (size_t i = 0; i < json_count(nodes) && i < most; i++)
         balancer_add_member(spec, json_get_string(json_at(nodes, i), "name"));
 }
 

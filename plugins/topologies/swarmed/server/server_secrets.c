@@ -1,8 +1,10 @@
-/* server_secrets.c - the values that the core has put into the secrets of the Memories Server's services */
+/* server_secrets.c - the values that the core has put into the secrets of the Memories Server and the gateways */
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/sites.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/server/server.h"
@@ -19,7 +21,7 @@ static json_object *find_secret(json_object *service, const char *path)
 /* The core leaves a reference as it is if this machine lacks its value. */
 static int32_t require_values(struct swarm *swarm, json_object *service)
 {
-    static const char *const references[] = { "secret:token/", "secret:tokens/", "secret:gateway/" };
+    static const char *const references[] = { "secret:token/", "secret:tokens/", "secret:gateway/", SITES_SECRET };
     json_object *secrets = json_get_array(service, "secrets");
     for (size_t i = 0; i < json_count(secrets); i++) {
         const char *content = json_get_string(json_at(secrets, i), "content");
@@ -30,7 +32,8 @@ static int32_t require_values(struct swarm *swarm, json_object *service)
                                                  "copy secrets/%s of the state directory from the machine that "
                                                  "deployed it",
                                                  swarm->deployment),
-                                   "this machine does not have %s, which the server needs", content);
+                                   "this machine does not have %s, which the %s", content,
+                                   service_is_gateway(service) ? "gateways need" : "server needs");
     }
     return MEMORIES_OK;
 }
@@ -78,5 +81,5 @@ int32_t server_secrets_settle(struct swarm *swarm)
         if (find_secret(service, SERVER_DIGESTS_PATH) && narrow_digests(swarm, service))
             return plugin_no_memory(swarm->call);
     }
-    return MEMORIES_OK;
+    return require_values(swarm, gateways_service(swarm));
 }

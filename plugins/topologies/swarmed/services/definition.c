@@ -137,6 +137,7 @@ static int add_task(struct swarm *swarm, json_object *spec, json_object *service
         failed |= json_set_int(container, "StopGracePeriod", json_get_int(service, "stop_timeout_s", 0) * 1000000000);
     failed |= add_environment(swarm, container, service);
     failed |= add_mounts(swarm, container, service);
+    failed |= gateways_mount_state(service, container);
     failed |= builtin_mount_haproxy(swarm->spec, service, container);
     failed |= files_refer(swarm, service, container);
     failed |= add_health(container, service);

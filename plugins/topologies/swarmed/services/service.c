@@ -59,9 +59,14 @@ json_object *service_container(json_object *spec)
     return json_get_object(json_get_object(spec, "TaskTemplate"), "ContainerSpec");
 }
 
+json_object *container_data_mounts(json_object *container)
+{
+    return json_get(json_get(container, "Labels"), LABEL_ROUTES) ? NULL : json_get_array(container, "Mounts");
+}
+
 bool service_has_volumes(json_object *spec)
 {
-    json_object *mounts = json_get_array(service_container(spec), "Mounts");
+    json_object *mounts = container_data_mounts(service_container(spec));
     for (size_t i = 0; i < json_count(mounts); i++)
         if (!text_equals(json_get_string(json_at(mounts, i), "Type"), "bind"))
             return true;

@@ -72,6 +72,8 @@ bool service_is_global(json_object *service);
 json_object *service_listed_spec(json_object *listed);
 int64_t service_replicas(json_object *spec);
 json_object *service_container(json_object *spec);
+/* The mounts of a ContainerSpec that may have data: none of a gateway. Borrowed; may be NULL. */
+json_object *container_data_mounts(json_object *container);
 bool service_has_volumes(json_object *spec);
 /* Whether a listed service is of this deployment, and not of a stranger. */
 bool service_is_ours(const struct swarm *swarm, json_object *listed);

@@ -24,7 +24,7 @@ size_t fake_gateway_working(void)
 
 struct fake_response fake_gateway_answer(const char *url)
 {
-    static char answer[256];
+    static char answer[512];
     size_t working = fake_gateway.has_one_target ? 1 : fake_gateway_working();
     if (fake_gateway.starting && strstr(url, fake_gateway.starting))
         working = 0;
@@ -33,9 +33,11 @@ struct fake_response fake_gateway_answer(const char *url)
     if (fake_gateway.refusal)
         snprintf(answer, sizeof answer, "{\"state\":\"waiting\",\"message\":\"%s\"}", fake_gateway.refusal);
     else
-        snprintf(answer, sizeof answer,
-                 "{\"state\":\"serving\",\"since_ms\":%lld,"
-                 "\"routes\":[{\"port\":80,\"working\":%zu},{\"port\":81,\"working\":%zu}]}",
-                 (long long)fake_gateway.since_ms, working, working);
+        snprintf(
+            answer, sizeof answer,
+            "{\"state\":\"serving\",\"since_ms\":%lld,"
+            "\"routes\":[{\"port\":80,\"working\":%zu},{\"port\":81,\"working\":%zu},"
+            "{\"port\":443,\"site\":\"a.test\",\"working\":0},{\"port\":443,\"site\":\"a.test/web\",\"working\":%zu}]}",
+            (long long)fake_gateway.since_ms, working, working, working);
     return (struct fake_response){ .status = 200, .body = answer };
 }

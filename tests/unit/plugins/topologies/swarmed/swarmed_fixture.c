@@ -9,6 +9,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "tests/unit/plugins/topologies/topology.h"
 
 #define DEPLOYMENT "swarmed-local-20260225-123456"
@@ -228,7 +229,7 @@ static const char *digests_of(json_object *names)
     return text;
 }
 
-/* The spec with the values that the core gives for the server's secrets. */
+/* The spec with the values that the core gives for the secrets of server and sites. */
 static json_object *with_values(void)
 {
     const char *const values[][2] = {
@@ -238,6 +239,7 @@ static json_object *with_values(void)
         { "secret:token/memories-model", FAKE_TOKEN_PREFIX "model" },
         { "secret:gateway/authority", "authority" },
         { "secret:gateway/pem", swarmed_certificate },
+        { "secret:sites/", swarmed_certificate },
     };
     json_object *copy = NULL;
     ck_assert(!json_object_deep_copy(spec, &copy, NULL));
@@ -246,7 +248,7 @@ static json_object *with_values(void)
         for (size_t k = 0; k < json_count(secrets) * ARRAY_COUNT(values); k++) {
             json_object *secret = json_at(secrets, k / ARRAY_COUNT(values));
             const char *const *value = values[k % ARRAY_COUNT(values)];
-            if (value[1] && !strcmp(json_get_string(secret, "content"), value[0]))
+            if (value[1] && text_after(json_get_string(secret, "content"), value[0]))
                 ck_assert(!json_set_string(secret, "content", value[1]));
         }
     }

@@ -372,6 +372,85 @@ START_TEST(a_swarm_without_managers_does_not_hinder_a_restart)
 }
 END_TEST
 
+/* ---- Sites ---- */
+
+#define SITES(version, network)                                                                      \
+    "'services':[{'name':'web','image':'web:" #version "','replicas':2,'ports':[{'published':80}]}," \
+    "{'name':'web2','image':'shop:1','ports':[{'published':81}]}],"                                  \
+    "'network':{'sites':[{'names':['a.test'],'to':81},{'names':['a.test'],'path':'/web','to':80}]" network "}"
+#define ONLY_SITES ",'load_balancer':{'ports':[]}"
+
+static void open_sites(size_t workers, const char *config)
+{
+    swarmed_archive(GATEWAY, 'b');
+    open_balanced(workers, config);
+}
+
+static const char *container_of(const char *service, const char *key)
+{
+    return json_object_get_string(json_get(json_get(defined(service, "TaskTemplate"), "ContainerSpec"), key));
+}
+
+START_TEST(without_a_balancer_the_managers_serve_sites_from_an_image_of_their_own)
+{
+    open_sites(2, SITES(1, "") ",'server':{}");
+    ck_assert_uint_eq(fake_running(GATEWAY), 1);
+    ck_assert_str_eq(container_of(GATEWAY, "Image"), swarmed_image('b'));
+    ck_assert_str_eq(container_of("memories-api", "Image"), swarmed_image(BUILTIN_DIGIT));
+    ck_assert(strstr(container_of(GATEWAY, "Mounts"), "memories-certificates"));
+    ck_assert_ptr_null(json_get(defined("web", "EndpointSpec"), "Ports"));
+}
+END_TEST
+
+START_TEST(the_address_of_a_worker_replaces_no_gateway)
+{
+    open_sites(1, SITES(1, ONLY_SITES));
+    char request[256];
+    snprintf(request, sizeof request, "{'load_balancer':{'addresses':['%s']}}", fake_engine("manager-1")->address);
+    swarmed_set_request(request);
+    swarmed_until_done(swarmed->converge, 40);
+    ck_assert(strstr(container_of(GATEWAY, "Labels"), fake_engine("manager-1")->address));
+    snprintf(request, sizeof request, "{'load_balancer':{'addresses':['%s','%s']}}", fake_engine("manager-1")->address,
+             fake_engine("worker-1")->address);
+    swarmed_set_request(request);
+    swarmed_until_done(swarmed->converge, 1);
+}
+END_TEST
+
+START_TEST(a_service_is_judged_by_its_own_site)
+{
+    open_sites(1, SITES(1, ""));
+    swarmed_plan(1, 1, SITES(2, ""));
+    finish_with_working(swarmed->converge, 1);
+    swarmed_plan(1, 1, SITES(3, ""));
+    fake_gateway.broken_image = "web:3";
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    swarmed_elapsed_ms = PATIENCE_MS;
+    ck_assert(strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "the check of site a.test/web at"));
+}
+END_TEST
+
+START_TEST(a_service_waits_for_the_port_of_former_sites)
+{
+    open_sites(1, SITES(1, ""));
+    swarmed_plan(1, 1, SERVICE(1, 2));
+    fake_engine("manager-1")->is_slow = true;
+    expect_to_stay_at(swarmed->converge, "the former gateways drain");
+    ck_assert_ptr_null(json_get(defined("web", "EndpointSpec"), "Ports"));
+}
+END_TEST
+
+START_TEST(sites_need_lego_and_their_keys)
+{
+    open_sites(1, SITES(1, ""));
+    swarmed_certificate = NULL;
+    ck_assert(strstr(swarmed_fails(swarmed->converge, MEMORIES_NOT_FOUND)->message, "which the gateways need"));
+    ck_assert_int_eq(remove(swarmed_archive(GATEWAY, 'b')), 0);
+    swarmed_set_request("{'pin':true}");
+    ck_assert(strstr(swarmed_fails(swarmed->converge, MEMORIES_UNSUPPORTED)->hint, "apt-get install lego"));
+}
+END_TEST
+
 START_TEST(memory_may_run_out)
 {
     open_balanced(1, WEB(1, 2));
@@ -411,6 +490,11 @@ int main(void)
     tcase_add_loop_test(tests, a_node_keeps_its_tasks_while_its_gateway_drains, 0, 2);
     tcase_add_test(tests, the_only_manager_rests_and_works_again);
     tcase_add_test(tests, a_swarm_without_managers_does_not_hinder_a_restart);
+    tcase_add_test(tests, without_a_balancer_the_managers_serve_sites_from_an_image_of_their_own);
+    tcase_add_test(tests, the_address_of_a_worker_replaces_no_gateway);
+    tcase_add_test(tests, a_service_is_judged_by_its_own_site);
+    tcase_add_test(tests, a_service_waits_for_the_port_of_former_sites);
+    tcase_add_test(tests, sites_need_lego_and_their_keys);
     tcase_add_loop_test(tests, memory_may_run_out, 0, 2);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
