@@ -14,14 +14,20 @@
 #include "core/status/unattended.h"
 
 /* The network and who is let in are the provider's business. */
+static bool has_programs_of(json_object *spec, json_object *other)
+{
+    json_each_member(other, key, value) {
+        bool counts = !text_equals(key, "network") && !text_equals(key, "operators") && !text_equals(key, "warnings");
+        if (counts && !json_equal(value, json_get(spec, key)))
+            return false;
+    }
+    return true;
+}
+
 static bool has_same_programs(json_object *former, json_object *record)
 {
     json_object *before = record_spec(former), *after = record_spec(record);
-    json_each_member(after, key, value) {
-        if (!text_equals(key, "network") && !text_equals(key, "operators") && !json_equal(value, json_get(before, key)))
-            return false;
-    }
-    return json_object_object_length(before) == json_object_object_length(after) &&
+    return has_programs_of(before, after) && has_programs_of(after, before) &&
            json_equal(record_secrets(former), record_secrets(record));
 }
 
@@ -33,7 +39,8 @@ static int realize(struct session *session, json_object *former, uint32_t flags,
     int failed = flags & MEMORIES_NO_WAIT ? session_has_leaving(session, &has_leaving, error) : 0;
     if (failed || has_leaving)
         return failed;
-    if (session->reason == FOR_UPDATE && care_change_is_at_rest(former) && has_same_programs(former, session->record))
+    if (session->passes_unseen ||
+        (session->reason == FOR_UPDATE && care_change_is_at_rest(former) && has_same_programs(former, session->record)))
         return session_realize_beside_nodes(session, former, !(flags & MEMORIES_NO_WAIT), error);
     return session_realize(session, !(flags & MEMORIES_NO_WAIT), error);
 }

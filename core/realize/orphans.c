@@ -171,6 +171,25 @@ static int ask_provider(struct session *session, json_object **found, memories_e
     return 0;
 }
 
+/* What was given up and is found again has gone on record, and is deleted after all. */
+static int drop_remains(struct session *session, json_object *orphans, memories_error **error)
+{
+    json_object *forgotten = pending_get(session->record, PENDING_FORGOTTEN);
+    AUTO_JSON json_object *left = json_object_new_array();
+    for (size_t i = 0; i < json_count(forgotten); i++) {
+        json_object *entry = json_at(forgotten, i);
+        bool is_found = false;
+        for (size_t k = 0; !is_found && k < json_count(orphans); k++)
+            is_found = json_says(entry, "type", json_get_string(json_at(orphans, k), "type")) &&
+                       same_outputs(json_get(entry, "outputs"), json_get(json_at(orphans, k), "outputs"));
+        if (!is_found && json_add(left, json_ref(entry)))
+            return error_no_memory(error);
+    }
+    if (json_count(left) == json_count(forgotten))
+        return 0;
+    return session_set_pending(session, PENDING_FORGOTTEN, json_count(left) ? STEAL(left) : NULL, error);
+}
+
 /* Looks once, and records what it finds. The caller has to call search_clear, also after an error. */
 static int look(struct search *search, memories_error **error)
 {
@@ -188,6 +207,8 @@ static int look(struct search *search, memories_error **error)
         failed = error_no_memory(error);
     if (!failed && json_count(search->orphans))
         failed = store_resource_adopt(session->store, session->id, session->lease->fence, search->orphans, error);
+    if (!failed)
+        failed = drop_remains(session, search->orphans, error);
     return failed ? failed
                   : store_doubt_end(session->store, session->id, session->lease->fence, search->settled, error);
 }

@@ -27,6 +27,7 @@
 #include "core/realize/ship.h"
 #include "core/realize/ship_server.h"
 #include "core/realize/switching.h"
+#include "core/realize/unseen.h"
 #include "core/record/unwell.h"
 #include "core/session/secrets.h"
 #include "core/session/server_secrets.h"
@@ -137,64 +138,17 @@ static int settle_stopped(struct session *session, memories_error **error)
     return session_settle(session, "stopped", error);
 }
 
-/* ---- An update that does not need the nodes ---- */
-
-static bool is_unseen(const struct session *session, const char *key)
-{
-    return json_get_bool(session->unseen, key, false);
-}
-
-static bool must_change_nodes(struct session *session, json_object *resources)
-{
-    const struct plan_request request = { .desired = record_resources(session->record),
-                                          .recorded = resources,
-                                          .resource_types = json_get(session->provider->description, "resource_types"),
-                                          .can_update = session->provider->ops.provider.update != NULL };
-    struct plan *plan = plan_make(&request, NULL);
-    bool must = !plan;
-    for (size_t i = 0; !must && i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
-        must = operation->node && !(operation->kind == OPERATION_START && is_unseen(session, operation->key));
-    }
-    plan_free(plan);
-    return must;
-}
-
-static size_t warn_of_unseen(struct session *session, json_object *resources)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *node = json_at(resources, i);
-        if (!session_type_is(session, node, "is_node") || !is_unseen(session, json_get_string(node, "key")))
-            continue;
-        count++;
-        session_printf(session, MEMORIES_EVENT_WARNING, "update",
-                       "%s is down or out of reach; this update changes no node, and does not wait for it",
-                       json_get_string(node, "node"));
-    }
-    return count;
-}
-
-/* Such an update may be what a heal needs first, as when it adds a spare machine. */
+/* The deployment keeps the status that it had before the update. Only a running one is rolled back. */
 static int settle_beside_unseen(struct session *session, json_object *former, memories_error **error)
 {
-    AUTO_JSON json_object *resources = session_refresh(session, error);
-    if (!resources)
-        return memories_error_code(*error);
-    if (must_change_nodes(session, resources) || !warn_of_unseen(session, resources))
-        return 0;
-    AUTO_JSON json_object *nodes = json_index(resources, "node");
-    const struct engine_exceptions except = { .nodes = nodes };
-    int failed = nodes ? session_run_engine_except(session, record_resources(session->record), false, &except, error)
-                       : error_no_memory(error);
-    if (!failed)
-        failed = session_set_pending(session, PENDING_SHIPPED, json_ref(pending_get(former, PENDING_SHIPPED)), error);
-    if (failed || (failed = note_working(session, error)))
+    const char *status = session->reason == FOR_ROLL_BACK ? "running" : record_status(former);
+    int failed = unseen_pass_by(session, former, error);
+    if (failed || !session->passes_unseen || (failed = note_working(session, error)))
         return failed;
-    if (text_equals(record_status(former), "running"))
+    if (text_equals(status, "running"))
         audit_running(session, "the state of a node is unknown");
     unwell_note(session->context->state_dir, session->id, true);
-    failed = session_settle(session, record_status(former), error);
+    failed = session_settle(session, status, error);
     return !failed && record_set_status(session->record, "degraded") ? error_no_memory(error) : failed;
 }
 

@@ -18,5 +18,6 @@ core_sources += \
 	core/realize/revive.c core/realize/revive.h \
 	core/realize/ship.c core/realize/ship.h \
 	core/realize/switching.c core/realize/switching.h \
-	core/realize/turns.c core/realize/turns.h
+	core/realize/turns.c core/realize/turns.h \
+	core/realize/unseen.c core/realize/unseen.h
 core_sources += core/realize/ship_server.c core/realize/ship_server.h

@@ -35,6 +35,7 @@ struct session {
     struct lease *lease; /* NULL when the session only reads */
     struct engine engine;
     bool has_leaving;        /* nodes left or were replaced in this run of the main path */
+    bool passes_unseen;      /* the update, and so its way back, does not wait for nodes in an unknown state */
     bool reunites;           /* the nodes were just switched on, and may need a while to work together */
     bool certificates_ended; /* the nodes' certificates have expired, or their authority is replaced in one round */
     int64_t seen_ms; /* when the records were last refreshed, if nothing was done since; 0: they may be out of date */

@@ -43,6 +43,13 @@ status | finds '"state": *"unknown"'
 expect 2 memories heal cluster --node node3 --forget --yes
 contains "$err" "no host is free for node3"
 
+echo "a rule that shuts this machine out is taken back, also beside that host"
+echo '  network: {security: {rules: [{name: etcd, protocol: tcp, ports: ["2379"], source_ranges: [192.0.2.0/24]}]}}' >>cluster.yaml
+expect 1 memories update cluster cluster.yaml --timeout 90
+contains "$err" "node1 was healthy before this update"
+contains "$err" "is back at the configuration that worked before"
+equal "$(status | jq -c '[.members[] | select(.healthy).name]')" '["node1","node2"]'
+
 echo "hosts are added and reordered meanwhile, and no node moves"
 configure 'host4, host3, "ssh://root@10.0.0.12:22", admin@host1'
 expect 0 memories update cluster cluster.yaml
@@ -61,4 +68,5 @@ eval "$(memories env cluster)"
 expect 0 memories recover --state-dir other "$MEMORIES_DEPLOYMENT" cluster.yaml
 equal "$(memories exec --state-dir other "$MEMORIES_DEPLOYMENT" --node node3 -- cat /etc/hostname)" host4
 expect 0 memories delete cluster --yes
+echo "$out" | lacks "may still exist"
 for number in 1 2 3; do host_files $number | diff before$number -; done
