@@ -155,6 +155,11 @@ void acme_free(struct acme *acme)
     free(acme);
 }
 
+void acme_set_draining(struct acme *acme, bool is_draining)
+{
+    acme->commons.is_draining = is_draining;
+}
+
 bool acme_has_asked_peers(struct acme *acme)
 {
     HOLD_LOCK(acme);

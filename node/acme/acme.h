@@ -26,6 +26,9 @@ bool acme_has_new_pairs(struct acme *acme, const struct acme_settings *settings)
 /* To be called in each round, with the settings that are in force. What fails is tried again by the next call. */
 int acme_follow(struct acme *acme, const struct acme_settings *settings, struct problem *problem);
 
+/* A gateway that drains begins no order: its end would cut that off. */
+void acme_set_draining(struct acme *acme, bool is_draining);
+
 /* Whether there are settings, and each of their certificates is here or the peers were asked for it. */
 bool acme_has_asked_peers(struct acme *acme);
 

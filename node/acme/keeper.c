@@ -152,7 +152,7 @@ static void ask_peers_first(struct work *work)
     unlock(work);
 }
 
-/* Peers are asked more often than that while an order is near. */
+/* At most once in a regular pause, though there are more looks while an order is near. */
 static void check_names(struct work *work)
 {
     if (work->checked_ms && seconds_since(&work->checked_ms) < work->pause_s)
@@ -169,6 +169,10 @@ static void note_circumstances(struct work *work)
                            work->preflight.has_untested_ipv6, work->standing.foreign > 0 };
     uint32_t digest = (uint32_t)fnv1a_64(work->settings->digest, facts, sizeof facts);
     if (work->keeper->cancel || (digest == record->circumstances && record->changed_at <= now_s()))
+        return;
+    /* Within the attempt's own second it would not count as later: the next look notes it. */
+    const struct attempt *last = attempts_last(&record->progress.attempts);
+    if (last && last->at == now_s())
         return;
     lock(work);
     record->changed_at = record->circumstances ? now_s() : 0;
@@ -274,6 +278,13 @@ static void wait_until(struct work *work, int64_t time)
     work->pause_s = MIN(work->pause_s, MAX(left_s, 1));
 }
 
+/* How long peers with other keys are still waited for. */
+static int64_t rollout_left_s(struct work *work)
+{
+    return work->standing.foreign ? schedule_rollout_s(&work->serving, now_s()) - seconds_since(&work->due_since_ms)
+                                  : 0;
+}
+
 static bool is_unhindered(struct work *work)
 {
     bool is_urgent = schedule_is_urgent(&work->serving, now_s());
@@ -284,7 +295,7 @@ static bool is_unhindered(struct work *work)
     }
     if (schedule_may_order(&work->standing, is_urgent))
         return true;
-    if (!work->standing.heard)
+    if (!work->standing.heard && rollout_left_s(work) <= 0)
         trouble_set(&work->outlook.trouble, CAUSE_CLIENT,
                     "no other gateway answers, and this one takes its certificate from "
                     "them: start them, and let the nodes reach each other at port %d",
@@ -312,8 +323,8 @@ static bool has_turn(struct work *work)
     int64_t delay_s = schedule_delay_s(&work->standing, &work->record->progress.term, work->outlook.failures,
                                        !work->preflight.is_unreached);
     int64_t left_s = delay_s - seconds_since(&work->ready_since_ms);
-    if (left_s <= 0 && work->standing.foreign)
-        left_s = schedule_rollout_s(&work->serving, now_s()) - seconds_since(&work->due_since_ms);
+    if (left_s <= 0)
+        left_s = rollout_left_s(work);
     work->outlook.next_try = now_s() + MAX(left_s, 0);
     if (left_s > 0)
         work->pause_s = MIN(work->record->progress.chain ? work->pause_s : BUSY_PAUSE_S, left_s);
@@ -364,7 +375,7 @@ static void publish(const struct work *work)
     unlock(work);
 }
 
-/* A record that has gone wrong is told at once, and not only when the renewal is due. */
+/* DNS that has gone wrong is told at once, and not only when the renewal is due. */
 static void await_renewal(struct work *work, int64_t renewal, int64_t now)
 {
     work->outlook = (struct outlook){ .next_try = renewal };
@@ -387,7 +398,7 @@ static void look(struct work *work)
     int64_t now = now_s(), renewal = schedule_renewal(&work->record->progress.term, now);
     if (now < renewal) {
         await_renewal(work, renewal, now);
-    } else if (should_order(work)) {
+    } else if (should_order(work) && !work->keeper->commons->is_draining) {
         publish(work);
         claim_and_order(work);
     }

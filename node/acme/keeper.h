@@ -26,7 +26,8 @@ struct commons {
     struct snapshot *snapshot; /* the latest; NULL without the member "acme" */
     struct shelf shelf;
     sem_t free_clients; /* limits how many of lego run at once */
-    int64_t self;       /* see struct offer */
+    atomic_bool is_draining;
+    int64_t self; /* see struct offer */
 };
 
 struct keeper {

@@ -65,6 +65,7 @@ static void log_changes(const struct traffic *former, const struct traffic *traf
 static bool attend_certificates(struct ingress *ingress)
 {
     const struct settings *settings = &ingress->proxy.settings;
+    acme_set_draining(ingress->acme, phase_is_draining(&ingress->report.phase));
     bool has_asked = !settings->acme.digest || acme_has_asked_peers(ingress->acme);
     return status_publish_certificates(&ingress->status, settings) && has_asked;
 }

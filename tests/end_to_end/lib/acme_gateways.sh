@@ -85,11 +85,20 @@ END
 launch_gateway() {
     configure "$1"
     in_background "$MEMORIES_SERVER_PROGRAM" --ingress "$test_dir/$1/settings" --listen "127.0.1.$1" --port 8436 \
-        --drain 2 --drain-on-stop 2>>"$test_dir/$1/log"
+        --control "$test_dir/$1/control" --drain 2 --drain-on-stop 2>>"$test_dir/$1/log"
     echo $! >"$test_dir/$1/pid"
 }
 
 ask_gateway() { curl -fs --noproxy '*' "http://127.0.1.$1:8436$2"; }
+
+# tell_gateway N drain|serve
+tell_gateway() {
+    python3 -c 'import socket, sys
+with socket.socket(socket.AF_UNIX) as control:
+    control.connect(sys.argv[1])
+    control.sendall(sys.argv[2].encode() + b"\n")
+    control.recv(99)' "$test_dir/$1/control" "$2"
+}
 
 start_gateway() {
     launch_gateway "$1"
@@ -120,7 +129,7 @@ await_certificate() {
     serves "$1"
 }
 
-load_site() { begin_load https://shop.test/ --authority "$acme_trusted" --pause 0.25; }
+load_site() { begin_load https://shop.test/ --authority "$acme_trusted" --pause 0.5; }
 
 # has_ordered COUNT WHAT - since the last call
 has_ordered() {

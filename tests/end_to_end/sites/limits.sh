@@ -64,9 +64,12 @@ has_ordered 4 "seven crashes, and a new gateway"
 
 : >"$hook"
 names=shop.test edit=.
+tell_gateway 1 drain
 each configure
 each await_certificate
-has_ordered 1 "another site"
+has_ordered 1 "another site, while the first gateway drains"
+lacks "shop.test: is being ordered" "$test_dir/1/log"
+tell_gateway 1 serve
 
 # Gateway 4 has a newer chain for the site's key, which nobody trusts, and lacks the peers' key.
 load_site

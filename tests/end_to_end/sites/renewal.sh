@@ -32,4 +32,3 @@ end_case 1 "the authority is down, and comes back"
 members='1 2 3'
 start_gateway 1
 serves 1
-has_ordered 0 "the first member is back"

@@ -1,8 +1,10 @@
-/* test_lego.c - lego's output tells why an order has failed, and which limits it may have counted for */
+/* test_lego.c - what lego's output tells of a failed order, and the steps that version 5 needs */
 #include <check.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/fs.h"
+#include "common/service/program/scratch.h"
 #include "node/acme/lego.h"
 
 #define AT "2027/01/15 08:00:00 "
@@ -45,12 +47,48 @@ START_TEST(a_failure_is_understood)
 }
 END_TEST
 
+/* The key that its authority knows lies beside it. */
+static const char stand_in_for_5[] =
+    "#!/bin/sh -e\n"
+    "case \"$1 $2\" in\n"
+    "'--version ') echo lego version dev ;;\n"
+    "'run --help') echo --http.webroot ;;\n"
+    "'accounts register') mkdir \"$4\" ;;\n"
+    "'accounts keyrollover') read -r answer; rmdir \"$4\"; cp \"${10}\" \"$0.key\" ;;\n"
+    "'run --path') cd \"$3/accounts/ca.test_444/a@a.test\"; test -s account.json\n"
+    "    cmp a@a.test.key \"$0.key\" || { echo urn:ietf:params:acme:error:accountDoesNotExist; exit 1; }\n"
+    "    mkdir \"$3/certificates\"; cd \"$3/certificates\"; echo issuer >a.issuer.crt; echo chain >a.crt ;;\n"
+    "esac\n";
+
+START_TEST(version_5_gets_an_account_with_our_key)
+{
+    const struct acme_settings settings = { .directory = "https://ca.test:444/dir",
+                                            .email = "a@a.test",
+                                            .account_key = "key" };
+    const struct wanted_certificate wanted = { .request = "request" };
+    const atomic_int cancel = 0;
+    struct scratch scratch = { 0 };
+    struct trouble trouble;
+    struct lego lego;
+    ck_assert_int_eq(scratch_ensure(&scratch, &(struct problem){ 0 }), 0);
+    AUTO_FREE char *program = text_format("%s/lego", scratch.path), *chain = NULL;
+    ck_assert_int_eq(fs_replace(program, stand_in_for_5, strlen(stand_in_for_5), 0700, 0, NULL), 0);
+    setenv("PATH", scratch.path, true);
+    ck_assert(lego_find(&lego, &cancel, &trouble));
+    ck_assert_int_eq(lego.major_version, 5);
+    ck_assert_int_eq(lego_order(&lego, &settings, &wanted, &cancel, &chain, &trouble), OUTCOME_ISSUED);
+    ck_assert_str_eq(chain, "chain\n");
+    scratch_remove(&scratch);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("lego");
     TCase *tests = tcase_create("lego");
     tcase_set_timeout(tests, 120);
     tcase_add_loop_test(tests, a_failure_is_understood, 0, ARRAY_COUNT(failures));
+    tcase_add_test(tests, version_5_gets_an_account_with_our_key);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
