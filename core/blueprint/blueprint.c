@@ -154,6 +154,7 @@ static int add_traits(json_object *request, json_object *description)
     bool is_shared = json_get_bool(description, "shares_hosts", false);
     return (is_here && json_set_bool(request, "on_this_machine", true)) ||
            (is_shared && json_set_int(request, "port_offset", json_get_int(request, "port_offset", 0))) ||
+           (json_get_bool(description, "routes_sites", false) && json_set_bool(request, "routes_sites", true)) ||
            (json_get_bool(description, "direct_gateways", false) && json_set_bool(request, "direct_gateways", true));
 }
 

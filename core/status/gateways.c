@@ -235,13 +235,12 @@ static char *find_balancer_trouble(const struct session *session, json_object *r
         return text_format("its load balancer does not exist; create it with: memories start %s", session->id);
     for (size_t i = 0; i < json_count(resources); i++) {
         json_object *resource = json_object_array_get_idx(resources, i);
-        if (!session_type_is(session, resource, "is_balancer"))
-            continue;
-        if (json_says(resource, "state", "stopped"))
+        bool is_balancer = session_type_is(session, resource, "is_balancer");
+        if (is_balancer && json_says(resource, "state", "stopped"))
             return text_format("its load balancer is off; start it with: memories start %s", session->id);
         if (resource_hang(resource))
-            return text_format("its load balancer hangs: %s; restart it with: memories heal %s",
-                               resource_hang(resource), session->id);
+            return text_format("%s%s; restart it with: memories heal %s",
+                               is_balancer ? "its load balancer hangs: " : "", resource_hang(resource), session->id);
     }
     return NULL;
 }

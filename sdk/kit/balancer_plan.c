@@ -10,6 +10,9 @@
 /* By these memories checks gateways, and reaches servers and receivers. */
 #define RESERVED_PORT_FIRST SERVER_PROXY_PORT
 #define RESERVED_PORT_LAST 8437
+/* Where the gateway has its sites if a router of the host has the ports 80 and 443. */
+#define ROUTED_HTTP_PORT 8432
+#define ROUTED_HTTPS_PORT 8433
 
 struct planner {
     struct spec *spec;
@@ -237,13 +240,13 @@ static void swap_ports(struct spec *spec, const int ports[2])
 
 /* ports: the clients' and the gateway's. A passthrough balancer's packets keep their port until the node has taken
  * them, so the rule has both. */
-static void open_port(struct spec *spec, json_object *entry, const int ports[2], json_object *sources)
+static void open_port(struct spec *spec, json_object *entry, const int ports[2], json_object *sources, bool is_routed)
 {
     spec->failed |= json_set_new(entry, "source_ranges", json_ref(sources));
     spec_add_rule(spec, plugin_format(spec->call, GATEWAY_RULE_PREFIX "%d", ports[0]), ports,
                   ports[0] == ports[1] || balancer_is_direct(spec) ? 1 : 2, sources);
     spec_listen(spec, "tcp", balancer_is_direct(spec) ? ports[0] : ports[1], SPEC_ANYWHERE);
-    if (balancer_is_direct(spec) && ports[0] != ports[1])
+    if (balancer_is_direct(spec) && ports[0] != ports[1] && !is_routed)
         swap_ports(spec, ports);
 }
 
@@ -259,7 +262,7 @@ static int32_t add_port(struct planner *planner, json_object *asked, const char 
     json_object *entry = json_add_new_object(planner->ports);
     spec->failed |= json_set_int(entry, "port", ports[0]) | json_set_int(entry, "node_port", ports[1]);
     spec->failed |= json_set_int(entry, "to", offer->port) | json_set_string(entry, "scheme", scheme_of(asked, offer));
-    open_port(spec, entry, ports, sources);
+    open_port(spec, entry, ports, sources, false);
     add_route(planner, asked, offer, ports[1]);
     return MEMORIES_OK;
 }
@@ -301,6 +304,26 @@ static int32_t check_site_sources(struct spec *spec, json_object *sources)
     return MEMORIES_OK;
 }
 
+/* A program that listens on one of the two ports leaves no room for the host's router. */
+static bool has_router(const struct planner *planner)
+{
+    const struct balancer_options *options = planner->options;
+    bool is_offered = balancer_find_offer(options, SITE_HTTP_PORT) || balancer_find_offer(options, SITE_HTTPS_PORT);
+    return json_get_bool(planner->spec->request, "routes_sites", false) && !(is_offered && options->shares_ports);
+}
+
+static int32_t choose_routed_port(struct planner *planner, int port, int *chosen)
+{
+    struct spec *spec = planner->spec;
+    *chosen = spec_use_inner_port(spec, port == SITE_HTTPS_PORT ? ROUTED_HTTPS_PORT : ROUTED_HTTP_PORT);
+    if (balancer_find_offer(planner->options, *chosen) || has_port(planner->ports, "port", *chosen))
+        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "choose another port in its place",
+                           "sites need port %d, but the deployment uses it", *chosen);
+    spec->failed |= json_set_bool(json_get(spec->document, "load_balancer"), "shared", true) ||
+                    json_set_bool(json_ensure_object(planner->settings, "sites"), "accept_proxy", true);
+    return MEMORIES_OK;
+}
+
 static int32_t add_site_port(struct planner *planner, int port)
 {
     struct spec *spec = planner->spec;
@@ -309,12 +332,15 @@ static int32_t add_site_port(struct planner *planner, int port)
     int32_t code = check_site_port(planner, port);
     if (code || (has_tls && (code = check_site_sources(spec, sources))))
         return code;
-    const int ports[] = { port, choose_node_port(planner, port) };
+    bool is_routed = has_router(planner);
+    int ports[] = { port, choose_node_port(planner, port) };
+    if (is_routed && (code = choose_routed_port(planner, port, &ports[1])))
+        return code;
     json_object *entry = json_add_new_object(planner->ports), *served = json_ensure_object(planner->settings, "sites");
     spec->failed |= json_set_int(entry, "port", ports[0]) || json_set_int(entry, "node_port", ports[1]) ||
                     json_set_bool(entry, "sites", true) || json_set_string(entry, "scheme", has_tls ? "https" : "http");
     spec->failed |= json_set_int(served, has_tls ? "https_port" : "http_port", ports[1]);
-    open_port(spec, entry, ports, sources);
+    open_port(spec, entry, ports, sources, is_routed);
     return MEMORIES_OK;
 }
 

@@ -77,7 +77,7 @@ static int32_t list_nodes(struct memories_call *call, struct provider *provider,
         else
             plugin_log(call, MEMORIES_LOG_WARNING, "it is unknown which nodes %s has: %s", host->ssh,
                        login_problem(call, host->login));
-        for (size_t i = 0; i < host->guest_count; i++)
+        for (size_t i = 0; !host->twin && i < host->guest_count; i++)
             if (!provider_recall(call, provider, "foreign", host->guests[i].claim))
                 failed |= add_guest(call, result, deployment, host, &host->guests[i]);
     }

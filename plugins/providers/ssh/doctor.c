@@ -1,5 +1,5 @@
 /* doctor.c - the slot doctor: the survey's findings, and whether the agent would get in too */
-#include "survey.h"
+#include "sites.h"
 
 static void tell_host(struct doctor *doctor, const struct host *host)
 {
@@ -11,7 +11,7 @@ static void tell_host(struct doctor *doctor, const struct host *host)
     if (!host->is_unfit && system)
         doctor_add(doctor, host->ssh, "ok",
                    plugin_format(call, "%s, %s, at %s; deployments: %zu", system, host->architecture, host->address,
-                                 host->guest_count),
+                                 host->guest_count - (host_guest(host, ROUTER_LAYOUT) != NULL)),
                    NULL);
 }
 

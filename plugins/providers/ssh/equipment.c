@@ -1,9 +1,9 @@
-/* equipment.c - the firewall and the record of metrics that a node brings to its host, see equipment.h
+/* equipment.c - the firewall, the router and the record of metrics that a node brings to its host, see equipment.h
  *
  * Their units are STEM.NAME.service, since the core takes each STEM-NAME.service for a program of the node. */
 #include "equipment.h"
 
-#define OWN_FILES 4
+#define OWN_FILES_MAX 6
 
 extern const char script_ssh_guard[], script_ssh_sampler[];
 
@@ -14,6 +14,11 @@ extern const char script_ssh_guard[], script_ssh_sampler[];
 
 /* At a boot the services don't wait for the bootstrap, but for this. */
 #define SERVICE_DROP_IN "[Unit]\nRequires=memories_%s.firewall.service\nAfter=memories_%s.firewall.service\n"
+
+/* It comes first, since the firewall's rules name the router's account. */
+static const char join_at_boot[] =
+    "said=$(exec 2>&1\n" EQUIPMENT_LOCK "[ ! -e $own/sites ] || sh $own/router join $name <$own/sites) ||\n"
+    "    { echo \"$said\" | tee /var/lib/memories.guests/$name/reason; kill $$; exit 1; }\n";
 
 /* Without its firewall the bootstrap must not go on. The sampler ends when the node is stopped. */
 static const char at_boot[] =
@@ -28,16 +33,17 @@ static const char at_boot[] =
     "keep sampler -p PartOf=$name-bootstrap.service sh $own/sampler $samples\n";
 
 static const char at_removal[] =
+    "[ ! -e $own/router ] || sh $own/router leave $name || exit\n"
     "systemctl stop $name.guard.service $name.sampler.service $name.firewall.service 2>/dev/null\n"
     "systemctl reset-failed $name.firewall.service 2>/dev/null\n"
     "! nft list table inet $name >/dev/null 2>&1 || nft delete table inet $name\n";
 
-static bool add_files(struct memories_call *call, struct linux_node *node, const char *rules)
+static bool add_files(struct memories_call *call, struct linux_node *node, const char *rules, const char *sites)
 {
     const char *layout = node->layout;
     json_object *services = json_get_array(node->bootstrap, "services");
     struct linux_file *files =
-        plugin_allocate(call, (node->file_count + OWN_FILES + json_count(services)) * sizeof *files);
+        plugin_allocate(call, (node->file_count + OWN_FILES_MAX + json_count(services)) * sizeof *files);
     if (!files)
         return false;
     size_t count = 0;
@@ -51,6 +57,12 @@ static bool add_files(struct memories_call *call, struct linux_node *node, const
     files[count++] =
         (struct linux_file){ .path = plugin_format(call, "/etc/systemd/system/memories_%s.firewall.service", layout),
                              .content = plugin_format(call, FIREWALL_UNIT, layout) };
+    if (sites) {
+        files[count++] = (struct linux_file){ .path = plugin_format(call, "/usr/local/lib/memories_%s/router", layout),
+                                              .content = script_ssh_router };
+        files[count++] = (struct linux_file){ .path = plugin_format(call, "/usr/local/lib/memories_%s/sites", layout),
+                                              .content = sites };
+    }
     for (size_t i = 0; i < json_count(services); i++)
         files[count++] = (struct linux_file){
             .path = plugin_format(call, "/etc/systemd/system/memories_%s-%s.service.d/firewall.conf", layout,
@@ -65,26 +77,26 @@ static bool add_files(struct memories_call *call, struct linux_node *node, const
     return true;
 }
 
-static int add_package(json_object *bootstrap)
+static int add_package(json_object *bootstrap, const char *name, const char *command)
 {
     json_object *packages = json_ensure_array(bootstrap, "packages");
-    if (json_find(packages, "name", "nftables"))
+    if (json_find(packages, "name", name))
         return 0;
     json_object *package = json_add_new_object(packages);
-    return json_set_string(package, "name", "nftables") ||
-           json_add_string(json_set_new_array(package, "commands"), "nft");
+    return json_set_string(package, "name", name) || json_add_string(json_set_new_array(package, "commands"), command);
 }
 
-int32_t equipment_add(struct memories_call *call, struct linux_node *node, const char *rules)
+int32_t equipment_add(struct memories_call *call, struct linux_node *node, const char *rules, const char *sites)
 {
     const char *layout = node->layout;
     if (!rules)
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the node's inputs have no firewall rules");
-    node->at_boot =
-        plugin_format(call, "name=memories_%s\nown=/usr/local/lib/$name samples=" EQUIPMENT_SAMPLES "\n%s%s", layout,
-                      layout, at_boot, node->at_boot ? node->at_boot : "");
-    node->at_removal = plugin_format(call, "(:\n%s\n) || exit\nname=memories_%s\n%s",
+    node->at_boot = plugin_format(call, EQUIPMENT_PLACES "samples=" EQUIPMENT_SAMPLES "\n%s%s%s", layout, layout,
+                                  sites ? join_at_boot : "", at_boot, node->at_boot ? node->at_boot : "");
+    node->at_removal = plugin_format(call, "(:\n%s\n) || exit\n" EQUIPMENT_PLACES "%s",
                                      node->at_removal ? node->at_removal : "", layout, at_removal);
-    bool is_whole = node->at_boot && node->at_removal && add_files(call, node, rules) && !add_package(node->bootstrap);
+    bool is_whole = node->at_boot && node->at_removal && add_files(call, node, rules, sites) &&
+                    !add_package(node->bootstrap, "nftables", "nft") &&
+                    !(sites && add_package(node->bootstrap, "haproxy", "haproxy"));
     return is_whole ? MEMORIES_OK : plugin_no_memory(call);
 }

@@ -1,5 +1,4 @@
-/* equipment.h - what a cloud has beside a machine, and a node brings to its host: the firewall, and a record of metrics
- */
+/* equipment.h - what a cloud has beside a machine, and a node brings to its host: firewall, router and metrics */
 #ifndef MEMORIES_SSH_EQUIPMENT_H
 #define MEMORIES_SSH_EQUIPMENT_H
 
@@ -9,7 +8,16 @@
 #define EQUIPMENT_RULES "/usr/local/lib/memories_%s/firewall.nft"
 #define EQUIPMENT_SAMPLES "/var/lib/memories_%s/metrics"
 
-/* Adds to the node's files and commands, and the package nftables to its bootstrap. */
-int32_t equipment_add(struct memories_call *call, struct linux_node *node, const char *rules);
+/* Shell lines: a format that sets $name and $own for a layout; the host's lock, which the kit's scripts take too. */
+#define EQUIPMENT_PLACES "name=memories_%s\nown=/usr/local/lib/$name\n"
+#define EQUIPMENT_LOCK                               \
+    "(umask 077 && : >>/run/memories.guests.lock)\n" \
+    "exec 8</run/memories.guests.lock\n"             \
+    "flock -w 600 8 || { echo 'another change of this machine still holds its lock' >&2; exit 1; }\n"
+
+extern const char script_ssh_router[];
+
+/* Adds to the node's files and commands, and to its bootstrap's packages. sites: its claim (sites.h), or NULL. */
+int32_t equipment_add(struct memories_call *call, struct linux_node *node, const char *rules, const char *sites);
 
 #endif

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #define MARK "\nmemories-fact "
-#define VALUE_BYTES_MAX 200
+#define VALUE_BYTES_MAX 300
 
 const char *facts_next(struct memories_call *call, const char **cursor, const char *name)
 {

@@ -12,6 +12,7 @@
  *     connection CLIENT PORT SERVER PORT       this login
  *     address IPV4                             for each of its own
  *     port PROTOCOL PORT UNIT PROGRAM          for each that is in use; UNIT may be "-"
+ *     site LAYOUT NAME                         for each name that a node has at the router
  *     dockerd, etcd: runs UNIT, enabled UNIT or data DIRECTORY
  *     source PEER IPV4; blocked PEER PORT      from which address it reaches a peer; where it does not
  *     complete                                 the script has reached its end

@@ -3,6 +3,7 @@
 
 #include "equipment.h"
 #include "rules.h"
+#include "sites.h"
 
 /* ---- Planning ---- */
 
@@ -23,37 +24,68 @@ int32_t firewall_lower(struct memories_call *call, json_object *spec, json_objec
 {
     static const char *const of_choices[] = { "layout", "operators", NULL }, *const of_place[] = { "ssh", "address",
                                                                                                    "silent", NULL };
-    const char *text = NULL;
+    const char *text = NULL, *sites = NULL;
     int32_t code = rules_write(call, spec, choices, &text);
-    if (code)
+    if (code || (code = sites_write_claim(call, spec, choices, &sites)))
         return code;
     size_t node_count = json_count(resources);
     json_object *firewall = json_add_new_object(resources);
     int failed = json_set_string(firewall, "key", FIREWALL_KEY) || json_set_string(firewall, "type", FIREWALL_TYPE);
     json_object *inputs = json_set_new_object(firewall, "inputs");
-    failed |= json_take_members(inputs, choices, of_choices) || json_set_string(inputs, "rules", text);
+    failed |= json_take_members(inputs, choices, of_choices) || json_set_string(inputs, "rules", text) ||
+              (sites && json_set_string(inputs, "sites", sites));
     json_object *places = json_set_new_array(inputs, "hosts");
     for (size_t i = 0; !failed && i < node_count; i++) {
         json_object *node = json_at(resources, i),
                     *place = json_get(json_get(choices, "nodes"), json_get_string(node, "node"));
         failed = json_take_members(json_add_new_object(places), place, of_place) ||
                  json_add_string(json_ensure_array(node, "depends_on"), FIREWALL_KEY) ||
-                 json_set(json_get(node, "inputs"), "firewall", json_ref(json_get(inputs, "rules")));
+                 json_set(json_get(node, "inputs"), "firewall", json_ref(json_get(inputs, "rules"))) ||
+                 (sites && json_set(json_get(node, "inputs"), "sites", json_ref(json_get(inputs, "sites"))));
     }
     return failed ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
 /* ---- On the hosts ---- */
 
-/* Only rules that the kernel has taken are kept for the next boot. A node without nft is not yet set up. */
-static const char change_commands[] = "exec 9<\"${file%/*}\"\n"
+/* Only what the router and the kernel have taken is kept for the next boot. A node without nft is not yet set up. The
+ * router's account has to exist as long as rules name it. */
+static const char change_commands[] = "keep() { sync $1.new; mv $1.new $1; sync $own; }\n"
+                                      "if [ -n \"$sites\" ] || [ -e $own/router ]; then\n" EQUIPMENT_LOCK "fi\n"
+                                      "if [ -n \"$sites\" ]; then\n"
+                                      "    printf %s \"$router\" >$own/router.new\n"
+                                      "    keep $own/router\n"
+                                      "    printf %s \"$sites\" >$own/sites.new\n"
+                                      "    sh $own/router join $name <$own/sites.new\n"
+                                      "    keep $own/sites\n"
+                                      "fi\n"
+                                      "exec 9<$own\n"
                                       "flock 9\n"
                                       "printf %s \"$rules\" >$file.new\n"
                                       "! command -v nft >/dev/null || nft -f $file.new\n"
-                                      "sync $file.new\n"
-                                      "mv $file.new $file\n"
-                                      "sync \"${file%/*}\"\n";
-static const char compare_commands[] = "printf %s \"$rules\" | cmp -s - $file\n";
+                                      "keep $file\n"
+                                      "if [ -z \"$sites\" ] && [ -e $own/router ]; then\n"
+                                      "    rm -f $own/sites\n"
+                                      "    sh $own/router leave $name\n"
+                                      "fi\n";
+static const char compare_commands[] = "printf %s \"$rules\" | cmp -s - $file\n"
+                                       "[ -z \"$sites\" ] || printf %s \"$sites\" | cmp -s - $own/sites\n";
+
+static const char *write_script(struct memories_call *call, json_object *inputs, const char *commands)
+{
+    const char *layout = json_get_string(inputs, "layout"), *sites = json_get_string(inputs, "sites");
+    struct buffer script = plugin_buffer(call);
+    buffer_printf(&script, "(\nset -e\n" EQUIPMENT_PLACES "PATH=$PATH:/usr/sbin file=" EQUIPMENT_RULES "\n", layout,
+                  layout);
+    buffer_add(&script, "[ -e $file ] || exit 0\nrules=");
+    quote_shell(&script, json_get_string(inputs, "rules"));
+    buffer_add(&script, "\nsites=");
+    quote_shell(&script, sites ? sites : "");
+    buffer_add(&script, "\nrouter=");
+    quote_shell(&script, sites ? script_ssh_router : "");
+    buffer_printf(&script, "\n%s)\n", commands);
+    return buffer_text(&script);
+}
 
 /* Runs the commands where a node is. *failure: the first login that has failed, or NULL. */
 static int32_t run_on_hosts(struct memories_call *call, struct provider *provider, json_object *inputs,
@@ -64,13 +96,9 @@ static int32_t run_on_hosts(struct memories_call *call, struct provider *provide
     *failure = NULL;
     if (!layout || !rules)
         return plugin_fail(call, MEMORIES_INVALID, FIREWALL_KEY, NULL, "the firewall's rules are not on record");
-    struct buffer script = plugin_buffer(call);
-    buffer_printf(&script,
-                  "(\nset -e\nPATH=$PATH:/usr/sbin file=" EQUIPMENT_RULES "\n[ -e $file ] || exit 0\nrules=", layout);
-    quote_shell(&script, rules);
-    buffer_printf(&script, "\n%s)\n", commands);
+    const char *script = write_script(call, inputs, commands);
     struct login *logins = plugin_allocate(call, (json_count(places) + 1) * sizeof *logins);
-    if (!logins || !buffer_text(&script))
+    if (!logins || !script)
         return plugin_no_memory(call);
     struct hosts hosts = { 0 };
     for (size_t i = 0; i < json_count(places); i++) {
@@ -83,7 +111,7 @@ static int32_t run_on_hosts(struct memories_call *call, struct provider *provide
             plugin_log(call, MEMORIES_LOG_WARNING,
                        "%s keeps its former firewall rules: run memories update when it answers again", ssh);
         else
-            logins[i] = (struct login){ .ssh = ssh, .script = script.data };
+            logins[i] = (struct login){ .ssh = ssh, .script = script, .timeout_ms = LOGIN_CHANGE_TIMEOUT_MS };
     }
     int32_t code = login_run(call, provider, logins, json_count(places));
     for (size_t i = 0; !code && !*failure && i < json_count(places); i++)

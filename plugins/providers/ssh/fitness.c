@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sites.h"
+
 #define SYSTEMS "use Debian 12 or Ubuntu 22.04, or a later one"
 #define CLOCK_SKEW_MAX_S 30
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -241,7 +243,8 @@ static void judge_needs(const struct survey *survey)
 {
     json_object *spec = json_get(survey->request, "spec");
     bool has_etcd = needs(spec, "etcd-server"), has_docker = needs(spec, "docker.io");
-    bool has_proxy = has_member(spec, "memories_gateway") || has_member(spec, "memories_server");
+    bool has_proxy =
+        has_member(spec, "memories_gateway") || has_member(spec, "memories_server") || sites_are_shared(spec);
     for (struct host *host = survey->hosts->list; host < survey->hosts->list + survey->hosts->count; host++) {
         if (has_etcd)
             judge_etcd(survey, host);
@@ -261,11 +264,23 @@ static int find_twin(json_object *seen, const struct host *host, const char *fac
     return fact && *fact && !*twin ? json_set_string(seen, fact, host->ssh) : 0;
 }
 
+static void judge_twin(const struct survey *survey, struct host *host)
+{
+    if (text_equals(host->twin->ssh, host->ssh))
+        survey_find(survey, host, FINDING_MISTAKE, "list each machine once", "it is listed twice");
+    else
+        survey_find(survey, host, FINDING_MISTAKE,
+                    "list each machine once; if these are two, give each its own `address`",
+                    "it has the same address as %s, %s", host->twin->ssh, host->address);
+}
+
 static int judge_identity(const struct survey *survey, struct host *host, json_object *seen)
 {
     const char *same, *clone;
     int failed = find_twin(seen, host, host_fact(survey->call, host, "boot"), &same) |
                  find_twin(seen, host, host_fact(survey->call, host, "machine"), &clone);
+    if (host->twin)
+        return failed;
     if (same && clone)
         survey_find(survey, host, FINDING_UNFIT, "list each machine once", "it is the same machine as %s", same);
     else if (clone)
@@ -281,6 +296,10 @@ int32_t fitness_judge(const struct survey *survey, int64_t began_s, int64_t ende
     AUTO_JSON json_object *seen = json_object_new_object();
     int failed = 0;
     for (struct host *host = first; host < end; host++) {
+        if (host->twin) {
+            judge_twin(survey, host);
+            continue;
+        }
         /* Without systemd the facts are there, but no list of nodes. */
         if (!host_fact(survey->call, host, "complete") || (!host->guests && host_fact(survey->call, host, "systemd"))) {
             judge_login(survey, host);

@@ -3,6 +3,7 @@
 
 #include <arpa/inet.h>
 #include <netdb.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define FORMS "write HOST, USER@HOST, ssh://USER@HOST:PORT, or an alias of ~/.ssh/config"
@@ -55,26 +56,53 @@ static void find_addresses(struct memories_call *call, struct provider *provider
         host->access_address = is_direct ? connected : host->address;
 }
 
-static int32_t refuse_duplicate(struct memories_call *call, const struct hosts *hosts, const struct host *host)
+/* ---- The indexes ---- */
+
+struct host_key {
+    const char *text;
+    struct host *host;
+};
+
+static int compare_keys(const void *left, const void *right)
 {
-    for (const struct host *other = hosts->list; other < host; other++) {
-        if (text_equals(other->ssh, host->ssh))
-            return plugin_fail(call, MEMORIES_INVALID, host->where, "list each machine once", "%s is listed twice",
-                               host->ssh);
-        if (text_equals(other->address, host->address))
-            return plugin_fail(call, MEMORIES_INVALID, host->where,
-                               "list each machine once; if these are two, give each its own `address`",
-                               "%s and %s have the same address, %s", other->ssh, host->ssh, host->address);
-    }
-    return MEMORIES_OK;
+    const struct host_key *one = left, *other = right;
+    int order = strcmp(one->text, other->text);
+    return order ? order : (one->host > other->host) - (one->host < other->host);
 }
 
-int32_t hosts_list(struct memories_call *call, struct provider *provider, struct hosts *hosts)
+/* Of hosts with the same key the first one stays, and becomes the twin of the others. */
+static void sort_index(struct host_index *index)
+{
+    qsort(index->keys, index->count, sizeof *index->keys, compare_keys);
+    size_t kept = 0;
+    for (const struct host_key *key = index->keys; key < index->keys + index->count; key++)
+        if (!kept || !text_equals(key->text, index->keys[kept - 1].text))
+            index->keys[kept++] = *key;
+        else if (!key->host->twin)
+            key->host->twin = index->keys[kept - 1].host;
+    index->count = kept;
+}
+
+static int compare_with_key(const void *text, const void *key)
+{
+    return strcmp(text, ((const struct host_key *)key)->text);
+}
+
+static struct host *find_in(const struct host_index *index, const char *text)
+{
+    const struct host_key *key =
+        text && index->count ? bsearch(text, index->keys, index->count, sizeof *key, compare_with_key) : NULL;
+    return key ? key->host : NULL;
+}
+
+/* ---- The list ---- */
+
+static int32_t read_entries(struct memories_call *call, struct provider *provider, struct hosts *hosts)
 {
     size_t count = json_count(provider->hosts);
-    *hosts = (struct hosts){ .list = plugin_allocate(call, (count + 1) * sizeof *hosts->list) };
-    struct login *logins = plugin_allocate(call, (count + 1) * sizeof *logins);
-    if (!hosts->list || !logins)
+    *hosts = (struct hosts){ .list = plugin_allocate(call, (count + 1) * sizeof *hosts->list),
+                             .by_ssh.keys = plugin_allocate(call, (count + 1) * sizeof(struct host_key)) };
+    if (!hosts->list || !hosts->by_ssh.keys)
         return plugin_no_memory(call);
     if (!count)
         return plugin_fail(call, MEMORIES_INVALID, "config.hosts", "name them: --set 'hosts=[USER@HOST]'",
@@ -88,14 +116,34 @@ int32_t hosts_list(struct memories_call *call, struct provider *provider, struct
                                .access_address = json_get_string(entry, "access_address") };
         if (!host->ssh || !is_destination(host->ssh))
             return plugin_fail(call, MEMORIES_INVALID, host->where, FORMS, "this is not a destination for ssh");
-        logins[i].ssh = host->ssh;
+        hosts->by_ssh.keys[hosts->by_ssh.count++] = (struct host_key){ host->ssh, host };
     }
-    int32_t code = login_configure(call, provider, logins, count);
-    for (size_t i = 0; !code && i < count; i++) {
-        find_addresses(call, provider, &hosts->list[i]);
-        code = refuse_duplicate(call, hosts, &hosts->list[i]);
+    sort_index(&hosts->by_ssh);
+    return MEMORIES_OK;
+}
+
+static int32_t add_addresses(struct memories_call *call, struct provider *provider, struct hosts *hosts)
+{
+    struct host_index *index = &hosts->by_address;
+    struct login *logins = plugin_allocate(call, hosts->count * sizeof *logins);
+    if (!logins || !(index->keys = plugin_allocate(call, hosts->count * sizeof *index->keys)))
+        return plugin_no_memory(call);
+    for (size_t i = 0; i < hosts->count; i++)
+        logins[i].ssh = hosts->list[i].ssh;
+    int32_t code = login_configure(call, provider, logins, hosts->count);
+    for (struct host *host = hosts->list; !code && host < hosts->list + hosts->count; host++) {
+        find_addresses(call, provider, host);
+        if (host->address)
+            index->keys[index->count++] = (struct host_key){ host->address, host };
     }
+    sort_index(index);
     return code;
+}
+
+int32_t hosts_list(struct memories_call *call, struct provider *provider, struct hosts *hosts)
+{
+    int32_t code = read_entries(call, provider, hosts);
+    return code ? code : add_addresses(call, provider, hosts);
 }
 
 int32_t hosts_visit(struct memories_call *call, struct provider *provider, struct hosts *hosts, const char *script)
@@ -124,24 +172,19 @@ struct host *hosts_find(const struct hosts *hosts, json_object *place)
     const char *ssh = json_get_string(place, "ssh"), *address = json_get_string(place, "private_address");
     if (!address)
         address = json_get_string(place, "address");
-    struct host *found = NULL;
-    for (size_t i = 0; i < hosts->count; i++) {
-        if (text_equals(hosts->list[i].ssh, ssh))
-            return &hosts->list[i];
-        if (text_equals(hosts->list[i].address, address))
-            found = &hosts->list[i];
-    }
-    return found;
+    struct host *found = find_in(&hosts->by_ssh, ssh);
+    return found ? found : find_in(&hosts->by_address, address);
 }
 
 int32_t hosts_destination(struct memories_call *call, struct provider *provider, struct hosts *hosts,
                           json_object *place, const char **ssh)
 {
     *ssh = json_get_string(place, "ssh");
-    for (size_t i = 0; i < json_count(provider->hosts); i++)
-        if (text_equals(destination_of(json_at(provider->hosts, i)), *ssh))
-            return MEMORIES_OK;
-    int32_t code = hosts->list || !*ssh ? MEMORIES_OK : hosts_list(call, provider, hosts);
+    if (!*ssh)
+        return MEMORIES_OK;
+    int32_t code = hosts->list ? MEMORIES_OK : read_entries(call, provider, hosts);
+    if (!code && !hosts->by_address.keys && !find_in(&hosts->by_ssh, *ssh))
+        code = add_addresses(call, provider, hosts);
     const struct host *renamed = code ? NULL : hosts_find(hosts, place);
     if (renamed)
         *ssh = renamed->ssh;

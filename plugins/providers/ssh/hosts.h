@@ -8,6 +8,7 @@ struct host {
     const char *ssh;
     const char *where;                    /* "config.hosts[2]" */
     const char *address, *access_address; /* IPv4; NULL: none is given or found */
+    const struct host *twin;              /* an earlier entry with the same destination or address, or NULL */
 
     /* From hosts_visit. */
     const struct login *login;
@@ -25,9 +26,16 @@ struct host {
     bool is_left;      /* the node that it has is being replaced */
 };
 
+/* For bsearch. */
+struct host_index {
+    struct host_key *keys;
+    size_t count;
+};
+
 struct hosts {
     struct host *list;
     size_t count;
+    struct host_index by_ssh, by_address;
 };
 
 /* Reads and checks the list, and finds the addresses, without a login. All is in the call's memory. */
@@ -39,7 +47,7 @@ int32_t hosts_visit(struct memories_call *call, struct provider *provider, struc
 /* The host of a node's choices, inputs or outputs: that with its `ssh`, or else with its `address`. Or NULL. */
 struct host *hosts_find(const struct hosts *hosts, json_object *place);
 
-/* The destination by which such a node is reached now. `hosts` begins zeroed, and is listed only if it has to be. */
+/* The destination by which such a node is reached now. `hosts` begins zeroed; addresses are found only if needed. */
 int32_t hosts_destination(struct memories_call *call, struct provider *provider, struct hosts *hosts,
                           json_object *place, const char **ssh);
 

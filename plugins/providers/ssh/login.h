@@ -4,6 +4,8 @@
 
 #include "provider.h"
 
+#define LOGIN_CHANGE_TIMEOUT_MS 840000 /* a script may wait ten minutes for dpkg, or for the host's lock */
+
 struct login {
     const char *ssh;           /* the destination; NULL: this one is left out */
     const char *script;        /* for root's sh */

@@ -1,6 +1,7 @@
-/* lower.c - the slot lower: one resource for each node, and the firewall */
+/* lower.c - the slot lower: one resource for each node, the firewall, and the router */
 #include "firewall.h"
 #include "ports.h"
+#include "router.h"
 
 /* A swarm knows its nodes by their host names. The host keeps its own, and only the engine sees the node's. */
 static int name_engine(json_object *node)
@@ -17,7 +18,7 @@ static int name_engine(json_object *node)
            json_add_all(command, json_get(engine, "command")) || json_set(engine, "command", json_ref(command));
 }
 
-static int add_node(struct memories_call *call, json_object *resources, json_object *spec, json_object *node,
+static int add_node(struct memories_call *call, json_object *resources, json_object *reserved, json_object *node,
                     json_object *choices)
 {
     static const char *const of_place[] = { "host", "ssh", "address", "access_address", "architecture", NULL };
@@ -28,9 +29,8 @@ static int add_node(struct memories_call *call, json_object *resources, json_obj
                  json_set_string(resource, "type", NODE_TYPE) || json_set_string(resource, "node", name);
     json_object *inputs = json_set_new_object(resource, "inputs");
     return failed || json_take_members(inputs, json_get(json_get(choices, "nodes"), name), of_place) ||
-           json_take_members(inputs, choices, of_choices) ||
-           ports_reserve(spec, node, json_set_new_array(inputs, "reserved")) || name_engine(node) ||
-           json_set(inputs, "bootstrap", json_ref(json_get(node, "bootstrap")));
+           json_take_members(inputs, choices, of_choices) || json_set(inputs, "reserved", json_ref(reserved)) ||
+           name_engine(node) || json_set(inputs, "bootstrap", json_ref(json_get(node, "bootstrap")));
 }
 
 int32_t provider_lower(void *instance, struct memories_call *call, const char *text)
@@ -40,13 +40,15 @@ int32_t provider_lower(void *instance, struct memories_call *call, const char *t
     if (!request)
         return MEMORIES_INVALID;
     json_object *nodes = json_get_array(json_get(request, "spec"), "nodes");
-    AUTO_JSON json_object *result = json_object_new_object();
-    int failed = json_set_int(result, "version", 1);
+    AUTO_JSON json_object *result = json_object_new_object(), *reserved = json_object_new_array();
+    int failed = json_set_int(result, "version", 1) || ports_reserve(json_get(request, "spec"), reserved);
     json_object *resources = json_set_new_array(result, "resources");
     for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = add_node(call, resources, json_get(request, "spec"), json_at(nodes, i), json_get(request, "choices"));
+        failed = add_node(call, resources, reserved, json_at(nodes, i), json_get(request, "choices"));
     if (failed)
         return plugin_no_memory(call);
     int32_t code = firewall_lower(call, json_get(request, "spec"), json_get(request, "choices"), resources);
+    if (!code)
+        code = router_lower(call, resources);
     return code ? code : plugin_result(call, json_ref(result));
 }

@@ -4,9 +4,9 @@
 #include "claim.h"
 #include "equipment.h"
 #include "firewall.h"
+#include "router.h"
 
-#define CHANGE_TIMEOUT_MS 840000 /* a script may wait ten minutes for dpkg */
-#define WAIT_S 5                 /* on the host, for a bootstrap: that saves round trips */
+#define WAIT_S 5 /* on the host, for a bootstrap: that saves round trips */
 #define POLL_MS 200
 #define SILENT_POLL_MS 2000
 #define PROBE_BEGINS "\nmemories-probe\n"
@@ -111,13 +111,14 @@ static int32_t write_script(struct batch *batch, const struct task *task, struct
         node.is_stopped = !task->operation->power_on;
         if (!(node.label = claim_label(call, task->inputs)))
             return plugin_no_memory(call);
-        int32_t code = equipment_add(call, &node, json_get_string(task->inputs, "firewall"));
+        int32_t code = equipment_add(call, &node, json_get_string(task->inputs, "firewall"),
+                                     json_get_string(task->inputs, "sites"));
         if (code)
             return code;
     }
     if (starts)
         provider_remember(batch->provider, "started", task->operation->key, "");
-    *login = (struct login){ .ssh = task->ssh, .timeout_ms = task->action == LINUX_READ ? 0 : CHANGE_TIMEOUT_MS };
+    *login = (struct login){ .ssh = task->ssh, .timeout_ms = task->action == LINUX_READ ? 0 : LOGIN_CHANGE_TIMEOUT_MS };
     const char *probe = json_get_string(task->outputs, "probe");
     int32_t code = linux_script(call, &node, task->action, &login->script);
     return code || !probe ? code : add_probe(call, task->layout, probe, login);
@@ -263,11 +264,21 @@ static void compare_rules(const struct batch *batch)
 static int32_t work(void *instance, struct memories_call *call, enum verb verb,
                     const struct memories_operation *const *operations, size_t count)
 {
+    static batch_slot *const of_firewall[] = { [CREATE] = firewall_put,
+                                               [READ] = firewall_read,
+                                               [UPDATE] = firewall_put,
+                                               [DESTROY] = firewall_destroy,
+                                               [POWER] = firewall_put };
+    static batch_slot *const of_router[] = { [CREATE] = router_put,
+                                             [READ] = router_read,
+                                             [UPDATE] = router_put,
+                                             [DESTROY] = router_destroy,
+                                             [POWER] = router_power };
     plugin_begin();
     if (count && text_equals(operations[0]->type, FIREWALL_TYPE))
-        return (verb == DESTROY ? firewall_destroy
-                : verb == READ  ? firewall_read
-                                : firewall_put)(instance, call, operations, count);
+        return of_firewall[verb](instance, call, operations, count);
+    if (count && text_equals(operations[0]->type, ROUTER_TYPE))
+        return of_router[verb](instance, call, operations, count);
     struct batch batch = { .call = call, .provider = instance, .verb = verb, .count = count };
     batch.tasks = plugin_allocate(call, (count + 1) * sizeof *batch.tasks);
     if (!batch.tasks)

@@ -4,6 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "rules.h"
+#include "sites.h"
+
 #define OFFSET_STEP 100
 #define OFFSET_MAX 20000
 
@@ -11,16 +14,13 @@ struct reservation {
     char line[40];
 };
 
-static struct reservation of_port(int64_t port, const char *protocol)
+static struct reservation of_listener(json_object *listener, int64_t shift)
 {
+    const char *protocol = json_get_string(listener, "protocol");
+    int64_t port = json_get_int(listener, "port", 0) + shift;
     struct reservation reservation;
     snprintf(reservation.line, sizeof reservation.line, "port %d/%.8s", (int)port, protocol ? protocol : "tcp");
     return reservation;
-}
-
-static struct reservation of_listener(json_object *listener, int64_t shift)
-{
-    return of_port(json_get_int(listener, "port", 0) + shift, json_get_string(listener, "protocol"));
 }
 
 /* It stands for the ports that an update may add, such as a gateway's. */
@@ -36,15 +36,13 @@ static int add_reservation(json_object *lines, struct reservation reservation)
     return json_add_string(lines, reservation.line);
 }
 
-int ports_reserve(json_object *spec, json_object *node, json_object *lines)
+int ports_reserve(json_object *spec, json_object *lines)
 {
-    json_object *listeners = json_get_array(spec, "listeners");
-    json_object *ports = listeners ? NULL : json_get_array(json_get(node, "bootstrap"), "ports");
-    int failed = !lines;
+    AUTO_JSON json_object *listeners = rules_listeners(spec);
+    int failed = !lines || !listeners;
     for (size_t i = 0; i < json_count(listeners); i++)
-        failed |= add_reservation(lines, of_listener(json_at(listeners, i), 0));
-    for (size_t i = 0; i < json_count(ports); i++)
-        failed |= add_reservation(lines, of_port(json_object_get_int(json_at(ports, i)), NULL));
+        if (!sites_is_outer(spec, json_at(listeners, i)))
+            failed |= add_reservation(lines, of_listener(json_at(listeners, i), 0));
     if (json_get(spec, "port_offset"))
         failed |= add_reservation(lines, of_offset(json_get_int(spec, "port_offset", 0)));
     return failed;
@@ -67,11 +65,14 @@ static bool is_movable(json_object *listener)
 
 bool ports_are_free(json_object *spec, const char *layout, const struct host *host)
 {
-    json_object *listeners = json_get_array(spec, "listeners");
-    for (size_t i = 0; i < json_count(listeners); i++)
-        if (!is_movable(json_at(listeners, i)) && is_taken(host, layout, of_listener(json_at(listeners, i), 0)))
+    AUTO_JSON json_object *listeners = rules_listeners(spec);
+    for (size_t i = 0; i < json_count(listeners); i++) {
+        json_object *listener = json_at(listeners, i);
+        const char *holder = sites_is_outer(spec, listener) ? ROUTER_LAYOUT : layout;
+        if (!is_movable(listener) && is_taken(host, holder, of_listener(listener, 0)))
             return false;
-    return true;
+    }
+    return listeners;
 }
 
 static bool has_fixed(json_object *listeners, int64_t port)

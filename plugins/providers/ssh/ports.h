@@ -7,7 +7,7 @@
 #include "hosts.h"
 
 /* Adds what a node of the spec reserves to an array. */
-int ports_reserve(json_object *spec, json_object *node, json_object *lines);
+int ports_reserve(json_object *spec, json_object *lines);
 
 /* Whether nobody else has those ports of the spec that can't be moved. */
 bool ports_are_free(json_object *spec, const char *layout, const struct host *host);

@@ -7,6 +7,7 @@
 #include "claim.h"
 #include "knock.h"
 #include "rules.h"
+#include "sites.h"
 
 /* Of a host's public ports, which may be a long range, so many are tried. */
 #define PUBLIC_PORTS_MAX 8
@@ -14,6 +15,7 @@
 struct port {
     int number;
     const char *protocol;
+    bool is_shared; /* by way of the router */
     char entry[32]; /* as in a node's reservations */
 };
 
@@ -23,7 +25,8 @@ static struct port port_of(const struct survey *survey, json_object *choices, js
     int64_t shift =
         json_get_bool(listener, "movable", false) ? json_get_int(choices, "port_offset", planned) - planned : 0;
     struct port port = { .number = (int)(json_get_int(listener, "port", 0) + shift),
-                         .protocol = json_says(listener, "protocol", "udp") ? "udp" : "tcp" };
+                         .protocol = json_says(listener, "protocol", "udp") ? "udp" : "tcp",
+                         .is_shared = sites_is_outer(json_get(survey->request, "spec"), listener) };
     snprintf(port.entry, sizeof port.entry, ",port %d/%s,", port.number, port.protocol);
     return port;
 }
@@ -43,13 +46,23 @@ static void judge_port(const struct survey *survey, struct host *host, const str
     struct memories_call *call = survey->call;
     const struct linux_report *guest = reserver_of(host, port->entry);
     struct claim claim;
+    if (guest && text_equals(guest->layout, ROUTER_LAYOUT)) {
+        const char *neighbour = port->is_shared ? NULL : sites_neighbour(survey, host);
+        if (neighbour)
+            survey_find(survey, host, FINDING_CLASH, "share it by network.domain, or choose another port or host",
+                        "port %d/tcp serves the sites of the deployment %s", port->number, neighbour);
+        guest = NULL;
+    }
     if (guest && guest != survey_own_node(survey, host)) {
-        survey_find(survey, host, FINDING_CLASH,
-                    "choose another port or host, or delete that deployment; network.load_balancer.ports moves the "
-                    "port of a Memories Server",
-                    "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
-                    guest->state == LINUX_STOPPED ? "stopped " : "",
-                    claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
+        survey_find(
+            survey, host, FINDING_CLASH,
+            port->is_shared
+                ? "sites need it: give that deployment a network.domain instead, or choose another host"
+                : "choose another port or host, or delete that deployment; network.load_balancer.ports moves the "
+                  "port of a Memories Server",
+            "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
+            guest->state == LINUX_STOPPED ? "stopped " : "",
+            claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
         return;
     }
     /* The sockets of its containers, and those that the kernel has for them, are in none of a node's units. */
@@ -62,7 +75,9 @@ static void judge_port(const struct survey *survey, struct host *host, const str
     const char *holder =
         *unit == '-' ? program : plugin_format(call, "%s (%.*s)", program, (int)(program - unit), unit);
     if (holder)
-        survey_find(survey, host, FINDING_CLASH, "choose another port or host, or end that program",
+        survey_find(survey, host, FINDING_CLASH,
+                    port->is_shared ? "sites need it: end that program, or choose another host"
+                                    : "choose another port or host, or end that program",
                     "port %d/%s is taken by%s", port->number, port->protocol, holder);
 }
 

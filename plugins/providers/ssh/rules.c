@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sites.h"
+
 #define SSH_PORT 22 /* sshd's port is refused as taken, whichever it is; this one stays open in any case */
 
 /* What is only routed through the host, answers to its own connections, and its own programs and containers pass.
@@ -41,13 +43,8 @@ static bool is_number(const char *text, size_t length, unsigned long max)
     return length && length <= 5 && strspn(text, "0123456789") == length && strtoul(text, NULL, 10) <= max;
 }
 
-/* NULL: it is not a range of addresses. All of IPv4 stands for everybody. */
-static const char *source_match(struct memories_call *call, const char *range)
+const char *rules_cidr(struct memories_call *call, const char *range)
 {
-    if (text_equals(range, "network"))
-        return "ip saddr @nodes ";
-    if (text_equals(range, "0.0.0.0/0"))
-        return "";
     const char *address = range ? plugin_format(call, "%.*s", (int)strcspn(range, "/"), range) : NULL;
     if (!address)
         return NULL;
@@ -58,8 +55,18 @@ static const char *source_match(struct memories_call *call, const char *range)
     if (inet_pton(is_v6 ? AF_INET6 : AF_INET, address, &parsed) != 1 ||
         (prefix && !is_number(prefix, strlen(prefix), bits)))
         return NULL;
-    return plugin_format(call, "%s saddr %s/%lu ", is_v6 ? "ip6" : "ip", address,
-                         prefix ? strtoul(prefix, NULL, 10) : bits);
+    return plugin_format(call, "%s/%lu", address, prefix ? strtoul(prefix, NULL, 10) : bits);
+}
+
+/* NULL: it is not a range of addresses. All of IPv4 stands for everybody. */
+static const char *source_match(struct memories_call *call, const char *range)
+{
+    if (text_equals(range, "network"))
+        return "ip saddr @nodes ";
+    if (text_equals(range, "0.0.0.0/0"))
+        return "";
+    const char *cidr = rules_cidr(call, range);
+    return cidr ? plugin_format(call, "%s saddr %s ", strchr(cidr, ':') ? "ip6" : "ip", cidr) : NULL;
 }
 
 /* NULL: it is neither a port nor a range of ports. */
@@ -129,12 +136,14 @@ static void add_nodes(struct buffer *text, json_object *nodes, json_object *plac
 
 /* ---- The hooks ---- */
 
-static void add_filtered(struct buffer *text, json_object *listeners, const char *protocol)
+/* At the ports of sites the router decides, by the name. */
+static void add_filtered(struct buffer *text, json_object *spec, json_object *listeners, const char *protocol)
 {
     size_t count = 0;
     for (size_t i = 0; i < json_count(listeners); i++) {
         int port = (int)json_get_int(json_at(listeners, i), "port", 0);
-        if (!json_says(json_at(listeners, i), "protocol", protocol) || port == SSH_PORT)
+        if (!json_says(json_at(listeners, i), "protocol", protocol) || port == SSH_PORT ||
+            sites_is_outer(spec, json_at(listeners, i)))
             continue;
         if (count++)
             buffer_printf(text, ", %d", port);
@@ -143,6 +152,31 @@ static void add_filtered(struct buffer *text, json_object *listeners, const char
     }
     if (count)
         buffer_add(text, " } jump admit\n");
+}
+
+/* Whoever reaches the gateway's inner ports can name any client's address. So no rule opens them, and the host's own
+ * programs are no exception. A swarm's gateway also has them on Docker's bridge. */
+static void add_inner(struct buffer *text, json_object *spec, json_object *listeners)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_count(listeners); i++)
+        if (sites_is_inner(spec, json_at(listeners, i)))
+            buffer_printf(text, "%s%d",
+                          count++ ? ", " : "    set inner {\n        type inet_service\n        elements = { ",
+                          (int)json_get_int(json_at(listeners, i), "port", 0));
+    if (count)
+        buffer_add(text, " }\n    }\n"
+                         "    chain inner_incoming {\n"
+                         "        type filter hook prerouting priority mangle; policy accept;\n"
+                         "        iifname \"lo\" accept\n"
+                         "        tcp dport @inner ct state new fib daddr type local drop\n"
+                         "        tcp dport @inner ct state new fib daddr oifname \"docker_gwbridge\" drop\n"
+                         "    }\n"
+                         "    chain inner_outgoing {\n"
+                         "        type filter hook output priority mangle; policy accept;\n"
+                         "        meta skuid { 0, \"" ROUTER_ACCOUNT "\" } accept\n"
+                         "        tcp dport @inner ct state new oifname { \"lo\", \"docker_gwbridge\" } drop\n"
+                         "    }\n");
 }
 
 static void add_redirects(struct buffer *text, json_object *redirects)
@@ -178,9 +212,10 @@ int32_t rules_write(struct memories_call *call, json_object *spec, json_object *
     }
     buffer_add(&text, "        drop\n    }\n"
                       "    chain incoming {\n        type filter hook prerouting priority mangle; policy accept;\n");
-    add_filtered(&text, listeners, "tcp");
-    add_filtered(&text, listeners, "udp");
+    add_filtered(&text, spec, listeners, "tcp");
+    add_filtered(&text, spec, listeners, "udp");
     buffer_add(&text, "    }\n");
+    add_inner(&text, spec, listeners);
     add_redirects(&text, json_get_array(spec, "redirects"));
     buffer_add(&text, "}\n");
     *result = buffer_text(&text);

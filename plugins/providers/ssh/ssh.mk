@@ -32,11 +32,15 @@ ssh_sources += %D%/provider.c
 ssh_sources += %D%/provider.h
 ssh_sources += %D%/reach.c
 ssh_sources += %D%/reach.h
+ssh_sources += %D%/router.c
+ssh_sources += %D%/router.h
 ssh_sources += %D%/rules.c
 ssh_sources += %D%/rules.h
+ssh_sources += %D%/sites.c
+ssh_sources += %D%/sites.h
 ssh_sources += %D%/survey.c
 ssh_sources += %D%/survey.h
-ssh_scripts = %D%/ssh_guard.sh %D%/ssh_metrics.sh %D%/ssh_sampler.sh %D%/ssh_survey.sh
+ssh_scripts = %D%/ssh_guard.sh %D%/ssh_metrics.sh %D%/ssh_router.sh %D%/ssh_sampler.sh %D%/ssh_survey.sh
 
 noinst_LTLIBRARIES += plugins/providers/ssh/libssh.la
 plugins_providers_ssh_libssh_la_SOURCES = $(ssh_sources)

@@ -66,6 +66,10 @@ network() {
     done
 }
 
+sites() {
+    grep -H '^name ' /var/lib/memories.guests/*/sites | sed 's|.*/memories_||; s|/sites:name||' | facts site
+}
+
 # engine PROGRAM 'UNIT...' DATA...: one in a container with a network of its own is in nobody's way.
 engine() {
     program=$1 units=$2
@@ -108,6 +112,7 @@ END
 exec 2>/dev/null </dev/null
 system
 network
+sites
 forwarding
 engine dockerd 'docker.service docker.socket snap.docker.dockerd.service' /var/lib/docker/containers/* /var/lib/docker/volumes/*
 engine etcd etcd.service /var/lib/etcd/member /var/lib/etcd/*/member

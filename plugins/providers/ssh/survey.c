@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "fitness.h"
+#include "sites.h"
 
 /* Each host tries so many others, at so many ports. */
 #define PEERS_MAX 32
@@ -78,7 +79,8 @@ static const char *list_listening(const struct survey *survey, const struct host
     buffer_add(&list, ",");
     char protocol[4], port[6], unit[64];
     for (const char *cursor = host->login->result->output, *fact; (fact = facts_next(survey->call, &cursor, "port"));)
-        if (sscanf(fact, "%3s %5s %63s", protocol, port, unit) == 3 && !survey_is_own_unit(survey, unit))
+        if (sscanf(fact, "%3s %5s %63s", protocol, port, unit) == 3 && !survey_is_own_unit(survey, unit) &&
+            !text_equals(unit, ROUTER_UNIT))
             buffer_printf(&list, "port %s/%s,", port, protocol);
     return buffer_text(&list);
 }
@@ -92,8 +94,12 @@ int32_t survey_hosts(const struct survey *survey)
     int32_t code = hosts_visit(survey->call, survey->provider, survey->hosts, script);
     if (code)
         return code;
-    for (size_t i = 0; i < survey->hosts->count; i++)
-        survey->hosts->list[i].listening = list_listening(survey, &survey->hosts->list[i]);
+    for (size_t i = 0; i < survey->hosts->count; i++) {
+        struct host *host = &survey->hosts->list[i];
+        host->listening = list_listening(survey, host);
+        if ((code = sites_judge(survey, host)))
+            return code;
+    }
     return fitness_judge(survey, began_ms / 1000, plugin_host->now_ms(survey->call) / 1000);
 }
 
@@ -109,6 +115,8 @@ int survey_note(json_object *result, const char *where, const char *text, bool i
 /* Trouble on one node's host must not keep another node from being healed. */
 static bool is_in_the_way(const struct survey *survey, const struct host *host, const struct finding *finding)
 {
+    if (finding->severity == FINDING_MISTAKE)
+        return true;
     if (!host->node || finding->severity == FINDING_WARNING || json_says(survey->request, "reason", "recover"))
         return false;
     return host->is_new || (finding->severity == FINDING_CLASH && json_says(survey->request, "reason", "update"));
@@ -118,6 +126,7 @@ int32_t survey_conclude(const struct survey *survey, json_object *result)
 {
     struct memories_call *call = survey->call;
     struct buffer list = plugin_buffer(call), unready = plugin_buffer(call);
+    int32_t code = MEMORIES_FAILED;
     int failed = 0;
     for (const struct host *host = survey->hosts->list; host < survey->hosts->list + survey->hosts->count; host++) {
         if (host->is_left && !host->node)
@@ -127,6 +136,8 @@ int32_t survey_conclude(const struct survey *survey, json_object *result)
         for (const struct finding *finding = host->findings; finding; finding = finding->next) {
             bool refuses = is_in_the_way(survey, host, finding);
             is_refused |= refuses;
+            if (finding->severity == FINDING_MISTAKE)
+                code = MEMORIES_INVALID;
             buffer_printf(&list, "%s- %s%s: %s; %s", list.length ? "\n" : "", host->ssh,
                           host->node && !refuses ? " (a warning)" : spare, finding->text, finding->remedy);
             const char *text = plugin_format(call, "%s%s: %s; %s", host->ssh, spare, finding->text, finding->remedy);
@@ -139,5 +150,5 @@ int32_t survey_conclude(const struct survey *survey, json_object *result)
         return plugin_no_memory(call);
     if (!unready.length)
         return MEMORIES_OK;
-    return plugin_fail(call, MEMORIES_FAILED, "config.hosts", list.data, "can't deploy to %s", unready.data);
+    return plugin_fail(call, code, "config.hosts", list.data, "can't deploy to %s", unready.data);
 }

@@ -6,8 +6,9 @@
 
 enum severity {
     FINDING_WARNING,
-    FINDING_UNFIT, /* the host gets no new node; one that it has can still be worked on */
-    FINDING_CLASH, /* nor is an update of that one accepted */
+    FINDING_UNFIT,   /* the host gets no new node; one that it has can still be worked on */
+    FINDING_CLASH,   /* nor is an update of that one accepted */
+    FINDING_MISTAKE, /* in the configuration: it is refused also for a spare */
 };
 
 struct finding {

@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "plugins/providers/ssh/rules.h"
+#include "plugins/providers/ssh/sites.h"
 #include "tests/unit/support/fake_host.h"
 
 static struct memories_call *call;
@@ -87,6 +88,29 @@ START_TEST(without_listeners_the_bootstraps_tell_the_ports)
 }
 END_TEST
 
+static const struct {
+    const char *name, *source, *claim; /* NULL: refused */
+} claims[] = {
+    { "a.test", "0.0.0.0/0", "format 1\nname a.test\nfrom 443 0.0.0.0/0\nport 443 8433\n" },
+    { "*.b.test", "network", "format 1\nname a.test\nname *.b.test\nfrom 443 10.0.0.1/32\nport 443 8433\n" },
+    { "b.test c.test", "network", NULL },
+    { "b.test", "host.example", NULL },
+};
+
+START_TEST(the_rules_of_sites_are_in_their_claim)
+{
+    AUTO_JSON json_object *spec = json_tokener_parse(plugin_format(
+        call,
+        "{'nodes': [{'name': 'a'}], 'load_balancer': {'shared': true, 'sites': [{'names': ['a.test', '%s']}],"
+        "'ports': [{'port': 9}, {'port': 443, 'node_port': 8433, 'sites': true, 'source_ranges': ['%s']}]}}",
+        claims[_i].name, claims[_i].source));
+    AUTO_JSON json_object *choices = json_tokener_parse("{'nodes': {'a': {'address': '10.0.0.1'}}}");
+    const char *claim;
+    ck_assert_int_eq(sites_write_claim(call, spec, choices, &claim), claims[_i].claim ? 0 : MEMORIES_INVALID);
+    ck_assert_pstr_eq(claim, claims[_i].claim);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("rules");
@@ -95,6 +119,7 @@ int main(void)
     tcase_add_loop_test(tests, a_rule_is_the_only_way_in, 0, (int)ARRAY_COUNT(rules));
     tcase_add_test(tests, only_listeners_are_filtered_and_never_ssh);
     tcase_add_test(tests, without_listeners_the_bootstraps_tell_the_ports);
+    tcase_add_loop_test(tests, the_rules_of_sites_are_in_their_claim, 0, (int)ARRAY_COUNT(claims));
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

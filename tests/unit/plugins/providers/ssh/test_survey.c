@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "plugins/providers/ssh/fitness.h"
 #include "plugins/providers/ssh/reach.h"
+#include "plugins/providers/ssh/sites.h"
 #include "tests/unit/support/fake_host.h"
 
 static struct memories_call *call;
@@ -196,6 +197,29 @@ START_TEST(a_reserved_port_is_judged_by_its_holder)
 }
 END_TEST
 
+static const struct verdict site_facts[] = {
+    { "site own shop.a.test", false, NULL },
+    { "site other shop.a.test", true, "the name shop.a.test belongs to the deployment blog" },
+    { "site other *.a.test", true, "shop.a.test overlaps *.a.test of the deployment blog" },
+    { "site other x.b.test", true, "*.b.test overlaps x.b.test" },
+    { "site other *.b.test", true, "*.b.test belongs to" },
+    { "site other b.test", false, NULL },
+    { "site other y.x.b.test", false, NULL },
+    { "site other *.test", false, NULL },
+};
+
+START_TEST(a_name_has_one_holder)
+{
+    guest = (struct linux_report){ .layout = "other", .claim = "blog node/node1 token", .reserved = "," };
+    list[1].guest_count = 1;
+    json_set(json_get(request, "spec"), "load_balancer",
+             json_tokener_parse("{'shared': true, 'sites': [{'names': ['shop.a.test', '*.b.test']}]}"));
+    print(1, site_facts[_i].fact);
+    ck_assert_int_eq(sites_judge(&(struct survey){ .call = call, .request = request, .layout = "own" }, &list[1]), 0);
+    assert_verdict(site_facts[_i].is_refused, site_facts[_i].told);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("survey");
@@ -206,6 +230,7 @@ int main(void)
     tcase_add_test(tests, a_warning_of_sudo_is_not_a_refusal);
     tcase_add_loop_test(tests, a_silent_host_is_in_the_way_only_of_a_new_node, 0, 3);
     tcase_add_loop_test(tests, a_reserved_port_is_judged_by_its_holder, 0, (int)ARRAY_COUNT(holders));
+    tcase_add_loop_test(tests, a_name_has_one_holder, 0, (int)ARRAY_COUNT(site_facts));
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

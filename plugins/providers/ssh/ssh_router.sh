@@ -1,0 +1,233 @@
+# shellcheck shell=sh
+# ssh_router.sh VERB STEM - looks after the HAProxy that sorts a host's ports 80 and 443 by name, as root
+#
+#     join    grants the claim on the standard input to the node STEM, unless another one has one of its names
+#     leave   withdraws the node's claim; with the last one the router goes
+#     mend    starts the router, also if it hangs
+#     check   prints why the node's sites get no requests, if that is so
+#
+# But for `check`, the caller holds the host's lock. docs/formats.md says what deployments of different versions share.
+version=1
+set -eu
+umask 077
+export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+name=memories_router guests=/var/lib/memories.guests
+router=$guests/$name record=$guests/$2 socket=/run/$name/control
+
+fail() { printf '%s\n' "$*" >&2 && exit 1; }
+commit() { sync "$1.new" && mv "$1.new" "$1" && sync "${1%/*}"; }
+holder() { cut -d ' ' -f 1 "$1/claim"; }
+has_claims() { set -- "$guests"/*/sites && [ -e "$1" ]; }
+
+# ---- The configuration ----
+
+# A reload closes idle HTTP connections, on which a request may be under way: so port 80 keeps none. The timeouts are
+# longer than the gateways'. The rule for a missing name waits until the ClientHello is whole.
+write_frame() {
+    cat <<END
+    user $name
+    group $name
+    chroot $router/empty
+    noreuseport
+    stats socket $socket mode 600 expose-fd listeners
+
+defaults
+    timeout connect 5s
+    timeout client 2h
+    timeout server 2h
+    timeout client-fin 1m
+    option clitcpka
+    clitcpka-idle 30s
+    clitcpka-intvl 10s
+    clitcpka-cnt 9
+
+backend unknown
+    mode http
+    http-request return status 404 content-type text/plain string "no such site\n"
+
+frontend http
+    mode http
+    bind 0.0.0.0:80
+    timeout http-request 30s
+    option httpclose
+    option disable-h2-upgrade
+    http-request set-var(txn.name) req.hdr(host),field(1,:),lower,rtrim(.)
+    default_backend unknown
+$(write_rules 80)
+
+frontend https
+    bind 0.0.0.0:443
+    tcp-request inspect-delay 15s
+    tcp-request content reject unless { req.ssl_sni -m found }
+    tcp-request content set-var(txn.name) req.ssl_sni,lower,rtrim(.)
+$(write_rules 443)
+END
+}
+
+# each_claim PROGRAM [VARIABLE=VALUE]
+each_claim() {
+    program=$1
+    shift
+    awk 'FNR == 1 { depth = split(FILENAME, parts, "/"); node = parts[depth - 1] }'"$program" "$@" "$guests"/*/sites
+}
+
+# shellcheck disable=SC2016 # for awk
+write_rules() {
+    each_claim '
+        FNR == 1 { print "    acl " node ".source src_is_local" }
+        $1 == "from" && $2 == port { print "    acl " node ".source src " $3 }
+        $1 == "name" { parent = sub(/^[*][.]/, "", $2) ? ",field(2,.,0)" : ""
+                       print "    acl " node ".name var(txn.name)" parent " -m str -- " $2 }
+        $1 == "port" && $2 == port { print "    use_backend " node "." port " if " node ".name " node ".source" }' port="$1"
+}
+
+# 0.0.0.0 is the address to which the client has connected: Docker may not publish ports on loopback.
+# shellcheck disable=SC2016 # for awk
+write_backends() {
+    each_claim '$1 == "port" { print "\nbackend " node "." $2 "\n    mode " ($2 == 80 ? "http" : "tcp")
+                               print "    server gateway 0.0.0.0:" $3 " send-proxy-v2" }'
+}
+
+# Sets $wanted, by which a running HAProxy tells which configuration it has.
+configure() {
+    text=$(write_frame && write_backends)
+    wanted=$(printf %s "$text" | sha256sum | cut -c 1-16)
+    printf 'global\n    description %s\n%s\n' "$wanted" "$text" >"$router/haproxy.cfg.new"
+    said=$(haproxy -c -f "$router/haproxy.cfg.new" 2>&1) || fail "HAProxy refuses the router's configuration: $said"
+    mv "$router/haproxy.cfg.new" "$router/haproxy.cfg"
+}
+
+# ---- The process ----
+
+# Prints the router's description once that is $1, or any if $1 is empty; after five seconds the last one, or nothing.
+ask() {
+    python3 -ISB - $socket "$1" <<'END'
+import socket, sys, time
+
+end, told = time.monotonic() + 5, ""
+while time.monotonic() < end:
+    try:
+        with socket.socket(socket.AF_UNIX) as control:
+            control.settimeout(5)
+            control.connect(sys.argv[1])
+            control.sendall(b"show info\n")
+            told = control.makefile().read().split("\ndescription: ")[1].split()[0]
+        if sys.argv[2] in ("", told):
+            break
+    except (OSError, IndexError):
+        pass
+    time.sleep(0.05)
+print(told)
+END
+}
+
+# Prints which other program has one of the ports.
+find_rival() {
+    ss -Hltnp 'sport = :80 or sport = :443' | sed -En 's/.*:(80|443) .*,pid=([0-9]+),.*/\1 \2/p' | while read -r port pid; do
+        grep -qs "/$name.service" "/proc/$pid/cgroup" || { echo "port $port is taken by $(cat "/proc/$pid/comm")" && break; }
+    done
+}
+
+stop() {
+    systemctl kill --signal KILL $name.service 2>/dev/null || :
+    systemctl stop $name.service 2>/dev/null || :
+}
+
+# The unit is transient: after a boot, the first node with sites starts it.
+start() {
+    stop
+    systemd-run --quiet --collect --unit $name.service --description 'memories: the router of ports 80 and 443' \
+        -p Restart=always -p RestartSec=500ms -p StartLimitIntervalSec=0 -p RuntimeDirectory=$name -p LimitNOFILE=65536 \
+        -p NoNewPrivileges=yes -p ProtectSystem=full -p ProtectHome=yes haproxy -W -db -f "$router/haproxy.cfg"
+}
+
+# Former workers keep their connections. HAProxy ignores the signal while it starts.
+reload() {
+    for _ in 1 2 3 4; do
+        kill -USR2 "$(systemctl show --value --property MainPID $name.service | grep -vx 0)" || :
+        [ "$(ask "$wanted")" != "$wanted" ] || return 0
+    done
+    fail "the router keeps its former configuration: see journalctl -u $name"
+}
+
+# A node that has no HAProxy yet joins again from its bootstrap. A rival may be the node's own gateway, which gives the
+# port up later in this update: systemd keeps trying.
+settle() {
+    command -v haproxy >/dev/null || return 0
+    configure
+    running=
+    ! systemctl --quiet is-active $name.service || running=$(ask '')
+    if [ -z "$running" ]; then
+        start
+        [ -n "$(find_rival)" ] || [ -n "$(ask '')" ] || [ -n "$(ask '')" ] ||
+            fail "the router does not start: see journalctl -u $name"
+    elif [ "$running" != "$wanted" ]; then
+        reload
+    fi
+}
+
+# ---- The claims ----
+
+# A wildcard stands for one label.
+refuse_taken() {
+    for other in "$guests"/memories*; do
+        case $other in "$record" | "$router") continue ;; esac
+        taken=$(grep -sxE -m 1 'port (80|443)/tcp' "$other/reserved") || :
+        [ ! -e "$other/sites" ] || taken=$(printf '%s\n' "$1" | awk '
+            $1 != "name" { next }
+            { wildcard = $2; sub(/^[^.]*/, "*", wildcard) }
+            NR == FNR { names[$2]; covering[wildcard]; next }
+            $2 in names || $2 in covering || wildcard in names { print "the name " $2; exit }' - "$other/sites")
+        [ -z "$taken" ] || fail "$taken belongs to the deployment $(holder "$other"): choose another name or host"
+    done
+}
+
+# The claim comes first, so that the node's removal finds whatever follows. A node that an earlier version has installed
+# does not know yet that it has to leave.
+join() {
+    claim=$(cat)
+    refuse_taken "$claim"
+    own=/usr/local/lib/$1/router
+    grep -q 'router leave' "$record/removal" || sed -i "1i [ ! -e $own ] || sh $own leave $1 || exit" "$record/removal"
+    printf '%s\n' "$claim" >"$record/sites.new"
+    commit "$record/sites"
+    mkdir -p "$router/empty"
+    printf 'port %s/tcp\n' 80 443 >"$router/reserved.new"
+    commit "$router/reserved"
+    cmp -s "$0" "$router/script" || { cp "$0" "$router/script.new" && commit "$router/script"; }
+    getent passwd $name >/dev/null || useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin $name
+    settle
+}
+
+# A router that fails must not keep a node from being deleted. The status of the others tells of it.
+leave() {
+    rm -f "$record/sites"
+    sync "$record"
+    if has_claims; then
+        sh "$0" mend "$1" || :
+        return
+    fi
+    stop
+    ! getent passwd $name >/dev/null || userdel --force $name
+    ! getent group $name >/dev/null || groupdel $name
+    rm -rf "$router"
+}
+
+mend() { ! has_claims || settle; }
+
+# Before its bootstrap has ended, and while it is stopped, a node needs no router.
+check() {
+    [ -e "$record/sites" ] && systemctl --quiet is-active "$1-bootstrap.service" && [ -z "$(ask '')" ] || return 0
+    rival=$(find_rival)
+    if [ -n "$rival" ]; then
+        echo "can't start, because $rival"
+    elif systemctl --quiet is-active $name.service; then
+        echo 'does not answer'
+    else
+        echo 'does not run'
+    fi
+}
+
+latest=$(sed -n 's/^version=//p' "$router/script" 2>/dev/null) || :
+[ "${latest:-0}" -le $version ] || exec sh "$router/script" "$@"
+"$1" "$2"
