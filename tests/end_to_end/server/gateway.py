@@ -6,6 +6,7 @@ import contextlib
 import http.server
 import json
 import os
+import re
 import select
 import signal
 import socket
@@ -42,6 +43,11 @@ def without_data(server):
 
 def notes_state(server):
     return server.ask("GET", "/healthz").headers["Memories-Notes"]
+
+
+def haproxy_version():
+    told = subprocess.check_output(["haproxy", "-v"], env={"PATH": os.environ["PATH"] + ":/usr/sbin:/sbin"}, text=True)
+    return tuple(map(int, re.search(r"version (\d+)\.(\d+)", told).groups()))
 
 
 def has_ended(pid):
@@ -176,7 +182,8 @@ class Life(unittest.TestCase):
             server.kill()
 
     def test_the_server_ends_with_haproxys_reason(self):
-        for certificate, reason in (OWN.certificate, "private key|load certificate"), (OWN.both + "x", "no such file"):
+        without_key = "no private key found" if haproxy_version() >= (2, 6) else "unable to load certificate chain"
+        for certificate, reason in (OWN.certificate, without_key), (OWN.both + "x", "no such file"):
             server = Server("--gateway", "--port", "0", "--certificate", certificate)
             with server.directory:
                 done = subprocess.run(server.command, env=server.environment, capture_output=True, text=True)
