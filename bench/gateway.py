@@ -1,4 +1,5 @@
 """Measures a node's gateway with wrk, before a target that answers at once; see gateway.sh."""
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -147,6 +148,7 @@ def settings_with_tls(pair: str, thumbprint: str, target: int) -> dict[str, tupl
 
 
 def compare_sites(program: str, target: int, seconds: int) -> None:
+    """All run at the same time, so that whatever else the machine does affects them alike."""
     with tempfile.TemporaryDirectory(dir="/tmp") as directory, contextlib.ExitStack() as stack:
         pair, thumbprint = Path(directory, "pair.pem"), Path(directory, "thumbprint")
         pair.write_bytes(subprocess.check_output(MAKE_PAIR.split(), stderr=subprocess.DEVNULL))
@@ -158,7 +160,9 @@ def compare_sites(program: str, target: int, seconds: int) -> None:
             command = [program, "--ingress", str(file), "--port", "0"]
             pid = stack.enter_context(running(command, directory, port, "https"))
             contenders[name] = port, [pid, *children(pid)]
-        rounds = [[measure(*each, seconds, "https")[1] for each in contenders.values()] for _ in range(SITE_ROUNDS)]
+        pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(len(contenders)))
+        rounds = [list(pool.map(lambda each: measure(each[0], each[1], seconds, "https")[1], contenders.values()))
+                  for _ in range(SITE_ROUNDS)]
         for i, name in enumerate(contenders):
             cost = statistics.median(costs[i] for costs in rounds)
             ratio = statistics.median(costs[i] / costs[0] for costs in rounds)
