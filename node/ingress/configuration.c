@@ -24,6 +24,7 @@
 #define SPARE_CONNECTIONS_MAX 4096ul /* their descriptors are for the checks of servers that are added later */
 #define CLIENT_PATIENCE_S 60u        /* beyond the time in the queue, where a TCP client counts as silent */
 #define OWN_FILES 192ul              /* for listeners, placeholders and threads */
+#define VERIFY_FALLBACK "verify required ca-file " FALLBACK_AUTHORITY_FILE
 #define SPARE_SLOTS_MIN 8
 #define UNUSED_ADDRESS "127.0.0.1:1" /* of a disabled server, which is not even checked */
 
@@ -198,21 +199,23 @@ void ingress_write_server(struct buffer *text, const struct server *server)
 {
     buffer_printf(text,
                   " %s minconn %d maxconn %d check inter 1s fastinter 250ms downinter 250ms rise 1 fall 2"
-                  " observe layer4 error-limit 1 on-error mark-down%s%s%s",
+                  " observe layer4 error-limit 1 on-error mark-down%s%s",
                   server->address, SERVER_REQUESTS_MAX, SERVER_REQUESTS_MAX,
                   server->role & ROLE_FALLBACK ? " backup" : "",
-                  server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "",
-                  server->role & ROLE_TLS ? " ssl check-ssl verify none" : "");
+                  server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "");
+    if (server->role & ROLE_TLS)
+        buffer_printf(text, " ssl check-ssl %s", server->role & ROLE_FALLBACK ? VERIFY_FALLBACK : "verify none");
 }
 
-/* HAProxy 2.4 can't add a server with a check while it runs, so it gets unused ones: enough for each role to double. */
-static void write_spare_slots(struct buffer *text, const struct ingress_route *route, const struct lineup *lineup)
+/* HAProxy 2.4 can't add a server with a check while it runs, so it gets unused ones: enough for each role to double.
+ * Those with TLS are costly, and only for the roles in use. */
+static void write_spare_slots(struct buffer *text, const struct lineup *lineup)
 {
     size_t number = lineup->working.count;
     buffer_add(text, ".if version_before(2.6)\n"
                      "    server " FIXED_SLOTS_MARK " " UNUSED_ADDRESS " disabled\n");
     for (enum role role = 0; role < ROLE_COUNT; role++) {
-        if (role & ROLE_TLS && !route->sends_tls)
+        if (role & ROLE_TLS && !servers_count_role(&lineup->wanted, role))
             continue;
         size_t count = SPARE_SLOTS_MIN + 2 * servers_count_role(&lineup->wanted, role) -
                        servers_count_role(&lineup->working, role);
@@ -225,14 +228,14 @@ static void write_spare_slots(struct buffer *text, const struct ingress_route *r
     buffer_add(text, ".endif\n");
 }
 
-static void write_servers(struct buffer *text, const struct ingress_route *route, const struct lineup *lineup)
+static void write_servers(struct buffer *text, const struct lineup *lineup)
 {
     for (size_t i = 0; i < lineup->working.count; i++) {
         buffer_printf(text, "    server " SERVER_NAME, role_name(lineup->working.items[i].role), i);
         ingress_write_server(text, &lineup->working.items[i]);
         buffer_add(text, "\n");
     }
-    write_spare_slots(text, route, lineup);
+    write_spare_slots(text, lineup);
 }
 
 static void write_backend(struct buffer *text, const struct ingress_route *route, enum mode mode,
@@ -246,8 +249,14 @@ static void write_backend(struct buffer *text, const struct ingress_route *route
         buffer_printf(text, "    option httpchk\n    http-check send meth GET uri %s ver HTTP/1.1 hdr Host %s\n",
                       route->check, route->check_host);
     if (lineup)
-        write_servers(text, route, lineup);
+        write_servers(text, lineup);
     placeholder_write_frontend(text, mode, route->id);
+}
+
+/* A server that is added later can only name a file that HAProxy has read at its start. */
+static void write_authority(struct buffer *text)
+{
+    buffer_add(text, "\nbackend authority\n    server unused " UNUSED_ADDRESS " disabled ssl " VERIFY_FALLBACK "\n");
 }
 
 void ingress_write_configuration(struct buffer *text, const struct blueprint *blueprint, const struct lineup *lineups)
@@ -256,6 +265,8 @@ void ingress_write_configuration(struct buffer *text, const struct blueprint *bl
     write_global(text, blueprint);
     write_defaults(text, settings);
     placeholder_write_common(text);
+    if (settings->fallback_authority)
+        write_authority(text);
     if (settings->sites.https_port)
         write_site_frontends(text, blueprint);
     for (size_t i = 0; i < settings->route_count; i++) {

@@ -159,6 +159,9 @@ int pairs_write(const char *directory, const struct settings *settings, struct l
             return problem->status;
     for (size_t i = 0; i < settings->sites.name_count; i++)
         loaded->digests[i] = digest_of(&settings->sites.names[i]);
+    if (settings->fallback_authority &&
+        write_text(directory, FALLBACK_AUTHORITY_FILE, settings->fallback_authority, problem))
+        return problem->status;
     return write_list(directory, &settings->sites, problem);
 }
 
@@ -174,6 +177,8 @@ void pairs_remove(const char *directory, const struct settings *settings)
 void pairs_blame(const struct settings *settings, const char *messages, struct problem *problem)
 {
     struct pair_file files[FILES_MAX];
+    if (strstr(messages, FALLBACK_AUTHORITY_FILE))
+        FAIL(problem, "HAProxy refuses fallback_authority: it has to be certificates, as PEM");
     if (strstr(messages, DEFAULT_PAIR_FILE))
         FAIL(problem, "HAProxy refuses the default certificate of the sites: " DEMANDS);
     for (size_t i = list_files(settings, files); i--;)

@@ -10,6 +10,7 @@
 #include "node/ingress/settings.h"
 
 #define ROUTE_PAIR_FILE "certificate-%u.pem" /* with the route's port */
+#define FALLBACK_AUTHORITY_FILE "authority.crt"
 #define SITE_PAIRS_FILE "certificates.list"
 
 /* What an HAProxy has for each name of the sites. */

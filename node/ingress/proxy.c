@@ -72,6 +72,7 @@ static int find_shape(const struct blueprint *blueprint, uint64_t *shape, struct
     ingress_write_configuration(&text, blueprint, NULL);
     site_rules_write_routes(&text, blueprint->settings);
     buffer_add_string(&text, blueprint->settings->sites.default_pair);
+    buffer_add_string(&text, blueprint->settings->fallback_authority);
     for (size_t i = 0; i < blueprint->settings->route_count; i++)
         buffer_add_string(&text, blueprint->settings->routes[i].certificate);
     *shape = fnv1a_64(FNV1A_64_START, text.data, text.length);

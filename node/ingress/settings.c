@@ -75,8 +75,8 @@ static int read_text(const struct json_member *member, const struct text_form *f
     return 0;
 }
 
-static int read_certificate(const struct json_member *member, struct settings *settings, const char **text,
-                            struct problem *problem)
+static int read_named_file(const struct json_member *member, struct settings *settings, const char **text,
+                           struct problem *problem)
 {
     if (!member->value.length)
         return 0;
@@ -87,7 +87,15 @@ static int read_certificate(const struct json_member *member, struct settings *s
         struct problem cause = *problem;
         return problem_invalid(problem, member->name, "can't read its file: %s", cause.message);
     }
-    if (!strstr(*text, "BEGIN CERTIFICATE") || !strstr(*text, "PRIVATE KEY"))
+    return 0;
+}
+
+static int read_certificate(const struct json_member *member, struct settings *settings, const char **text,
+                            struct problem *problem)
+{
+    if (read_named_file(member, settings, text, problem))
+        return problem->status;
+    if (*text && (!strstr(*text, "BEGIN CERTIFICATE") || !strstr(*text, "PRIVATE KEY")))
         return problem_invalid(problem, member->name, "expected a file with a certificate and its key, as PEM");
     return 0;
 }
@@ -148,7 +156,7 @@ static const char *default_check_host(const struct ingress_route *route)
 }
 
 /* The members that the routes of ports and of sites have alike. */
-static int read_destination(struct json_span object, struct arena *arena, struct ingress_route *route,
+static int read_destination(struct json_span object, struct settings *settings, struct ingress_route *route,
                             struct problem *problem)
 {
     enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, PROXY_PROTOCOL, TLS, END };
@@ -156,14 +164,18 @@ static int read_destination(struct json_span object, struct arena *arena, struct
         [TARGETS].name = "targets",       [FALLBACKS].name = "fallbacks",           [CHECK].name = "check",
         [CHECK_HOST].name = "check_host", [PROXY_PROTOCOL].name = "proxy_protocol", [TLS].name = "tls",
     };
+    struct arena *arena = &settings->arena;
     route->check_host = default_check_host(route);
     if (json_members_take(object, members, NULL, problem) ||
         read_targets(&members[TARGETS], &members[FALLBACKS], arena, route, problem) ||
         read_text(&members[CHECK], &check_form, arena, &route->check, problem) ||
         read_text(&members[CHECK_HOST], &host_form, arena, &route->check_host, problem) ||
-        read_flag(&members[PROXY_PROTOCOL], &route->sends_proxy_protocol, problem))
+        read_flag(&members[PROXY_PROTOCOL], &route->sends_proxy_protocol, problem) ||
+        read_flag(&members[TLS], &route->sends_tls, problem))
         return problem->status;
-    return read_flag(&members[TLS], &route->sends_tls, problem);
+    if (route->sends_tls && count_items(&members[FALLBACKS]) && !settings->fallback_authority)
+        return problem_invalid(problem, members[FALLBACKS].name, "with tls, the settings need a fallback_authority");
+    return 0;
 }
 
 static int read_port(const struct json_member *member, struct settings *settings, unsigned *port,
@@ -292,7 +304,7 @@ static int read_routes(const struct json_member *member, route_reader *read_rout
         return problem_invalid(problem, member->name, "expected a list of at most %zu routes", most);
     for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &object); i++) {
         struct ingress_route *route = &settings->routes[settings->route_count];
-        if (read_route(object, settings, route, problem) || read_destination(object, &settings->arena, route, problem))
+        if (read_route(object, settings, route, problem) || read_destination(object, settings, route, problem))
             return problem_within(problem, "routes[%zu]", i);
         settings->route_count++;
     }
@@ -332,14 +344,15 @@ static int read_resolver(const struct json_member *member, struct endpoint *reso
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
-    enum { HOLD, RESOLVER, ROUTES, SITES, ACME, END };
+    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, END };
     struct json_member members[END + 1] = {
-        [HOLD].name = "hold_s", [RESOLVER].name = "resolver", [ROUTES].name = "routes",
-        [SITES].name = "sites", [ACME].name = "acme",
+        [HOLD].name = "hold_s",   [RESOLVER].name = "resolver", [AUTHORITY].name = "fallback_authority",
+        [ROUTES].name = "routes", [SITES].name = "sites",       [ACME].name = "acme",
     };
     if (json_members_take((struct json_span){ text, strlen(text) }, members, NULL, problem) ||
         read_number(&members[HOLD], HOLD_MAX_S, &settings->hold_s, problem) ||
         read_resolver(&members[RESOLVER], &settings->resolver, problem) ||
+        read_named_file(&members[AUTHORITY], settings, &settings->fallback_authority, problem) ||
         read_routes(&members[ROUTES], read_port_route, GATEWAY_ROUTES_MAX, settings, problem))
         return problem->status;
     if (members[SITES].value.length && read_sites(members[SITES].value, settings, problem))

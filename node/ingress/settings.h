@@ -67,7 +67,8 @@ struct settings {
     struct arena arena;
     uint64_t digest; /* of the file and the certificates, as far as they could be read */
     unsigned hold_s;
-    struct endpoint resolver; /* its port is 0 if there is none */
+    struct endpoint resolver;       /* its port is 0 if there is none */
+    const char *fallback_authority; /* the text of its file, or NULL */
     struct ingress_route routes[INGRESS_ROUTES_MAX];
     size_t route_count;
     unsigned ports[INGRESS_PORTS_MAX]; /* on which it listens */

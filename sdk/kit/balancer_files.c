@@ -4,8 +4,9 @@
 #include "common/product/sites.h"
 #include "sdk/kit/balancer.h"
 
-/* The settings, the default certificate and four for the authority; one for each port, and two for each site. */
-#define FILES_MAX (6 + GATEWAY_ROUTES_MAX + 2 * GATEWAY_SITES_MAX)
+/* The settings, the default certificate, the deployment's CA and four for ACME; one for each port, two for each site.
+ */
+#define FILES_MAX (7 + GATEWAY_ROUTES_MAX + 2 * GATEWAY_SITES_MAX)
 
 int32_t balancer_begin_files(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options)
 {

@@ -48,6 +48,16 @@ static const char *add_certificate(struct balancer_setup *plan, struct spec *spe
     return balancer_add_file(plan, spec, options, plugin_format(spec->call, "own-%zu.pem", index), certificate);
 }
 
+/* The gateway of a node may fall back on the servers of others, and sends them its clients' tokens. */
+static void add_authority(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options,
+                          json_object *settings)
+{
+    if (!options->shares_ports || json_get(settings, "fallback_authority"))
+        return;
+    const char *path = balancer_add_file(plan, spec, options, "authority.crt", "secret:gateway/authority");
+    spec->failed |= json_set_string(settings, "fallback_authority", path);
+}
+
 void sites_add_routes(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options,
                       json_object *settings)
 {
@@ -59,6 +69,8 @@ void sites_add_routes(struct balancer_setup *plan, struct spec *spec, const stru
         json_object *site = json_at(sites, i), *route = json_add_new_object(routes);
         const char *own = json_get_string(site, "certificate");
         fill_route(spec, route, site, balancer_find_offer(options, (int)json_get_int(site, "to", 0)));
+        if (json_get(route, "tls"))
+            add_authority(plan, spec, options, settings);
         if (own)
             spec->failed |= json_set_string(route, "certificate", add_certificate(plan, spec, options, own, i));
     }

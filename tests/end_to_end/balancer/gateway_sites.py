@@ -16,6 +16,7 @@ BEGIN = "-----BEGIN CERTIFICATE"
 CHALLENGES = "/.well-known/acme-challenge/"
 UPGRADE = (b"GET /upgrade HTTP/1.1\r\nHost: a.test\r\nConnection: Upgrade, X-Forwarded-For\r\nUpgrade: websocket\r\n"
            b"Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
+TO_SERVER = {"tls": True, "proxy_protocol": True, "check": "/readyz"}
 TRUSTING = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TRUSTING.check_hostname, TRUSTING.verify_mode = False, ssl.CERT_NONE
 pair = functools.cache(make_pair)
@@ -55,9 +56,9 @@ class SitesCase(Case):
         self.gateway.tell("serve")
         return self.gateway.status()["message"]
 
-    def offer(self, *sites, ports=(), acme=None, **settings):
-        self.gateway.set(*ports, acme=acme, sites={"http_port": self.http_port, "https_port": self.port,
-                                                   "default_certificate": self.default, "routes": sites, **settings})
+    def offer(self, *sites, ports=(), acme=None, authority=None, **settings):
+        usual = {"http_port": self.http_port, "https_port": self.port, "default_certificate": self.default}
+        self.gateway.set(*ports, acme=acme, fallback_authority=authority, sites={**usual, "routes": sites, **settings})
         return self.settle()
 
     def set(self, *sites, **settings):
@@ -139,17 +140,30 @@ class Routing(SitesCase):
             self.set(site(names, self.a, check="/ready", **settings))
             wait_until(lambda: self.a.checked_host == host)
 
-    def test_the_memories_server_as_a_target(self):
-        port = self.reserve_port()
-        os.mkdir(self.directory + "/data")
-        server = subprocess.Popen([PROGRAM, "--data", self.directory + "/data", "--port", "0", "--gateway",
-                                   "--proxy-port", str(port), "--certificate", self.default],
+    def start_server(self, subject):
+        """Returns the address of its port for proxies."""
+        port, data = self.reserve_port(), f"{self.directory}/{subject}.data"
+        os.mkdir(data)
+        server = subprocess.Popen([PROGRAM, "--data", data, "--port", "0", "--gateway", "--proxy-port", str(port),
+                                   "--certificate", self.own(subject)],
                                   env={**os.environ, "MEMORIES_SERVER_TOKEN": "t" * 32})
         self.addCleanup(server.wait)
         self.addCleanup(server.terminate)
+        return f"127.0.0.1:{port}"
+
+    def test_a_fallback_with_tls_has_to_prove_itself(self):
+        route = site("a.test", fallbacks=[self.start_server("first")], **TO_SERVER)
+        self.assertIn("need a fallback_authority", self.offer(route))
+        self.assertIn("refuses fallback_authority", self.offer(route, authority=self.gateway.file))
+        self.set(route, authority=self.own("first"))
+        self.assertEqual(self.ask(path="/v1/memories")["status"], 401)
+        self.gateway.await_route(working=1)
+        self.set(route, authority=self.own("second"))
+        self.gateway.await_route(working=0)
+
+    def test_the_memories_server_as_a_target(self):
         self.preface = b"PROXY TCP4 192.0.2.7 127.0.0.1 50000 443\r\n"
-        self.set(site("a.test", targets=[f"127.0.0.1:{port}"], tls=True, proxy_protocol=True, check="/readyz"),
-                 accept_proxy=True)
+        self.set(site("a.test", targets=[self.start_server("first")], **TO_SERVER), accept_proxy=True)
         headers = {"Authorization": "Bearer " + "t" * 32, "Origin": "https://a.test"}
         self.assertIn('"https://a.test/ogc', json.dumps(self.ask(path="/ogc", headers=headers)))
         self.assertEqual(self.ask(path="/ogc", headers={**headers, "Origin": "https://b.test"})["status"], 403)

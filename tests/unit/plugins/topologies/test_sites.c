@@ -91,6 +91,7 @@ static const struct {
     { "network: {sites: [{names: [a], certificate: 'secret:a'}], " OFFICE("80") "}", "/settings/acme", "null" },
 
     { CLUSTER DOMAIN(""), "/settings/acme/peers", "['%{x}:8436', '%{y}:8436', '%{z}:8436']" },
+    { CLUSTER DOMAIN(""), "/settings/fallback_authority", "'%c/gateway/authority.crt'" },
     { CLUSTER DOMAIN(""), ROUTE,
       "{names: [a.example], targets: ['%a:8435'], fallbacks: ['%{y}:8435', '%{z}:8435'], check: /readyz, tls: true, "
       "proxy_protocol: true}" },
