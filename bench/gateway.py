@@ -100,7 +100,7 @@ def measure(port: int, pids: list[int], seconds: int, scheme: str = "http") -> t
     before = processor_s(pids)
     report = subprocess.check_output(["wrk", "-t1", f"-c{CLIENTS}", f"-d{seconds}s", "--timeout", "30s",
                                       "-H", f"Host: {HOST}", f"{scheme}://127.0.0.1:{port}/api/notes"], text=True)
-    count = re.search(r"(\d+) requests in", report)
+    count = re.search(r"([1-9]\d*) requests in", report)
     if not count or "errors" in report or "Non-2xx" in report:
         sys.exit(report)
     return int(count[1]) / seconds, (processor_s(pids) - before) * 1e6 / int(count[1])

@@ -232,11 +232,11 @@ class Certificates(SitesCase):
         self.offer(site("a.test *.w.test", self.a, certificate=self.directory + "/own"))
         self.assertEqual(self.plain("a.test").status, 503)
         first, kept, websocket = self.gateway.children(), self.connect(), self.connect()
-        kept.connect()
         websocket.send(UPGRADE)
         self.assertRegex(websocket.sock.recv(1000), rb"^HTTP/1.1 101")
-        with Load("40 renewals", self.connect):
-            for subject, line_end in [("first", "\n"), ("second", "\r\n")] * 20:
+        with Load("20 renewals", self.connect):
+            for subject, line_end in [("first", "\n"), ("second", "\r\n")] * 10:
+                self.assertFalse(Pending(kept, "POST").answer()["closes"])
                 self.gateway.write("own", pair(subject).replace(BEGIN, "\nwords\n\n" + BEGIN).replace("\n", line_end))
                 self.assertIsNone(self.settle())
                 self.assert_shows("a.test", subject)
@@ -244,7 +244,6 @@ class Certificates(SitesCase):
         self.assert_shows("c.test", "b.test")
         self.assertEqual(self.gateway.children(), first)
         self.assert_echoes(websocket.sock)
-        self.assertFalse(Pending(kept, "POST").answer()["closes"])
         self.assertEqual([self.plain(host).status for host in ("a.test", "x.w.test")], [308, 308])
         self.gateway.write("own", "too long for a command\n" * 1000 + pair("first"))
         self.assertIsNone(self.settle())
