@@ -1,7 +1,7 @@
 /*
  * pairs.h - gives HAProxy the certificates with their keys
  *
- * Each name of a site has a place of its own there, which a running HAProxy can fill anew. So a renewal needs no new
+ * Each name of a site has a place of its own there, which a running HAProxy can refill. So a renewal needs no new
  * generation, and touches no connection. A name keeps the pair that it has until a usable one comes.
  */
 #ifndef NODE_INGRESS_PAIRS_H

@@ -30,6 +30,8 @@ echo "a cluster"
 echo "{topology: consensus, provider: local, name: three, config: {$common, network: {domain: three.test, acme: $acme}}}" >three.yaml
 expect 0 memories deploy three.yaml
 serves three
+trusts_fallbacks() { curl -sS "http://$address:8436/status" | grep -F '"site":"three.test","targets":3,"working":3'; }
+wait_until 60 trusts_fallbacks
 
 echo "behind a balancer, its nodes restart unnoticed"
 expect 0 memories update three --set network.load_balancer=true
