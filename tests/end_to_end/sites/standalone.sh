@@ -52,16 +52,17 @@ equal "$(code_of 'http://shop.test/a?b')" "308 https://shop.test/a?b"
 equal "$(code_of -k https://new.test/)" "404 "
 
 browse() {
-    HOME=$test_dir/home timeout 120 "$browser" --headless --no-sandbox --disable-gpu --no-proxy-server \
-        --disable-background-networking --disable-dev-shm-usage --dump-dom http://bücher.test/page 2>>browser.log
+    LC_ALL=C.UTF-8 HOME=$test_dir/home timeout 120 "$browser" --headless --no-sandbox --disable-gpu --no-proxy-server \
+        --disable-background-networking --disable-dev-shm-usage --dump-dom http://bücher.test/page
 }
 if browser=$(command -v chromium-headless-shell || command -v chromium) && command -v certutil >/dev/null; then
     echo "Chromium shows the page once it has the authority's root"
     mkdir -p home/.pki/nssdb
     certutil -d sql:home/.pki/nssdb -N --empty-password
-    browse | lacks "one 8080"
+    contains "$(browse 2>&1 || :)" ERR_CERT_AUTHORITY_INVALID
     certutil -d sql:home/.pki/nssdb -A -n pebble -t C,, -i "$acme_trusted"
-    contains "$(browse)" "one 8080 xn--bcher-kva.test/page"
+    expect 0 browse
+    contains "$out" "one 8080 xn--bcher-kva.test/page"
 else
     echo "left out: the browser (apt-get install chromium libnss3-tools)"
 fi
