@@ -99,7 +99,7 @@ static int lead_to_loopback(json_object *settings)
     return content ? json_set_string(settings, "content", content) : MEMORIES_NO_MEMORY;
 }
 
-static int place(json_object *node, json_object *options, json_object *choices, bool orders)
+static int place(json_object *node, json_object *options, json_object *choices, json_object *balancer)
 {
     json_object *bootstrap = json_get(node, "bootstrap");
     AUTO_JSON json_object *gateway = json_ref(json_get(bootstrap, MEMBER));
@@ -112,6 +112,9 @@ static int place(json_object *node, json_object *options, json_object *choices, 
     if (!shipment || json_set_bool(shipment, "has_gateway", true) || add_files(shipment, files) ||
         add_service(node, gateway, options, choices))
         return MEMORIES_NO_MEMORY;
+    if (json_get_bool(balancer, "direct", false) && json_set_bool(shipment, "has_direct_gateway", true))
+        return MEMORIES_NO_MEMORY;
+    bool orders = json_count(json_get(json_get(balancer, "acme"), "certificates"));
     return (!shipment_is_server(shipment) && server_add_installer(shipment, choices, script_install_haproxy)) ||
            (orders && (json_set_bool(shipment, "has_acme", true) ||
                        server_add_installer(shipment, choices, script_install_lego)));
@@ -121,11 +124,10 @@ int gateways_place(json_object *spec, json_object *choices)
 {
     AUTO_JSON json_object *options = options_of(spec, choices);
     json_object *nodes = json_get_array(spec, "nodes");
-    bool orders = json_count(json_get(json_get(json_get(spec, "load_balancer"), "acme"), "certificates"));
     int failed = !options;
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i);
-        failed = gateway_is_wanted(node) && place(node, options, choices, orders);
+        failed = gateway_is_wanted(node) && place(node, options, choices, json_get(spec, "load_balancer"));
     }
     return failed ? MEMORIES_NO_MEMORY : 0;
 }

@@ -75,7 +75,8 @@ def programs_of(settings: Any) -> dict[str, Any]:
         program["stamp"] = digest_of([program["command"], program["environment"], named[name], common, state["done"]])
         program["tree"] = directory if directory in texts[name] + json.dumps(named[name]) else ""
     if GATEWAY in programs:  # It follows its files itself, and nobody would hold the requests during its restart.
-        programs[GATEWAY]["stamp"] = GATEWAY
+        # Only a balancer that comes or goes needs other options, and changes the clients' address anyway.
+        programs[GATEWAY]["stamp"] = GATEWAY + ("-direct" if settings.get("has_direct_gateway") else "")
         programs[GATEWAY]["command"] += ["--control", control_directory() + "/control"]
     return programs
 

@@ -204,7 +204,7 @@ END_OF_CONFIG
     expect 0 memories deploy "$test_dir/domain.yaml" --name $id
     address=$(node_address)
     set_records a shop.test "$address"
-    wait_until 150 site_curl shop.test "$address"
+    wait_until 40 site_curl shop.test "$address"
     expect 0 memories stop $id
     expect 0 memories start $id
     contains "$(site_curl shop.test "$address")" "$client https"
@@ -215,7 +215,7 @@ END_OF_CONFIG
     address=$(address_of "$(balancer)")
     for name in shop.test new.test; do set_records a $name "$address"; done
     contains "$(site_curl shop.test "$address")" "$client https"
-    wait_until 150 site_curl new.test "$address"
+    wait_until 40 site_curl new.test "$address"
     say "a second name has got its certificate through the balancer"
 
     expect 0 memories update $id --set network.load_balancer=false

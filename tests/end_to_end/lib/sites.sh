@@ -32,5 +32,5 @@ print(*of("local.balancer") or of("local.node"))')
 
 # await_site NAME [PATH] - at each address
 await_site() {
-    for awaited in $addresses; do wait_until 150 site_curl "$1" "$awaited" "${2:-/}" -o /dev/null; done
+    for awaited in $addresses; do wait_until 40 site_curl "$1" "$awaited" "${2:-/}" -o /dev/null; done
 }
