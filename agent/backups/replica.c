@@ -69,44 +69,12 @@ static bool drop_unknown_keys(memories_context *context, memories_config *config
     return true;
 }
 
-/* The name that the original's health check sends by default, as it was typed; NULL without sites. */
-static const char *checked_name(json_object *config)
-{
-    json_object *network = json_get(config, "network"), *sites = json_get(network, "sites");
-    json_object *workload = json_get(config, "workload"), *names = NULL;
-    if (json_get(network, "domain"))
-        return json_get_string(network, "domain");
-    int first_port = json_object_get_int(json_at(json_get(workload, "ports"), 0));
-    int64_t port = json_get_int(json_get(workload, "health"), "port", first_port);
-    for (size_t i = 0; !names && i < json_count(sites); i++)
-        if (json_get_int(json_at(sites, i), "to", port) == port)
-            names = json_get(json_at(sites, i), "names");
-    names = names ? names : json_get(json_at(sites, 0), "names");
-    for (size_t i = 0; i < json_count(names); i++)
-        if (!strchr(json_string_at(names, i), '*'))
-            return json_string_at(names, i);
-    return json_string_at(names, 0);
-}
-
-/* The replica has no sites, but its workload may answer only to their names. */
-static bool keep_health_host(memories_config *config, json_object *keys, memories_error **error)
-{
-    json_object *health = json_get(json_get(keys, "workload"), "health");
-    const char *name = checked_name(keys);
-    if (!name || !json_get(health, "path") || json_get(health, "host"))
-        return true;
-    const char *star = strchr(name, '*');
-    AUTO_FREE char *host = star ? text_format("'www%s'", star + 1) : text_format("'%s'", name);
-    return host && set_key(config, "workload.health.host", host, error);
-}
-
 static bool adapt(const struct replica *replica, memories_context *context, memories_config *config,
                   memories_error **error)
 {
     AUTO_JSON json_object *original = document_take(memories_config_json(config));
     if (!original || memories_config_set_provider(config, PROVIDER, error) ||
-        !drop_unknown_keys(context, config, original, error) ||
-        !keep_health_host(config, json_get(original, "config"), error))
+        !drop_unknown_keys(context, config, original, error))
         return false;
     for (size_t i = 0; i < ARRAY_COUNT(left_out); i++)
         if (!set_key(config, left_out[i], "null", error))
@@ -115,14 +83,23 @@ static bool adapt(const struct replica *replica, memories_context *context, memo
     return !isolation || set_key(config, "isolation", isolation, error);
 }
 
+/* The copy has no sites, but its programs may answer only to the name of one. */
+static bool keep_health_host(memories_config *config, const memories_backup_file *file, memories_error **error)
+{
+    AUTO_JSON json_object *description = json_tokener_parse(memories_backup_file_json(file));
+    json_object *host = json_says(description, "topology", "standalone") ? json_get(description, "health_host") : NULL;
+    return !host || set_key(config, "workload.health.host", json_object_to_json_string(host), error);
+}
+
 static memories_config *load_config(const struct replica *replica, memories_context *context, memories_error **error)
 {
     memories_backup_file *file = memories_backup_file_open(context, replica->path, error);
     bool is_open =
         file && !(replica->passphrase && memories_backup_file_unseal(context, file, replica->passphrase, error));
     AUTO_CONFIG memories_config *config = is_open ? memories_config_load_backup_file(context, file, error) : NULL;
+    bool is_loaded = config && keep_health_host(config, file, error);
     memories_backup_file_free(file);
-    return config && adapt(replica, context, config, error) ? STEAL(config) : NULL;
+    return is_loaded && adapt(replica, context, config, error) ? STEAL(config) : NULL;
 }
 
 /* ---- Deploying it ---- */

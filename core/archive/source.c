@@ -98,7 +98,7 @@ static int copy_unsealed(memories_backup_file *source, json_object *header, char
 static char *describe(json_object *header)
 {
     static const char *const members[] = { "deployment_id", "name", "topology", "provider", "created_at", "memories" };
-    static const char *const optional[] = { "data", "losses", NULL };
+    static const char *const optional[] = { "data", "losses", "health_host", NULL };
     AUTO_JSON json_object *description = json_object_new_object();
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
         if (json_set_string(description, members[i], json_get_string(header, members[i])))

@@ -27,6 +27,9 @@ static json_object *make_header(const struct backup_output *output, bool is_seal
         json_set_string(header, "topology", session->topology->name) ||
         json_set_string(header, "provider", session->provider->name) || backup_lineage_put(&output->lineage, header))
         return error_null(error);
+    const char *host = json_get_string(json_get(record_spec(session->record), "health"), "host");
+    if (host && json_set_string(header, "health_host", host))
+        return error_null(error);
     if (backup_secrets_put(session, header, error) ||
         (!is_sealed && backup_secrets_seal(session->context, header, error)))
         return NULL;
