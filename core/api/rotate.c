@@ -115,6 +115,15 @@ static void say_at_once(struct session *session)
                    runs ? "" : session->id);
 }
 
+/* Each new key costs a site an order, so a rotation that has begun makes none. In one of several rounds,
+ * renew_finish_rotation makes them. */
+static int rotate_sites(struct session *session, bool authority, memories_error **error)
+{
+    enum rotation step = secrets_rotation(session->secrets);
+    bool is_due = is_at_once(session, authority) ? step != ROTATION_AT_ONCE : !authority && step == ROTATION_NONE;
+    return is_due ? sites_rotate_keys(session->secrets, record_spec(session->record), error) : 0;
+}
+
 /* Writes the first step to disk before anything changes. memories_resume goes on from there, or memories_start if the
  * nodes are switched off. */
 static int begin(struct session *session, bool authority, memories_error **error)
@@ -122,8 +131,7 @@ static int begin(struct session *session, bool authority, memories_error **error
     json_object *detail = json_object_new_object();
     if (is_at_once(session, authority))
         say_at_once(session);
-    bool has_begun = secrets_rotation(session->secrets) != ROTATION_NONE; /* each new key costs a site an order */
-    int failed = has_begun ? 0 : sites_rotate_keys(session->secrets, record_spec(session->record), error);
+    int failed = rotate_sites(session, authority, error);
     if (!failed)
         failed = secrets_rotate(session->secrets, authority, error);
     if (!failed && !record_has_goal(session->record, "stopped"))

@@ -62,7 +62,10 @@ int renew_finish_rotation(struct session *session, memories_error **error)
 {
     int failed = 0;
     while (!failed && secrets_rotation(session->secrets) != ROTATION_NONE) {
-        failed = secrets_rotation_advance(session->secrets, error);
+        if (secrets_rotation(session->secrets) == ROTATION_SIGN) /* earlier, a restart would cut off their orders */
+            failed = sites_rotate_keys(session->secrets, record_spec(session->record), error);
+        if (!failed)
+            failed = secrets_rotation_advance(session->secrets, error);
         enum rotation step = secrets_rotation(session->secrets);
         if (failed || step == ROTATION_NONE)
             break;
