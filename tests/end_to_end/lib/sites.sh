@@ -34,3 +34,11 @@ print(*of("local.balancer") or of("local.node"))')
 await_site() {
     for awaited in $addresses; do wait_until 40 site_curl "$1" "$awaited" "${2:-/}" -o /dev/null; done
 }
+
+# route_to_authority - after `deploy`: nodes in namespaces know the test's machine only by an address beside their own
+route_to_authority() {
+    ip -brief -4 address 2>/dev/null | while read -r link _ beside _; do
+        case $link in mem*) link=${link%@*} ;; *) continue ;; esac
+        ip -netns "mem-${link#mem}" route replace "$acme_address" via "$beside"
+    done
+}

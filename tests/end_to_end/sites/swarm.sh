@@ -5,6 +5,7 @@
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/sites.sh"
 . "$srcdir/tests/end_to_end/lib/load_swarm.sh"
+[ "$(id -u)" -eq 0 ] || skip "not root"
 need_swarm
 [ -f "$MEMORIES_IMAGE_DIR/memories-gateway.tar" ] || skip "lego was not installed when the images were built"
 prepare_sites "$@"
@@ -37,6 +38,7 @@ echo "the first certificate, of two minutes"
 stop_authority
 start_authority 120
 deploy_swarm swarm.yaml
+route_to_authority
 equal "$(acme_orders)" 0
 gateways=$(nodes)
 point_at swarm shop.test
@@ -64,6 +66,7 @@ different "$(containers memories-gateway)" "$first" "the gateways are the same"
 echo "all gateways restart at once"
 expect 0 memories stop swarm
 expect 0 memories start swarm
+route_to_authority
 wait_until 150 each_has second.pem
 equal "$(acme_orders)" 2
 

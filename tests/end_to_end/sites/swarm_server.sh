@@ -4,6 +4,7 @@
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 . "$srcdir/tests/end_to_end/lib/sites.sh"
+[ "$(id -u)" -eq 0 ] || skip "not root"
 need_swarm
 prepare_sites "$@"
 
@@ -23,6 +24,7 @@ config:
 END
 id=swarm
 expect 0 memories deploy swarm.yaml --name swarm --json
+route_to_authority
 address=$(pick '" ".join(record["value"] for record in d["dns_records"])' "$out")
 equal "https://$address:2376" "$(pick "$(member_of manager-1)['address']" "$(status)")"
 set_records a notes.test "$address"
