@@ -8,6 +8,8 @@ cloud_alone
 
 plan() { memories plan "$srcdir/examples/workloads/domain.yaml" --provider "$cloud_name" --set "region=$cloud_region" "$@"; }
 
+echo '{topology: swarmed, config: {network: {domain: shop.example.org}}}' >"$test_dir/swarm.yaml"
+
 for cloud in aws gcp azure; do
     "start_$cloud"
     expect 0 plan
@@ -16,6 +18,10 @@ for cloud in aws gcp azure; do
     contains "$out" "address/node1"
     expect 0 plan --set network.load_balancer=true
     contains "$out" "create balancer"
+    [ -f "$MEMORIES_IMAGE_DIR/memories-gateway.tar" ] || continue
+    expect 0 memories plan "$test_dir/swarm.yaml" --provider "$cloud_name" --set "region=$cloud_region"
+    contains "$out" "address/manager-3"
+    printf '%s\n' "$out" | lacks -E "balancer|address/worker"
 done
 
 echo "a topology that knows no sites is refused"
