@@ -23,9 +23,9 @@ static int add_records(json_object *records, const char *name, json_object *host
         const char *host = json_string_at(hosts, i), *type = record_type(host);
         bool is_one_of_many = !strcmp(type, "CNAME") && json_count(hosts) > 1;
         AUTO_FREE char *value = text_format("%s%s", is_one_of_many ? "the address of " : "", host);
-        json_object *record = json_add_new_object(records);
-        if (!value || json_set_string(record, "name", name) ||
-            json_set_string(record, "type", is_one_of_many ? "A" : type) || json_set_string(record, "value", value))
+        json_object *entry = json_add_new_object(records);
+        if (!value || json_set_string(entry, "name", name) ||
+            json_set_string(entry, "type", is_one_of_many ? "A" : type) || json_set_string(entry, "value", value))
             return MEMORIES_NO_MEMORY;
     }
     return 0;
@@ -46,11 +46,11 @@ json_object *entrances_dns_records(json_object *sites, json_object *hosts)
 static void warn_of_records(struct session *session, const char *verb, json_object *records, json_object *except)
 {
     for (size_t i = 0; i < json_count(records); i++) {
-        json_object *record = json_at(records, i);
-        if (!json_has(except, record))
+        json_object *entry = json_at(records, i);
+        if (!json_has(except, entry))
             session_printf(session, MEMORIES_EVENT_WARNING, "balance", "%s the DNS record: %s %s %s", verb,
-                           json_get_string(record, "name"), json_get_string(record, "type"),
-                           json_get_string(record, "value"));
+                           json_get_string(entry, "name"), json_get_string(entry, "type"),
+                           json_get_string(entry, "value"));
     }
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# install_haproxy.sh - a node that installs HAProxy outlasts a failing mirror, apt's locks and an interrupted dpkg
+# install_haproxy.sh - a node that installs HAProxy or lego outlasts a failing mirror, apt's locks and an interrupted dpkg
 . "${srcdir:-.}/tests/env.sh"
 
 unshare -rm mount -t tmpfs none /run 2>/dev/null || skip "a test can't have mounts of its own here"
@@ -19,17 +19,18 @@ if [ -s $verb.errors ]; then
     sed -i 1d $verb.errors
     exit 100
 fi
-[ $verb = update ] || cp bin/sleep bin/haproxy
+[ $verb = update ] || cp bin/sleep "bin/$program"
 END
 chmod +x bin/*
 
-# As on a machine with systemd that has no HAProxy.
+# As on a machine with systemd that lacks the program.
+export program=haproxy
 run_script() {
     : >calls
     echo 0 >clock
-    rm -f bin/haproxy
+    rm -f "bin/$program"
     unshare -rm sh -c 'mount -t tmpfs none /run && mkdir -p /run/systemd/system || exit 2
-        if present=$(PATH=$PATH:/usr/sbin:/sbin command -v haproxy); then mount --bind /dev/null "$present" || exit 2; fi
+        if present=$(PATH=$PATH:/usr/sbin:/sbin command -v $program); then mount --bind /dev/null "$present" || exit 2; fi
         PATH=$PWD/bin:$PATH exec sh script'
 }
 
@@ -64,3 +65,12 @@ expect 1 run_script
 contains "$out" "Unable to locate package"
 contains "$out" "let the node reach its package mirror"
 equal "$(cat clock)" 300
+
+program=lego
+sed 's,/proc/uptime,clock,; s,/etc/ssl/certs/ca-certificates.crt,clock,' "$srcdir/node/scripts/retry.sh" \
+    "$srcdir/node/scripts/install_lego.sh" >script
+expect 1 run_script
+contains "$out" "an image that has lego"
+fails install 1 'Failed to fetch'
+expect 0 run_script
+equal "$(xargs <calls)" "update install update install"

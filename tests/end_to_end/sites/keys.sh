@@ -1,18 +1,17 @@
 #!/bin/sh
-# keys.sh [ISOLATION] - a site's key and certificate last until a rotation, or until the state directory is lost
+# keys.sh - a site's key and certificate last until a rotation, or until the state directory is lost
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/sites.sh"
 
 command -v jq >/dev/null || skip "jq is not installed"
-[ "${1:-}" != machine ] || machine_root
-prepare_sites "$@"
+prepare_sites
 build_shop app/shop
 cat >shop.yaml <<END
 topology: standalone
 provider: local
 name: shop
 config:
-  isolation: ${1:-process}
+  isolation: process
   update: {watch_s: 0}
   network: {domain: shop.test, acme: $acme}
   workload: {directory: ./app, command: ["%p/shop", "%a", "8080", one], ports: [8080], backup: {before: ["true"]}}
