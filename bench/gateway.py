@@ -17,6 +17,7 @@ from pathlib import Path
 ROUNDS = 3
 CLIENTS = 32
 SITE_ROUNDS = 9
+IDLE_S = 2
 HOST = "www.shop.example"
 MAKE_PAIR = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout -"
 TARGET = """
@@ -132,19 +133,28 @@ def compare(program: str, protocol: str, target: int, seconds: int) -> None:
 
 def settings_with_tls(pair: str, thumbprint: str, target: int) -> dict[str, tuple[int, dict[str, object]]]:
     """For each contender its port, and its settings. Challenges are answered, but nothing is ordered."""
-    route = {"targets": [f"127.0.0.1:{target}"], "certificate": pair}
+    route: dict[str, object] = {"targets": [f"127.0.0.1:{target}"], "certificate": pair}
     acme = {"directory": f"https://127.0.0.1:{target}/", "email": "nobody@shop.example", "account_key": pair,
             "thumbprint": thumbprint, "peer_key": thumbprint, "state": thumbprint + ".state", "certificates": []}
-    others = [{**route, "names": [f"{label}.{i}.example" for label in "abc"]} for i in range(31)]
+    others = [route | {"names": [f"{label}.{i}.example" for label in "abc"]} for i in range(31)]
     port = free_port()
     contenders: dict[str, tuple[int, dict[str, object]]] = {
         "a port": (port, {"routes": [{**route, "port": port, "protocol": "http"}]})}
-    wildcard = {**route, "names": ["*.shop.example"], "path": "/api"}
-    for name, routes in ("a site", [{**route, "names": [HOST]}]), ("a wildcard among 32 sites", [*others, wildcard]):
+    wildcard = route | {"names": ["*.shop.example"], "path": "/api"}
+    for name, routes in ("a site", [route | {"names": [HOST]}]), ("a wildcard among 32 sites", [*others, wildcard]):
         port = free_port()
         sites = {"http_port": free_port(), "https_port": port, "default_certificate": pair, "routes": routes}
         contenders[name] = port, {"routes": [], "sites": sites, "acme": acme}
     return contenders
+
+
+def measure_beyond_idle(port: int, pids: list[int], seconds: int) -> tuple[float, float]:
+    """Microseconds that a request by TLS adds, and the share of a processor that checks and steering take anyway."""
+    before = processor_s(pids)
+    time.sleep(IDLE_S)
+    idle = (processor_s(pids) - before) / IDLE_S
+    rate, cost = measure(port, pids, seconds, "https")
+    return cost - idle * 1e6 / rate, idle
 
 
 def compare_sites(program: str, target: int, seconds: int) -> None:
@@ -161,12 +171,12 @@ def compare_sites(program: str, target: int, seconds: int) -> None:
             pid = stack.enter_context(running(command, directory, port, "https"))
             contenders[name] = port, [pid, *children(pid)]
         pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(len(contenders)))
-        rounds = [list(pool.map(lambda each: measure(each[0], each[1], seconds, "https")[1], contenders.values()))
+        rounds = [list(pool.map(lambda each: measure_beyond_idle(each[0], each[1], seconds), contenders.values()))
                   for _ in range(SITE_ROUNDS)]
         for i, name in enumerate(contenders):
-            cost = statistics.median(costs[i] for costs in rounds)
-            ratio = statistics.median(costs[i] / costs[0] for costs in rounds)
-            print(f"https {name:32} {cost:6.1f} µs each, {ratio:.2f} times that of a port", flush=True)
+            cost, idle = map(statistics.median, zip(*(results[i] for results in rounds)))
+            ratio = statistics.median(results[i][0] / results[0][0] for results in rounds)
+            print(f"https {name:26} {cost:6.1f} µs each, {ratio:.2f} times a port's; idle: {idle:.1%} of a processor")
 
 
 def main() -> None:
