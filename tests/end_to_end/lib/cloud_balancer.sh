@@ -212,8 +212,14 @@ END_OF_CONFIG
 
     expect 0 memories update $id --set "network.load_balancer={drain_s: $drain_s, ports: []}" \
         --set 'network.sites=[{names: [new.test]}]'
-    address=$(address_of "$(balancer)")
-    for name in shop.test new.test; do set_records a $name "$address"; done
+    balancer=$(balancer)
+    address=$(address_of "$balancer")
+    if [ "$balancer" = "$address" ]; then
+        set_records a new.test "$address"
+    else
+        set_records a "$balancer" "$address"
+        set_cname new.test "$balancer"
+    fi
     contains "$(site_curl shop.test "$address")" "$client https"
     wait_until 40 site_curl new.test "$address"
     say "a second name has got its certificate through the balancer"

@@ -10,6 +10,7 @@ common="isolation: ${1:-process}, update: {watch_s: 0}, server: {}"
 
 # serves DEPLOYMENT - a note that is written by its name is read at the operators' URL
 serves() {
+    route_to_authority
     point_at "$1" "$1.test"
     await_site "$1.test" /healthz
     connect "$1"

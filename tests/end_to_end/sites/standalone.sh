@@ -40,6 +40,7 @@ expect 0 memories deploy shop.yaml --secret own=own.pem
 contains "$err" "you accept that authority's terms"
 contains "$out" https://shop.test
 equal "$(acme_orders)" 0
+route_to_authority
 point
 await_site shop.test
 
