@@ -185,7 +185,8 @@ static bool supply_pairs(const struct shelf *shelf, const char *directory, struc
     if (!pairs)
         return false;
     for (size_t i = 0; i < wanted->names.count; i++) {
-        const struct record *record = shelf_find_serving(shelf, own, wanted->names.items[i], clock_now_ms() / 1000);
+        const struct record *record =
+            shelf_find_serving(shelf, directory, own, wanted->names.items[i], clock_now_ms() / 1000);
         pairs[i] = !record ? NULL : record == previous ? pairs[i - 1] : copy_pair(record, arena);
         if (record && !pairs[i])
             return false;
@@ -202,7 +203,8 @@ static uint64_t digest_pairs(const struct shelf *shelf, const struct acme_settin
         const struct wanted_certificate *wanted = &settings->certificates[i];
         const struct record *own = shelf_find(shelf, settings->directory, wanted);
         for (size_t k = 0; k < wanted->names.count; k++) {
-            const struct record *record = shelf_find_serving(shelf, own, wanted->names.items[k], clock_now_ms() / 1000);
+            const struct record *record =
+                shelf_find_serving(shelf, settings->directory, own, wanted->names.items[k], clock_now_ms() / 1000);
             if (!record)
                 continue;
             digest = fnv1a_64(digest, record->id, sizeof record->id);
@@ -263,7 +265,8 @@ static struct validity find_validity(const struct shelf *shelf, const struct rec
 {
     struct validity worst = { 0 };
     for (size_t i = 0; i < own->names.count; i++) {
-        const struct record *serving = shelf_find_serving(shelf, own, own->names.items[i], clock_now_ms() / 1000);
+        const struct record *serving =
+            shelf_find_serving(shelf, own->directory, own, own->names.items[i], clock_now_ms() / 1000);
         if (!serving)
             return (struct validity){ 0 };
         if (!i || serving->progress.term.validity.not_after < worst.not_after)

@@ -101,7 +101,7 @@ static void find_serving(struct work *work)
 {
     const struct record *own = work->record, *serving = NULL;
     for (size_t i = 0; i < own->names.count && !serving; i++)
-        serving = shelf_find_serving(&work->keeper->commons->shelf, own, own->names.items[i], now_s());
+        serving = shelf_find_serving(&work->keeper->commons->shelf, own->directory, own, own->names.items[i], now_s());
     work->serving = serving ? serving->progress.term : (struct term){ 0 };
     bool is_comparable = !own->progress.chain && serving && !strcmp(serving->directory, own->directory);
     work->life_s = schedule_life_s(is_comparable ? &work->serving : &own->progress.term);
@@ -289,10 +289,10 @@ static bool is_unhindered(struct work *work)
 {
     bool is_urgent = schedule_is_urgent(&work->serving, now_s());
     work->outlook.next_try = now_s() + work->pause_s;
-    if (work->preflight.obstacle.cause && !(work->preflight.is_dns_silent && is_urgent)) {
+    if (work->preflight.obstacle.cause && !(work->preflight.is_dns_silent && is_urgent))
         work->outlook.trouble = work->preflight.obstacle;
+    if (work->preflight.obstacle.cause && !(work->preflight.is_doubtful && is_urgent))
         return false;
-    }
     if (schedule_may_order(&work->standing, is_urgent))
         return true;
     if (!work->standing.heard && rollout_left_s(work) <= 0)

@@ -17,6 +17,8 @@
 #define QUESTION_TIMEOUT_MS 30000
 #define ORDER_TIMEOUT_MS 120000
 #define TIMEOUT_FOR_A_NAME_MS 15000 /* lego has them validated one after the other */
+/* For the authority to sign. A certificate that comes later is lost, but counts for the rate limits. */
+#define ISSUANCE_TIMEOUT_S "90"
 
 #define ERROR_TYPE "urn:ietf:params:acme:error:" /* RFC 8555, section 6.7 */
 
@@ -150,6 +152,8 @@ static void explain_refusal(const char *error, struct trouble *trouble)
         { "caa", CAUSE_AUTHORITY, "refuses: allow it in the domain's CAA records" },
         { "rateLimited", CAUSE_AUTHORITY, "refuses for now, because one of its rate limits is reached" },
         { "invalidContact", CAUSE_AUTHORITY, "refuses the mail address: set network.acme.email" },
+        { "rejectedIdentifier", CAUSE_AUTHORITY, "does not issue for such a name: use one of a domain that you own" },
+        { "serverInternal", CAUSE_AUTHORITY, "is out of order, and will be asked again" },
         { "", CAUSE_AUTHORITY, "refuses" },
     };
     size_t i = 0;
@@ -161,7 +165,11 @@ static void explain_refusal(const char *error, struct trouble *trouble)
 enum outcome lego_judge_failure(const char *output, struct trouble *trouble)
 {
     const char *entry = find_last_entry(output), *error = strstr(entry, ERROR_TYPE);
-    if (error)
+    if (strstr(entry, "requires External Account Binding") || strstr(entry, ERROR_TYPE "externalAccountRequired"))
+        trouble_set(trouble, CAUSE_AUTHORITY,
+                    "the certificate authority demands external account binding, which is not supported: "
+                    "choose another network.acme.directory, or give the site a `certificate`");
+    else if (error)
         explain_refusal(error + strlen(ERROR_TYPE), trouble);
     else if (strstr(entry, "x509: "))
         trouble_set(trouble, CAUSE_AUTHORITY,
@@ -247,8 +255,9 @@ static void set_environment(struct run *run, const struct workplace *place)
 
 #define ACCOUNT_OPTIONS(path, settings) "--path", path, "--server", (settings)->directory, "--email", (settings)->email
 /* Nobody reads the web root: the gateways answer challenges by the thumbprint. */
-#define ORDER_OPTIONS(place) \
-    "--accept-tos", "--csr", (place)->request, "--http", "--http.webroot", (place)->scratch.path
+#define ORDER_OPTIONS(place)                                                                                     \
+    "--accept-tos", "--cert.timeout", ISSUANCE_TIMEOUT_S, "--csr", (place)->request, "--http", "--http.webroot", \
+        (place)->scratch.path
 
 /* Version 5 registers only keys of its own. So the account begins with such a key, and then changes to ours. */
 static bool register_account(struct run *run, const char *program, const struct acme_settings *settings,

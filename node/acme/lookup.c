@@ -13,31 +13,37 @@
 #define TRIES 2
 #define ANSWER_TIMEOUT_MS 2000
 
-struct endpoint lookup_system_server(void)
+static void add_server(struct resolver *resolver, const char *address)
 {
-    struct endpoint server = { .host = "127.0.0.1", .port = NS_DEFAULTPORT };
-    struct problem ignored;
-    AUTO_FREE char *text = NULL;
-    if (text_file_read("/etc/resolv.conf", &text, &ignored))
-        return server;
-    for (char *rest = text, address[INET6_ADDRSTRLEN]; rest;) {
-        if (sscanf(strsep(&rest, "\n"), "nameserver %45s", address) == 1 && socket_is_address(address)) {
-            snprintf(server.host, sizeof server.host, "%s", address);
-            break;
-        }
-    }
-    return server;
+    struct endpoint *server = &resolver->servers[resolver->count++];
+    snprintf(server->host, sizeof server->host, "%s", address);
+    server->port = NS_DEFAULTPORT;
 }
 
-static bool ask(const struct resolver *resolver, const char *name, ns_type type, struct dns_answer *answer)
+struct resolver lookup_system_resolver(const atomic_int *cancel)
+{
+    struct resolver resolver = { .cancel = cancel };
+    struct problem ignored;
+    AUTO_FREE char *text = NULL;
+    char *rest = text_file_read("/etc/resolv.conf", &text, &ignored) ? NULL : text, address[INET6_ADDRSTRLEN];
+    while (rest && resolver.count < LOOKUP_SERVERS_MAX)
+        if (sscanf(strsep(&rest, "\n"), "nameserver %45s", address) == 1 && socket_is_address(address))
+            add_server(&resolver, address);
+    if (!resolver.count)
+        add_server(&resolver, "127.0.0.1");
+    return resolver;
+}
+
+static bool ask_server(const struct endpoint *server, const atomic_int *cancel, const char *name, ns_type type,
+                       struct dns_answer *answer)
 {
     uint8_t query[DNS_QUERY_BYTES_MAX], message[DNS_ANSWER_BYTES_MAX];
     uint16_t id = (uint16_t)arc4random();
     size_t query_bytes = dns_write_query(name, type, id, query);
-    AUTO_FD int fd = query_bytes ? socket_connect_datagrams(resolver->server.host, resolver->server.port) : -1;
+    AUTO_FD int fd = query_bytes ? socket_connect_datagrams(server->host, server->port) : -1;
     for (int i = 0; i < TRIES && fd >= 0 && send(fd, query, query_bytes, 0) > 0; i++) {
         int64_t deadline_ms = clock_monotonic_ms() + ANSWER_TIMEOUT_MS;
-        while (await_ready(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, deadline_ms, resolver->cancel)) {
+        while (await_ready(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, deadline_ms, cancel)) {
             ssize_t length = recv(fd, message, sizeof message, 0);
             if (length < 0)
                 return false;
@@ -45,6 +51,14 @@ static bool ask(const struct resolver *resolver, const char *name, ns_type type,
                 return answer->code == ns_r_noerror || answer->code == ns_r_nxdomain;
         }
     }
+    return false;
+}
+
+static bool ask(const struct resolver *resolver, const char *name, ns_type type, struct dns_answer *answer)
+{
+    for (size_t i = 0; i < resolver->count; i++)
+        if (ask_server(&resolver->servers[i], resolver->cancel, name, type, answer))
+            return true;
     return false;
 }
 
@@ -88,12 +102,12 @@ static bool find_source(const struct resolver *resolver, const char *name, struc
 bool lookup_at_source(const struct resolver *resolver, const char *name, struct addresses *found)
 {
     static const ns_type types[] = { ns_t_a, ns_t_aaaa };
-    struct resolver source = { .server.port = NS_DEFAULTPORT, .cancel = resolver->cancel };
+    struct endpoint source = { .port = NS_DEFAULTPORT };
     struct dns_answer answer;
-    if (!find_source(resolver, name, &source.server))
+    if (!find_source(resolver, name, &source))
         return false;
     for (size_t i = 0; i < ARRAY_COUNT(types); i++) {
-        if (!ask(&source, name, types[i], &answer) || !answer.is_authoritative)
+        if (!ask_server(&source, resolver->cancel, name, types[i], &answer) || !answer.is_authoritative)
             return false;
         add_addresses(&answer, found);
         bool leaves_zone = *answer.canonical_name && !answer.count && !answer.ipv6_count;

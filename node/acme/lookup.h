@@ -8,14 +8,16 @@
 #include "node/acme/dns.h"
 
 #define LOOKUP_ADDRESSES_MAX 64
-
-/* The first server of /etc/resolv.conf; without one, that of this machine, as in resolv.conf(5). */
-struct endpoint lookup_system_server(void);
+#define LOOKUP_SERVERS_MAX 3
 
 struct resolver {
-    struct endpoint server;
+    struct endpoint servers[LOOKUP_SERVERS_MAX]; /* the next one is asked if one is silent or fails */
+    size_t count;
     const atomic_int *cancel;
 };
+
+/* The servers of /etc/resolv.conf; without any, that of this machine, as in resolv.conf(5). */
+struct resolver lookup_system_resolver(const atomic_int *cancel);
 
 /* At first all zero. */
 struct addresses {
@@ -24,8 +26,7 @@ struct addresses {
     char canonical_name[DNS_NAME_BYTES]; /* empty unless the name is a CNAME */
 };
 
-/* Adds those of one type, ns_t_a or ns_t_aaaa. False if the server is silent or fails; an unknown name is no failure.
- */
+/* Adds those of one type, ns_t_a or ns_t_aaaa. False if no server can tell; an unknown name is no failure. */
 bool lookup(const struct resolver *resolver, const char *name, ns_type type, struct addresses *found);
 
 /* Adds those of both types, as a server of the name's own zone has them now, past all caches. */

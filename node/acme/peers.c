@@ -53,7 +53,8 @@ static void find_peers(const struct inquiry *inquiry, struct peers *peers)
             continue;
         }
         struct addresses found = { 0 };
-        lookup(&(struct resolver){ lookup_system_server(), inquiry->cancel }, endpoint.host, ns_t_a, &found);
+        const struct resolver resolver = lookup_system_resolver(inquiry->cancel);
+        lookup(&resolver, endpoint.host, ns_t_a, &found);
         peers->has_names = true;
         peers->is_incomplete |= !found.count;
         for (size_t k = 0; k < found.count; k++)

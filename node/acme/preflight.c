@@ -22,7 +22,7 @@ struct check {
     struct addresses of_balancers; /* of the names among the settings' addresses */
 };
 
-enum response { RESPONSE_NONE, RESPONSE_WRONG, RESPONSE_RIGHT };
+enum response { RESPONSE_NONE, RESPONSE_WRONG, RESPONSE_DEFLECTED, RESPONSE_RIGHT };
 
 /* Addresses for a message. */
 struct listing {
@@ -60,6 +60,17 @@ static bool is_ours(const struct check *check, const char *host)
     return false;
 }
 
+/* A CDN may redirect to HTTPS, which the authority follows, or forbid only the robots that it does not know. */
+static enum response judge_response(const struct survey_target *target, const char *expected)
+{
+    int status = target->reply.status;
+    if (target->is_answered && status == 200 && text_begins_with(target->reply.body.data, expected))
+        return RESPONSE_RIGHT;
+    if (status / 100 == 3 || status == 403)
+        return RESPONSE_DEFLECTED;
+    return target->is_connected ? RESPONSE_WRONG : RESPONSE_NONE;
+}
+
 /* Any gateway of the deployment answers a token that is made up here, and nobody else does. */
 static void challenge(const struct check *check, const char *name, const struct addresses *found,
                       enum response responses[LOOKUP_ADDRESSES_MAX])
@@ -72,12 +83,8 @@ static void challenge(const struct check *check, const char *name, const struct 
     for (size_t i = 0; i < found->count; i++)
         survey.targets[i] = (struct survey_target){ .address = found->items[i], .port = CHALLENGE_PORT };
     survey_run(&survey);
-    for (size_t i = 0; i < found->count; i++) {
-        const struct survey_target *target = &survey.targets[i];
-        bool is_right = target->is_answered && target->reply.status == 200 &&
-                        !strncmp(target->reply.body.data, expected, strlen(expected));
-        responses[i] = is_right ? RESPONSE_RIGHT : target->is_connected ? RESPONSE_WRONG : RESPONSE_NONE;
-    }
+    for (size_t i = 0; i < found->count; i++)
+        responses[i] = judge_response(&survey.targets[i], expected);
 }
 
 static bool refuse_records(const struct check *check, const char *name, const struct addresses *found,
@@ -107,6 +114,7 @@ static bool judge(const struct check *check, const char *name, const struct addr
     struct listing wrong = { 0 }, wrong_ipv6 = { 0 };
     bool leads_here = false, has_front = false, has_ipv6_stranger = false;
     challenge(check, name, found, responses);
+    result->is_doubtful = found->count > 0;
     for (size_t i = 0; i < found->count; i++) {
         const char *address = found->items[i];
         if (is_ours(check, address) || is_ours(check, found->canonical_name)) {
@@ -116,7 +124,10 @@ static bool judge(const struct check *check, const char *name, const struct addr
             leads_here = has_front = true;
         } else {
             list(is_ipv6(address) ? &wrong_ipv6 : &wrong, address);
-            has_ipv6_stranger |= is_ipv6(address) && responses[i] == RESPONSE_WRONG;
+            has_ipv6_stranger |= is_ipv6(address) && responses[i] != RESPONSE_NONE;
+            /* Let's Encrypt goes on to IPv4 if it can't connect by IPv6. */
+            result->is_doubtful &=
+                responses[i] == RESPONSE_DEFLECTED || (is_ipv6(address) && responses[i] == RESPONSE_NONE);
         }
     }
     if (wrong.count || !leads_here)
@@ -130,23 +141,33 @@ static bool judge(const struct check *check, const char *name, const struct addr
     return true;
 }
 
+/* systemd-resolved and dnsmasq answer from /etc/hosts, where a host's own name often has such an address. */
+static bool has_loopback(const struct addresses *found)
+{
+    for (size_t i = 0; i < found->count; i++)
+        if (text_begins_with(found->items[i], "127."))
+            return true;
+    return false;
+}
+
 static bool check_name(const struct check *check, const char *name, struct preflight *result)
 {
     struct addresses cached = { 0 }, fresh = { 0 };
     const struct preflight before = *result;
     if (!lookup_both(&check->resolver, name, &cached)) {
-        result->is_dns_silent = true;
+        result->is_dns_silent = result->is_doubtful = true;
         return trouble_set(&result->obstacle, CAUSE_DNS,
                            "the DNS server %s port %u does not answer for %s, or fails: check the domain's name "
                            "servers, or name another server in network.acme.resolver",
-                           check->resolver.server.host, check->resolver.server.port, name);
+                           check->resolver.servers[0].host, check->resolver.servers[0].port, name);
     }
-    if (judge(check, name, &cached, result))
+    bool is_right = judge(check, name, &cached, result);
+    if (is_right && !has_loopback(&cached))
         return true;
     /* A cache keeps a wrong record, or that there was none, for up to hours. The authority has no such cache. */
     if (check->settings->resolver.port || !lookup_at_source(&check->resolver, name, &fresh) ||
         !memcmp(&fresh, &cached, sizeof fresh))
-        return false;
+        return is_right;
     *result = before;
     return judge(check, name, &fresh, result);
 }
@@ -154,9 +175,9 @@ static bool check_name(const struct check *check, const char *name, struct prefl
 void preflight_run(const struct acme_settings *settings, const struct text_list *names, const atomic_int *cancel,
                    struct preflight *result)
 {
-    struct check check = {
-        settings, .resolver = { settings->resolver.port ? settings->resolver : lookup_system_server(), cancel }
-    };
+    struct check check = { settings, .resolver = { { settings->resolver }, 1, cancel } };
+    if (!settings->resolver.port)
+        check.resolver = lookup_system_resolver(cancel);
     *result = (struct preflight){ 0 };
     for (size_t i = 0; i < settings->addresses.count; i++)
         if (!socket_is_address(settings->addresses.items[i]))

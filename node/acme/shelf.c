@@ -114,16 +114,21 @@ static int64_t end_of(const struct record *record)
 }
 
 /* One that has ended still serves if there is no other: this clock may be wrong. */
-const struct record *shelf_find_serving(const struct shelf *shelf, const struct record *own, const char *name,
-                                        int64_t now)
+const struct record *shelf_find_serving(const struct shelf *shelf, const char *directory, const struct record *own,
+                                        const char *name, int64_t now)
 {
-    const struct record *best = NULL;
+    const struct record *best = NULL, *of_directory = NULL;
     if (end_of(own) > now)
         return own;
-    for (const struct record *record = shelf->first; record; record = record->next)
-        if (end_of(record) > end_of(best) && record_covers(record, name))
+    for (const struct record *record = shelf->first; record; record = record->next) {
+        if (!record_covers(record, name))
+            continue;
+        if (end_of(record) > end_of(best))
             best = record;
-    return best;
+        if (end_of(record) > end_of(of_directory) && !strcmp(record->directory, directory))
+            of_directory = record;
+    }
+    return end_of(of_directory) > now ? of_directory : best;
 }
 
 static bool has_new_key(const struct shelf *shelf, const struct record *former)

@@ -28,9 +28,10 @@ struct record *shelf_find(const struct shelf *shelf, const char *directory, cons
 /* Finds or adds it. A record for a new key begins with the attempts for the former keys. NULL: no memory. */
 struct record *shelf_ensure(struct shelf *shelf, const char *directory, const struct wanted_certificate *wanted);
 
-/* The record whose chain serves a name: its own, which may be NULL, or else a former one. NULL if none has a chain. */
-const struct record *shelf_find_serving(const struct shelf *shelf, const struct record *own, const char *name,
-                                        int64_t now);
+/* The record whose chain serves a name: its own, which may be NULL, or else a former one, if possible from this
+ * directory, since clients may trust no other. NULL if none has a chain. */
+const struct record *shelf_find_serving(const struct shelf *shelf, const char *directory, const struct record *own,
+                                        const char *name, int64_t now);
 
 /* Deletes the records that are not wanted, and of no use to a rollback. */
 void shelf_sweep(struct shelf *shelf, int64_t now);

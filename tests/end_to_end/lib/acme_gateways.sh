@@ -37,7 +37,7 @@ prepare_site() {
     mount --bind "$test_dir/hosts" /etc/hosts
     {
         printf 'global\n nbthread 1\n maxconn 200\ndefaults\n timeout connect 9s\n timeout client 1m\n timeout server 1m\n'
-        printf 'listen shop\n mode http\n bind 127.0.0.1:8080\n http-request return status 200\n'
+        printf 'listen shop\n mode http\n bind 127.0.0.1:8080\n option http-buffer-request\n http-request return status 200\n'
         printf 'listen balancer\n bind %s:80,%s:443\n option httpchk GET /healthz\n option redispatch 1\n timeout check 9s\n' $front $front
         for n in 1 2 3; do echo " server $n 127.0.1.$n check port 8436 inter 400 rise 1 fall 1"; done
     } >"$test_dir/front.cfg"

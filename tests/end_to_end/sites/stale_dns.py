@@ -17,6 +17,7 @@ def address(text):
 
 CACHE = {
     "shop.test": [address("127.0.9.9"), (NS, encode("ns.test"))],
+    "host.shop.test": [address("127.0.1.1")],  # as from /etc/hosts
     "ns.test": [address("127.0.0.54")],
     "balancer.test": [address("127.0.2.1")],
     "gateways.test": [address(f"127.0.1.{n}") for n in (3, 1, 2)],

@@ -129,13 +129,22 @@ END_TEST
 START_TEST(a_former_pair_serves_until_the_new_one_is_there)
 {
     const struct record *former = issue(STAGING, 1, &ec), *wider = ensure(STAGING, 2, &ec);
-    ck_assert_ptr_eq(shelf_find_serving(&shelf, wider, names[0], T0), former);
-    ck_assert_ptr_null(shelf_find_serving(&shelf, wider, names[1], T0));
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, STAGING, wider, names[0], T0), former);
+    ck_assert_ptr_null(shelf_find_serving(&shelf, STAGING, wider, names[1], T0));
     const struct record *trusted = ensure(PRODUCTION, 1, &ec);
     ck_assert_uint_eq(trusted->progress.attempts.count, 0);
-    ck_assert_ptr_eq(shelf_find_serving(&shelf, trusted, names[0], T0), former);
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, PRODUCTION, trusted, names[0], T0), former);
     issue(PRODUCTION, 1, &ec);
-    ck_assert_ptr_eq(shelf_find_serving(&shelf, trusted, names[0], T0), trusted);
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, PRODUCTION, trusted, names[0], T0), trusted);
+}
+END_TEST
+
+START_TEST(a_trial_with_staging_does_not_serve_when_a_name_is_added_later)
+{
+    struct record *trusted = issue(PRODUCTION, 1, &ec), *trial = ensure(STAGING, 1, &ec);
+    ck_assert(progress_set_chain(&trial->progress, chain_for(&ec, T0 + DAY, 90 * DAY), ec.pem, T0 + DAY));
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, PRODUCTION, NULL, names[0], T0 + 2 * DAY), trusted);
+    ck_assert_ptr_eq(shelf_find_serving(&shelf, PRODUCTION, NULL, names[0], T0 + 90 * DAY), trial);
 }
 END_TEST
 
@@ -177,6 +186,7 @@ int main(void)
     tcase_add_test(tests, the_newer_chain_wins_even_if_it_ends_first);
     tcase_add_test(tests, an_offer_can_be_neither_changed_nor_replayed);
     tcase_add_test(tests, a_former_pair_serves_until_the_new_one_is_there);
+    tcase_add_test(tests, a_trial_with_staging_does_not_serve_when_a_name_is_added_later);
     tcase_add_test(tests, a_new_key_inherits_the_attempts_and_ends_the_old_one);
     tcase_add_test(tests, a_removed_site_keeps_its_pair_until_that_ends);
     suite_add_tcase(suite, tests);
