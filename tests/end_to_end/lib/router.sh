@@ -4,10 +4,11 @@
 . "$srcdir/tests/end_to_end/lib/load.sh"
 . "$srcdir/tests/end_to_end/lib/server.sh"
 
-# start_host NAME… - these names lead to it, in the test's own namespaces
+# start_host NAME… - these names lead to it, in the test's own namespaces. $host_count may ask for more hosts
 start_host() {
+    # shellcheck disable=SC2119 # these tests have no arguments
     hosts_network
-    hosts_start 1
+    hosts_start "${host_count:-1}"
     host=$(host_address 1)
     cd "$test_dir" || exit 1
     printf '%s\n' "127.0.0.1 localhost" "$host $*" >names

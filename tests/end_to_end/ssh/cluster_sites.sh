@@ -5,7 +5,7 @@
 . "$srcdir/tests/end_to_end/lib/router.sh"
 
 need_acme
-start_host shop.test notes.test
+host_count=2 start_host shop.test notes.test
 start_acme 10.0.0.1
 for site in shop.test notes.test; do set_records a $site "$host"; done
 export CURL_CA_BUNDLE="$acme_trusted"
@@ -13,7 +13,7 @@ acme="acme: {directory: '$acme_directory', root: '$acme_root', resolver: '$acme_
 
 # deploy_cluster TOPOLOGY KEYS
 deploy_cluster() {
-    echo "{topology: $1, provider: ssh, config: {hosts: [host1], server: {}, network: {domain: notes.test, $acme}, $2}}" >"$1.yaml"
+    echo "{topology: $1, provider: ssh, config: {hosts: [host1, host2], server: {}, network: {domain: notes.test, $acme}, $2}}" >"$1.yaml"
     expect 0 memories deploy "$1.yaml" --name notes
     wait_until 150 curl -s -m 30 -o /dev/null https://notes.test
     connect notes
@@ -30,7 +30,7 @@ recalls maize hail
 begin_load https://shop.test --authority "$acme_trusted"
 expect 0 memories delete notes
 
-deploy_cluster swarmed 'swarm: {manager_nodes: 1, worker_nodes: 0}'
+deploy_cluster swarmed 'swarm: {manager_nodes: 1, worker_nodes: 1}'
 echo "Docker opens no other way to the inner ports"
 container=$(on_host 1 iptables-save -t nat | sed -n "s/.*--to-destination \(.*\):$port\$/\1/p")
 ip route add "$container" via "$host"

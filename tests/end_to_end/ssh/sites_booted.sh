@@ -16,7 +16,7 @@ both_serve() { serves shop.test shop && serves blog.test blog; }
 echo "a foreign program and a plain port are in the way"
 application blog 8090 "domain: blog.test, $acme"
 on_host 1 systemd-run --quiet --unit owners python3 -m http.server --directory /mnt 80
-wait_until 30 plain_status "http://$host"
+wait_until 30 plain_status "http://$host" >/dev/null
 expect 1 elsewhere plan blog.yaml
 contains "$err" "port 80/tcp is taken by python3 (owners.service); sites need it"
 on_host 1 systemctl stop owners
