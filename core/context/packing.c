@@ -6,12 +6,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/encoding.h"
 #include "common/base/text.h"
 #include "core/archive/backup_file.h"
 #include "core/archive/bundles.h"
 #include "core/archive/source.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/bundle/ignore.h"
 #include "core/bundle/intake.h"
@@ -24,6 +26,9 @@
 #include "core/context/model_files.h"
 #include "core/context/sources.h"
 #include "core/loader/schemas.h"
+
+#define ACME_ROOT_KEY "config.network.acme.root"
+#define ACME_ROOT_BYTES_MAX (1 << 20)
 
 struct packed {
     char *path;
@@ -201,6 +206,23 @@ static const struct packed *pack(struct packing *packing, const char *path, bool
     return packing->packed = packed;
 }
 
+/* A topology's `plan` sees no files, and a bundle is not kept as a secret. */
+static int check_acme_root(const char *path, memories_error **error)
+{
+    size_t length;
+    AUTO_FREE char *bytes = file_read(path, ACME_ROOT_BYTES_MAX, &length, error);
+    AUTO_FREE char *text = bytes ? encoding_read(bytes, &length) : NULL;
+    if (!text)
+        return bytes ? error_no_memory(error) : MEMORIES_FAILED;
+    bool has_key = strstr(text, "PRIVATE KEY-----");
+    if (!has_key && strstr(text, "-----BEGIN CERTIFICATE-----"))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "%s %s", path,
+              has_key ? "has a private key, which would be copied to the nodes" : "is not a certificate in PEM");
+    error_hint(error, "name a file with only the authority's certificate: openssl x509 -in FILE -out root.pem");
+    return MEMORIES_INVALID;
+}
+
 static int replace_path(struct packing *packing, const memories_config *config, json_object *place,
                         memories_error **error)
 {
@@ -211,7 +233,7 @@ static int replace_path(struct packing *packing, const memories_config *config, 
         return check_reference(packing, config, digest, may_be_directory, error);
     AUTO_FREE char *path = path_of(config, value);
     const struct packed *packed = path ? pack(packing, path, may_be_directory, error) : error_null(error);
-    if (!packed)
+    if (!packed || (!strcmp(json_get_string(place, "path"), ACME_ROOT_KEY) && check_acme_root(path, error)))
         return MEMORIES_FAILED;
     AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", packed->digest);
     bool is_source = !may_be_directory && *json_object_get_string(value) == '/';

@@ -1,5 +1,5 @@
 #!/bin/sh
-# own_certificate.sh - a site's own certificate is checked before anything is created
+# own_certificate.sh - a site's own certificate and an authority's root are checked before anything is created
 . "${srcdir:-.}/tests/env.sh"
 
 command -v openssl >/dev/null || skip "openssl is not installed"
@@ -21,6 +21,18 @@ is_refused() {
     contains "$err" "$2"
     contains "$err" 'config.network.sites[0].certificate'
 }
+
+validate_root() {
+    memories validate "$srcdir/examples/workloads/domain.yaml" --set network.acme.root="$1"
+}
+cat own.crt own.key >root.pem
+expect 3 validate_root root.pem
+contains "$err" "has a private key"
+openssl x509 -in own.crt -outform DER -out root.der
+expect 3 validate_root root.der
+contains "$err" "not a certificate in PEM"
+{ printf '\357\273\277' && cat own.crt; } >root.pem
+expect 0 validate_root root.pem
 
 cat own.crt other.key >site.pem
 is_refused a.own.test "its key does not belong"
