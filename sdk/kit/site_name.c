@@ -13,6 +13,7 @@
 #define LABEL_BYTES_MAX 63
 #define DIGITS "0123456789"
 #define SEPARATORS ",; \t\r\n"
+#define AROUND_ITEMS SEPARATORS "[]\"'"
 #define EXAMPLE_HINT "write a name such as shop.example.org"
 
 #define IDN2_LIBRARY "libidn2.so.0"
@@ -47,12 +48,13 @@ static int32_t refuse_list(const struct reading *reading, const char *text)
 {
     struct buffer hint = plugin_buffer(reading->call);
     buffer_add(&hint, "write sites: [{names: [");
+    text += strspn(text, AROUND_ITEMS);
     for (const char *comma = ""; *text; comma = ", ") {
         text = skip_scheme(text);
         const char *quote = *text == '*' ? "\"" : ""; /* YAML would see an alias */
-        buffer_printf(&hint, "%s%s%.*s%s", comma, quote, host_length(text), text, quote);
+        buffer_printf(&hint, "%s%s%.*s%s", comma, quote, (int)strcspn(text, ":/?#" AROUND_ITEMS), text, quote);
         text += strcspn(text, SEPARATORS);
-        text += strspn(text, SEPARATORS);
+        text += strspn(text, AROUND_ITEMS);
     }
     buffer_add(&hint, "]}]");
     return refuse(reading, buffer_text(&hint), "it is a list");
@@ -70,7 +72,7 @@ static int32_t check_bare(const struct reading *reading, const char *text)
     const char *host = skip_scheme(text), *path = strchr(host, '/');
     int length = host_length(host);
     if (strpbrk(text, SEPARATORS))
-        return refuse_list(reading, text + strspn(text, SEPARATORS));
+        return refuse_list(reading, text);
     if (*host == '[' || inet_pton(AF_INET6, host, &(struct in6_addr){ 0 }) == 1)
         return refuse_address(reading);
     if (!length)

@@ -117,6 +117,7 @@ static const struct {
     { NAMED("a.example:8443"), "it has a port", "write a.example;" },
     { NAMED("a.example/api"), "it has a path", "[{names: [a.example], path: /api}]" },
     { NAMED("a.example, https://b.example,*.c.example"), "it is a list", "[a.example, b.example, \"*.c.example\"]" },
+    { NAMED("[a.example, \"b.example\"]"), "it is a list", "{names: [a.example, b.example]}" },
     { NAMED("192.0.2.1"), "it is an address", "load_balancer.ports" },
     { NAMED("2001:db8::1"), "it is an address", "load_balancer.ports" },
     { NAMED(" "), "it has no host", "such as" },
