@@ -29,6 +29,45 @@
 #include "plugins/providers/local/rootless.h"
 #include "sdk/kit/plugin.h"
 
+/* ---- the certificate authority ---- */
+
+/* Whether gateways order certificates, and no joined deployment can be their authority. */
+static bool orders_outside(json_object *network)
+{
+    json_object *sites = json_get_array(network, "sites");
+    bool orders = json_get(network, "domain");
+    for (size_t i = 0; i < json_count(sites); i++)
+        orders |= !json_get(json_at(sites, i), "certificate");
+    return orders && !json_count(json_get_array(network, "join"));
+}
+
+static bool needs_private_authority(const struct preparation *preparation)
+{
+    json_object *network = json_get(preparation->local->config, "network");
+    return orders_outside(network) && json_get(json_get(network, "acme"), "root");
+}
+
+/* Nodes with namespaces reach this machine at one address, which nobody knows before it is chosen. */
+static int note_unreachable_authority(const struct preparation *preparation)
+{
+    json_object *network = json_get(preparation->local->config, "network");
+    const char *resolver = json_get_string(json_get(network, "acme"), "resolver");
+    char here[BLOCK_TEXT_BYTES], advice[256] = "give each site a `certificate`";
+    struct block block;
+    if (!preparation->has_namespaces || !orders_outside(network))
+        return 0;
+    if (!preparation->has_relays && block_parse(json_string_at(json_get(preparation->choices, "blocks"), 0), &block)) {
+        block_address_format(block.address + 1, here);
+        const char *port = resolver ? text_after(resolver, here) : NULL;
+        if (port && *port == ':')
+            return 0;
+        snprintf(advice, sizeof advice, "once deployed, set `directory` and `resolver` to servers at %s, this machine", here);
+    }
+    return notes_add(preparation->notes, "config.network.acme",
+                     "no certificate can be ordered: nodes with namespaces reach neither the internet nor this machine's usual addresses; %s%s",
+                     json_get_bool(preparation->spec, "isolated", false) ? "" : "deploy with isolation: process, or ", advice);
+}
+
 /* ---- isolation ---- */
 
 /* The spec says when the topology's nodes need more isolation than processes have. */
@@ -87,6 +126,12 @@ static int32_t choose_isolation(struct preparation *preparation)
     /* Without root, auto chooses process. */
     if (!wanted && rootless())
         wanted = "process";
+    if (!wanted && needs_private_authority(preparation)) {
+        wanted = "process";
+        if (notes_add(preparation->notes, "config.isolation",
+                      "auto chose process: nodes with namespaces would not reach the certificate authority"))
+            return problem_no_memory(&preparation->problem);
+    }
     if (!wanted || !strcmp(wanted, "namespace")) {
         fabric_probe(isolated, &reason);
         preparation->has_namespaces = reason.code == 0;
@@ -346,7 +391,7 @@ static int32_t add_notes(struct preparation *preparation)
     machine.has_growing_nodes = json_get_string(scaling, "automatic");
     machine.follows_load = json_get(scaling, "target_cpu_utilization");
     machine.is_booted = local_is_machine(json_get_string(preparation->choices, "isolation"));
-    return notes_of_config(preparation->notes, preparation->local->config, &machine)
+    return notes_of_config(preparation->notes, preparation->local->config, &machine) || note_unreachable_authority(preparation)
                ? problem_no_memory(&preparation->problem)
                : 0;
 }

@@ -14,7 +14,7 @@ topology: standalone
 provider: local
 name: shop
 config:
-  isolation: ${1:-process}
+  isolation: ${1:-auto}
   update: {watch_s: 0}
   network:
     acme: $acme
@@ -34,6 +34,10 @@ END
 if grep -q 4294967295 /proc/self/uid_map; then echo "    user: own" >>shop.yaml; fi
 point() { point_at shop shop.test xn--bcher-kva.test new.test a.own.test; }
 code_of() { curl -sS --noproxy '*' -o /dev/null -w '%{http_code} %{redirect_url}' "$@"; }
+
+if memories plan shop.yaml --secret own=own.pem --set isolation=namespace >planned 2>&1; then
+    contains "$(cat planned)" "no certificate can be ordered"
+fi
 
 echo "it is deployed before its records exist"
 expect 0 memories deploy shop.yaml --secret own=own.pem

@@ -56,14 +56,9 @@ int32_t balancer_check_sites(struct preparation *preparation)
 {
     static const uint16_t ports[] = { 80, 443 };
     struct problem *problem = &preparation->problem;
-    if (!has_sites(preparation->spec))
+    if (!has_sites(preparation->spec) || !is_on_loopback(preparation))
         return 0;
-    if (preparation->has_namespaces &&
-        notes_add(preparation->notes, "config.network",
-                  "nodes with namespaces reach no certificate authority or name server beyond this machine: for sites "
-                  "without a `certificate`, see \"On this machine\" in domains.md of the documentation"))
-        return problem_no_memory(problem);
-    for (size_t i = 0; is_on_loopback(preparation) && i < ARRAY_COUNT(ports); i++) {
+    for (size_t i = 0; i < ARRAY_COUNT(ports); i++) {
         enum port_state state = port_state(INADDR_LOOPBACK, ports[i]);
         if (state != PORT_DENIED && state != PORT_TAKEN_EVERYWHERE)
             continue;
