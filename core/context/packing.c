@@ -206,9 +206,12 @@ static const struct packed *pack(struct packing *packing, const char *path, bool
     return packing->packed = packed;
 }
 
-/* A topology's `plan` sees no files, and a bundle is not kept as a secret. */
+/* A topology's `plan` sees no files, and a bundle is not kept as a secret. What is no file, packing refuses. */
 static int check_acme_root(const char *path, memories_error **error)
 {
+    struct stat info;
+    if (stat(path, &info) || !S_ISREG(info.st_mode))
+        return 0;
     size_t length;
     AUTO_FREE char *bytes = file_read(path, ACME_ROOT_BYTES_MAX, &length, error);
     AUTO_FREE char *text = bytes ? encoding_read(bytes, &length) : NULL;
@@ -232,8 +235,10 @@ static int replace_path(struct packing *packing, const memories_config *config, 
     if (digest)
         return check_reference(packing, config, digest, may_be_directory, error);
     AUTO_FREE char *path = path_of(config, value);
+    if (path && !strcmp(json_get_string(place, "path"), ACME_ROOT_KEY) && check_acme_root(path, error))
+        return MEMORIES_FAILED;
     const struct packed *packed = path ? pack(packing, path, may_be_directory, error) : error_null(error);
-    if (!packed || (!strcmp(json_get_string(place, "path"), ACME_ROOT_KEY) && check_acme_root(path, error)))
+    if (!packed)
         return MEMORIES_FAILED;
     AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", packed->digest);
     bool is_source = !may_be_directory && *json_object_get_string(value) == '/';
