@@ -12,8 +12,6 @@ core_sources += \
 	core/api/exec.c \
 	core/api/export.c core/api/export.h \
 	core/api/heal.c \
-	core/api/log_lines.c \
-	core/api/logs.c \
 	core/api/manage.c \
 	core/api/metrics.c core/api/metrics.h \
 	core/api/outcome.c core/api/outcome.h \

@@ -79,9 +79,8 @@ check_PROGRAMS += %D%/loader/test_admission %D%/loader/test_call %D%/loader/test
 %C%_loader_test_metadata_LDADD = $(unit_libs)
 %C%_loader_test_run_LDADD = $(unit_libs)
 
-check_PROGRAMS += %D%/logs/test_log_lines %D%/logs/test_log_merge
+check_PROGRAMS += %D%/logs/test_log_lines
 %C%_logs_test_log_lines_LDADD = $(api_test_libs)
-%C%_logs_test_log_merge_LDADD = $(unit_libs)
 
 check_PROGRAMS += %D%/node/test_unit_logs %D%/node/test_units
 %C%_node_test_unit_logs_LDADD = $(unit_libs)

@@ -1,5 +1,5 @@
 /* log_merge.c - lines of many logs, put in the order of their times, see log_merge.h */
-#include "core/logs/log_merge.h"
+#include "sdk/logs/log_merge.h"
 
 #include <errno.h>
 #include <fcntl.h>

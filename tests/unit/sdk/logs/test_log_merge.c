@@ -8,7 +8,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/logs/log_merge.h"
+#include "sdk/logs/log_merge.h"
 
 static char directory[] = "/tmp/memories-merge.XXXXXX";
 static struct log_merge *merge;

@@ -2,7 +2,7 @@
  * log_lines.c - memories_log_lines: the lines of all logs in the order of their times
  *
  * Provider and topology send the logs as text, one log after the other, with the time before each line. The lines that
- * exist when the call begins are sorted as a whole (core/logs/log_merge.h). With MEMORIES_LOG_FOLLOW, provider and
+ * exist when the call begins are sorted as a whole (sdk/logs/log_merge.h). With MEMORIES_LOG_FOLLOW, provider and
  * topology each go on in a thread of their own. The topology is asked every second, and then all lines up to this time
  * are sent in order.
  */
@@ -18,12 +18,12 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/logs/log_merge.h"
 #include "core/logs/log_names.h"
 #include "core/logs/provider_logs.h"
 #include "core/logs/service_logs.h"
 #include "core/node/unit_logs.h"
 #include "core/session/log_request.h"
+#include "sdk/logs/log_merge.h"
 
 /* A longer line comes in parts: a node can't fill this process's memory. */
 #define LINE_MAX_BYTES (64u << 10)

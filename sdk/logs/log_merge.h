@@ -4,8 +4,8 @@
  * Lines are added log by log and handed out in the order of their times. Up to 32 MiB of them are kept in memory. More
  * go into a temporary file as sorted pieces, and are merged from there.
  */
-#ifndef CORE_LOGS_LOG_MERGE_H
-#define CORE_LOGS_LOG_MERGE_H
+#ifndef SDK_LOGS_LOG_MERGE_H
+#define SDK_LOGS_LOG_MERGE_H
 
 #include <stddef.h>
 #include <stdint.h>
