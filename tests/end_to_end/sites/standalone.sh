@@ -93,6 +93,6 @@ equal "$(acme_orders)" 2
 
 echo "without sites, the check needs health.host"
 expect 0 memories update shop --set network=null --set workload.health.host=shop.test
-expect 7 code_of http://shop.test/
+equal "$(code_of --connect-timeout 2 http://shop.test/ || :)" "000 " # refused, or dropped by the firewall
 equal "$(code_of -H 'Host: shop.test' "http://$address:8080/")" "301 https://shop.test/"
 expect 0 memories delete shop
