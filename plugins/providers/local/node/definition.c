@@ -136,7 +136,7 @@ static char **read_environment(struct reader *reader, json_object *from, const c
     if (!variables)
         return environment;
     size_t count = 0;
-    json_object_object_foreach(variables, name, value) {
+    json_object_object_foreach (variables, name, value) {
         if (!*name || strchr(name, '=') || !json_object_is_type(value, json_type_string))
             wrong(reader, where, "environment", "an object of variables and their texts");
         else if ((environment[count] = text_format("%s=%s", name, json_object_get_string(value))))
@@ -174,8 +174,8 @@ static enum restart_policy read_restart(struct reader *reader, json_object *from
 }
 
 /* Only an earlier service can be named, so that no two wait for each other. */
-static void read_stop_order(struct reader *reader, json_object *from, const char *where,
-                            struct service_definition *first, struct service_definition *service)
+static void read_stop_order(struct reader *reader, json_object *from, const char *where, struct service_definition *first,
+                            struct service_definition *service)
 {
     const char *name = json_object_get_string(json_object_object_get(from, "stops_before"));
     for (const struct service_definition *other = first; name && !reader->failed && other < service; other++)
@@ -268,7 +268,7 @@ static void read_hosts(struct reader *reader, json_object *from, struct node_def
         no_memory(reader);
         return;
     }
-    json_object_object_foreach(hosts, name, address) {
+    json_object_object_foreach (hosts, name, address) {
         if (!json_object_is_type(address, json_type_string)) {
             wrong(reader, "hosts", name, "an address");
             return;

@@ -49,7 +49,7 @@ struct node_definition {
     uint32_t vcpus;
     char *cgroup;
     char **private_directories; /* ended by NULL */
-    char ***commands;           /* command_count of them, each ended by NULL */
+    char ***commands; /* command_count of them, each ended by NULL */
     size_t command_count;
     json_object *command_list; /* the same, as node.json has them; NULL: none */
     json_object *files;        /* as node.json has them; NULL: none */
