@@ -177,13 +177,14 @@ void pairs_remove(const char *directory, const struct settings *settings)
 void pairs_blame(const struct settings *settings, const char *messages, struct problem *problem)
 {
     struct pair_file files[FILES_MAX];
-    if (strstr(messages, FALLBACK_AUTHORITY_FILE))
-        FAIL(problem, "HAProxy refuses fallback_authority: it has to be certificates, as PEM");
     if (strstr(messages, DEFAULT_PAIR_FILE))
         FAIL(problem, "HAProxy refuses the default certificate of the sites: " DEMANDS);
     for (size_t i = list_files(settings, files); i--;)
         if (files[i].public_port && strstr(messages, files[i].name))
             FAIL(problem, "HAProxy refuses the certificate of port %u: " DEMANDS, files[i].public_port);
+    /* Last, because HAProxy 2.4 also names sound certificates, in warnings. */
+    if (strstr(messages, FALLBACK_AUTHORITY_FILE))
+        FAIL(problem, "HAProxy refuses fallback_authority: it has to be certificates, as PEM");
 }
 
 static bool run_and_expect(const char *directory, const struct buffer *command, const char *words)
