@@ -86,6 +86,10 @@ static void warn_of_gateways(struct session *session, json_object *addresses)
 int entrances_put(struct session *session, json_object *resources, json_object *result)
 {
     json_object *sites = sites_in(record_spec(session->record));
+    if (!sites)
+        warn_of_records(session, "remove", json_get_array(record_result(session->record), "dns_records"), NULL);
+    if (!resources)
+        return 0;
     AUTO_JSON json_object *hosts = balancer_entrances(session, resources);
     const char *address = balancer_address(session, resources);
     if (!hosts || (address && json_set_string(result, "load_balancer_address", address)) ||

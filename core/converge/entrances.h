@@ -4,7 +4,7 @@
 
 #include "core/session/session.h"
 
-/* For a deployment with gateways. It warns of what has changed since the result on record. 0 or non-zero. */
+/* Warns of what has changed since the result on record. resources: NULL without gateways. 0 or non-zero. */
 int entrances_put(struct session *session, json_object *resources, json_object *result);
 
 /* [{"name", "type", "value"}] for a spec's sites at these addresses or host names. New reference. */

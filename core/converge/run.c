@@ -44,7 +44,7 @@ static int store_result(struct session *session, json_object *answer, memories_e
     AUTO_JSON json_object *changes = json_object_new_object();
     AUTO_JSON json_object *resources = balancer_of(session->record) ? session_recorded(session, NULL) : NULL;
     if (record_set_result(changes, result ? json_ref(result) : json_object_new_object()) ||
-        (resources && entrances_put(session, resources, record_result(changes))) ||
+        entrances_put(session, resources, record_result(changes)) ||
         (restart_of_topology(session) && pending_put(changes, session->record, PENDING_RESTART, NULL)))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);

@@ -147,8 +147,7 @@ static int refuse_never_done(struct watch *watch, json_object *answer, memories_
     watch->was_done |= json_get_bool(answer, "done", false);
     if (!watch->is_new || watch->was_done || allowed_ms <= 0 || clock_monotonic_ms() - watch->began_ms < allowed_ms)
         return 0;
-    error_set(error, MEMORIES_FAILED, "the new version does not work within %lld s, and requests wait for it",
-              (long long)(allowed_ms / 1000));
+    error_set(error, MEMORIES_FAILED, "the new version does not work within %lld s", (long long)(allowed_ms / 1000));
     if (message)
         error_cause(error, "%s", message);
     error_hint(error, "correct the program or its health check; if it only needs more time, raise "

@@ -28,6 +28,7 @@ struct probe {
     int64_t up_ms;          /* of the program that was started last; -1: unknown */
     bool is_asked;          /* there is a health check */
     bool has_answered;      /* it has, by HTTP, whatever it said */
+    bool refuses_check;     /* it takes the request itself for wrong, which no waiting changes */
     bool is_server;         /* the workload is the Memories Server */
     struct server_health server;
     const char *authority; /* of the health check; or NULL */
@@ -68,6 +69,10 @@ static int32_t probe_http(struct probe *probe, const char *authority, const char
     if (!probe->is_server && response->status >= 200 && response->status <= 399) /* as the gateway judges */
         return MEMORIES_OK;
     const char *reason = probe->is_server ? probe->server.reason : http_problem(call, response);
+    probe->refuses_check = !probe->is_server && (response->status == 400 || response->status == 421);
+    if (reason && probe->refuses_check)
+        reason = plugin_format(call, "%s; if the program refuses \"Host: %s\", set workload.health.host", reason,
+                               host ? host : authority);
     return set_problem(probe, reason ? plugin_format(call, "%s: %s", request.url, reason) : NULL);
 }
 
@@ -174,9 +179,11 @@ static int add_patience(const struct probe *probe, json_object *document)
     return probe->is_asked && !may_yet_end ? failed : failed | json_set_int(document, "steady_ms", STEADY_MS);
 }
 
-/* The node is known to be up only if it has just got its shipment. */
+/* The node is known to be up only if it answers, or has just got its shipment. */
 static int add_deadline(const struct probe *probe, json_object *document)
 {
+    if (probe->refuses_check && probe->start_period_s < 0)
+        return json_set_int(document, "new_within_ms", START_PERIOD_S * 1000);
     int64_t patience_s = balancing_patience_s(json_get(probe->request, "spec"));
     bool is_up = json_get(json_get(probe->request, "shipped"), probe->name);
     return patience_s && is_up ? json_set_int(document, "new_within_ms", patience_s * 1000) : 0;
