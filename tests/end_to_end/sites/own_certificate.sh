@@ -31,7 +31,7 @@ contains "$err" "has a private key"
 openssl x509 -in own.crt -outform DER -out root.der
 expect 3 validate_root root.der
 contains "$err" "not a certificate in PEM"
-{ printf '\357\273\277' && cat own.crt; } >root.pem
+printf '\357\273\277' | cat - own.crt >root.pem
 expect 0 validate_root root.pem
 
 cat own.crt other.key >site.pem
