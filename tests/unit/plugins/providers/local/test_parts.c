@@ -109,6 +109,8 @@ static void lower_one(const char *spec_path, const char *isolation)
     AUTO_JSON json_object *request = json_object_new_object();
     json_object *spec = json_tokener_parse(text);
     ck_assert_msg(spec, "%s is no JSON", spec_path);
+    if (json_get_bool(json_get(spec, "load_balancer"), "direct", false))
+        json_object_object_del(spec, "load_balancer"); /* as the core does */
     if (json_get_bool(spec, "isolated", false) && strcmp(isolation, "namespace")) {
         json_object_put(spec); /* prepare refuses it */
         return;
