@@ -79,9 +79,15 @@ static int become_launcher(json_object *service)
 
 static int move_service(json_object *service, json_object *moved)
 {
-    static const char *const members[] = { "name", "command", "environment", "restart", "stop_timeout_ms", NULL };
+    static const char *const members[] = {
+        "name",        "command",      "environment", "restart",    "stop_timeout_ms",
+        "stop_signal", "stops_before", "directory",   "takes_port", NULL
+    };
     json_object *settings = json_object_new_object();
-    return json_add(moved, settings) || json_take_members(settings, service, members) || become_launcher(service);
+    int failed = json_add(moved, settings) || json_take_members(settings, service, members);
+    json_object_object_del(service, "directory");
+    json_object_object_del(service, "takes_port");
+    return failed || become_launcher(service);
 }
 
 /* ---- What comes in its place ---- */

@@ -22,5 +22,7 @@ config:
             mv new db
         fi
         exec env -u PASSWORD postgres -D db -h %a -k ""
+    stop_signal: SIGINT # at SIGTERM it would wait for its clients
+    stop_timeout_ms: 90000
     ports: [5432]
     health: {start_period_s: 120}

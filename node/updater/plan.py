@@ -65,7 +65,8 @@ def programs_of(settings: Any) -> dict[str, Any]:
     files = {path: file[:3] for path, file in files.items() if file[3] != GATEWAY}
     files[APP] = [directory, 0, TREES + directory]
     programs = {program["name"]: program for program in expand(settings.get("services", []), settings)}
-    texts = {name: "\0".join([*program["command"], *program.setdefault("environment", {}).values()])
+    texts = {name: "\0".join([*program["command"], *program.setdefault("environment", {}).values(),
+                              program.get("directory", "")])
              for name, program in programs.items()}
     named = {name: {path: file for path, file in files.items() if re.search(re.escape(path) + r"(?![\w.-])", text)}
              for name, text in texts.items()}
@@ -73,6 +74,8 @@ def programs_of(settings: Any) -> dict[str, Any]:
               if path != APP and all(path not in own for own in named.values())}
     for name, program in programs.items():
         program["stamp"] = digest_of([program["command"], program["environment"], named[name], common, state["done"]])
+        if "directory" in program:
+            program["stamp"] = digest_of([program["stamp"], program["directory"]])
         program["tree"] = directory if directory in texts[name] + json.dumps(named[name]) else ""
     if GATEWAY in programs:  # It follows its files itself, and nobody would hold the requests during its restart.
         # Only a balancer that comes or goes needs other options, and changes the clients' address anyway.

@@ -16,6 +16,9 @@ from typing import Any, Callable
 from .accounts import accounts, groups_of, owners
 from .node import BLOCK, DATA, IS_LOCAL, SHIPPING, USERS, Refusal, has_systemd, read, spawn, stem
 
+# A log is no terminal, so Python would keep what is printed in a buffer. No program is restarted for these variables.
+DEFAULTS = {"PYTHONUNBUFFERED": "1"}
+
 change = threading.Condition()  # guards the next two, and tells of their changes
 programs: dict[str, Any] = {}  # what each launcher gets, see programs_of
 running: dict[str, Any] = {}  # the program that each service has started last; "" is a command
@@ -61,6 +64,10 @@ def send_signal(process: Any, number: int) -> None:
             os.kill(-pid if os.getpgid(pid) == pid else pid, number)
 
 
+def stop_signal(program: Any) -> int:
+    return signal.Signals[program.get("stop_signal", "SIGTERM")]
+
+
 def try_to_write(name: str, content: bytes) -> None:
     """A full disk must not keep a program from starting."""
     with suppress(OSError):
@@ -77,6 +84,13 @@ def note(name: str, process: Any) -> None:
         try_to_write("running.json", json.dumps(running).encode())
 
 
+def launch_command(program: Any) -> Any:
+    """A launcher stays in the data directory."""
+    if "directory" not in program:
+        return program["command"]
+    return ["/bin/sh", "-c", 'cd "$1" && shift && exec "$@"', "memories", program["directory"], *program["command"]]
+
+
 def serve_launcher(name: str, listener: socket.socket) -> None:
     while True:
         with suppress(OSError), listener.accept()[0] as connection:
@@ -88,7 +102,7 @@ def serve_launcher(name: str, listener: socket.socket) -> None:
                     continue
                 note(name, {"pid": pid, "identity": who, "stamp": program["stamp"], "tree": program["tree"]})
             connection.settimeout(10)
-            connection.sendall(marshal.dumps((program["command"], program["environment"])))
+            connection.sendall(marshal.dumps((launch_command(program), {**DEFAULTS, **program["environment"]})))
 
 
 def give_sockets() -> None:
@@ -140,7 +154,7 @@ def restart(outdated: dict[str, Any]) -> dict[str, list[str]]:
         is_up = process and is_alive(process)
         waits[name] = kill_at, 15 if is_up else 3
         if is_up:
-            send_signal(process, signal.SIGTERM)
+            send_signal(process, stop_signal(program))
     ended = dict.fromkeys(waits, now)
     while waits:
         time.sleep(0.01)
@@ -165,7 +179,7 @@ def run(what: str, command: list[str], timeout_s: float, directory: str = DATA, 
     on_note gets what it says of its progress, as node/scripts/install_haproxy.sh does.
     """
     options: dict[str, Any] = {}
-    variables, output = dict(os.environ), b""
+    variables, output = {**os.environ, **DEFAULTS}, b""
     if account := accounts.get(service):
         options = {"user": account.pw_uid, "group": account.pw_gid, "umask": 2 if owners()[1:] else -1,
                    "extra_groups": groups_of(account)}

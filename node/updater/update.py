@@ -146,7 +146,7 @@ def apply(settings: Any) -> dict[str, Any]:
         wanted = programs_of(settings)
         started = run_release(settings, wanted)
         for name, program in wanted.items():
-            check_start(program["command"][0], name, settings)
+            check_start(program["command"][0], name, settings, program.get("directory", DATA))
         job["message"] = "the switch"
         if settings != former:
             if bundles_of(settings) != bundles_of(former):

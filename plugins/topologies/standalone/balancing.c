@@ -44,6 +44,8 @@ static const char *check_of(struct spec *spec, int port)
     const char *path = json_get_string(health, "path");
     if (!path || json_get_int(health, "port", 0) != port || !balancer_takes(spec, port))
         return NULL;
+    if (json_get(health, "status_below")) /* one page that fails is no reason to withhold all others */
+        return NULL;
     if (gateway_can_check(path))
         return path;
     spec_warn(spec, "the gateway can't ask workload.health.path, which is too long or has unusual characters: it takes "

@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/standalone/balancing.h"
+#include "plugins/topologies/standalone/forms.h"
 #include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/site_name.h"
@@ -134,7 +135,9 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server", "leave one out, or make two deployments",
                            "expected either server or workload, found both");
     wish->ships = shipment_is_wanted(wish->workload) || balancer_is_wanted(spec);
-    int32_t code = check_workload(wish);
+    int32_t code = forms_expand(spec, wish->workload);
+    if (!code)
+        code = check_workload(wish);
     if (!code)
         code = read_ports(wish);
     if (!code)
@@ -162,7 +165,7 @@ static void add_variables(struct wish *wish, json_object *from, json_object *ser
         wish->spec->failed |= json_set(all, name, json_ref(value));
 }
 
-/* The workload's environment, restart and user are the defaults of its services. */
+/* The workload's environment, restart, user and way to stop are the defaults of its services. */
 static void add_service(struct wish *wish, json_object *services, json_object *from, const char *name)
 {
     const char *restart = json_get_string(json_get(from, "restart") ? from : wish->workload, "restart");
@@ -174,7 +177,12 @@ static void add_service(struct wish *wish, json_object *services, json_object *f
     wish->spec->failed |= json_set_string(service, "restart", restart ? restart : "always");
     spec_set_user(wish->spec, service, json_get(from, "user") ? from : wish->workload);
     copy(wish, from, service, "start_delay_ms");
-    copy(wish, from, service, "stop_timeout_ms");
+    copy(wish, json_get(from, "stop_signal") ? from : wish->workload, service, "stop_signal");
+    copy(wish, json_get(from, "stop_timeout_ms") ? from : wish->workload, service, "stop_timeout_ms");
+    if (json_get(from, "directory_of_start"))
+        wish->spec->failed |= json_set_string(service, "directory", json_get_string(from, "directory_of_start"));
+    if (wish->ships)
+        copy(wish, from, service, "takes_port");
 }
 
 /* A backup has a snapshot in place of the files that the server is writing to. One without notes is left out, so that
@@ -251,6 +259,7 @@ static void add_health(struct wish *wish)
         return;
     wish->spec->failed |= json_set_string(health, "path", wish->health_path);
     wish->spec->failed |= json_set_int(health, "port", wish->health_port);
+    copy(wish, asked, health, "status_below");
     if (wish->health_host)
         wish->spec->failed |= json_set_string(health, "host", wish->health_host);
 }

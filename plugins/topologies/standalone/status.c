@@ -14,6 +14,10 @@
 #define STEADY_MS 1000
 /* The default of start_period_s: how long a workload may keep ending before it counts as broken. */
 #define START_PERIOD_S 10
+/* As the gateway judges. */
+#define STATUS_BELOW 400
+/* How long a program may answer the default check with errors. */
+#define ERRORS_MS 30000
 
 struct probe {
     struct memories_call *call;
@@ -25,6 +29,7 @@ struct probe {
     const char *problem; /* NULL: it works */
     int64_t elapsed_ms;
     int64_t start_period_s; /* -1: not configured */
+    int64_t status_below;   /* the first HTTP status that fails the check */
     int64_t up_ms;          /* of the program that was started last; -1: unknown */
     bool is_asked;          /* there is a health check */
     bool has_answered;      /* it has, by HTTP, whatever it said */
@@ -66,7 +71,7 @@ static int32_t probe_http(struct probe *probe, const char *authority, const char
         probe->server = server_judge(call, response);
     if (probe->is_server && probe->server.state != SERVER_WAITING)
         return MEMORIES_OK;
-    if (!probe->is_server && response->status >= 200 && response->status <= 399) /* as the gateway judges */
+    if (!probe->is_server && response->status >= 200 && response->status < probe->status_below)
         return MEMORIES_OK;
     const char *reason = probe->is_server ? probe->server.reason : http_problem(call, response);
     probe->refuses_check = !probe->is_server && (response->status == 400 || response->status == 421);
@@ -127,6 +132,7 @@ static int32_t probe_node(struct probe *probe, struct memories_call *call, const
     probe->is_asked = json_get(health, "port");
     probe->is_server = server_is_planned(json_get_object(probe->request, "spec"));
     probe->start_period_s = json_get_int(health, "start_period_s", -1);
+    probe->status_below = json_get_int(health, "status_below", STATUS_BELOW);
     probe->up_ms = json_get_int(node, "up_ms", -1);
     if (!probe->name || !probe->state)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has no node with name and state");
@@ -200,6 +206,8 @@ static int32_t wait_on(const struct probe *probe)
     failed |= add_patience(probe, result) | add_deadline(probe, result);
     if (probe->start_period_s >= 0)
         failed |= json_set_int(result, "ready_within_ms", (probe->start_period_s + HEALTH_GRACE_S) * 1000);
+    else if (probe->has_answered && probe->status_below != STATUS_BELOW)
+        failed |= json_set_int(result, "ready_within_ms", ERRORS_MS);
     return plugin_result(probe->call, failed ? NULL : STEAL(result));
 }
 

@@ -133,6 +133,8 @@ const char *setup_service_unit(struct memories_call *call, const struct layout *
         quote_unit_service(&text, environment, command);
     if (setup_account_of(layout, service, account))
         append_fences(&text, layout, bootstrap, service, account);
+    if (json_get_string(service, "stop_signal"))
+        buffer_printf(&text, "KillSignal=%s\n", json_get_string(service, "stop_signal"));
     if (json_get_bool(service, "manages_children", false))
         buffer_add(&text, "KillMode=process\nDelegate=yes\nTasksMax=infinity\n");
     layout_printf(&text, layout,

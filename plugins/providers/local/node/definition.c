@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <netinet/in.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -173,6 +174,22 @@ static enum restart_policy read_restart(struct reader *reader, json_object *from
     return RESTART_ALWAYS;
 }
 
+static int read_stop_signal(struct reader *reader, json_object *from, const char *where)
+{
+    static const struct {
+        const char *name;
+        int number;
+    } signals[] = { { "SIGTERM", SIGTERM }, { "SIGINT", SIGINT },   { "SIGQUIT", SIGQUIT },  { "SIGHUP", SIGHUP },
+                    { "SIGUSR1", SIGUSR1 }, { "SIGUSR2", SIGUSR2 }, { "SIGWINCH", SIGWINCH } };
+    const char *name = json_get_string(from, "stop_signal");
+    for (size_t i = 0; name && i < sizeof signals / sizeof *signals; i++)
+        if (!strcmp(name, signals[i].name))
+            return signals[i].number;
+    if (name)
+        wrong(reader, where, "stop_signal", "the name of a signal, such as SIGINT");
+    return SIGTERM;
+}
+
 /* Only an earlier service can be named, so that no two wait for each other. */
 static void read_stop_order(struct reader *reader, json_object *from, const char *where, struct service_definition *first,
                             struct service_definition *service)
@@ -208,6 +225,7 @@ static void read_service(struct reader *reader, json_object *from, size_t index,
     service->start_delay_ms = (uint32_t)read_number(reader, from, where, "start_delay_ms", 0, 86400000);
     service->restart_delay_ms = (uint32_t)read_number(reader, from, where, "restart_delay_ms", 100, 86400000);
     service->stop_timeout_ms = (uint32_t)read_number(reader, from, where, "stop_timeout_ms", 5000, 86400000);
+    service->stop_signal = read_stop_signal(reader, from, where);
     read_stop_order(reader, from, where, definition->services, service);
 }
 

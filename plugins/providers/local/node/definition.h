@@ -27,6 +27,7 @@ struct service_definition {
     uint32_t start_delay_ms;
     uint32_t restart_delay_ms; /* before the first restart; doubles with each that follows soon */
     uint32_t stop_timeout_ms;
+    int stop_signal;
     const struct service_definition *stops_before; /* an earlier one, which a stop leaves running till then; or NULL */
 };
 

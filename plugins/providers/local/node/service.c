@@ -150,7 +150,7 @@ void service_stop(struct service *service)
     if (service->state != SERVICE_RUNNING)
         return;
     service->kill_at_ms = clock_monotonic_ms() + service->definition->stop_timeout_ms;
-    kill(-service->pid, SIGTERM);
+    kill(-service->pid, service->definition->stop_signal);
     kill(-service->pid, SIGCONT); /* a halted process would not see it */
 }
 

@@ -157,7 +157,7 @@ static bool is_still_needed(const struct supervisor *supervisor, const struct se
     return false;
 }
 
-/* For the node's stop, and again whenever a service has ended. Each gets one SIGTERM. */
+/* For the node's stop, and again whenever a service has ended. Each gets its stop signal once. */
 static void stop_services(struct supervisor *supervisor)
 {
     for (size_t i = 0; i < supervisor->service_count; i++) {

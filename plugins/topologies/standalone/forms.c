@@ -1,0 +1,183 @@
+/* forms.c - the short forms of a workload, see forms.h */
+#include "plugins/topologies/standalone/forms.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/base/json.h"
+#include "plugins/topologies/standalone/shell_line.h"
+#include "sdk/kit/balancer.h"
+
+#define WEB "web"
+#define WEB_PORT 8080
+/* Below the ports of gateways, and those that the kernel hands out. */
+#define LOCAL_PORT_FIRST 10000
+#define LOCAL_PORT_PAIRS 5000
+
+/* ---- Commands ---- */
+
+static const char *text_of(json_object *value)
+{
+    return json_object_is_type(value, json_type_string) ? json_object_get_string(value) : NULL;
+}
+
+json_object *command_of(struct spec *spec, json_object *value)
+{
+    const char *line = text_of(value);
+    if (!line)
+        return json_ref(value);
+    const char *place = shell_line_exec_place(line);
+    if (place)
+        line = plugin_format(spec->call, "%.*sexec %s", (int)(place - line), line, place);
+    AUTO_JSON json_object *words = json_object_new_array();
+    int failed = !line || json_add_string(words, "sh") || json_add_string(words, "-c") || json_add_string(words, line);
+    spec->failed |= failed;
+    return failed ? NULL : STEAL(words);
+}
+
+int32_t command_check(struct spec *spec, json_object *value, const char *where)
+{
+    const char *line = text_of(value);
+    if (line && *line == '[' && !strstr(line, " ] ")) /* --set takes for a text what is not YAML */
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "put words such as \"%p/server\" in quotes",
+                           "expected a list or a line for sh, found a text that begins like a list");
+    for (const char *at = line ? strchr(line, '%') : NULL; at && at[1]; at = strchr(at + 2, '%'))
+        if (!strncmp(at, "%{secret", strlen("%{secret")))
+            return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                               "put it into a variable of `environment`, and write \"$NAME\" here",
+                               "a command that is one text can't hold a secret, since sh would read its value as code");
+    return MEMORIES_OK;
+}
+
+static int32_t expand_command(struct spec *spec, json_object *holder, const char *key, const char *where)
+{
+    json_object *value = json_get(holder, key);
+    int32_t code = command_check(spec, value, where);
+    if (!code && text_of(value))
+        spec->failed |= json_set_new(holder, key, command_of(spec, value));
+    return code;
+}
+
+/* ---- The program that serves the web ---- */
+
+/* Many programs listen on all addresses. So deployments that may share this machine's network need ports of their own,
+ * as do those that share a host. The port after it is left for the next version. */
+static int choose_port(struct spec *spec)
+{
+    const char *deployment = json_get_string(spec->request, "deployment");
+    if (!deployment || !json_get_bool(spec->request, "on_this_machine", false))
+        return spec_use_inner_port(spec, WEB_PORT);
+    return LOCAL_PORT_FIRST + 2 * (int)(fnv1a_32(deployment) % LOCAL_PORT_PAIRS);
+}
+
+static bool mentions_port(json_object *program)
+{
+    const char *line = json_get_string(program, "command");
+    return line && (strstr(line, "$PORT") || strstr(line, "${PORT"));
+}
+
+static int32_t read_port(struct spec *spec, const char *typed, int *port)
+{
+    char *end;
+    long number = strtol(typed, &end, 10);
+    if (*end || number < 1 || number > UINT16_MAX)
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
+                           "leave PORT out, or list the port in config.workload.ports",
+                           "expected a number from 1 to 65535 in the variable PORT");
+    *port = (int)number;
+    return MEMORIES_OK;
+}
+
+/* An application need not have a page at /, or show it to everybody. But it must not fail there. */
+static void add_check(struct spec *spec, json_object *workload)
+{
+    json_object *health = json_ensure_object(workload, "health");
+    if (!json_get(health, "path") && !json_get(health, "port"))
+        spec->failed |= json_set_string(health, "path", "/") || json_set_int(health, "status_below", 500);
+}
+
+/* A program whose port the user has named may have that number built in. */
+static int32_t serve_web(struct spec *spec, json_object *workload, json_object *program)
+{
+    const char *typed = json_get_string(json_get(program, "environment"), "PORT");
+    if (!typed)
+        typed = json_get_string(json_get(workload, "environment"), "PORT");
+    json_object *ports = json_ensure_array(workload, "ports");
+    int port = json_count(ports) ? json_object_get_int(json_at(ports, 0))
+                                 : (int)json_get_int(json_get(workload, "health"), "port", 0);
+    int32_t code = typed && !json_count(ports) ? read_port(spec, typed, &port) : MEMORIES_OK;
+    if (code)
+        return code;
+    if (!typed && (!port || mentions_port(program)))
+        spec->failed |= json_set_bool(program, "takes_port", true);
+    if (!port)
+        port = choose_port(spec);
+    if (!json_count(ports))
+        spec->failed |= json_add(ports, json_object_new_int(port));
+    const char *number = typed ? typed : plugin_format(spec->call, "%d", port);
+    spec->failed |= !number || json_set_string(json_ensure_object(program, "environment"), "PORT", number);
+    add_check(spec, workload);
+    return MEMORIES_OK;
+}
+
+/* A single command has no name that would tell. */
+static bool is_web(struct spec *spec, json_object *workload, json_object *program)
+{
+    if (program != workload)
+        return json_says(program, "name", WEB);
+    return mentions_port(program) || (balancer_is_wanted(spec) && !json_get(workload, "ports"));
+}
+
+/* ---- Services ---- */
+
+static int32_t expand_program(struct spec *spec, json_object *workload, json_object *program, bool is_in_map,
+                              const char *where)
+{
+    bool is_short = is_in_map || json_get_string(program, "command");
+    if (json_get(workload, "directory") && (is_short || json_get(workload, "build")))
+        spec->failed |= json_set_string(program, "directory_of_start", "%p");
+    int32_t code = is_short && is_web(spec, workload, program) ? serve_web(spec, workload, program) : MEMORIES_OK;
+    return code ? code : expand_command(spec, program, "command", where);
+}
+
+static int add_named(json_object *list, const char *name, json_object *value)
+{
+    bool is_whole = json_object_is_type(value, json_type_object);
+    json_object *service = is_whole ? json_copy(value) : json_object_new_object();
+    return json_add(list, service) || json_set_string(service, "name", name) ||
+           (!is_whole && json_set(service, "command", json_ref(value)));
+}
+
+/* `web` comes first: the first service owns the data, and lends `release` its account and variables. */
+static int list_services(json_object *workload)
+{
+    AUTO_JSON json_object *map = json_ref(json_get(workload, "services"));
+    json_object *list = json_set_new_array(workload, "services");
+    int failed = json_get(map, WEB) && add_named(list, WEB, json_get(map, WEB));
+    json_each_member(map, name, value) {
+        failed = failed || (strcmp(name, WEB) && add_named(list, name, value));
+    }
+    return failed;
+}
+
+int32_t forms_expand(struct spec *spec, json_object *workload)
+{
+    struct memories_call *call = spec->call;
+    bool is_map = json_get_object(workload, "services");
+    if (is_map && list_services(workload))
+        return plugin_no_memory(call);
+    json_object *services = json_get_array(workload, "services");
+    int32_t code = expand_command(spec, workload, "release", "config.workload.release");
+    if (!code && json_get(workload, "command"))
+        code = expand_program(spec, workload, workload, false, "config.workload.command");
+    for (size_t i = 0; !code && i < json_count(services); i++) {
+        json_object *service = json_at(services, i);
+        const char *where = is_map
+                                ? plugin_format(call, "config.workload.services.%s", json_get_string(service, "name"))
+                                : plugin_format(call, "config.workload.services[%zu].command", i);
+        code = expand_program(spec, workload, service, is_map, where);
+    }
+    return !code && spec->failed ? plugin_no_memory(call) : code;
+}
