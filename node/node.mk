@@ -11,8 +11,8 @@ node_libingress_a_SOURCES = $(ingress_sources)
 node_libingress_a_CFLAGS = $(service_cflags)
 
 # A script becomes a string that core and plugins carry: memories_server.py -> script_memories_server[]
-CLEANFILES += node/memories_server.py.c
-EXTRA_DIST += node/memories_server.py
+CLEANFILES += node/database.py.c node/memories_server.py.c
+EXTRA_DIST += node/database.py node/memories_server.py
 node/memories_server.py.c: configure.ac node/node.mk
 .py.py.c:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/[@]VERSION[@]/$(VERSION)/g' -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
@@ -44,6 +44,7 @@ node/guest.sh node/guest_packages.sh: node/scripts/guest.sh node/scripts/guest_p
 # Modules become one script, and so script_receiver[] and script_updater[]. Each comes after those that it imports.
 receiver_modules = node/receiver/launcher.py node/receiver/server.py
 updater_modules = node/updater/node.py node/updater/store.py node/updater/accounts.py node/updater/plan.py \
+	node/updater/database.py \
 	node/updater/files.py node/updater/processes.py node/updater/gateway.py node/updater/update.py \
 	node/updater/requests.py
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c

@@ -75,8 +75,10 @@ static int settle_service(json_object *service, json_object *earlier, json_objec
         return choose(service, name, fallback ? json_object_get_string(fallback) : NULL, earlier, stays);
     if (!name || !strcmp(name, "root"))
         return 0;
-    *ignored = !json_get_bool(choices, "named_accounts", false);
-    return *ignored ? 0 : json_set_string(service, "user", name);
+    if (json_get_bool(choices, "named_accounts", false))
+        return json_set_string(service, "user", name);
+    *ignored = !fallback; /* with both, it is the topology that asks for the account, not the user */
+    return 0;
 }
 
 /* Adds notes such as "goes on running as root on node1 and 2 more nodes, …". */

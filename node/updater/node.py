@@ -17,6 +17,8 @@ SHIPPING = CONFIGURATION + "/shipping"
 TREES = SHIPPING + "/trees/"
 APP = CONFIGURATION + "/app"
 GATEWAY = "memories-gateway"
+DATABASE = "memories-database"
+DATABASE_SOCKETS = "/.database/live"  # below the data directory
 BLOCK = 1 << 18
 IS_LOCAL = "MEMORIES_NODE" in os.environ  # memories-node supervises it, among the files of the user's own machine
 
@@ -63,6 +65,12 @@ def stem() -> str:
 def control_directory() -> str:
     """Where the gateway has its socket. For a unit of systemd, %c is read-only."""
     return f"/run/{stem()}-gateway" if has_systemd() else SHIPPING + "/gateway"
+
+
+def database_sockets() -> str:
+    """A socket's path may have only 107 bytes, and this one has to stand in a URL."""
+    path = DATA + DATABASE_SOCKETS
+    return path if re.fullmatch(r"[\w/.-]{,93}", path, re.ASCII) else f"/tmp/{DATABASE}-{digest_of(path)[:32]}"
 
 
 def digest_of(value: object) -> str:

@@ -6,8 +6,8 @@ import re
 import sys
 from typing import Any
 
-from .node import (ADVERTISED, APP, CONFIGURATION, DATA, GATEWAY, LOG, SHIPPING, TREES, control_directory, digest_of,
-                   require, state)
+from .node import (ADVERTISED, APP, CONFIGURATION, DATA, DATABASE, DATABASE_SOCKETS, GATEWAY, LOG, SHIPPING, TREES,
+                   control_directory, database_sockets, digest_of, require, state)
 from .store import checked, entries
 
 
@@ -37,6 +37,8 @@ def expand(value: Any, settings: Any) -> Any:
         return [expand(item, settings) for item in value]
     if isinstance(value, dict):
         return {name: expand(item, settings) for name, item in value.items()}
+    if isinstance(value, str):
+        value = value.replace("%d" + DATABASE_SOCKETS, database_sockets())
     places: dict[str, str] = dict(zip("cdlrp%", (CONFIGURATION, DATA, LOG, ADVERTISED, tree_of(settings), "%")))
     return re.sub("%([cdlrp%])", lambda match: places[match[1]], value) if isinstance(value, str) else value
 
@@ -77,6 +79,8 @@ def programs_of(settings: Any) -> dict[str, Any]:
         if "directory" in program:
             program["stamp"] = digest_of([program["stamp"], program["directory"]])
         program["tree"] = directory if directory in texts[name] + json.dumps(named[name]) else ""
+    if DATABASE in programs:  # Nothing of the application concerns it.
+        programs[DATABASE]["stamp"] = DATABASE
     if GATEWAY in programs:  # It follows its files itself, and nobody would hold the requests during its restart.
         # Only a balancer that comes or goes needs other options, and changes the clients' address anyway.
         programs[GATEWAY]["stamp"] = GATEWAY + ("-direct" if settings.get("has_direct_gateway") else "")

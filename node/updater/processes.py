@@ -14,7 +14,8 @@ from contextlib import suppress
 from typing import Any, Callable
 
 from .accounts import accounts, groups_of, owners
-from .node import BLOCK, DATA, IS_LOCAL, SHIPPING, USERS, Refusal, has_systemd, read, spawn, stem
+from .database import await_database, database_output, give_database
+from .node import BLOCK, DATA, DATABASE, IS_LOCAL, SHIPPING, USERS, Refusal, has_systemd, read, spawn, stem
 
 # A log is no terminal, so Python would keep what is printed in a buffer. No program is restarted for these variables.
 DEFAULTS = {"PYTHONUNBUFFERED": "1"}
@@ -101,6 +102,10 @@ def serve_launcher(name: str, listener: socket.socket) -> None:
                 if not who or who[0] != uid:  # The launcher has ended, and its number may be another's.
                     continue
                 note(name, {"pid": pid, "identity": who, "stamp": program["stamp"], "tree": program["tree"]})
+            if name == DATABASE:
+                give_database()
+            elif program.get("stops_before") == DATABASE:
+                await_database(lambda: is_alive(running[name]))
             connection.settimeout(10)
             connection.sendall(marshal.dumps((launch_command(program), {**DEFAULTS, **program["environment"]})))
 
@@ -170,6 +175,24 @@ def restart(outdated: dict[str, Any]) -> dict[str, list[str]]:
     names = [name for name in outdated if name in programs]
     left = [name for name in names if outdated[name] and not is_current(name)]
     return {"restarted": [name for name in names if name not in left], "needs_restart": left}
+
+
+def start_database(wanted: dict[str, Any]) -> None:
+    """Waits until it answers, however long it takes to load a backup; but not if it keeps ending."""
+    if DATABASE not in wanted:
+        return
+    offer({**programs, DATABASE: wanted[DATABASE]})
+    seen, alive_at = set(), time.monotonic()
+
+    def goes_on() -> bool:
+        nonlocal alive_at
+        if process := running.get(DATABASE):
+            seen.add(process["pid"])
+            alive_at = time.monotonic() if is_alive(process) else alive_at
+        return len(seen) < 4 and time.monotonic() < alive_at + 40
+
+    if not await_database(goes_on):
+        raise Refusal(422, "the database does not start", output=database_output())
 
 
 def run(what: str, command: list[str], timeout_s: float, directory: str = DATA, environment: Any = None,

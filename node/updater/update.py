@@ -14,7 +14,8 @@ from .gateway import end_drain, hold, prepare_certificates, prepare_control
 from .node import APP, DATA, GATEWAY, TREES, USERS, Refusal, digest_of, load, remember, remove, require, spawn, state
 from .plan import (bundles_of, check_programs, check_start, directory_of, expand, files_of, programs_of, tree_of,
                    trees_of)
-from .processes import give_sockets, is_alive, is_bootstrap_at_work, offer, restart, run, running, send_signal
+from .processes import (give_sockets, is_alive, is_bootstrap_at_work, offer, restart, run, running, send_signal,
+                        start_database)
 from .store import build_tree, is_whole, pending, store_lock, sweep
 
 STARTED = time.monotonic()
@@ -144,6 +145,8 @@ def apply(settings: Any) -> dict[str, Any]:
         run_commands(settings)
         check_programs(settings, may_lack=False)
         wanted = programs_of(settings)
+        job["message"] = "the start of the database"
+        start_database(wanted)
         started = run_release(settings, wanted)
         for name, program in wanted.items():
             check_start(program["command"][0], name, settings, program.get("directory", DATA))

@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/standalone/balancing.h"
+#include "plugins/topologies/standalone/database.h"
 #include "plugins/topologies/standalone/forms.h"
 #include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
@@ -139,6 +140,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (!code)
         code = check_workload(wish);
     if (!code)
+        code = database_expand(spec, wish->workload);
+    if (!code)
         code = read_ports(wish);
     if (!code)
         code = read_health(wish);
@@ -228,6 +231,7 @@ static void add_workload(struct wish *wish, json_object *bootstrap)
         add_service(wish, services, wish->workload, "workload");
     for (size_t i = 0; i < json_count(asked); i++)
         add_service(wish, services, json_at(asked, i), json_get_string(json_at(asked, i), "name"));
+    database_add_service(wish->spec, wish->workload, services);
     if (wish->ships)
         shipment_add(wish->spec, wish->workload, bootstrap);
 }

@@ -14,7 +14,7 @@ bool shipment_is_wanted(json_object *workload)
     for (size_t i = 0; i < json_count(files); i++)
         if (json_get(json_at(files, i), "source"))
             return true;
-    return json_get(workload, "directory") || json_get(workload, "release");
+    return json_get(workload, "directory") || json_get(workload, "database") || json_get(workload, "release");
 }
 
 int32_t shipment_check(struct spec *spec, json_object *workload, const int *ports, size_t port_count)

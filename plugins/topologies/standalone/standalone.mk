@@ -2,6 +2,7 @@ standalone_json = plugins/topologies/standalone/standalone.json
 noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la
 plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/balancing.c plugins/topologies/standalone/balancing.h \
+	plugins/topologies/standalone/database.c plugins/topologies/standalone/database.h \
 	plugins/topologies/standalone/forms.c plugins/topologies/standalone/forms.h \
 	plugins/topologies/standalone/shell_line.c plugins/topologies/standalone/shell_line.h \
 	plugins/topologies/standalone/plan.c plugins/topologies/standalone/shipment.c plugins/topologies/standalone/shipment.h \
@@ -9,7 +10,7 @@ plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/standalone.h \
 	plugins/topologies/standalone/status.c \
 	plugins/topologies/standalone/tcp.c
-nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c)
+nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/database.py.c
 plugins_topologies_standalone_libstandalone_la_CFLAGS = $(plugin_cflags)
 
 in_tree_plugins += plugins/topologies/standalone/topology-standalone.la

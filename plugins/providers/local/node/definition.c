@@ -190,16 +190,21 @@ static int read_stop_signal(struct reader *reader, json_object *from, const char
     return SIGTERM;
 }
 
-/* Only an earlier service can be named, so that no two wait for each other. */
-static void read_stop_order(struct reader *reader, json_object *from, const char *where, struct service_definition *first,
-                            struct service_definition *service)
+/* When all services have their names. No two may wait for each other. */
+static void read_stop_order(struct reader *reader, json_object *from, size_t index, struct node_definition *definition)
 {
+    struct service_definition *service = &definition->services[index];
     const char *name = json_object_get_string(json_object_object_get(from, "stops_before"));
-    for (const struct service_definition *other = first; name && !reader->failed && other < service; other++)
-        if (!strcmp(other->name, name))
-            service->stops_before = other;
-    if (name && !service->stops_before)
-        wrong(reader, where, "stops_before", "the name of an earlier service");
+    for (size_t i = 0; name && i < definition->service_count; i++)
+        if (!strcmp(definition->services[i].name, name))
+            service->stops_before = &definition->services[i];
+    const struct service_definition *later = service->stops_before;
+    while (later && later != service)
+        later = later->stops_before;
+    char where[64];
+    snprintf(where, sizeof where, "bootstrap.services[%zu]", index);
+    if (name && (!service->stops_before || later))
+        wrong(reader, where, "stops_before", "the name of another service, which does not stop before this one");
 }
 
 static void read_service(struct reader *reader, json_object *from, size_t index, struct node_definition *definition)
@@ -226,7 +231,6 @@ static void read_service(struct reader *reader, json_object *from, size_t index,
     service->restart_delay_ms = (uint32_t)read_number(reader, from, where, "restart_delay_ms", 100, 86400000);
     service->stop_timeout_ms = (uint32_t)read_number(reader, from, where, "stop_timeout_ms", 5000, 86400000);
     service->stop_signal = read_stop_signal(reader, from, where);
-    read_stop_order(reader, from, where, definition->services, service);
 }
 
 static void read_services(struct reader *reader, json_object *bootstrap, struct node_definition *definition)
@@ -244,6 +248,8 @@ static void read_services(struct reader *reader, json_object *bootstrap, struct 
     definition->service_count = count;
     for (size_t i = 0; i < count && !reader->failed; i++)
         read_service(reader, json_object_array_get_idx(list, i), i, definition);
+    for (size_t i = 0; i < count && !reader->failed; i++)
+        read_stop_order(reader, json_object_array_get_idx(list, i), i, definition);
 }
 
 static void read_commands(struct reader *reader, json_object *bootstrap, struct node_definition *definition)

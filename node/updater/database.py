@@ -1,0 +1,65 @@
+"""What node/database.py can't do under its own account: getting its files back, and making its clients wait."""
+import os
+import socket
+import stat
+import struct
+import time
+from contextlib import suppress
+from typing import Callable
+
+from .accounts import accounts, group
+from .node import DATA, DATABASE, LOG, USERS, database_sockets
+
+
+def give_database() -> None:
+    """Restored files have the ids of another node, or were given to all services. No link is followed.
+
+    The directory itself comes last, and so tells that all is done.
+    """
+    if DATABASE not in accounts:
+        return
+    home, owner = DATA + "/.database", (accounts[DATABASE].pw_uid, group())
+    with suppress(FileExistsError):
+        os.mkdir(home, 0o700)
+    info = os.lstat(home)
+    if (info.st_uid, info.st_gid) == owner and not info.st_mode & 0o67:
+        return
+    for _, _, files, parent in os.fwalk(home, topdown=False):
+        for name in [*files, "."]:
+            descriptor = os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=parent)
+            try:
+                info, path = os.fstat(descriptor), f"/proc/self/fd/{descriptor}"
+                if name == "." or stat.S_ISREG(info.st_mode) and info.st_nlink == 1:
+                    os.chown(path, *owner)
+                    os.chmod(path, info.st_mode & 0o700)
+            finally:
+                os.close(descriptor)
+
+
+def database_answers() -> bool:
+    """Sends the StartupMessage of PostgreSQL's protocol 3.0. One that starts or stops answers with the code 57P03."""
+    parameters = b"user\0app\0\0"
+    with suppress(OSError), socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(5)
+        connection.connect(database_sockets() + "/.s.PGSQL.5432")
+        connection.sendall(struct.pack("!IHH", 8 + len(parameters), 3, 0) + parameters)
+        answer = connection.recv(4096)
+        return bool(answer) and b"\0C57P03\0" not in answer
+    return False
+
+
+def await_database(goes_on: Callable[[], bool]) -> bool:
+    """Returns False if it has given up."""
+    while DATABASE in USERS and not database_answers():
+        if not goes_on():
+            return False
+        time.sleep(0.1)
+    return True
+
+
+def database_output() -> str:
+    """The end of its log."""
+    with suppress(OSError), open(os.open(f"{LOG}/{DATABASE}.log", os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
+        file.seek(max(0, file.seek(0, os.SEEK_END) - 4096))
+        return "\n".join(file.read(4096).decode(errors="replace").splitlines()[-10:])
+    return ""
