@@ -11,8 +11,8 @@ node_libingress_a_SOURCES = $(ingress_sources)
 node_libingress_a_CFLAGS = $(service_cflags)
 
 # A script becomes a string that core and plugins carry: memories_server.py -> script_memories_server[]
-CLEANFILES += node/database.py.c node/memories_server.py.c
-EXTRA_DIST += node/database.py node/memories_server.py
+CLEANFILES += node/postgresql.py.c node/memories_server.py.c
+EXTRA_DIST += node/postgresql.py node/memories_server.py
 node/memories_server.py.c: configure.ac node/node.mk
 .py.py.c:
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/[@]VERSION[@]/$(VERSION)/g' -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \

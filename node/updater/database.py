@@ -1,4 +1,4 @@
-"""What node/database.py can't do under its own account: getting its files back, and making its clients wait."""
+"""What node/postgresql.py can't do under its own account: getting its files back, and making its clients wait."""
 import os
 import socket
 import stat

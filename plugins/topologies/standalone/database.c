@@ -15,8 +15,8 @@
 #define STOP_TIMEOUT_MS 90000
 #define DUMP_TIMEOUT_S (6 * 3600)
 
-/* the text of node/database.py */
-extern const char script_database[];
+/* the text of node/postgresql.py */
+extern const char script_postgresql[];
 
 /* The URL has no authority: parsers disagree on a path, or an empty host, in that place. */
 static void add_variables(struct spec *spec, json_object *workload)
@@ -52,7 +52,7 @@ static void add_packages(struct spec *spec, json_object *workload)
 
 static void add_program(struct spec *spec, json_object *workload)
 {
-    AUTO_FREE char *content = specifiers_escape(script_database);
+    AUTO_FREE char *content = specifiers_escape(script_postgresql);
     json_object *file = json_add_new_object(json_ensure_array(workload, "files"));
     spec->failed |= !content || json_set_string(file, "path", PROGRAM) || json_set_string(file, "content", content);
 }

@@ -1,4 +1,4 @@
-/* database.h - the key `database`: PostgreSQL as one more service (docs/application/database.md, node/database.py) */
+/* database.h - the key `database`: PostgreSQL as one more service (docs/application/database.md, node/postgresql.py) */
 #ifndef PLUGINS_TOPOLOGIES_STANDALONE_DATABASE_H
 #define PLUGINS_TOPOLOGIES_STANDALONE_DATABASE_H
 

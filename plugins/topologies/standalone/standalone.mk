@@ -10,7 +10,7 @@ plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/standalone.h \
 	plugins/topologies/standalone/status.c \
 	plugins/topologies/standalone/tcp.c
-nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/database.py.c
+nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql.py.c
 plugins_topologies_standalone_libstandalone_la_CFLAGS = $(plugin_cflags)
 
 in_tree_plugins += plugins/topologies/standalone/topology-standalone.la

@@ -1,8 +1,8 @@
 """The PostgreSQL of `database: postgresql`. It is run in the node's data directory; docs/formats.md has its files.
 
-    database.py serve    creates the cluster if there is none, from the dump if there is one, and serves at $PGHOST
-    database.py dump     before a backup, which takes the dump in place of the cluster
-    database.py tidy     after it
+    postgresql.py serve    creates the cluster if there is none, from the dump if there is one, and serves at $PGHOST
+    postgresql.py dump     before a backup, which takes the dump in place of the cluster
+    postgresql.py tidy     after it
 """
 import fcntl
 import glob
