@@ -120,6 +120,8 @@ static json_object *list_configured(const struct session *session)
     static const char directory[] = "%d/";
     json_object *nodes = record_nodes(session->record);
     AUTO_JSON json_object *names = json_object_new_object();
+    if (json_set_bool(names, "./.memories-released", true)) /* of node/updater/release.py */
+        return NULL;
     for (size_t i = 0; i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
         json_object *files = json_get_array(shipment ? shipment : json_get_object(node, "bootstrap"), "files");

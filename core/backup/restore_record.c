@@ -40,6 +40,17 @@ static int note_origin(json_object *state, const memories_backup_file *source)
     return json_set_string(origin, "file", path) | json_set_string(origin, "at", at);
 }
 
+/* They tell a node which version the data have worked with. A file that can't be read is reported when it is used. */
+static int note_bundles(json_object *state, const memories_backup_file *source)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    json_object *bundles = backup_source_read(source, &file, NULL) ? NULL : json_get_array(file.header, "bundles");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(bundles); i++)
+        failed = json_add(json_ensure_array(state, "bundles"), json_ref(json_get(json_at(bundles, i), "digest")));
+    return failed;
+}
+
 json_object *restore_new_state(const char *phase, const char *file, const memories_backup_file *source)
 {
     unsigned char random[8];
@@ -49,7 +60,8 @@ json_object *restore_new_state(const char *phase, const char *file, const memori
         return NULL;
     hex_write(random, sizeof random, token);
     int failed = json_set_string(state, "phase", phase) || json_set_string(state, "token", token) ||
-                 (file && json_set_string(state, "file", file)) || (source && note_origin(state, source));
+                 (file && json_set_string(state, "file", file)) ||
+                 (source && (note_origin(state, source) || note_bundles(state, source)));
     return failed ? NULL : STEAL(state);
 }
 

@@ -173,7 +173,7 @@ static void add_rule(struct ignore *ignore, char *line)
         ignore->rules[ignore->count++] = rule;
 }
 
-struct ignore *ignore_parse(const char *bytes, size_t count, memories_error **error)
+struct ignore *ignore_parse(const char *more, const char *bytes, size_t count, memories_error **error)
 {
     AUTO_FREE char *own = encoding_read_lines(bytes, &count);
     if (own && (strlen(own) != count || !utf8_is_valid(own, count))) {
@@ -181,7 +181,7 @@ struct ignore *ignore_parse(const char *bytes, size_t count, memories_error **er
         error_hint(error, "save it as UTF-8");
         return NULL;
     }
-    AUTO_FREE char *text = own ? text_format(DEFAULT_RULES "%s", own) : NULL;
+    AUTO_FREE char *text = own ? text_format(DEFAULT_RULES "%s%s", more ? more : "", own) : NULL;
     size_t lines = 1;
     for (const char *at = text; at && *at; at++)
         lines += *at == '\n';

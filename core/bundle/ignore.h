@@ -16,8 +16,8 @@
 
 struct ignore;
 
-/* The default rules, and after them those of a file with this content, as editors save it. */
-struct ignore *ignore_parse(const char *bytes, size_t count, memories_error **error);
+/* The default rules, then the lines of `more` unless it is NULL, then those of a file, as editors save it. */
+struct ignore *ignore_parse(const char *more, const char *bytes, size_t count, memories_error **error);
 void ignore_free(struct ignore *ignore);
 
 /* path: from the top of the directory. The directories that it is in are not judged again. */

@@ -213,7 +213,7 @@ static struct ignore *read_rules(const struct tree *tree, memories_error **error
     if (!path)
         return error_null(error);
     if (lstat(path, &info) && errno == ENOENT)
-        return ignore_parse("", 0, error);
+        return ignore_parse(tree->left_out, "", 0, error);
     if (!stat(path, &info) && !S_ISREG(info.st_mode)) {
         error_set(error, MEMORIES_INVALID, "%s is %s, not a file", path, kind_of(info.st_mode));
         return NULL;
@@ -222,7 +222,7 @@ static struct ignore *read_rules(const struct tree *tree, memories_error **error
     AUTO_FREE char *content = file_read(path, IGNORE_BYTES_MAX, &bytes, error);
     if (!content && error && *error && (*error)->code != MEMORIES_NO_MEMORY)
         (*error)->code = MEMORIES_INVALID;
-    return content ? ignore_parse(content, bytes, error) : NULL;
+    return content ? ignore_parse(tree->left_out, content, bytes, error) : NULL;
 }
 
 /* The manifest is also the queue of the directories to be listed, so depth costs neither stack nor descriptors. */

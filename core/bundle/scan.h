@@ -19,6 +19,7 @@ struct tree {
     const char *state_dir; /* is left out; it need not exist */
     const atomic_int *cancel;
     json_object *own_files; /* an array that gets the paths of the backups and keys that are left out; or NULL */
+    const char *left_out;   /* lines that count before those of its ignore file; or NULL */
 };
 
 /* Fills a manifest, sorted, whose files have a stamp and no digest yet. */

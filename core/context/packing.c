@@ -27,6 +27,8 @@
 #include "core/context/sources.h"
 #include "core/loader/schemas.h"
 
+/* What was built for this machine, and the passwords for working on it. */
+#define LEFT_OUT_OF_BUILDS ".venv\n/venv\nnode_modules\n__pycache__\n.env\n.env.local\n.env.*.local\n"
 #define ACME_ROOT_KEY "config.network.acme.root"
 #define ACME_ROOT_BYTES_MAX (1 << 20)
 
@@ -176,7 +178,7 @@ static void warn_of_own_files(memories_context *context, const char *path, json_
         context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 
-static const struct packed *pack(struct packing *packing, const char *path, bool may_be_directory,
+static const struct packed *pack(struct packing *packing, const char *path, bool may_be_directory, const char *left_out,
                                  memories_error **error)
 {
     for (const struct packed *known = packing->packed; known; known = known->next)
@@ -189,7 +191,7 @@ static const struct packed *pack(struct packing *packing, const char *path, bool
     }
     memories_context *context = packing->context;
     AUTO_JSON json_object *own_files = json_object_new_array();
-    const struct tree tree = { path, may_be_directory, context->state_dir, &context->cancel, own_files };
+    const struct tree tree = { path, may_be_directory, context->state_dir, &context->cancel, own_files, left_out };
     AUTO_FREE char *doing = packing->intake ? text_format("packing %s", path) : NULL;
     if (doing)
         context_say(context, MEMORIES_EVENT_PHASE, NULL, "pack", doing);
@@ -237,7 +239,8 @@ static int replace_path(struct packing *packing, const memories_config *config, 
     AUTO_FREE char *path = path_of(config, value);
     if (path && !strcmp(json_get_string(place, "path"), ACME_ROOT_KEY) && check_acme_root(path, error))
         return MEMORIES_FAILED;
-    const struct packed *packed = path ? pack(packing, path, may_be_directory, error) : error_null(error);
+    const char *left_out = json_get(json_get(config->config, "workload"), "build") ? LEFT_OUT_OF_BUILDS : NULL;
+    const struct packed *packed = path ? pack(packing, path, may_be_directory, left_out, error) : error_null(error);
     if (!packed)
         return MEMORIES_FAILED;
     AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", packed->digest);

@@ -104,6 +104,24 @@ static bool can_restart_services(const struct plugin *provider)
     return provider->ops.provider.enter && json_get_bool(provider->description, "restarts_services", false);
 }
 
+/* Whether the node keeps something for each version: among the data, or in the version's tree. */
+static bool prepares_versions(json_object *shipment)
+{
+    return json_get(shipment, "release") || json_get(shipment, "build");
+}
+
+/* Which releases may come back, and whether the data are a backup's. */
+static int add_occasion(json_object *settings, json_object *record)
+{
+    json_object *occasion = json_set_new_object(settings, "occasion");
+    json_object *bundles = json_get_array(pending_get(record, PENDING_RESTORING), "bundles");
+    int64_t number = json_get_int(pending_get(record, PENDING_ORIGIN), "number", 1);
+    return json_set_int(occasion, "release", number) ||
+           json_set_int(occasion, "oldest_release", number - STORE_RELEASES_MAX - 1) ||
+           (pending_is_restoring(record, "check") &&
+            json_set_new(occasion, "restored_bundles", bundles ? json_ref(bundles) : json_object_new_array()));
+}
+
 /* The settings for the receiver. It is not to end programs whose supervisor is on this machine: a restart that this is
  * asked for does not count as a crash, and does not wait for the pause after one. New reference. */
 static json_object *settings_of(const struct delivery *delivery, json_object *shipment)
@@ -115,6 +133,8 @@ static json_object *settings_of(const struct delivery *delivery, json_object *sh
     for (size_t i = 0; is_here && i < json_count(services); i++)
         if (json_set_string(json_object_array_get_idx(services, i), "restart", "never"))
             return NULL;
+    if (prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session->record))
+        return NULL;
     return gateway_complete_acme(settings, delivery->entrances) ? NULL : STEAL(settings);
 }
 
@@ -173,6 +193,9 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
                                          .too_late = "did not get its files",
                                          .user_data = delivery };
     int failed = session_repeat(session, &steps, &answer, error);
+    json_object *warnings = json_get_array(answer, "warnings");
+    for (size_t i = 0; i < json_count(warnings) && json_string_at(warnings, i); i++)
+        session_printf(session, MEMORIES_EVENT_WARNING, "change", "%s: %s", name, json_string_at(warnings, i));
     delivery->has_restarted =
         json_count(json_get_array(answer, "restarted")) || json_count(json_get_array(answer, "needs_restart"));
     if (!failed && record_has_worked(session->record)) {
@@ -316,6 +339,9 @@ int ship_all(struct session *session, memories_error **error)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *stamp = stamp_of(session, resources);
     bool is_done = record_has_worked(session->record) && noted && json_equal(noted, stamp);
+    json_object *nodes = pending_is_restoring(session->record, "check") ? record_nodes(session->record) : NULL;
+    for (size_t i = 0; is_done && i < json_count(nodes); i++) /* restored data may be those of another version */
+        is_done = !prepares_versions(shipment_of(json_at(nodes, i)));
     const struct shipping shipping = { .hands_over = traffic_can_hand_over(session) &&
                                                      reasons[session->reason].has_new_config &&
                                                      record_has_worked(session->record) };

@@ -1,9 +1,10 @@
 """Writes the `files` of the settings, as root, into directories that services may control."""
 import os
 import shutil
+import stat
 import subprocess
 from contextlib import ExitStack, suppress
-from typing import Any
+from typing import IO, Any
 
 from .accounts import accounts, give, group, owners, uid_of
 from .node import CONFIGURATION, DATA, IS_LOCAL, LOG, Refusal, remember, require, state, stem
@@ -52,8 +53,10 @@ def write_file(path: str, place: str, digest: str, mode: int, text: Any, service
             if text is None:
                 with open("objects/" + digest, "rb") as source:
                     shutil.copyfileobj(source, file)
-            else:
+            elif isinstance(text, str):
                 file.write(text.encode())
+            else:
+                shutil.copyfileobj(text, file)
             if service:
                 os.chown(file.fileno(), uid_of(service), -1)
             elif owners() and path.startswith(CONFIGURATION + "/") and not mode & 4:
@@ -68,6 +71,22 @@ def write_file(path: str, place: str, digest: str, mode: int, text: Any, service
     except OSError:
         os.unlink(new)
         raise
+
+
+def write_among_data(name: str, content: IO[bytes]) -> None:
+    """For the updater's own files, which backups are to have."""
+    write_file(f"{DATA}/{name}", f"{DATA}/{name}", "", 0o600, content, "")
+    directory = os.open(DATA, os.O_RDONLY)
+    os.fsync(directory)
+    os.close(directory)
+
+
+def open_among_data(name: str) -> IO[bytes]:
+    file = open(f"{DATA}/{name}", "rb", opener=lambda path, flags: os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK))
+    if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
+        file.close()
+        raise OSError(f"{name} is not a file")
+    return file
 
 
 def borrow(path: str) -> None:

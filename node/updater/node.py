@@ -15,6 +15,7 @@ CONFIGURATION, DATA, LOG, _, _, ADVERTISED = sys.argv[2:8]
 USERS = dict(argument.split("=") for argument in sys.argv[8:])
 SHIPPING = CONFIGURATION + "/shipping"
 TREES = SHIPPING + "/trees/"
+BUILDS = SHIPPING + "/builds/"
 APP = CONFIGURATION + "/app"
 GATEWAY = "memories-gateway"
 DATABASE = "memories-database"
@@ -23,12 +24,23 @@ BLOCK = 1 << 18
 IS_LOCAL = "MEMORIES_NODE" in os.environ  # memories-node supervises it, among the files of the user's own machine
 
 # What state.json holds:
-#   settings  those that are in force, with their specifiers
-#   former    the bundles of the version before
-#   written   for the path of each file that is in place, its digest, its mode, and the accounts that it was given to
-#   done      the commands that have run
-#   released  a digest of each pair of bundles and release command that has run
-state: dict[str, Any] = {"settings": {}, "former": [], "written": {}, "done": [], "released": []}
+#   settings     those that are in force, with their specifiers
+#   former       the bundles and trees of the version before
+#   written      for the path of each file that is in place, its digest, its mode, and the accounts that it was given to
+#   done         the commands that have run
+#   done_for_all `done` as it was when a command that does not name the tree changed last
+#   released     a digest of each pair of version and release command that has run on this node
+#   treeless     those of them that have written nothing to their trees
+#   data_tell    whether the data have got such a list of their own
+#   migrations   how often a release command has changed the data below the running programs of its own version
+#   trees        see trees.py
+#   listed       the tree of each release that the sender keeps, by its number
+#   built        the keys of the steps whose results are whole in BUILDS
+#   last_build   the keys of all steps of the build that began last
+state: dict[str, Any] = {"settings": {}, "former": [], "written": {}, "done": [], "done_for_all": [], "released": [],
+                         "treeless": [], "data_tell": False, "migrations": 0, "trees": {}, "listed": {}, "built": [],
+                         "last_build": []}
+warnings: list[str] = []  # for the sender of the settings that are being put into force
 
 
 class Refusal(Exception):
@@ -41,6 +53,11 @@ class Refusal(Exception):
 def require(condition: object, message: str, status: int = 422) -> None:
     if not condition:
         raise Refusal(status, message)
+
+
+def warn(text: str) -> None:
+    if text not in warnings:
+        warnings.append(text)
 
 
 def read(path: str) -> str:
@@ -83,7 +100,9 @@ def spawn(function: Any, *arguments: object) -> None:
 
 def remove(path: str) -> None:
     """shutil.rmtree recurses, and so fails in the deepest trees that a manifest can hold."""
-    subprocess.call(["rm", "-rf", path])
+    if subprocess.call(["rm", "-rf", path], stderr=subprocess.DEVNULL) and os.getuid():
+        subprocess.call(["chmod", "-R", "u+rwX", path])  # Builds may close their directories, as Go does.
+        subprocess.call(["rm", "-rf", path])
 
 
 def load(name: str) -> Any:

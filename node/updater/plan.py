@@ -13,33 +13,53 @@ from .store import checked, entries
 
 def bundles_of(settings: Any) -> list[str]:
     references = [file.get("source") for file in settings.get("files", [])]
-    return sorted({*trees_of(settings), *(checked(reference[7:]) for reference in references if reference)})
+    return sorted({*trees_of(settings).values(), *(checked(reference[7:]) for reference in references if reference)})
 
 
-def trees_of(settings: Any) -> set[str]:
-    """The bundles that lie in TREES."""
-    references = [settings.get("directory"), *settings.get("trees", [])]
-    return {checked(reference[7:]) for reference in references if reference}
+def trees_of(settings: Any) -> dict[str, str]:
+    """The bundles that lie in TREES, by the names that they have there."""
+    trees = {reference[7:]: checked(reference[7:]) for reference in settings.get("trees", [])}
+    if settings.get("directory"):
+        trees[directory_of(settings)] = checked(settings["directory"][7:])
+    return trees
+
+
+def version_of(settings: Any) -> list[str]:
+    """Its bundles and trees."""
+    return sorted({*bundles_of(settings), *trees_of(settings)})
 
 
 def directory_of(settings: Any) -> Any:
-    """The digest of `directory`, or an empty string."""
-    return settings.get("directory", "")[7:]
+    """The name of the tree of `directory`, or an empty string. Another build of the same files gets another tree."""
+    digest = settings.get("directory", "")[7:]
+    if "build" not in settings:
+        return digest
+    return digest_of([digest, *map(settings["build"].get, ("language", "command", "inputs", "outputs", "environment"))])
+
+
+def search_path(build: Any, top: str, variables: Any) -> str:
+    """PATH, with the programs that a build has made in `top` first."""
+    places = {"python": [".venv/bin"], "node": ["node_modules/.bin"]}.get(build.get("language"), [])
+    for output in map(os.path.normpath, build.get("outputs", [])):
+        places.append(output + ("/.bin" if os.path.basename(output) == "node_modules" else "/bin"))
+    if "command" in build:
+        places.append("bin")
+    return ":".join([*(f"{top}/{place}" for place in places), {"PATH": os.defpath, **os.environ, **variables}["PATH"]])
 
 
 def tree_of(settings: Any) -> str:
     return f"{TREES}{directory_of(settings)}"
 
 
-def expand(value: Any, settings: Any) -> Any:
-    """Replaces the specifiers in all strings of a value."""
+def expand(value: Any, settings: Any, tree: str = "") -> Any:
+    """Replaces the specifiers in all strings of a value. tree: another place for %p."""
     if isinstance(value, list):
-        return [expand(item, settings) for item in value]
+        return [expand(item, settings, tree) for item in value]
     if isinstance(value, dict):
-        return {name: expand(item, settings) for name, item in value.items()}
+        return {name: expand(item, settings, tree) for name, item in value.items()}
     if isinstance(value, str):
         value = value.replace("%d" + DATABASE_SOCKETS, database_sockets())
-    places: dict[str, str] = dict(zip("cdlrp%", (CONFIGURATION, DATA, LOG, ADVERTISED, tree_of(settings), "%")))
+    places = dict(zip("cdlrp%", (CONFIGURATION, DATA, LOG, ADVERTISED, tree or tree_of(settings), "%")))
     return re.sub("%([cdlrp%])", lambda match: places[match[1]], value) if isinstance(value, str) else value
 
 
@@ -61,7 +81,7 @@ def files_of(settings: Any) -> dict[str, Any]:
 def programs_of(settings: Any) -> dict[str, Any]:
     """The services by their names, each with two more members.
 
-    `stamp` changes with all that the program has to be restarted for. `tree` is the digest of the tree that it uses.
+    `stamp` changes with all that the program has to be restarted for. `tree` is the name of the tree that it uses.
     """
     files, directory = files_of(settings), directory_of(settings)
     files = {path: file[:3] for path, file in files.items() if file[3] != GATEWAY}
@@ -75,10 +95,17 @@ def programs_of(settings: Any) -> dict[str, Any]:
     common = {path: file for path, file in files.items()
               if path != APP and all(path not in own for own in named.values())}
     for name, program in programs.items():
-        program["stamp"] = digest_of([program["command"], program["environment"], named[name], common, state["done"]])
+        program["tree"] = directory if directory in texts[name] + json.dumps(named[name]) else ""
+    is_installed = not any(program["tree"] for program in programs.values())  # by commands, for whichever program
+    for name, program in programs.items():
+        done = state["done" if program["tree"] or is_installed else "done_for_all"]
+        program["stamp"] = digest_of([program["command"], program["environment"], named[name], common, done])
         if "directory" in program:
             program["stamp"] = digest_of([program["stamp"], program["directory"]])
-        program["tree"] = directory if directory in texts[name] + json.dumps(named[name]) else ""
+        if program["tree"] and state["migrations"]:
+            program["stamp"] = digest_of([program["stamp"], state["migrations"]])
+        if program["tree"] and "build" in settings:
+            program["environment"]["PATH"] = search_path(settings["build"], tree_of(settings), program["environment"])
     if DATABASE in programs:  # Nothing of the application concerns it.
         programs[DATABASE]["stamp"] = DATABASE
     if GATEWAY in programs:  # It follows its files itself, and nobody would hold the requests during its restart.

@@ -6,10 +6,11 @@ from typing import IO, Any
 
 from .accounts import find_accounts
 from .gateway import drain, end_drain, hold
-from .node import require, spawn
+from .node import require, spawn, state
 from .processes import listen_for_launchers
+from .release import data_lack_release
 from .store import PENDING_S, announce, checked, pending, receive, receive_objects, store_lock
-from .update import job_lock, put_settings, refusal, resume, tidy
+from .update import catch_up, job_lock, put_settings, refusal, resume, tidy
 
 
 def put_bundle(digest: str, body: IO[bytes]) -> Any:
@@ -65,3 +66,5 @@ resume()
 listen_for_launchers()
 tidy()
 spawn(tidy_regularly)
+if data_lack_release(state["settings"]) and job_lock.acquire():
+    spawn(catch_up)

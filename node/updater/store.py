@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import threading
 import time
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import IO, Any, Iterator
 
 from .node import BLOCK, TREES, remove, require
@@ -137,10 +137,12 @@ def place(source: str, target: str, mode: int, may_share: bool) -> None:
     os.chmod(target, mode)
 
 
-def build_tree(digest: str, may_share: bool) -> None:
+@contextmanager
+def build_tree(digest: str, name: str, may_share: bool) -> Iterator[str]:
     """Small files are linked only if `may_share` says that no program can write to them.
 
-    If the tree is there already, what commands have added to it stays: they may not run again.
+    It gets its name after the caller has added to it. If it is there already, what commands have added stays: they may
+    not run again.
     """
     os.mkdir("tree")
     for kind, path, *rest in entries(digest):
@@ -153,10 +155,11 @@ def build_tree(digest: str, may_share: bool) -> None:
             os.symlink(rest[0], target)
         else:
             place("objects/" + rest[1], target, 0o755 if kind == "program" else 0o644, may_share)
-    if os.path.isdir(TREES + digest):
-        subprocess.call(["cp", "-aln", TREES + digest + "/.", "tree"])
-    remove(TREES + digest)
-    os.renames("tree", TREES + digest)
+    yield os.path.abspath("tree")
+    if os.path.isdir(TREES + name):
+        subprocess.call(["cp", "-aln", TREES + name + "/.", "tree"])
+    remove(TREES + name)
+    os.renames("tree", TREES + name)
 
 
 def sweep(bundles: set[str]) -> None:

@@ -1,4 +1,4 @@
-"""Puts settings into force, one at a time: tree, files, commands, release, switch, restart."""
+"""Puts settings into force, one at a time: tree, build, files, commands, release, switch, restart."""
 import errno
 import os
 import signal
@@ -8,28 +8,28 @@ import traceback
 from contextlib import suppress
 from typing import Any
 
-from .accounts import accounts, find_accounts, give_data, owners
+from .accounts import find_accounts, give_data, owners
 from .files import put_files
 from .gateway import end_drain, hold, prepare_certificates, prepare_control
-from .node import APP, DATA, GATEWAY, TREES, USERS, Refusal, digest_of, load, remember, remove, require, spawn, state
-from .plan import (bundles_of, check_programs, check_start, directory_of, expand, files_of, programs_of, tree_of,
-                   trees_of)
+from .node import APP, DATA, GATEWAY, TREES, Refusal, digest_of, load, remember, remove, spawn, state, warnings
+from .plan import (bundles_of, check_programs, check_start, directory_of, expand, files_of, programs_of, trees_of,
+                   version_of)
 from .processes import (give_sockets, is_alive, is_bootstrap_at_work, offer, restart, run, running, send_signal,
                         start_database)
-from .store import build_tree, is_whole, pending, store_lock, sweep
+from .release import data_lack_release, helpers_among, run_release
+from .saved_build import drop_saved_builds, pack_build, save_build
+from .store import is_whole, pending, store_lock, sweep
+from .trees import (builds_to_save, forget_removed_trees, has_tree, make_trees, note_release_number, trees_in_use,
+                    trees_of_releases)
 
-STARTED = time.monotonic()
 job_lock = threading.Lock()
 job: dict[str, Any] = {"settings": {}, "message": "", "end": threading.Event()}
 
 
-def trees_in_use() -> set[str]:
-    return {*trees_of(state["settings"]), *(each["tree"] for each in list(running.values()) if is_alive(each))}
-
-
 def tidy() -> None:
     with store_lock, suppress(OSError):
-        sweep({*state["former"], *bundles_of(state["settings"]), *bundles_of(job["settings"]), *trees_in_use()})
+        sweep({*state["former"], *bundles_of(state["settings"]), *version_of(job["settings"]), *trees_in_use(),
+               *trees_of_releases()})
 
 
 def link_app() -> None:
@@ -58,12 +58,8 @@ def await_bootstrap() -> None:
     prepare_control()
 
 
-def forget_commands_in(directory: str) -> None:
-    """If a version has failed and its tree is gone, so is what the commands have made in it."""
-    for index, command in enumerate(state["done"]):
-        if directory in " ".join(command) and not os.path.exists(TREES + directory):
-            remember(done=state["done"][:index])
-            break
+def without_tree(commands: list[list[str]]) -> list[list[str]]:
+    return [command for command in commands if TREES not in " ".join(command)]
 
 
 def run_commands(settings: Any) -> None:
@@ -78,36 +74,17 @@ def run_commands(settings: Any) -> None:
                 if owners():
                     give_data()
             remember(done=commands[:index + 1])
+    if without_tree(state["done"]) != without_tree(state["done_for_all"]):
+        remember(done_for_all=state["done"])
 
 
-def run_release(settings: Any, wanted: dict[str, Any]) -> list[str]:
+def migrate(settings: Any, occasion: Any) -> list[str]:
     """Returns the services that were started for it."""
-    release, tree = settings.get("release"), tree_of(settings)
-    key = release and digest_of([bundles_of(settings), release["command"]])
-    if not release or key in state["released"]:
-        return []
-    release, present = expand(release, settings), programs_of(state["settings"])
-    service = release.get("service") or next(iter(USERS))
-    require(service in USERS, f"the node has no service {service}")
-    helpers = {name: program for name, program in wanted.items() if not program["tree"] and name != GATEWAY}
-    early = {name: program for name, program in helpers.items() if name not in present}
-    outdated = offer({**present, **early})
-    started = restart({name: outdated[name] for name in early if name in outdated})["restarted"]
-    # A database that has only just been started may not answer yet.
-    retry_until = (time.monotonic() if started else STARTED) + release.get("start_period_s", 10)
-    job["message"] = what = "the release command"
-    directory = tree if tree != TREES and os.path.isdir(tree) else DATA
-    check_start(release["command"][0], "release", settings, directory)
-    while True:
-        try:
-            run(what, release["command"], release.get("timeout_s", 600), directory, release.get("environment"), service)
-            break
-        except Refusal:
-            if not helpers or time.monotonic() > retry_until:
-                raise
-            time.sleep(0.5)
-    remember(released=state["released"][-999:] + [key])
-    return started
+    wanted = programs_of(settings)
+    job["message"] = "the start of the database"
+    start_database(wanted)
+    job["message"] = "the release command"
+    return run_release(settings, wanted, occasion)
 
 
 def files_before_switch(settings: Any, former: Any) -> dict[str, Any]:
@@ -132,42 +109,43 @@ def switch(settings: Any, wanted: dict[str, Any]) -> dict[str, list[str]]:
 
 
 def apply(settings: Any) -> dict[str, Any]:
-    former = state["settings"]
+    former, occasion = state["settings"], settings.pop("occasion", {})
+    warnings.clear()
     await_bootstrap()
     prepare_certificates(settings)
-    for digest in trees_of(settings):
-        if not has_tree(digest):
-            forget_commands_in(digest)
-            build_tree(digest, len(accounts) == len(USERS))
+    if "build" in settings:
+        job["message"] = "the build"
+    make_trees(settings)
+    pack_build(builds_to_save(settings))
     try:
         put_files(files_before_switch(settings, former))
         check_programs(settings, may_lack=bool(settings.get("commands")))  # A command may make it, as pip does.
         run_commands(settings)
         check_programs(settings, may_lack=False)
+        started = migrate(settings, occasion)
         wanted = programs_of(settings)
-        job["message"] = "the start of the database"
-        start_database(wanted)
-        started = run_release(settings, wanted)
         for name, program in wanted.items():
             check_start(program["command"][0], name, settings, program.get("directory", DATA))
         job["message"] = "the switch"
+        save_build(builds_to_save(settings))
+        note_release_number(settings, occasion)
         if settings != former:
-            if bundles_of(settings) != bundles_of(former):
+            if version_of(settings) != version_of(former):
                 run("sync", ["sync", "-f", TREES], 3600)
-            remember(settings=settings, former=state["former"] if bundles_of(settings) == bundles_of(former)
-                     else bundles_of(former))
+            remember(settings=settings, former=state["former"] if version_of(settings) == version_of(former)
+                     else version_of(former))
     except Exception:
         if former:
             with suppress(Exception):
                 put_files(files_of(former))
         raise
+    finally:
+        if state["settings"]:
+            drop_saved_builds(DATA, builds_to_save(state["settings"]))
     answer = switch(settings, wanted)
+    if warnings:
+        answer["warnings"] = list(warnings)
     return {"done": True, **answer, "restarted": sorted({*started, *answer["restarted"]})}
-
-
-def has_tree(digest: str) -> bool:
-    """A tree that nobody uses is made again, since a program may have changed it."""
-    return digest in trees_in_use() and os.path.exists(TREES + digest)
 
 
 def work(this: dict[str, Any]) -> None:
@@ -175,8 +153,8 @@ def work(this: dict[str, Any]) -> None:
     try:
         settings = this["settings"]
         with store_lock:
-            lacking = [digest for digest in bundles_of(settings)
-                       if not (digest in trees_of(settings) and has_tree(digest) or is_whole(digest))]
+            unpacked = {digest for name, digest in trees_of(settings).items() if has_tree(name)}
+            lacking = [digest for digest in bundles_of(settings) if not (digest in unpacked or is_whole(digest))]
         this["answer"] = (409, {"message": "waiting for the files that are new", "bundles": lacking}) if lacking else (
             200, apply(settings))
     except Exception as error:
@@ -187,6 +165,7 @@ def work(this: dict[str, Any]) -> None:
         remove("tree")
         if this["answer"][0] != 409:
             tidy()
+            forget_removed_trees()
     job_lock.release()
 
 
@@ -224,9 +203,22 @@ def put_settings(settings: Any) -> Any:
     return this["answer"]
 
 
+def catch_up() -> None:
+    """Migrates the data of an earlier version. Runs in a thread of its own, and ends the hold on job_lock."""
+    try:
+        await_bootstrap()
+        migrate(state["settings"], {})
+        offer(programs_of(state["settings"]))
+    except Exception as error:
+        print("the application does not start with these data:", refusal(error)[1]["message"], flush=True)
+    finally:
+        job_lock.release()
+
+
 def resume() -> None:
     """Goes on from what the disk holds. What has arrived since the last switch may not have been durable."""
-    state.update(load("state.json"))
+    stored = load("state.json")
+    state.update({"done_for_all": stored.get("done", []), **stored})
     running.update(load("running.json"))
     if "" in running:
         send_signal(running[""], signal.SIGKILL)
@@ -234,7 +226,8 @@ def resume() -> None:
         remove(path)
     link_app()
     try:  # Whatever fails here, the receiver has to go on: new settings may be the cure.
-        offer(programs_of(state["settings"]))
+        wanted = programs_of(state["settings"])
+        offer(helpers_among(wanted) if data_lack_release(state["settings"]) else wanted)
         prepare_control()
         prepare_certificates(state["settings"])
         for path in "objects", "manifests", TREES, "incoming":

@@ -70,6 +70,19 @@ static int note_unreachable_authority(const struct preparation *preparation)
 
 /* ---- isolation ---- */
 
+static bool has_build(const struct preparation *preparation)
+{
+    return json_get(json_get(preparation->local->config, "workload"), "build");
+}
+
+/* What nodes have to reach outside of their network; or NULL. */
+static const char *needed_outside(const struct preparation *preparation)
+{
+    if (needs_private_authority(preparation))
+        return "the certificate authority";
+    return has_build(preparation) ? "the packages that the build downloads" : NULL;
+}
+
 /* The spec says when the topology's nodes need more isolation than processes have. */
 static int32_t refuse_process(struct preparation *preparation)
 {
@@ -126,10 +139,10 @@ static int32_t choose_isolation(struct preparation *preparation)
     /* Without root, auto chooses process. */
     if (!wanted && rootless())
         wanted = "process";
-    if (!wanted && needs_private_authority(preparation)) {
+    if (!wanted && needed_outside(preparation)) {
         wanted = "process";
         if (notes_add(preparation->notes, "config.isolation",
-                      "auto chose process: nodes with namespaces would not reach the certificate authority"))
+                      "auto chose process: nodes with namespaces would not reach %s", needed_outside(preparation)))
             return problem_no_memory(&preparation->problem);
     }
     if (!wanted || !strcmp(wanted, "namespace")) {
@@ -154,6 +167,10 @@ static int32_t choose_isolation(struct preparation *preparation)
     int failed = json_set_string(preparation->choices, "isolation", isolation);
     if (!is_machine)
         failed |= json_set_bool(preparation->choices, "own_programs", true);
+    if (preparation->has_namespaces && has_build(preparation))
+        failed |= notes_add(preparation->notes, "config.isolation",
+                            "the build can download nothing: nodes with namespaces do not reach the internet; if it "
+                            "has to, deploy with isolation: process");
     preparation->has_relays = preparation->has_namespaces && rootless();
     if (preparation->has_relays)
         failed |=

@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/standalone/balancing.h"
+#include "plugins/topologies/standalone/build.h"
 #include "plugins/topologies/standalone/database.h"
 #include "plugins/topologies/standalone/forms.h"
 #include "plugins/topologies/standalone/shipment.h"
@@ -310,6 +311,9 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
     if (code)
         return code;
     json_object *bootstrap = add_node(&wish);
+    code = build_plan(&spec, wish.workload, bootstrap);
+    if (code)
+        return code;
     add_health(&wish);
     code = balancer_is_wanted(&spec) ? balancing_plan(&spec, bootstrap, !wish.workload) : MEMORIES_OK;
     if (code)

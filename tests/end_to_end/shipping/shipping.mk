@@ -1,5 +1,6 @@
 # How a user's own files and settings get to a node.
-sanitized_tests += %D%/cloud.sh
+sanitized_tests += %D%/cloud.sh %D%/versions.sh
 plain_tests += %D%/guide.sh %D%/receiver.sh
+plain_tests += %D%/languages.sh %D%/versions_seeded.sh
 check_DATA += node/receiver.py node/updater.py
-EXTRA_DIST += %D%/receiver_node.py %D%/test_receiver.py
+EXTRA_DIST += %D%/receiver_node.py %D%/test_receiver.py %D%/versions.py

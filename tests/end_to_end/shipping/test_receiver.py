@@ -416,6 +416,45 @@ class Release(Case):
             self.assertEqual(node.settle(settings(bundle, commands=[["mkdir", "%p/made"]]), bundle), done("web"))
             self.assertTrue((node.config / "app/made").exists())
 
+    def test_commands_with_the_tree_restart_its_programs(self):
+        node, first, second = self.start("web", "db"), version("one"), version("two")
+        wanted = settings(first, shell("db"), commands=[["touch", "%p/made"], ["true"]])
+        self.assertEqual(node.settle(wanted, first), done("db", "web"))
+        self.downgrade_state()
+        self.assertEqual(node.settle(wanted), done())
+        self.assertEqual(node.settle({**wanted, "directory": second.reference}, second), done("web"))
+
+        # If no program names the tree, the commands install it for them.
+        wanted["services"][0] = shell("web")
+        for bundle in second, first:
+            self.assertEqual(node.settle({**wanted, "directory": bundle.reference}, bundle), done("db", "web"))
+
+    def downgrade_state(self):
+        """As the updaters of earlier releases have left it."""
+        self.node.programs["receiver"].may_start.clear()
+        self.node.programs["receiver"].kill()
+        wait_until(lambda: not self.node.listens())
+        file = self.node.private / "state.json"
+        kept = "settings", "former", "written", "done", "released"
+        file.write_text(json.dumps({key: value for key, value in json.loads(file.read_text()).items() if key in kept}))
+        (self.node.data / ".memories-released").unlink(missing_ok=True)
+        self.node.programs["receiver"].may_start.set()
+        wait_until(self.node.listens)
+
+    def test_going_back_repeats_only_what_is_gone(self):
+        node = self.start("web")
+        scripts = {"reads": ":", "adds": "echo x >made", "rewrites": "echo x >>lib/small", "later": ":", "last": ":"}
+        for number, name in enumerate([*scripts, "reads", "adds", "rewrites"]):
+            wanted = settings(version(name), release=release(f"echo {name} >>%d/ran; {scripts[name]}"),
+                              occasion={"release": number, "oldest_release": 0})
+            self.assertEqual(node.settle(wanted, version(name)), done("web"))
+            self.assertEqual((node.config / "app/made").exists(), name == "adds")
+        self.assertEqual((node.config / "app/lib/small").read_text(), "smallx\n")
+        self.downgrade_state()
+        self.assertEqual(node.settle(wanted), done())
+        self.assertEqual(node.lines("ran"), [*scripts, "rewrites"])
+        self.assertEqual(len(node.lines(".memories-released")), len(scripts))
+
     def test_a_command_tells_its_progress(self):
         node = self.start_first_version()
         os.mkfifo(node.data / "gate")
@@ -473,6 +512,57 @@ class Release(Case):
         self.assertEqual(node.settle(settings(third)), done("web"))
         node.await_line("web", "three")
         self.assertEqual(len(node.lines("tries")), 1)
+
+
+@mock.patch.dict(os.environ, MEMORIES_NODE="node1", PASSWORD="secret")
+class Build(Case):
+    def build(self, bundle, script, number=1, oldest=0, **more):
+        return self.node.settle(settings(bundle, build={"command": ["sh", "-c", script], "timeout_s": 60, **more},
+                                         occasion={"release": number, "oldest_release": oldest}), bundle)
+
+    def built(self, *arguments, **more):
+        status, answer = self.build(*arguments, **more)
+        self.assertEqual(status, 200, answer)
+        return (self.node.config / "app/out").read_text()
+
+    def test_once_for_the_same_inputs(self):
+        node, script = self.start("web"), "test ! -e run && cat /proc/sys/kernel/random/uuid >out && echo >>lib/large"
+        bundles = [version(name, list=text) for name, text in zip("abcda", (b"1", b"1", b"2", b"3", b"1"))]
+        options = {"inputs": ["l*t", "lib/"], "outputs": ["out"], "in_backups": True}
+        made = [self.built(bundle, script, number, **options) for number, bundle in enumerate(bundles)]
+        self.assertEqual([made.index(each) for each in made], [0, 0, 2, 3, 0])
+        self.assertEqual((node.config / "app/lib/large").read_bytes(), LARGE)
+        self.built(bundles[0], script, 5, oldest=5, **options)
+        wait_until(lambda: len(list(node.config.glob("shipping/builds/*/out"))) == 2)  # the present and the former one
+
+        saved, = node.data.glob(".memories-build-*")
+        for content in saved.read_bytes(), b"damaged":
+            (self.start("web").data / saved.name).write_bytes(content)
+            self.assertEqual(self.built(bundles[0], script, **options) == made[0], content != b"damaged")
+
+    def test_failures_change_nothing(self):
+        node = self.start_first_version()
+        self.assertEqual(self.build(self.first, "echo >run; echo why; exit 3"),
+                         (422, {"message": "the build failed with exit code 3", "output": "why"}))
+        for script, more, message in (("sleep 600", {"timeout_s": 1}, "did not end within 1 s"),
+                                      (":", {"outputs": ["out"]}, "has not made its output out"),
+                                      ("ln -s lib out", {"outputs": ["out/small"]}, "behind a link"),
+                                      (":", {"inputs": ["typo"]}, "the input typo is not in"),
+                                      (":", {"language": "python"}, "needs requirements.txt or pyproject.toml"),
+                                      (":", {"language": "node"}, "needs package.json")):
+            self.assert_refused(self.build(self.first, script, **more), 422, message)
+        self.assert_untouched()
+        self.assertEqual(os.listdir(node.trees), [self.first.digest])
+
+    def test_what_it_sees(self):
+        node = self.start_first_version()
+        script = 'echo $(id -u) "$PASSWORD$V" $(ls %d) $(ls %c/shipping) >out'
+        status, answer = self.build(self.first, script, environment={"V": "v"})
+        self.assertEqual(status, 200, answer)
+        if "warnings" in answer and subprocess.call(["unshare", "-mpf", "--mount-proc", "setpriv", "--reuid=1", "true"]):
+            self.skipTest("needs namespaces")
+        self.assertEqual((node.config / "app/out").read_text(), f"{os.getuid() or 65533} v builds\n")
+        self.assertEqual((node.config / "app/out").stat().st_uid, os.getuid())
 
 
 def has_accounts():

@@ -294,7 +294,7 @@ static bool is_ignored(const char *rules, const char *path)
 {
     bool is_directory = path[strlen(path) - 1] == '/';
     AUTO_FREE char *name = strndup(path, strlen(path) - is_directory);
-    struct ignore *ignore = ignore_parse(rules, strlen(rules), NULL);
+    struct ignore *ignore = ignore_parse(NULL, rules, strlen(rules), NULL);
     bool matches = ignore_matches(ignore, name, is_directory);
     ignore_free(ignore);
     return matches;

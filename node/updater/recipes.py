@@ -1,0 +1,116 @@
+"""The steps of a `build`: what they run, and which shipped files they read.
+
+A step has `command`; `inputs`, patterns of paths; and `outputs`, paths, or None for all that it writes.
+"""
+import json
+import os
+import re
+from fnmatch import fnmatchcase
+from typing import Any, Iterator
+
+from .node import Refusal, require
+
+EVERYTHING = ["."]
+PIP = "python3 -m venv .venv && .venv/bin/python -m pip install --disable-pip-version-check --no-input"
+# Python has tomllib since 3.11; before, pip has it under another name.
+LIST_DEPENDENCIES = ("try: import tomllib\nexcept ImportError: from pip._vendor import tomli as tomllib\n"
+                     "project = tomllib.loads(open('pyproject.toml', encoding='utf-8').read())['project']\n"
+                     "print(*project.get('dependencies', []), sep='\\n')")
+# After its complaint about a lock file npm prints its usage, which would be all that an error has room for.
+NPM = ('{ said=$(npm "$@" 2>&1 >&3); } 3>&1; code=$?; '
+       'printf "%%s\\n" "$said" | sed "/Clean install a project/,\\$d"; exit $code')
+NPM_LOCKS = ["package-lock.json", "npm-shrinkwrap.json"]
+NPM_INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepublish", "preprepare", "prepare", "postprepare"}
+
+
+def is_among(path: str, patterns: list[str]) -> bool:
+    """Whether a pattern names the path, or a directory that has it."""
+    return any(pattern == "." or f"{path}/".startswith(pattern + "/") or fnmatchcase(path + "/", pattern + "/*")
+               for pattern in patterns)
+
+
+def shipped_text(tree: str, path: str) -> str:
+    """Empty if there is no such file. `pip freeze >FILE` writes UTF-16 in PowerShell."""
+    if not os.path.isfile(f"{tree}/{path}"):
+        return ""
+    with open(f"{tree}/{path}", "rb") as file:
+        content = file.read(1 << 23)
+    return content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace")
+
+
+def paths_in_requirements(text: str) -> Iterator[tuple[str, bool]]:
+    """What may be a path, and whether it has further requirements."""
+    for line in re.sub(r"\\\r?\n", "", text).splitlines():
+        line = re.sub(r"(^|\s)#.*|;\s.*|\s--hash.*", "", line).strip()
+        for option, value in re.findall(r"(?:^|\s)(-[rcfe]|--(?:requirement|constraint|find-links|editable))[\s=]*"
+                                        r"(\"[^\"]*\"|'[^']*'|\S+)", line) or [("", line.rpartition("@")[2].strip())]:
+            path = re.sub(r"^file:(//(\$\{PWD\}/)?)?|(\[.*\])?([#;].*)?$", "", value.strip("\"'"))
+            if option or re.search(r"^\.|^file:|/|\.(whl|zip|tar\.gz)\b", value):
+                yield path, option in ("-r", "-c", "--requirement", "--constraint")
+
+
+def requirements_inputs(tree: str) -> list[str]:
+    """pip looks for some paths beside the file that names them, and for others in its working directory."""
+    lists, others = ["requirements.txt"], []
+    for name in lists:
+        for path, is_list in paths_in_requirements(shipped_text(tree, name)):
+            beside = os.path.normpath(os.path.join(os.path.dirname(name), path))
+            if not is_list:
+                others += [beside, os.path.normpath(path)]
+            elif beside not in lists and not beside.startswith(("/", "../")):
+                lists.append(beside)
+    return lists + others
+
+
+def python_steps(tree: str, paths: set[str]) -> list[Any]:
+    """Programs start in the tree, so most projects need only their dependencies, which seldom change."""
+    if "requirements.txt" in paths:
+        script, inputs = [PIP + " -r requirements.txt"], requirements_inputs(tree)
+    else:
+        require("pyproject.toml" in paths, "build: python needs requirements.txt or pyproject.toml at the top of "
+                "workload.directory; add one, or give build a command")
+        project = shipped_text(tree, "pyproject.toml")
+        is_package = re.search(r"(?m)^(\[project\.)?(scripts|entry-points)\b|^dynamic\s*=[^]]*[\"']dependencies|file:",
+                               project) or "src" in paths and "[build-system]" in project
+        if is_package or "[project]" not in project:
+            script, inputs = [PIP + " ."], EVERYTHING
+        else:
+            listing = '&& .venv/bin/python -c "$1" >.venv/requirements.txt &&'
+            script = [PIP.replace("&&", listing) + " -r .venv/requirements.txt", "sh", LIST_DEPENDENCIES]
+            inputs = ["pyproject.toml"]
+    return [{"command": ["sh", "-c", *script], "inputs": inputs, "outputs": [".venv"]}]
+
+
+def node_steps(tree: str, paths: set[str]) -> list[Any]:
+    require("package.json" in paths,
+            "build: node needs package.json at the top of workload.directory; add one, or give build a command")
+    text = shipped_text(tree, "package.json")
+    try:
+        package = json.loads(text)
+        scripts = set(package.get("scripts") or [])
+    except (ValueError, AttributeError, TypeError) as error:
+        raise Refusal(422, f"build: package.json is malformed: {error}")
+    local = [os.path.normpath(path) for key, value in package.items() if re.search("ependencies$|^overrides$", key)
+             for path in re.findall(r'"(?:file:|(?=\./))([^"]+)"', json.dumps(value, ensure_ascii=False))]
+    reads_more = (scripts & NPM_INSTALL_SCRIPTS or "workspaces" in package or "binding.gyp" in paths
+                  or any(path + "/package.json" in paths for path in local))
+    inputs = EVERYTHING if reads_more else ["package.json", *NPM_LOCKS, "yarn.lock", ".npmrc", "prisma", *local]
+    install = ["ci" if paths & {*NPM_LOCKS} else "install", "--include=dev", "--no-audit", "--no-fund"]
+    steps = [{"command": ["sh", "-c", NPM, "sh", *install], "inputs": inputs, "outputs": None}]
+    if "build" in scripts:
+        steps.append({"command": ["npm", "run", "build"], "inputs": EVERYTHING, "outputs": None})
+    return steps
+
+
+def steps_of(build: Any, tree: str, paths: set[str]) -> list[Any]:
+    """paths: those of the shipped files. `inputs` belong to the command, or else add to those of the language."""
+    steps = {"python": python_steps, "node": node_steps}[build["language"]](tree, paths) if "language" in build else []
+    inputs = [os.path.normpath(pattern) for pattern in build.get("inputs", [])]
+    for pattern in inputs:
+        require(any(is_among(path, [pattern]) for path in paths),
+                f"build: the input {pattern} is not in workload.directory; check the path and the ignore file")
+    if "command" not in build:
+        return [{**step, "inputs": step["inputs"] + inputs} for step in steps]
+    outputs = [os.path.normpath(path) for path in build.get("outputs", [])]
+    return [*steps, {"command": build["command"], "inputs": inputs if "inputs" in build else EVERYTHING,
+                     "outputs": outputs or None}]

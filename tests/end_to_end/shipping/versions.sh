@@ -1,0 +1,22 @@
+#!/bin/sh
+# versions.sh - code, build and schema fit each other after each step of a sequence; arguments: seeds, or sequences
+. "${srcdir:-.}/tests/env.sh"
+command -v python3 >/dev/null || skip "there is no python3"
+
+cd "$test_dir"
+mkdir app
+# refused BUILD MESSAGE
+refused() {
+    echo "{topology: standalone, config: {workload: {directory: app, command: [sleep, '9'], build: $1}}}" >a.yaml
+    expect 3 memories plan a.yaml
+    contains "$err" "$2"
+}
+refused ruby python
+refused '{}' "expected language or command"
+refused '{language: node, output: x}' "there is no command that makes it"
+refused '{command: make, output: ./}' "expected a path below"
+refused '{command: make, inputs: [a, a/../../b]}' "expected a path below"
+refused '{command: make, environment: {A: "secret:a"}}' secret
+
+[ $# != 0 ] || set -- backup,update,update,restore0,rollback1,broken,backup,from1
+python3 -B "$srcdir/tests/end_to_end/shipping/versions.py" "$@"
