@@ -40,7 +40,7 @@ def directory_of(settings: Any) -> Any:
 def search_path(build: Any, top: str, variables: Any) -> str:
     """PATH, with the programs that a build has made in `top` first."""
     places = {"python": [".venv/bin"], "node": ["node_modules/.bin"]}.get(build.get("language"), [])
-    for output in map(os.path.normpath, build.get("outputs", [])):
+    for output in (os.path.normpath(path) for path in build.get("outputs", [])):
         places.append(output + ("/.bin" if os.path.basename(output) == "node_modules" else "/bin"))
     if "command" in build:
         places.append("bin")

@@ -62,7 +62,7 @@ def start_helpers(wanted: dict[str, Any]) -> list[str]:
 
 def list_tree(tree: str) -> set[int]:
     """A number for each file, which changes with it. Python's caches come back by themselves."""
-    found = set()
+    found: set[int] = set()
     for parent, directories, files in os.walk(tree) if tree != TREES else []:
         directories[:] = set(directories) - {"__pycache__"}
         found.update(hash((parent, name)) for name in directories)

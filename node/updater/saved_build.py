@@ -38,7 +38,7 @@ def pack_build(keys: list[str]) -> None:
     name = saved_name(keys)
     if keys and not os.path.exists(name):
         Path(BUILDS, "origin").write_text(BUILDS)
-        run("tar", ["tar", "--create", "--use-compress-program=gzip -1", "--file=packing", "origin", *keys], 3600, BUILDS)
+        run("tar", ["tar", "-c", "--use-compress-program=gzip -1", "--file=packing", "origin", *keys], 3600, BUILDS)
         run("sync", ["sync", BUILDS + "packing"], 3600)
         os.rename(BUILDS + "packing", name)
 

@@ -32,7 +32,7 @@ def tree_notes(settings: Any) -> Any:
     return state["trees"].get(directory_of(settings), {})
 
 
-def note_tree(settings: Any, **changes: object) -> None:
+def note_tree(settings: Any, **changes: Any) -> None:
     if name := directory_of(settings):
         notes = {**tree_notes(settings), "bundle": trees_of(settings)[name], **changes}
         if notes != tree_notes(settings):

@@ -61,11 +61,14 @@ static int note_unreachable_authority(const struct preparation *preparation)
         const char *port = resolver ? text_after(resolver, here) : NULL;
         if (port && *port == ':')
             return 0;
-        snprintf(advice, sizeof advice, "once deployed, set `directory` and `resolver` to servers at %s, this machine", here);
+        snprintf(advice, sizeof advice, "once deployed, set `directory` and `resolver` to servers at %s, this machine",
+                 here);
     }
     return notes_add(preparation->notes, "config.network.acme",
-                     "no certificate can be ordered: nodes with namespaces reach neither the internet nor this machine's usual addresses; %s%s",
-                     json_get_bool(preparation->spec, "isolated", false) ? "" : "deploy with isolation: process, or ", advice);
+                     "no certificate can be ordered: nodes with namespaces reach neither the internet nor this "
+                     "machine's usual addresses; %s%s",
+                     json_get_bool(preparation->spec, "isolated", false) ? "" : "deploy with isolation: process, or ",
+                     advice);
 }
 
 /* ---- isolation ---- */
@@ -408,7 +411,8 @@ static int32_t add_notes(struct preparation *preparation)
     machine.has_growing_nodes = json_get_string(scaling, "automatic");
     machine.follows_load = json_get(scaling, "target_cpu_utilization");
     machine.is_booted = local_is_machine(json_get_string(preparation->choices, "isolation"));
-    return notes_of_config(preparation->notes, preparation->local->config, &machine) || note_unreachable_authority(preparation)
+    return notes_of_config(preparation->notes, preparation->local->config, &machine) ||
+                   note_unreachable_authority(preparation)
                ? problem_no_memory(&preparation->problem)
                : 0;
 }

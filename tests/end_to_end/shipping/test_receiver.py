@@ -559,7 +559,7 @@ class Build(Case):
         script = 'echo $(id -u) "$PASSWORD$V" $(ls %d) $(ls %c/shipping) >out'
         status, answer = self.build(self.first, script, environment={"V": "v"})
         self.assertEqual(status, 200, answer)
-        if "warnings" in answer and subprocess.call(["unshare", "-mpf", "--mount-proc", "setpriv", "--reuid=1", "true"]):
+        if "warnings" in answer and subprocess.call("unshare -mpf --mount-proc setpriv --reuid=1 true".split()):
             self.skipTest("needs namespaces")
         self.assertEqual((node.config / "app/out").read_text(), f"{os.getuid() or 65533} v builds\n")
         self.assertEqual((node.config / "app/out").stat().st_uid, os.getuid())

@@ -22,7 +22,9 @@ SERVE = """cd "${0%/*}" && [ ! -e broken ] || exit 1
 schema=$(cat "$1/schema")
 [ "$schema" -ge "$(cat version)" ] || [ ! -e "$1/.memories-released" ] || : >"$2/too-early"
 while sleep 0.1; do
-    [ ! -e "$2/question" ] || { echo $(cat version built assets) "$schema" >"$2/question"; mv "$2/question" "$2/answer"; }
+    [ -e "$2/question" ] || continue
+    echo $(cat version built assets) "$schema" >"$2/question"
+    mv "$2/question" "$2/answer"
 done
 """
 STEPS = ["update"] * 3 + ["rollback", "restore", "backup"] * 2 + [
