@@ -228,7 +228,11 @@ static int set_option(struct program *program, enum option_id id, const char *va
     case OPTION_EXEC_NODE:
         settings->node = value;
         break;
+    case OPTION_JOB:
+        settings->job = value;
+        break;
     case OPTION_SERVICE:
+    case OPTION_RUN_SERVICE:
     case OPTION_LOG_SERVICE:
     case OPTION_RESTARTED_SERVICE:
         settings->service = value;

@@ -39,6 +39,7 @@ enum words {
     WORDS_NAME, /* the name of a deployment, not its id */
     WORDS_NODE,
     WORDS_SERVICE,
+    WORDS_JOB,
     WORDS_RELEASE,
     WORDS_STATUS,
     WORDS_CONDITION, /* "status=running" */
@@ -117,6 +118,8 @@ enum option_id {
     OPTION_LISTED_NAME,
     OPTION_LISTED_STATUS,
     OPTION_SERVICE,
+    OPTION_RUN_SERVICE,
+    OPTION_JOB,
     OPTION_INTERACTIVE,
     OPTION_TTY,
     OPTION_TRIAL,
@@ -213,7 +216,8 @@ struct settings {
     const char **lost_nodes; /* --node of heal and restart, in this order; ends with NULL */
     const char *force_new_cluster;
     const char *status; /* --status of list; the status of --for status=… of wait */
-    const char *service; /* of exec, logs and restart */
+    const char *service; /* of exec, run, logs and restart */
+    const char *job;
     const char *report;  /* --report */
     struct memories_group_size *sizes; /* of scale; names are owned */
     size_t size_count;
@@ -278,6 +282,7 @@ int run_status(struct program *program);
 int run_services(struct program *program);
 int run_env(struct program *program);
 int run_exec(struct program *program);
+int run_run(struct program *program);
 int run_metrics(struct program *program);
 int run_logs(struct program *program);
 int run_plugins(struct program *program);

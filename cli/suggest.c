@@ -41,7 +41,6 @@ static const struct {
     { "repair", { "heal", NULL } },
     { "revert", { "rollback", NULL } },
     { "rm", { "delete", NULL } },
-    { "run", { "exec", NULL } },
     { "sh", { "exec", NULL } },
     { "shell", { "exec", NULL } },
     { "snapshot", { "backup", NULL } },

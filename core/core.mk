@@ -36,6 +36,7 @@ include sdk/compose/compose.mk
 include sdk/decorators/decorators.mk
 include sdk/logs/logs.mk
 include sdk/loops/loops.mk
+include sdk/run/run.mk
 include sdk/trial/trial.mk
 
 noinst_LTLIBRARIES += core/libcore.la

@@ -5,7 +5,7 @@ dist_man_MANS += docs/man/memories-kit-machine.3
 dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.5 docs/man/memories-autoscale.1 docs/man/memories-backup.1 docs/man/memories-restore.1 docs/man/memories-delete.1 \
 	docs/man/memories-action.1 docs/man/memories-agent.1 docs/man/memories-defragment.1 docs/man/memories-deploy.1 docs/man/memories-doctor.1 docs/man/memories-events.1 docs/man/memories-export.1 docs/man/memories-heal.1 docs/man/memories-help.1 docs/man/memories-import.1 docs/man/memories-list.1 \
 	docs/man/memories-logs.1 docs/man/memories-metrics.1 docs/man/memories-plan.1 docs/man/memories-plugins.1 docs/man/memories-recover.1 \
-	docs/man/memories-env.1 docs/man/memories-exec.1 docs/man/memories-resume.1 docs/man/memories-rotate.1 \
+	docs/man/memories-env.1 docs/man/memories-exec.1 docs/man/memories-run.1 docs/man/memories-resume.1 docs/man/memories-rotate.1 \
 	docs/man/memories-releases.1 docs/man/memories-rollback.1 \
 	docs/man/memories-scale.1 docs/man/memories-schema.1 docs/man/memories-services.1 \
 	docs/man/memories-show.1 docs/man/memories-restart.1 docs/man/memories-wait.1 docs/man/memories-start.1 docs/man/memories-status.1 docs/man/memories-stop.1 \
@@ -25,6 +25,7 @@ dist_server_doc_DATA += docs/server/worker.md
 dist_server_doc_DATA += docs/server/use-case.md
 application_docdir = $(docdir)/application
 dist_application_doc_DATA = docs/application/build.md docs/application/migrations.md docs/application/database.md
+dist_application_doc_DATA += docs/application/jobs.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
 providers_docdir = $(docdir)/providers

@@ -43,11 +43,12 @@ node/guest.sh node/guest_packages.sh: node/scripts/guest.sh node/scripts/guest_p
 
 # Modules become one script, and so script_receiver[] and script_updater[]. Each comes after those that it imports.
 receiver_modules = node/receiver/launcher.py node/receiver/server.py
-updater_modules = node/updater/node.py node/updater/store.py node/updater/accounts.py node/updater/plan.py \
+updater_modules = node/updater/runner.py node/updater/cron.py \
+	node/updater/node.py node/updater/store.py node/updater/accounts.py node/updater/plan.py \
 	node/updater/database.py \
 	node/updater/files.py node/updater/processes.py node/updater/gateway.py \
 	node/updater/recipes.py node/updater/sandbox.py node/updater/saved_build.py node/updater/build.py \
-	node/updater/trees.py node/updater/release.py node/updater/update.py \
+	node/updater/trees.py node/updater/release.py node/updater/jobs.py node/updater/update.py \
 	node/updater/requests.py
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c
 EXTRA_DIST += node/join.awk node/receiver/__init__.py $(receiver_modules) node/updater/__init__.py $(updater_modules)

@@ -79,6 +79,9 @@ static bool adapt(const struct replica *replica, memories_context *context, memo
     for (size_t i = 0; i < ARRAY_COUNT(left_out); i++)
         if (!set_key(config, left_out[i], "null", error))
             return false;
+    if (json_get(json_get(json_get(original, "config"), "workload"), "jobs") &&
+        !set_key(config, "workload.jobs_paused", "true", error))
+        return false;
     const char *isolation = replica->isolation ? replica->isolation : replica_isolation(original);
     return !isolation || set_key(config, "isolation", isolation, error);
 }

@@ -10,6 +10,7 @@ void data_run(struct visit *visit);
 void health_run(struct visit *visit);
 void alerts_run(struct visit *visit);
 void sites_run(struct visit *visit);
+void jobs_run(struct visit *visit);
 
 /* In the watch lane. */
 void long_work_run(struct visit *visit);

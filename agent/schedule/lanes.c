@@ -27,6 +27,7 @@ static const struct duty health_duties[] = {
     { "health", health_run },
     { "alerts", alerts_run },
     { "sites", sites_run },
+    { "jobs", jobs_run },
 
     { "resume", resume_run },
     { "start", start_run },

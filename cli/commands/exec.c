@@ -1,10 +1,12 @@
-/* exec.c - the command exec: runs a program on a node, or in a container of a service */
+/* exec.c - the commands exec and run: a program on a node, in a container, or as a part of an application */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#include <memories/run.h>
 
 #include "cli/command.h"
 #include "cli/report.h"
@@ -43,24 +45,9 @@ static int run_words(const struct program *program, json_object *words, bool has
     return code;
 }
 
-int run_exec(struct program *program)
+/* text: the library's answer, which is taken over. */
+static int run_answer(struct program *program, char *text, bool has_input)
 {
-    const struct settings *settings = &program->settings;
-    if (program_has(program, OPTION_TTY) && !isatty(STDIN_FILENO))
-        return report_usage(program, "--tty: standard input is not a terminal");
-    memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
-    options.flags = flags_of(program);
-    options.node = settings->node;
-    options.service = settings->service;
-    if (settings->argument_count > 1)
-        options.command = (const char *const *)settings->arguments + 1; /* argv ends with NULL */
-    char *text = memories_exec_command(context, settings->arguments[0], &options, &error);
-    if (!text)
-        return report_error(program, error);
     json_object *document = document_read(program, text);
     memories_free(text);
     if (!document)
@@ -71,8 +58,51 @@ int run_exec(struct program *program)
     } else {
         memories_context_free(program->context);
         program->context = NULL;
-        code = run_words(program, json_get_array(document, "command"), options.flags & MEMORIES_EXEC_INPUT);
+        code = run_words(program, json_get_array(document, "command"), has_input);
     }
     json_object_put(document);
     return code;
+}
+
+static struct memories_exec_options options_of(const struct settings *settings, uint32_t flags)
+{
+    struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
+    options.flags = flags;
+    options.node = settings->node;
+    options.service = settings->service;
+    if (settings->argument_count > 1)
+        options.command = (const char *const *)settings->arguments + 1; /* argv ends with NULL */
+    return options;
+}
+
+int run_exec(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    if (program_has(program, OPTION_TTY) && !isatty(STDIN_FILENO))
+        return report_usage(program, "--tty: standard input is not a terminal");
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    const struct memories_exec_options options = options_of(settings, flags_of(program));
+    char *text = memories_exec_command(context, settings->arguments[0], &options, &error);
+    return text ? run_answer(program, text, options.flags & MEMORIES_EXEC_INPUT) : report_error(program, error);
+}
+
+int run_run(struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    if (settings->job && (settings->argument_count > 1 || settings->service))
+        return report_usage(program, "--job: a job has its own command and service");
+    memories_error *error = NULL;
+    memories_context *context = program_open(program);
+    if (!context)
+        return EXIT_FAILED;
+    /* A terminal would mix the two outputs, and change the line ends of what is redirected. */
+    bool has_terminal = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
+    const struct memories_exec_options options =
+        options_of(settings, MEMORIES_EXEC_INPUT | (has_terminal ? MEMORIES_EXEC_TERMINAL : 0));
+    char *text = settings->job ? memories_job_command(context, settings->arguments[0], settings->job, &error)
+                               : memories_run_command(context, settings->arguments[0], &options, &error);
+    return text ? run_answer(program, text, !settings->job) : report_error(program, error);
 }

@@ -355,6 +355,25 @@ static int print_sites(const struct program *program, json_object *sites)
     return print_table(program, table, 1);
 }
 
+static int print_jobs(const struct program *program, json_object *jobs)
+{
+    static const char *const headings[] = { "JOB", "STATE", "LAST RESULT", "LAST START", "NEXT START", NULL };
+    static const int droppable[] = { 3, -1 };
+    struct table *table = table_new(headings);
+    for (size_t i = 0; i < json_count(jobs); i++) {
+        json_object *job = json_at(jobs, i), *last = json_get(job, "last");
+        const char *since = json_get_string(job, "running_since");
+        table_add(table, json_get_string(job, "name"));
+        table_add(table, json_get_string(job, "state"));
+        table_add(table, json_get_string(last, "result"));
+        table_add(table, since ? since : json_get_string(last, "started"));
+        table_add(table, json_get_string(job, "next"));
+    }
+    table_may_drop(table, droppable);
+    putchar('\n');
+    return print_table(program, table, 2);
+}
+
 /* Prints a number, or nothing if it is unknown. */
 static void print_known(json_object *json, const char *label, const char *key, uint64_t value)
 {
@@ -462,6 +481,7 @@ static int print_status(const struct program *program, const memories_cluster_st
         "room",
         "site_certificates",
         "sites",
+        "jobs",
         NULL,
     };
     json_object *json = document_read(program, memories_cluster_status_json(status));
@@ -496,6 +516,8 @@ static int print_status(const struct program *program, const memories_cluster_st
         code = print_gateways(program, json_get_array(balancer, "members"));
     if (code == EXIT_OK && json_get_array(json, "sites"))
         code = print_sites(program, json_get_array(json, "sites"));
+    if (code == EXIT_OK && json_get_array(json, "jobs"))
+        code = print_jobs(program, json_get_array(json, "jobs"));
     if (code == EXIT_OK && services && json_object_array_length(services)) {
         putchar('\n');
         code = services_print(program, services);

@@ -125,6 +125,19 @@ static void offer_parts(memories_context *context, const char *id, enum words ki
     memories_deployment_free(deployment);
 }
 
+static void offer_jobs(memories_context *context, const char *id, const char *prefix, const char *typed)
+{
+    memories_config *config = memories_export(context, id, NULL);
+    char *text = config ? memories_config_json(config) : NULL;
+    json_object *document = text ? json_tokener_parse(text) : NULL;
+    json_each_member(json_get(json_get(json_get(document, "config"), "workload"), "jobs"), name, job) {
+        offer(prefix, typed, name, json_get_string(job, "at"));
+    }
+    json_object_put(document);
+    memories_free(text);
+    memories_config_free(config);
+}
+
 static void offer_releases(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
     char *text = memories_releases(context, id, NULL);
@@ -159,6 +172,8 @@ static void offer_from_library(struct program *program, enum words kind, const c
         offer_plugins(context, prefix, typed, kind == WORDS_TOPOLOGY ? "topology" : "provider");
     else if (program->settings.argument_count && kind == WORDS_RELEASE)
         offer_releases(context, program->settings.arguments[0], prefix, typed);
+    else if (program->settings.argument_count && kind == WORDS_JOB)
+        offer_jobs(context, program->settings.arguments[0], prefix, typed);
     else if (program->settings.argument_count)
         offer_parts(context, program->settings.arguments[0], kind, prefix, typed);
     memories_context_free(context);

@@ -87,6 +87,7 @@ enum colour screen_status_colour(const char *status)
         { "unavailable", COLOUR_RED }, { "failed", COLOUR_RED },      { "broken", COLOUR_RED },
         { "no", COLOUR_RED },          { "stopped", COLOUR_DIM },     { "deleted", COLOUR_DIM },
         { "valid", COLOUR_GREEN },     { "failing", COLOUR_YELLOW },  { "expired", COLOUR_RED },
+        { "succeeded", COLOUR_GREEN },
     };
     for (size_t i = 0; i < sizeof known / sizeof *known; i++)
         if (strcmp(known[i].status, status) == 0)

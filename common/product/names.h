@@ -9,7 +9,7 @@
 /* The verbs that the library has a function for, each between spaces. */
 #define LIBRARY_VERBS                                                                                                 \
     " action autoscale backup defragment delete deploy doctor env events exec export heal import interrupt list logs" \
-    " metrics plan plugins recover releases restart restore resume rollback rotate scale schema services show start"  \
-    " status stop update validate wait "
+    " metrics plan plugins recover releases restart restore resume rollback rotate run scale schema services show"    \
+    " start status stop update validate wait "
 
 #endif

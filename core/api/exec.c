@@ -15,6 +15,6 @@ char *memories_exec_command(memories_context *context, const char *id, const str
         return NULL;
     context_begin(context);
     AUTO_SESSION struct session *session = session_find(context, id, error);
-    AUTO_JSON json_object *result = session ? exec_describe(session, &options, error) : NULL;
+    AUTO_JSON json_object *result = session ? exec_describe(session, &options, EXEC_PROGRAM_VARIABLES, error) : NULL;
     return json_result(result, error);
 }

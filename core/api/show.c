@@ -19,6 +19,7 @@
 #include "core/status/addresses.h"
 #include "core/status/gateways.h"
 #include "core/status/inspect.h"
+#include "core/status/jobs.h"
 #include "core/status/members.h"
 #include "core/status/programs.h"
 #include "core/status/unattended.h"
@@ -194,6 +195,7 @@ static memories_cluster_status *status_of(memories_context *context, const char 
     AUTO_JSON json_object *status = resources ? ask_members(session, resources, INSPECT_UNITS | flags, error) : NULL;
     int failed = !status || service_tail_report(session, status, error) ||
                  given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
+                 jobs_report(session, resources, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
                     outcome_put_work(status, session->record) ||

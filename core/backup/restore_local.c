@@ -16,7 +16,11 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/bootstrap/shipment.h"
 #include "core/converge/run.h"
+
+/* A node starts no job while its data have AREA/kept, where node/scripts/node_data.sh keeps the former ones. */
+#define AREA "/.memories-restore"
 
 bool restore_is_here(const struct plugin *provider)
 {
@@ -133,6 +137,21 @@ static int unpack(struct session *session, const char *staged, memories_error **
     return failed;
 }
 
+static int hold_jobs(const char *path, memories_error **error)
+{
+    AUTO_FREE char *prepared = exchange_prepared(path);
+    AUTO_FREE char *area = prepared ? text_format("%s" AREA, prepared) : NULL;
+    AUTO_FREE char *mark = area ? text_format("%s/kept", area) : NULL;
+    int failed = mark ? directory_remove(area, error) : error_no_memory(error); /* a backup may have a link there */
+    return failed ? failed : directory_make(mark, 0755, error);
+}
+
+static int release_jobs(const char *path, memories_error **error)
+{
+    AUTO_FREE char *area = text_format("%s" AREA, path);
+    return !area ? error_no_memory(error) : access(area, F_OK) ? 0 : directory_remove(area, error);
+}
+
 /* Returns when the new data are on disk. After a failure nothing of them is left. */
 static int prepare(struct session *session, const struct backup_file *file, const char *token, memories_error **error)
 {
@@ -146,6 +165,8 @@ static int prepare(struct session *session, const struct backup_file *file, cons
     if (!failed)
         failed = restore_has_files(session->topology) ? unpack(session, staged, error)
                                                       : ask_topology(session, staged, token, error);
+    if (!failed && json_get(shipment_of(json_at(record_nodes(session->record), 0)), "jobs"))
+        failed = for_places(session, hold_jobs, error);
     if (!failed)
         failed = restore_local_sync(session, error);
     if (failed) {
@@ -226,6 +247,8 @@ static int end(struct session *session, memories_error **error)
 {
     bool is_new = json_get_string(pending_get(session->record, PENDING_RESTORING), "file");
     int failed = !is_new && restore_has_files(session->topology) ? set_aside(session, error) : 0;
+    if (!failed)
+        failed = for_places(session, release_jobs, error);
     return failed ? failed : for_places(session, exchange_end, error);
 }
 

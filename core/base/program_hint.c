@@ -24,6 +24,8 @@ static const struct function {
     { "plan", "deployment", "memories_plan_update" },
     { "rollback", "dry-run", "memories_plan_roll_back" },
     { "rollback", NULL, "memories_roll_back_to" },
+    { "run", "job", "memories_job_command" },
+    { "run", NULL, "memories_run_command" },
     { "services", NULL, "memories_services_get" },
     { "show", "audit", "memories_audit" },
     { "show", "reveal", "memories_secret" },

@@ -29,6 +29,7 @@ struct execution {
     const char *restart; /* the service that is restarted in place of a command, or NULL */
     const char *program; /* the service of the node's bootstrap whose variables the command gets, or NULL */
     enum exec_trust trust;
+    enum exec_variables variables;
 };
 
 static bool has(const struct execution *execution, uint32_t flag)
@@ -36,13 +37,17 @@ static bool has(const struct execution *execution, uint32_t flag)
     return execution->options->flags & flag;
 }
 
-static int add_command(struct execution *execution, const char *node)
+const char *const *exec_words(const struct memories_exec_options *options)
 {
     static const char *const shell[] = { "sh", "-c", SHELL, NULL };
-    const char *const *command = execution->options->command;
-    bool is_shipped = shipment_of(names_find(record_nodes(execution->session->record), node));
-    return execution->restart ? 0
-                              : login_add_words(execution->words, is_shipped, command && *command ? command : shell);
+    return options->command && *options->command ? options->command : shell;
+}
+
+static int add_command(struct execution *execution, const char *node)
+{
+    bool is_shipped = execution->variables == EXEC_PROGRAM_VARIABLES &&
+                      shipment_of(names_find(record_nodes(execution->session->record), node));
+    return execution->restart ? 0 : login_add_words(execution->words, is_shipped, exec_words(execution->options));
 }
 
 /* ---- In a container ---- */
@@ -249,11 +254,14 @@ int exec_check(struct session *session, memories_error **error)
     return program && !child_is_found(program) ? refuse_without(program, error) : 0;
 }
 
-json_object *exec_describe(struct session *session, const struct memories_exec_options *options, memories_error **error)
+json_object *exec_describe(struct session *session, const struct memories_exec_options *options,
+                           enum exec_variables variables, memories_error **error)
 {
     AUTO_JSON json_object *words = json_object_new_array();
     AUTO_JSON json_object *result = json_object_new_object();
-    struct execution execution = { .session = session, .options = options, .words = words, .result = result };
+    struct execution execution = {
+        .session = session, .options = options, .words = words, .result = result, .variables = variables
+    };
     int failed = execute(&execution, error);
     json_object_put(execution.resources);
     return failed ? NULL : STEAL(result);

@@ -35,8 +35,14 @@ int login_open(struct login *login, struct session *session, const struct node_c
 /* MEMORIES_UNSUPPORTED if it will be impossible to log in to the nodes, which need not exist yet. */
 int exec_check(struct session *session, memories_error **error);
 
+/* Which variables a command gets of a service that is shipped. */
+enum exec_variables { EXEC_PROGRAM_VARIABLES, EXEC_LAUNCHER_VARIABLES };
+
+/* The caller's command, or else a shell. */
+const char *const *exec_words(const struct memories_exec_options *options);
+
 /* The result of memories_exec_command. New reference. */
 json_object *exec_describe(struct session *session, const struct memories_exec_options *options,
-                           memories_error **error);
+                           enum exec_variables variables, memories_error **error);
 
 #endif

@@ -60,7 +60,7 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
     if (!url || !place || !identity.ca_certificate)
         return error_no_memory(error);
     request.size = sizeof request;
-    request.timeout_ms = answer_limit_ms(session);
+    request.timeout_ms = receiver->timeout_ms ? receiver->timeout_ms : answer_limit_ms(session);
     request.max_response_bytes = 32 << 20;
     request.url = url;
     request.connect_to = place;

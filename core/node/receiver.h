@@ -10,7 +10,8 @@ struct receiver {
     const char *address; /* at which this machine reaches it */
     int port;
     const struct shipper *shipper;
-    bool is_quiet; /* no events tell of its transfers */
+    bool is_quiet;       /* no events tell of its transfers */
+    uint32_t timeout_ms; /* for an answer; 0: as long as a shipment may need */
 };
 
 /* Offers the node this release's updater and its settings once, and sends the bundles that it asks for. *answer: as
@@ -19,7 +20,7 @@ struct receiver {
 int receiver_offer(const struct receiver *receiver, json_object *settings, json_object **answer,
                    memories_error **error);
 
-/* order: "drain", "serve" or "hold/SERVICE", for the node's gateway. *answer: a new reference. */
+/* order: "drain", "serve" or "hold/SERVICE", for the node's gateway; or "jobs". *answer: a new reference. */
 int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error);
 
 #endif

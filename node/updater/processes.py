@@ -195,20 +195,27 @@ def start_database(wanted: dict[str, Any]) -> None:
         raise Refusal(422, "the database does not start", output=database_output())
 
 
-def run(what: str, command: list[str], timeout_s: float, directory: str = DATA, environment: Any = None,
-        service: str = "", on_note: Callable[[str], None] = lambda text: None) -> None:
-    """Runs a command as root, or in the place of a service. Its output goes to the receiver's log.
-
-    on_note gets what it says of its progress, as node/scripts/install_haproxy.sh does.
-    """
+def in_place_of(service: str) -> tuple[dict[str, Any], dict[str, str]]:
+    """The options for Popen, and the basic variables, of a command under this service's account; "" is root."""
     options: dict[str, Any] = {}
-    variables, output = {**os.environ, **DEFAULTS}, b""
+    variables = {**os.environ, **DEFAULTS}
     if account := accounts.get(service):
         options = {"user": account.pw_uid, "group": account.pw_gid, "umask": 2 if owners()[1:] else -1,
                    "extra_groups": groups_of(account)}
         variables.update(USER=account.pw_name, LOGNAME=account.pw_name, HOME=DATA)
     elif accounts and not service:  # Root must not read its dot files from a directory of the services.
         variables["HOME"] = os.path.abspath("incoming")
+    return options, variables
+
+
+def run(what: str, command: list[str], timeout_s: float, directory: str = DATA, environment: Any = None,
+        service: str = "", on_note: Callable[[str], None] = lambda text: None) -> None:
+    """Runs a command as root, or in the place of a service. Its output goes to the receiver's log.
+
+    on_note gets what it says of its progress, as node/scripts/install_haproxy.sh does.
+    """
+    options, variables = in_place_of(service)
+    output = b""
     try:
         child = subprocess.Popen(command, cwd=directory, env={**variables, **(environment or {})}, bufsize=0,
                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True, **options)

@@ -6,6 +6,7 @@ from typing import IO, Any
 
 from .accounts import find_accounts
 from .gateway import drain, end_drain, hold
+from .jobs import keep_timetable, listen_for_runners, report_jobs
 from .node import require, spawn, state
 from .processes import listen_for_launchers
 from .release import data_lack_release
@@ -41,6 +42,8 @@ def handle(request: str, body: IO[bytes]) -> Any:
         if request.startswith("PUT /v1/hold/"):
             hold([request.partition("/hold/")[2]])
             return 200, {}
+        if request == "PUT /v1/jobs":
+            return 200, report_jobs()
         if request == "POST /v1/objects":
             receive_objects(body)
             return 200, {}
@@ -64,7 +67,9 @@ def tidy_regularly() -> None:
 find_accounts()
 resume()
 listen_for_launchers()
+listen_for_runners()
 tidy()
 spawn(tidy_regularly)
 if data_lack_release(state["settings"]) and job_lock.acquire():
     spawn(catch_up)
+spawn(keep_timetable, job_lock)

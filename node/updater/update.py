@@ -11,6 +11,7 @@ from typing import Any
 from .accounts import find_accounts, give_data, owners
 from .files import put_files
 from .gateway import end_drain, hold, prepare_certificates, prepare_control
+from .jobs import check_jobs, timetable_news
 from .node import APP, DATA, GATEWAY, TREES, Refusal, digest_of, load, remember, remove, spawn, state, warnings
 from .plan import (bundles_of, check_programs, check_start, directory_of, expand, files_of, programs_of, trees_of,
                    version_of)
@@ -121,6 +122,7 @@ def apply(settings: Any) -> dict[str, Any]:
         put_files(files_before_switch(settings, former))
         check_programs(settings, may_lack=bool(settings.get("commands")))  # A command may make it, as pip does.
         run_commands(settings)
+        check_jobs(settings)
         check_programs(settings, may_lack=False)
         started = migrate(settings, occasion)
         wanted = programs_of(settings)
@@ -167,6 +169,7 @@ def work(this: dict[str, Any]) -> None:
             tidy()
             forget_removed_trees()
     job_lock.release()
+    timetable_news.set()
 
 
 def refusal(error: Exception) -> tuple[int, dict[str, Any]]:

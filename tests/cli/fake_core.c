@@ -788,6 +788,18 @@ char *memories_exec_command(memories_context *context, const char *id, const str
     return text;
 }
 
+char *memories_run_command(memories_context *context, const char *id, const struct memories_exec_options *options,
+                           memories_error **error)
+{
+    return memories_exec_command(context, id, options, error);
+}
+
+char *memories_job_command(memories_context *context, const char *id, const char *job, memories_error **error)
+{
+    const struct memories_exec_options options = { .command = (const char *const[]){ "echo", job, NULL } };
+    return memories_exec_command(context, id, &options, error);
+}
+
 memories_cluster_status *memories_verify(memories_context *context, const char *id, memories_error **error)
 {
     return memories_status(context, id, error);

@@ -3,6 +3,7 @@
 #define TESTS_CLI_FAKE_CORE_H
 
 #include <memories/memories.h>
+#include <memories/run.h>
 #include <stdatomic.h>
 
 struct memories_context {

@@ -394,6 +394,18 @@ except MemoriesError as error:
         with self.assertRaisesRegex(ValueError, "no program"):
             manager.get_exec_command("entered", [])
 
+    def test_commands_and_jobs_of_an_application(self):
+        jobs = {"greet": {"at": "0 0 29 2 *", "command": "printenv WORD"}}
+        workload = {"command": ["sleep", "infinity"], "environment": {"WORD": "hello"}, "jobs": jobs}
+        manager = DeploymentManager()
+        manager.deploy("standalone", "local", {"workload": workload, "isolation": "process"}, name="timed")
+        self.addCleanup(manager.delete_deployment, "timed", wait=True)
+        timed = Deployment(deployment_id="timed")
+        run = timed.run_in_release(["sh", "-c", "cat; echo $WORD; exit 3"], input=b"say ", capture_output=True)
+        self.assertEqual((run.returncode, run.stdout), (3, b"say hello\n"))
+        self.assertEqual(timed.run_job("greet", capture_output=True, check=True).stdout, b"hello\n")
+        self.assertRaises(NotFound, timed.run_job, "other")
+
     def test_a_provider_is_tried(self):
         manager = DeploymentManager()
         offer = manager.try_provider("local", {"isolation": "process"}, dry_run=True)

@@ -7,7 +7,7 @@ import { makeEvents, makeReleases } from "./events.js";
 import { followLogs, offerNodes, resetLogs } from "./logs.js";
 import { describeWork, makeAge, makeDetail, makeError, makeNotices, makeStatus, makeTable, nameOf, patch, toneOf }
     from "./parts.js";
-import { describeBytes, describeDate, describePercent } from "./words.js";
+import { describeBytes, describeDate, describeDayAndMinute, describePercent } from "./words.js";
 
 // The agent asks a cloud less often, whatever pages do.
 const PAUSE_MS = { board: 2000, events: 2000, releases: 30000, services: 5000, metrics: 10000 };
@@ -84,6 +84,16 @@ function showSites(sites) {
         site.valid_until && describeDate(Date.parse(site.valid_until))])));
 }
 
+function showJobs(jobs) {
+    const when = time => time && describeDayAndMinute(Date.parse(time));
+    $("jobs").parentElement.hidden = !jobs;
+    patch($("jobs"), jobs && makeTable(["Name", "State", "Last run", "Next run"], jobs.map(({ last, ...job }) => [
+        [job.name, makeDetail(`${job.at} (${job.time_zone})`)],
+        [job.state, makeDetail(job.running_since && `since ${when(job.running_since)}`)],
+        last && [makeStatus(last.result), makeDetail(when(last.started)), makeDetail(last.message)],
+        when(job.next)])));
+}
+
 function makeBackup(state, nowMs) {
     const { last_ms: lastMs, last_file: file, last_bytes: bytes, proven_ms: provenMs, copied_ms: copiedMs } = state;
     if (!lastMs)
@@ -107,6 +117,7 @@ function showBoard({ deployment, incidents, host, now_ms: nowMs }) {
     patch($("backup"), makeBackup(deployment.duties.backup ?? {}, nowMs));
     showNodes(deployment);
     showSites(deployment.seen?.sites);
+    showJobs(deployment.seen?.jobs);
     if (deployment.seen?.members)
         offerNodes(deployment.seen.members.map(({ name }) => name));
     $("span").querySelector("[value='10m']").hidden = !deployment.is_cheap; // a cloud would have two points

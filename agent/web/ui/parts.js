@@ -5,7 +5,7 @@ import { describeAge, describeMoment, sentence } from "./words.js";
 
 const NOTICES_MAX = 8;
 const TONES = {
-    good: ["running", "healthy", "current", "valid"],
+    good: ["running", "healthy", "succeeded", "current", "valid"],
     bad: ["degraded", "unavailable", "unreachable", "failed", "interrupted", "unknown", "unhealthy", "full",
           "expired", "failing"],
     idle: ["stopped", "deleted"],

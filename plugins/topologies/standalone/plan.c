@@ -8,6 +8,7 @@
 #include "plugins/topologies/standalone/build.h"
 #include "plugins/topologies/standalone/database.h"
 #include "plugins/topologies/standalone/forms.h"
+#include "plugins/topologies/standalone/jobs.h"
 #include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/site_name.h"
@@ -315,6 +316,9 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
     if (code)
         return code;
     add_health(&wish);
+    code = jobs_plan(&spec, wish.workload, bootstrap);
+    if (code)
+        return code;
     code = balancer_is_wanted(&spec) ? balancing_plan(&spec, bootstrap, !wish.workload) : MEMORIES_OK;
     if (code)
         return code;

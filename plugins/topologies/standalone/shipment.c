@@ -14,7 +14,8 @@ bool shipment_is_wanted(json_object *workload)
     for (size_t i = 0; i < json_count(files); i++)
         if (json_get(json_at(files, i), "source"))
             return true;
-    return json_get(workload, "directory") || json_get(workload, "database") || json_get(workload, "release");
+    return json_get(workload, "directory") || json_get(workload, "database") || json_get(workload, "release") ||
+           json_get(workload, "jobs");
 }
 
 int32_t shipment_check(struct spec *spec, json_object *workload, const int *ports, size_t port_count)
@@ -55,7 +56,7 @@ static bool names_directory(json_object *value)
 
 int32_t shipment_check_directory(struct spec *spec, json_object *workload)
 {
-    static const char *const keys[] = { "command", "environment", "services", "files", "commands", "release" };
+    static const char *const keys[] = { "command", "environment", "services", "files", "commands", "release", "jobs" };
     for (size_t i = 0; !json_get(workload, "directory") && i < sizeof keys / sizeof *keys; i++)
         if (names_directory(json_get(workload, keys[i])))
             return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.%s", keys[i]),
@@ -93,7 +94,7 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
         spec->failed |= json_set(shipment, "directory", json_ref(directory));
     if (json_get(workload, "release"))
         spec->failed |= add_release(shipment, workload, find_application(services));
-    if (directory && !names_directory(bootstrap))
+    if (directory && !json_get(workload, "jobs") && !names_directory(bootstrap))
         spec_warn(spec, "workload.directory is brought to the node, but nothing uses it: %%p stands for its place "
                         "there, as in command: [\"%%p/server\"]");
     spec_limit_certificate(spec);

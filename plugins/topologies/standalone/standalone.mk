@@ -7,6 +7,8 @@ plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/forms.c plugins/topologies/standalone/forms.h \
 	plugins/topologies/standalone/shell_line.c plugins/topologies/standalone/shell_line.h \
 	plugins/topologies/standalone/plan.c plugins/topologies/standalone/shipment.c plugins/topologies/standalone/shipment.h \
+	plugins/topologies/standalone/cron.c plugins/topologies/standalone/cron.h \
+	plugins/topologies/standalone/jobs.c plugins/topologies/standalone/jobs.h \
 	plugins/topologies/standalone/standalone.c \
 	plugins/topologies/standalone/standalone.h \
 	plugins/topologies/standalone/status.c \

@@ -127,6 +127,18 @@ wait_until 60 is_cleared
 agent_stop
 [ -s "$MEMORIES_STATE_DIR/memories.key" ] || fail "the key is gone"
 
+echo "the jobs of a replica are paused"
+cat >"$test_dir/workload" <<END
+[ ! -e colour ] || grep -o '"paused": [a-z]*' "\$1/shipping/private/state.json" >$test_dir/seen
+exec sleep infinity
+END
+deploy_one "exec sh $test_dir/workload %c" "prove_isolation: process" --set 'workload.jobs.mail={at: "@yearly", command: "true"}'
+on_day 0
+await_proof 1
+equal "$(cat "$test_dir/seen")" '"paused": true'
+agent_stop
+expect 0 memories delete one
+
 [ "$(cat /proc/self/setgroups)" = allow ] && command -v nft >/dev/null || exit 0
 echo "unless it is told otherwise, a workload's replica has a network of its own, and joins nobody"
 cat >"$test_dir/workload" <<END

@@ -2,5 +2,7 @@
 sanitized_tests += %D%/cloud.sh %D%/versions.sh
 plain_tests += %D%/guide.sh %D%/receiver.sh
 plain_tests += %D%/languages.sh %D%/versions_seeded.sh
+sanitized_tests += %D%/jobs.sh
+EXTRA_DIST += %D%/test_jobs.py
 check_DATA += node/receiver.py node/updater.py
 EXTRA_DIST += %D%/receiver_node.py %D%/test_receiver.py %D%/versions.py

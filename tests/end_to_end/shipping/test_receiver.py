@@ -17,6 +17,7 @@ from pathlib import Path
 from unittest import mock
 
 from receiver_node import PYTHON, RECEIVER, UPDATER, Bundle, Node, has_ended, sha256, wait_until
+from test_jobs import Runs, Times  # noqa: F401
 
 LARGE = bytes(range(256)) * 1200  # large enough to be shared among the trees of root's programs
 

@@ -1,5 +1,6 @@
 # The provider ssh, on booted hosts.
 system_tests += %D%/firewall.sh
+system_tests += %D%/jobs_booted.sh
 system_tests += %D%/kit.sh
 system_tests += %D%/life.sh
 system_tests += %D%/metrics.sh

@@ -285,6 +285,8 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_metrics_json": _TEXT,
     "memories_metrics_free": _FREE,
     "memories_exec_command": (c_void_p, [c_void_p, c_char_p, POINTER(ExecOptions), _ERROR]),
+    "memories_run_command": (c_void_p, [c_void_p, c_char_p, POINTER(ExecOptions), _ERROR]),
+    "memories_job_command": (c_void_p, [c_void_p, c_char_p, c_char_p, _ERROR]),
     "memories_events": (c_int, [c_void_p, c_char_p, c_uint32, c_int, DocumentFunction, c_void_p, _ERROR]),
     "memories_logs": (c_int, [c_void_p, c_char_p, c_char_p, c_uint32, c_int, LogFunction, c_void_p, _ERROR]),
     "memories_log_lines": (c_int, [c_void_p, c_char_p, POINTER(LogOptions), LogLineFunction, c_void_p, _ERROR]),

@@ -47,6 +47,8 @@ METHODS = {
     "rollback": "roll_back_to_release",
     "rollback --dry-run": "plan_roll_back",
     "rotate": "rotate_deployment",
+    "run": "run_in_release",
+    "run --job": "run_job",
     "scale": "scale_deployment",
     "schema": "get_schema",
     "services": "get_services",

@@ -455,6 +455,16 @@ class Deployment:
         """Runs those words. options: those of subprocess.run."""
         return self.manager.run_command(self.id, command, node=node, service=service, tty=tty, **options)
 
+    def run_in_release(
+        self, command: Iterable[Path], *, service: Optional[str] = None, tty: bool = False, **options: Any
+    ) -> "subprocess.CompletedProcess[Any]":
+        """Runs a program with the directory, the account and the variables of the application."""
+        return self.manager.run_in_release(self.id, command, service=service, tty=tty, **options)
+
+    def run_job(self, job: str, **options: Any) -> "subprocess.CompletedProcess[Any]":
+        """Runs a job of workload.jobs now, and waits for it."""
+        return self.manager.run_job(self.id, job, **options)
+
 
 def _own(config: Config) -> Config:
     """A copy of a mapping, or the path of a file, which stays right when the working directory changes."""

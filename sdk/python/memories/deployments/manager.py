@@ -346,11 +346,7 @@ class DeploymentManager:
         """How a program is run on a node, or in a container of a service: the words for subprocess, which gets its
         output and exit code, and gives it the input. Without a node it is the first that runs. tty: the input is a
         terminal."""
-        words: List[Path] = [command] if isinstance(command, (str, os.PathLike)) else list(command)
-        if not words:
-            raise ValueError("there is no program in the command")
-        flags = EXEC_INPUT | (EXEC_TERMINAL if tty else 0)
-        options = options_of(ExecOptions, flags, encode(node), encode(service), strings(words))
+        options = _exec_options(command, node, service, tty)
         found: List[str] = self._ask("exec_command", encode(deployment), options)["command"]
         return found
 
@@ -367,9 +363,25 @@ class DeploymentManager:
         """Runs the words of get_exec_command. options: those of subprocess.run, such as input, capture_output, check.
         Without `input`, `stdin` or `tty` the program reads nothing."""
         words = self.get_exec_command(deployment, command, node=node, service=service, tty=tty)
-        if not tty and options.get("input") is None:
-            options.setdefault("stdin", subprocess.DEVNULL)
-        return subprocess.run(words, **options)
+        return _run_words(words, tty, options)
+
+    def run_in_release(
+        self,
+        deployment: str,
+        command: Iterable[Path],
+        *,
+        service: Optional[str] = None,
+        tty: bool = False,
+        **options: Any,
+    ) -> "subprocess.CompletedProcess[Any]":
+        """As run_command, but in the directory of the present release, with the account and the variables of the
+        application, or of this service."""
+        words = self._ask("run_command", encode(deployment), _exec_options(command, None, service, tty))["command"]
+        return _run_words(words, tty, options)
+
+    def run_job(self, deployment: str, job: str, **options: Any) -> "subprocess.CompletedProcess[Any]":
+        """Runs a job of workload.jobs now, and waits for it. options: those of subprocess.run."""
+        return _run_words(self._ask("job_command", encode(deployment), encode(job))["command"], False, options)
 
     # ---- Plans ----
 
@@ -860,3 +872,17 @@ def _release_number(release: Optional[int]) -> int:
     if release is not None and not 0 < release < 2**32:
         raise ValueError(f"{release} is not the number of a release")
     return release or 0
+
+
+def _exec_options(command: Iterable[Path], node: Optional[str], service: Optional[str], tty: bool) -> Any:
+    words: List[Path] = [command] if isinstance(command, (str, os.PathLike)) else list(command)
+    if not words:
+        raise ValueError("there is no program in the command")
+    flags = EXEC_INPUT | (EXEC_TERMINAL if tty else 0)
+    return options_of(ExecOptions, flags, encode(node), encode(service), strings(words))
+
+
+def _run_words(words: List[str], tty: bool, options: Dict[str, Any]) -> "subprocess.CompletedProcess[Any]":
+    if not tty and options.get("input") is None:
+        options.setdefault("stdin", subprocess.DEVNULL)
+    return subprocess.run(words, **options)

@@ -1,0 +1,229 @@
+"""`updater.py run REQUEST`: the process around a job, or around a command of `memories run`.
+
+It is root's, and starts in %c/shipping/private. jobs.py tells it the account, the directory and the variables. As a
+process of its own it outlives a change of the updater. It comes first in the script, whose rest it never reaches.
+
+REQUEST is JSON: {"job"}, or {"command", "service", "terminal"}.
+"""
+import fcntl
+import json
+import os
+import select
+import signal
+import socket
+import subprocess
+import sys
+import termios
+import threading
+import time
+import tty
+from contextlib import ExitStack, suppress
+from typing import Any, Callable
+
+RUN_SOCKET = "run.socket"
+RUN_REFUSED = 125  # The exit codes are those of timeout(1).
+RUN_TIMED_OUT = 124
+RUN_GRACE_S = 10  # between SIGTERM and SIGKILL
+RECEIVER_AWAY_S = 60  # After that the node counts as stopped.
+JOB_RECORD_BYTES = 512
+JOB_LINE_BYTES = 4000  # A pipe does not mix writes of this size.
+
+
+def read_job_record(descriptor: int) -> Any:
+    """{"started_ms": of a run that has not noted its end, "last": the result of the one before}"""
+    with suppress(ValueError):
+        return json.loads(os.pread(descriptor, JOB_RECORD_BYTES, 0))
+    return {}
+
+
+def write_job_record(descriptor: int, record: Any) -> None:
+    """In place, since the file is also the job's lock. That works on a full disk too."""
+    with suppress(OSError):
+        os.pwrite(descriptor, json.dumps(record).encode().ljust(JOB_RECORD_BYTES), 0)
+        os.fsync(descriptor)
+
+
+def write_fully(descriptor: int, block: bytes) -> None:
+    with suppress(OSError):
+        while block:
+            select.select([], [descriptor], [])
+            block = block[os.write(descriptor, block):]
+
+
+def has_hung_up(descriptor: int) -> bool:
+    poll = select.poll()
+    poll.register(descriptor, 0)
+    return bool(poll.poll(0))
+
+
+class Runner:
+    """order: see order_for in jobs.py. log, record: descriptors that only a job has."""
+
+    def __init__(self, order: Any, receiver: socket.socket, log: int = -1, record: int = -1) -> None:
+        self.order, self.receiver, self.log, self.record = order, receiver, log, record
+        self.relays: list[threading.Thread] = []
+        self.receiver_seen = time.monotonic()
+        self.ending = ""  # why this process has ended the command
+        self.is_late = False
+
+    def to_log(self, line: bytes) -> None:
+        if self.log >= 0:
+            write_fully(self.log, b"job %s: %s\n" % (self.order["job"].encode(), line.rstrip(b"\n")))
+
+    def relay(self, take: Callable[[], bytes], target: int) -> threading.Thread:
+        """In a thread, so that a reader who stalls can't suspend the time limit."""
+        def copy() -> None:
+            with suppress(OSError):
+                while block := take():
+                    self.to_log(block)
+                    write_fully(target, block)
+
+        thread = threading.Thread(target=copy, daemon=True)
+        thread.start()
+        return thread
+
+    def open_logged(self, target: int, until_started: ExitStack) -> int:
+        source, end = os.pipe()
+        until_started.callback(os.close, end)
+        lines = open(source, "rb")
+        self.relays.append(self.relay(lambda: lines.readline(JOB_LINE_BYTES), target))
+        return end
+
+    def open_terminal(self, until_started: ExitStack, until_ended: ExitStack) -> tuple[int, int]:
+        """The command gets a terminal of its own: on the caller's, its account could type commands for root."""
+        master, slave = os.openpty()
+        until_started.callback(os.close, slave)
+        os.fchown(slave, self.order["account"].get("user", -1), -1)
+
+        def resize(*_: Any) -> None:
+            with suppress(OSError):
+                fcntl.ioctl(master, termios.TIOCSWINSZ, fcntl.ioctl(0, termios.TIOCGWINSZ, bytes(8)))
+
+        resize()
+        signal.signal(signal.SIGWINCH, resize)
+        modes = termios.tcgetattr(0)
+        termios.tcsetattr(slave, termios.TCSANOW, modes)
+        until_ended.enter_context(suppress(termios.error))  # The caller's terminal may be gone by then.
+        until_ended.callback(termios.tcsetattr, 0, termios.TCSADRAIN, modes)
+        tty.setraw(0, termios.TCSANOW)
+        return master, slave
+
+    def start(self, until_ended: ExitStack) -> Any:
+        order, master = self.order, -1
+        options = dict(order["account"])
+        with ExitStack() as until_started:
+            if order["job"]:
+                options.update(stdin=subprocess.DEVNULL, stdout=self.open_logged(1, until_started),
+                               stderr=self.open_logged(2, until_started))
+            elif order["terminal"] and os.isatty(0):
+                master, slave = self.open_terminal(until_started, until_ended)
+                order["environment"]["TERM"] = os.environ.get("TERM", "dumb")
+                options.update(stdin=slave, stdout=slave, stderr=slave,
+                               preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
+            child = subprocess.Popen(order["command"], cwd=order["directory"], env=order["environment"],
+                                     start_new_session=True, **options)
+        if master >= 0:
+            self.relay(lambda: os.read(0, 4096), master)
+            self.relays.append(self.relay(lambda: os.read(master, 4096), 1))
+        return child
+
+    def guard(self, pid: int) -> Any:
+        """A process that kills the command's group when this one ends, however. It holds a job's lock until then."""
+        return subprocess.Popen(["/bin/sh", "-c", f"trap '' HUP INT TERM; read line; kill -s KILL -- -{pid}"],
+                                stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+                                start_new_session=True, pass_fds=[self.record] if self.record >= 0 else [])
+
+    def is_node_stopped(self) -> bool:
+        """What came by a login is in no unit, so systemd does not stop it with the services."""
+        if has_hung_up(self.receiver.fileno()):
+            self.receiver.close()
+            self.receiver = socket.socket(socket.AF_UNIX)
+            self.receiver.connect_ex(RUN_SOCKET)
+        else:
+            self.receiver_seen = time.monotonic()
+        return os.path.exists(self.order["held"]) or time.monotonic() > self.receiver_seen + RECEIVER_AWAY_S
+
+    def reason_to_end(self, elapsed_s: float) -> str:
+        self.is_late = 0 < self.order["timeout_s"] < elapsed_s
+        if self.is_late:
+            return f"did not end within {self.order['timeout_s']} s"
+        if has_hung_up(1) and has_hung_up(2):  # Without a terminal, this is all that sshd tells of a client's end.
+            return "was ended because its caller is gone"
+        return "was ended because the node's services were stopped" if self.is_node_stopped() else ""
+
+    def watch(self, pid: int, signals: int) -> None:
+        """Returns when the process has ended. It is not reaped, so no other group can get its number."""
+        began, kill_at = time.monotonic(), float("inf")
+        while not os.waitid(os.P_PID, pid, os.WEXITED | os.WNOHANG | os.WNOWAIT):
+            now = time.monotonic()
+            if now > kill_at:
+                os.killpg(pid, signal.SIGKILL)
+            elif not self.ending and (reason := self.reason_to_end(now - began)):
+                self.ending, kill_at = reason, now + RUN_GRACE_S
+                os.killpg(pid, signal.SIGTERM)
+            if select.select([signals], [], [], 0.2)[0]:
+                for number in set(os.read(signals, 64)) - {signal.SIGCHLD, signal.SIGWINCH}:
+                    os.killpg(pid, number)
+
+    def execute(self) -> tuple[int, str]:
+        """The exit code, and what has gone wrong."""
+        signals, wakeup = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+        signal.set_wakeup_fd(wakeup)
+        for number in signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM, signal.SIGCHLD:
+            signal.signal(number, lambda *_: None)
+        with ExitStack() as until_ended:
+            try:
+                child = self.start(until_ended)
+            except OSError as error:
+                self.ending = f"could not be started: {error.strerror}: {ascii(error.filename)[:100]}"
+                return 127 if isinstance(error, FileNotFoundError) else 126, self.ending
+            with child, self.guard(child.pid):
+                self.watch(child.pid, signals)
+            for relay in self.relays:
+                relay.join(RUN_GRACE_S)  # A daemon that has left the group may keep the output open.
+        code = child.returncode
+        if self.ending:
+            return RUN_TIMED_OUT if self.is_late else 128 + signal.SIGTERM, self.ending
+        if code < 0:
+            return 128 - code, f"ended with signal {-code}"
+        return code, f"failed with exit code {code}" if code else ""
+
+    def execute_job(self) -> int:
+        self.to_log(b"started")
+        started_ms, began = read_job_record(self.record).get("started_ms"), time.monotonic()
+        code, problem = self.execute()
+        last = {"result": "failed" if code else "succeeded", "started_ms": started_ms, "exit_code": code,
+                "duration_ms": int((time.monotonic() - began) * 1000), **({"message": problem} if code else {})}
+        self.to_log((problem or "succeeded").encode())
+        write_job_record(self.record, {"last": last})
+        fcntl.flock(self.record, fcntl.LOCK_UN)
+        return code
+
+
+def ask_for_order(receiver: socket.socket, request: str) -> tuple[Any, list[int]]:
+    try:
+        receiver.connect(RUN_SOCKET)
+        receiver.sendall(json.dumps(json.loads(request)).encode() + b"\n")
+        descriptors = socket.recv_fds(receiver, 1, 2)[1]
+        with receiver.makefile("rb") as answer:
+            return json.loads(answer.readline()), descriptors
+    except (OSError, ValueError):
+        return {"message": "the node's receiver does not answer; a backup or a restore may have stopped it"}, []
+
+
+def run_as_requested(request: str) -> int:
+    os.umask(0o22)
+    receiver = socket.socket(socket.AF_UNIX)
+    order, descriptors = ask_for_order(receiver, request)
+    if "message" in order:
+        write_fully(2, f"memories: {order['message']}\n".encode(errors="replace"))
+        return RUN_REFUSED
+    runner = Runner(order, receiver, *descriptors)
+    code = runner.execute_job() if order["job"] else runner.execute()[0]
+    if runner.ending:
+        write_fully(2, f"memories: the {'job' if order['job'] else 'command'} {runner.ending}\n".encode())
+    return code
+
+
+if sys.argv[1] == "run":
+    os._exit(run_as_requested(sys.argv[2]))  # Relays may still be reading.

@@ -1,0 +1,52 @@
+/* jobs.c - the commands that a workload's node runs at set times, see jobs.h */
+#include "plugins/topologies/standalone/jobs.h"
+
+#include "common/base/json.h"
+#include "plugins/topologies/standalone/cron.h"
+#include "plugins/topologies/standalone/forms.h"
+
+#define TIMEOUT_S 3600
+#define CATCH_UP_S 3600
+#define START_PERIOD_S 10
+
+static const char *key_of(struct spec *spec, const char *job, const char *member)
+{
+    return plugin_format(spec->call, "config.workload.jobs.%s.%s", job, member);
+}
+
+static int32_t read_job(struct spec *spec, const char *name, json_object *asked, json_object *services,
+                        json_object *job)
+{
+    static const char *const kept[] = { "at", "service", NULL };
+    const char *service = json_get_string(asked, "service"), *zone = json_get_string(asked, "time_zone");
+    if (service && !json_find(services, "name", service))
+        return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, name, "service"),
+                           "name one of workload.services, or leave it out", "there is no service \"%s\"", service);
+    int32_t code = command_check(spec, json_get(asked, "command"), key_of(spec, name, "command"));
+    if (code)
+        return code;
+    json_object *schedule = json_set_new_object(job, "schedule");
+    spec->failed |= json_set_string(job, "name", name) || json_take_members(job, asked, kept) ||
+                    json_set_new(job, "command", command_of(spec, json_get(asked, "command"))) ||
+                    json_set_int(job, "timeout_s", json_get_int(asked, "timeout_s", TIMEOUT_S)) ||
+                    json_set_int(job, "catch_up_s", json_get_int(asked, "catch_up_s", CATCH_UP_S)) ||
+                    json_set_string(schedule, "time_zone", zone ? zone : "UTC");
+    return cron_read(spec->call, json_get_string(asked, "at"), key_of(spec, name, "at"), schedule);
+}
+
+int32_t jobs_plan(struct spec *spec, json_object *workload, json_object *bootstrap)
+{
+    json_object *all = json_get_object(workload, "jobs"), *shipment = json_get(bootstrap, "shipment");
+    if (!all)
+        return MEMORIES_OK;
+    json_object *jobs = json_set_new_array(shipment, "jobs"), *health = json_get(workload, "health");
+    spec->failed |= json_set_int(shipment, "jobs_wait_s", json_get_int(health, "start_period_s", START_PERIOD_S));
+    json_each_member(all, name, asked) {
+        json_object *job = json_add_new_object(jobs);
+        spec->failed |= json_set_bool(job, "paused", json_get_bool(workload, "jobs_paused", false));
+        int32_t code = read_job(spec, name, asked, json_get(bootstrap, "services"), job);
+        if (code)
+            return code;
+    }
+    return MEMORIES_OK;
+}
