@@ -177,6 +177,21 @@ static void write_port_frontend(struct buffer *text, const struct blueprint *blu
                   mode_name(route_has_mode(route, MODE_HTTP) ? MODE_HTTP : MODE_TCP), route->id);
 }
 
+/* Events in answer to a POST are one result in pieces: they end, and their client can't ask for them again. */
+static void write_stream_rules(struct buffer *text)
+{
+    buffer_add(text, "    http-response set-var(txn.server) srv_name\n"
+                     "    http-response track-sc0 be_name,concat(/,txn.server) table " STREAMS_TABLE
+                     " if { status 101 } || { method GET } { res.hdr(content-type) -i -m beg text/event-stream }\n");
+}
+
+static void write_streams_table(struct buffer *text)
+{
+    buffer_printf(text,
+                  "\nbackend " STREAMS_TABLE "\n    stick-table type string len %d size %lu expire 1m store conn_cur\n",
+                  SERVER_PATH_BYTES, CONNECTIONS_MAX);
+}
+
 /* Each request gets a connection of its own. On one that was kept, nobody could tell whether the target had closed it
  * before a request or died of it, and the request could not be sent again. */
 static void write_http_rules(struct buffer *text, const struct ingress_route *route)
@@ -186,6 +201,7 @@ static void write_http_rules(struct buffer *text, const struct ingress_route *ro
                      "    retry-on conn-failure empty-response\n"
                      "    http-request disable-l7-retry unless { method GET HEAD OPTIONS }\n");
     forwarding_write_rules(text);
+    write_stream_rules(text);
     buffer_printf(text,
                   "    http-request set-header X-Forwarded-Proto %s\n"
                   "    http-request set-header X-Forwarded-Port %u\n",
@@ -265,6 +281,7 @@ void ingress_write_configuration(struct buffer *text, const struct blueprint *bl
     write_global(text, blueprint);
     write_defaults(text, settings);
     placeholder_write_common(text);
+    write_streams_table(text);
     if (settings->fallback_authority)
         write_authority(text);
     if (settings->sites.https_port)

@@ -11,10 +11,12 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/text.h"
 #include "common/service/support/failure.h"
 #include "common/service/support/local_socket.h"
 #include "node/ingress/log.h"
 
+#define CHECK_WAIT_MS 10000
 #define HOLD_WAIT_MS 30000
 #define HOLD_WAIT_SHARE 3          /* at most hold_s divided by this: those who wait need the rest for the restart */
 #define HOLD_WAIT_FOR_TCP_MS 10000 /* such a connection may well be idle */
@@ -88,19 +90,39 @@ static bool is_drain(const char *command, int64_t *drain_ms)
     return true;
 }
 
+/* Whether the command is these words and a port. */
+static bool is_about_port(const char *command, const char *words, unsigned *port)
+{
+    if (!text_begins_with(command, words))
+        return false;
+    const char *digits = command + strlen(words);
+    unsigned long number = strtoul(digits, NULL, 10);
+    if (digits[strspn(digits, "0123456789")] || !number || number > UINT16_MAX)
+        return false;
+    *port = (unsigned)number;
+    return true;
+}
+
 static void obey(struct control_client *client, const char *command, struct phase *phase)
 {
     client->owes = OWES_PHASE;
+    client->asked_ms = clock_monotonic_ms();
+    client->quiet_since_ms = 0;
     if (is_drain(command, &phase->drain_ms)) {
         phase_drain(phase);
     } else if (!strcmp(command, "serve")) {
         phase_serve(phase);
     } else if (!strcmp(command, "hold")) {
         ingress_log("holds the requests to its targets");
-        *client =
-            (struct control_client){ client->fd, .holds = true, .owes = OWES_HELD, .asked_ms = clock_monotonic_ms() };
+        client->holds = true;
+        client->port = ANY_PORT;
+        client->owes = OWES_HELD;
+    } else if (is_about_port(command, "await ", &client->port)) {
+        client->owes = OWES_WORKING;
+    } else if (is_about_port(command, "retire ", &client->port)) {
+        client->owes = OWES_RETIRED;
     } else {
-        reply(client, "error: expected hold, drain or serve");
+        reply(client, "error: expected hold, drain, serve, await PORT or retire PORT");
     }
 }
 
@@ -153,30 +175,43 @@ bool control_holds(const struct control *control)
     return false;
 }
 
-static bool has_waited_enough(struct control_client *client, const struct traffic *traffic, unsigned hold_s)
+static bool has_waited_enough(struct control_client *client, const struct target_traffic *targets, unsigned hold_s)
 {
     int64_t now_ms = clock_monotonic_ms();
-    bool has_requests = !traffic->is_known || traffic->open_at[MODE_HTTP];
-    if (has_requests || traffic->open_at[MODE_TCP]) {
+    bool has_requests = !targets->is_known || targets->working || targets->open[MODE_HTTP];
+    if (has_requests || targets->open[MODE_TCP]) {
         client->quiet_since_ms = 0;
         int64_t waited_ms = now_ms - client->asked_ms;
         return waited_ms >= (has_requests ? HOLD_WAIT_MS : HOLD_WAIT_FOR_TCP_MS) ||
-               waited_ms >= hold_s * 1000 / HOLD_WAIT_SHARE;
+               (client->holds && waited_ms >= hold_s * 1000 / HOLD_WAIT_SHARE);
     }
     if (!client->quiet_since_ms)
         client->quiet_since_ms = now_ms;
     return now_ms - client->quiet_since_ms >= QUIET_MS;
 }
 
-bool control_answer(struct control *control, const struct phase *phase, const struct traffic *traffic, unsigned hold_s)
+static void answer_about_targets(struct control_client *client, const struct proxy *proxy)
+{
+    const struct target_traffic targets = traffic_at_targets(proxy->generations, proxy->generation_count, client->port);
+    if (client->owes == OWES_WORKING) {
+        bool works = targets.is_known && targets.working && !targets.failing;
+        if (works || clock_monotonic_ms() - client->asked_ms >= CHECK_WAIT_MS)
+            reply(client, works ? "working" : "failing");
+    } else if (has_waited_enough(client, &targets, proxy->settings.hold_s)) {
+        traffic_close_streams(proxy->generations, proxy->generation_count, client->port);
+        reply(client, client->owes == OWES_HELD ? "held" : "retired");
+    }
+}
+
+bool control_answer(struct control *control, const struct phase *phase, const struct proxy *proxy)
 {
     bool is_any_left = false;
     for (struct control_client *client = control->clients; client < control->clients + control->client_count;
          client++) {
         if (client->owes == OWES_PHASE)
             reply(client, state_name(phase->state == STATE_WAITING ? STATE_SERVING : phase->state));
-        if (client->owes == OWES_HELD && has_waited_enough(client, traffic, hold_s))
-            reply(client, "held");
+        else if (client->owes)
+            answer_about_targets(client, proxy);
         is_any_left |= client->owes != OWES_NOTHING;
     }
     return is_any_left;

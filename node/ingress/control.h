@@ -6,9 +6,12 @@
 #include <poll.h>
 
 #include "node/ingress/phase.h"
+#include "node/ingress/proxy.h"
 
 #define CONTROL_CLIENTS_MAX 16
 #define CONTROL_POLLED_MAX (1 + CONTROL_CLIENTS_MAX)
+
+enum owed_answer { OWES_NOTHING, OWES_PHASE, OWES_HELD, OWES_WORKING, OWES_RETIRED };
 
 /* At first all zero, but for `listener`, which is -1. */
 struct control {
@@ -19,7 +22,8 @@ struct control {
         char line[16];
         size_t length;
         bool holds;
-        enum { OWES_NOTHING, OWES_HELD, OWES_PHASE } owes; /* the next line is not read before the answer */
+        enum owed_answer owes; /* the next line is not read before it */
+        unsigned port;         /* of the targets that the command is about */
         int64_t asked_ms;
         int64_t quiet_since_ms; /* since when nothing has been open at the targets; or 0 */
     } clients[CONTROL_CLIENTS_MAX];
@@ -38,6 +42,6 @@ bool control_read(struct control *control, struct phase *phase);
 bool control_holds(const struct control *control);
 
 /* After the proxy has followed the commands: gives the answers that are due. Returns whether any is left. */
-bool control_answer(struct control *control, const struct phase *phase, const struct traffic *traffic, unsigned hold_s);
+bool control_answer(struct control *control, const struct phase *phase, const struct proxy *proxy);
 
 #endif

@@ -85,6 +85,33 @@ static void read_line(char *const *cells, struct figures *figures, struct slot *
     }
 }
 
+/* A line of the table is "0x…: key=http-80/target-1 use=2 exp=0 conn_cur=2". */
+static void set_streams_apart(const struct backend *backend, struct slot *slot, const char *table)
+{
+    static const char column[] = " conn_cur=";
+    char key[sizeof " key= " + SERVER_PATH_BYTES], path[SERVER_PATH_BYTES];
+    snprintf(key, sizeof key, " key=%s ", server_path(backend, slot->server.role, slot->number, path));
+    const char *line = strstr(table, key), *cell = line ? strstr(line, column) : NULL;
+    unsigned count = cell ? number_in(cell + strlen(column)) : 0;
+    slot->streams = count < slot->open ? count : slot->open;
+    slot->open -= slot->streams;
+}
+
+/* If HAProxy does not tell them, they count as requests. */
+static void read_streams(const char *directory, struct figures *figures)
+{
+    AUTO_BUFFER struct buffer command = { 0 };
+    AUTO_BUFFER struct buffer table = { 0 };
+    struct problem ignored;
+    buffer_add(&command, "show table " STREAMS_TABLE " data.conn_cur gt 0");
+    if (!figures->clients || runtime_run(directory, &command, &table, &ignored) || !table.length)
+        return;
+    for (struct backend *backend = figures->backends; backend < figures->backends + figures->backend_count; backend++)
+        for (size_t i = 0; i < backend->slot_count; i++)
+            if (backend->slots[i].open)
+                set_streams_apart(backend, &backend->slots[i], table.data);
+}
+
 int figures_read(const char *directory, struct figures *figures, struct problem *problem)
 {
     AUTO_BUFFER struct buffer command = { 0 };
@@ -101,6 +128,7 @@ int figures_read(const char *directory, struct figures *figures, struct problem 
     for (char *rest = table.data, *cells[COLUMN_COUNT]; rest;)
         if (split_cells(strsep(&rest, "\n"), cells))
             read_line(cells, &fresh, &next);
+    read_streams(directory, &fresh);
     figures_clear(figures);
     *figures = fresh;
     return 0;
@@ -118,4 +146,11 @@ const struct backend *figures_find(const struct figures *figures, unsigned id)
         if (figures->backends[i].id == id)
             return &figures->backends[i];
     return NULL;
+}
+
+const char *server_path(const struct backend *backend, enum role role, size_t number, char path[SERVER_PATH_BYTES])
+{
+    snprintf(path, SERVER_PATH_BYTES, BACKEND_NAME "/" SERVER_NAME, mode_name(backend->mode), backend->id,
+             role_name(role), number);
+    return path;
 }

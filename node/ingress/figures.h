@@ -6,6 +6,7 @@
 
 #define FRONTEND_PREFIX "port-"  /* of the routes' frontends, before the port */
 #define FIXED_SLOTS_MARK "fixed" /* a backend with a server of this name can't get more servers */
+#define STREAMS_TABLE "streams"  /* counts the streams of each server, by "BACKEND/SERVER" */
 
 enum slot_state {
     SLOT_UNUSED,
@@ -18,7 +19,8 @@ struct slot {
     struct server server;
     size_t number;
     enum slot_state state;
-    unsigned open; /* requests, or connections */
+    unsigned open;    /* requests, or connections */
+    unsigned streams; /* beside these: WebSockets and event streams, which do not end by themselves */
 };
 
 struct backend {
@@ -46,5 +48,9 @@ void figures_clear(struct figures *figures);
 
 /* A backend of the route with this id, or NULL. Two of one route have the same servers. */
 const struct backend *figures_find(const struct figures *figures, unsigned id);
+
+/* How commands name a server. Returns `path`. */
+#define SERVER_PATH_BYTES 64
+const char *server_path(const struct backend *backend, enum role role, size_t number, char path[SERVER_PATH_BYTES]);
 
 #endif

@@ -15,7 +15,7 @@
 #include "node/ingress/watch.h"
 
 #define ROUND_EVERY_MS 200
-#define ROUND_WHILE_ASKED_MS 25 /* while a hold waits for open requests */
+#define ROUND_WHILE_ASKED_MS 25 /* while a command waits for its answer */
 
 struct ingress {
     const struct ingress_options *options;
@@ -87,7 +87,7 @@ static int run_round(struct ingress *ingress, struct problem *problem)
     phase_advance(phase, &report->traffic);
     memcpy(report->message, ingress->watch.refusal.message, sizeof report->message);
     status_publish(&ingress->status, report);
-    bool is_asked = control_answer(&ingress->control, phase, &report->traffic, ingress->proxy.settings.hold_s);
+    bool is_asked = control_answer(&ingress->control, phase, &ingress->proxy);
     ingress->next_round_ms = clock_monotonic_ms() + (is_asked ? ROUND_WHILE_ASKED_MS : ROUND_EVERY_MS);
     service_enforce_deadlines(ingress->daemon.service);
     return 0;

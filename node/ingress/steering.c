@@ -8,8 +8,6 @@
 #include "node/ingress/configuration.h"
 #include "node/ingress/runtime.h"
 
-#define PATH_BYTES 64
-
 struct steering {
     const char *directory;
     const struct backend *backend;
@@ -18,20 +16,12 @@ struct steering {
     size_t next_number;
 };
 
-/* How commands name a server. */
-static const char *path_of(const struct backend *backend, enum role role, size_t number, char path[PATH_BYTES])
-{
-    snprintf(path, PATH_BYTES, BACKEND_NAME "/" SERVER_NAME, mode_name(backend->mode), backend->id, role_name(role),
-             number);
-    return path;
-}
-
 static int take_out(struct steering *steering, const struct slot *slot, struct problem *problem)
 {
     AUTO_BUFFER struct buffer command = { 0 };
-    char path[PATH_BYTES];
+    char path[SERVER_PATH_BYTES];
     buffer_printf(&command, "set server %s state maint",
-                  path_of(steering->backend, slot->server.role, slot->number, path));
+                  server_path(steering->backend, slot->server.role, slot->number, path));
     *steering->has_changed = true;
     return runtime_run(steering->directory, &command, NULL, problem);
 }
@@ -61,8 +51,8 @@ static int take_in(struct steering *steering, const struct server *server, struc
     const struct slot *slot = take_unused_slot(steering, server->role);
     if (!slot && steering->backend->has_fixed_slots)
         return 0;
-    char path[PATH_BYTES];
-    path_of(steering->backend, server->role, slot ? slot->number : steering->next_number++, path);
+    char path[SERVER_PATH_BYTES];
+    server_path(steering->backend, server->role, slot ? slot->number : steering->next_number++, path);
     if (slot) {
         write_new_address(&commands, path, server->address);
     } else {
@@ -79,9 +69,9 @@ static int take_in(struct steering *steering, const struct server *server, struc
 static int wake_queue(const struct steering *steering, const struct slot *slot, struct problem *problem)
 {
     AUTO_BUFFER struct buffer command = { 0 };
-    char path[PATH_BYTES];
+    char path[SERVER_PATH_BYTES];
     buffer_printf(&command, "set maxconn server %s %d",
-                  path_of(steering->backend, slot->server.role, slot->number, path), SERVER_REQUESTS_MAX);
+                  server_path(steering->backend, slot->server.role, slot->number, path), SERVER_REQUESTS_MAX);
     return runtime_run(steering->directory, &command, NULL, problem);
 }
 
@@ -143,15 +133,26 @@ int steer_health(const char *directory, const struct backend *backend, const str
 {
     for (const struct slot *slot = backend->slots; slot < backend->slots + backend->slot_count; slot++) {
         AUTO_BUFFER struct buffer commands = { 0 };
-        char path[PATH_BYTES];
+        char path[SERVER_PATH_BYTES];
         bool works = slot->state == SLOT_WORKING;
         if (slot->state == SLOT_UNUSED || works == works_in(model, &slot->server))
             continue;
-        path_of(backend, slot->server.role, slot->number, path);
+        server_path(backend, slot->server.role, slot->number, path);
         buffer_printf(&commands, "disable health %s;set server %s health %s", path, path, works ? "down" : "up");
         *has_changed = true;
         if (runtime_run(directory, &commands, NULL, problem))
             return problem->status;
     }
     return 0;
+}
+
+int steering_close_streams(const char *directory, const struct backend *backend, const struct slot *slot,
+                           struct problem *problem)
+{
+    AUTO_BUFFER struct buffer command = { 0 };
+    char path[SERVER_PATH_BYTES];
+    if (slot->state != SLOT_UNUSED || !slot->streams || slot->open)
+        return 0;
+    buffer_printf(&command, "shutdown sessions server %s", server_path(backend, slot->server.role, slot->number, path));
+    return runtime_run(directory, &command, NULL, problem);
 }

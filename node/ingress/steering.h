@@ -23,4 +23,8 @@ bool steering_has_room(const struct backend *backend, const struct servers *want
 int steer_health(const char *directory, const struct backend *backend, const struct backend *model, bool *has_changed,
                  struct problem *problem);
 
+/* Does nothing unless the server is taken out, and has only streams left: HAProxy can't close these alone. */
+int steering_close_streams(const char *directory, const struct backend *backend, const struct slot *slot,
+                           struct problem *problem);
+
 #endif

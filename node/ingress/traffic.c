@@ -2,6 +2,11 @@
 #include "node/ingress/traffic.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "node/ingress/log.h"
+#include "node/ingress/steering.h"
 
 static unsigned count_working(const struct backend *backend)
 {
@@ -18,11 +23,8 @@ static void add_backend(struct traffic *traffic, const struct settings *settings
     if (route)
         traffic->routes[route - settings->routes].held += backend->held;
     traffic->open += backend->held;
-    for (size_t i = 0; i < backend->slot_count; i++) {
+    for (size_t i = 0; i < backend->slot_count; i++)
         traffic->open += backend->slots[i].open;
-        if (!(backend->slots[i].server.role & ROLE_FALLBACK))
-            traffic->open_at[backend->mode] += backend->slots[i].open;
-    }
 }
 
 void traffic_sum_up(struct traffic *traffic, const struct course *course, struct generation *const *generations,
@@ -46,4 +48,48 @@ void traffic_sum_up(struct traffic *traffic, const struct course *course, struct
         for (size_t j = 0; j < figures->backend_count; j++)
             add_backend(traffic, settings, generations[i], &figures->backends[j]);
     }
+}
+
+static bool is_target_at(const struct slot *slot, unsigned port)
+{
+    const char *colon = strrchr(slot->server.address, ':');
+    return !(slot->server.role & ROLE_FALLBACK) &&
+           (port == ANY_PORT || (colon && strtoul(colon + 1, NULL, 10) == port));
+}
+
+static void add_targets(struct target_traffic *sum, const struct backend *backend, unsigned port)
+{
+    for (const struct slot *slot = backend->slots; slot < backend->slots + backend->slot_count; slot++) {
+        if (!is_target_at(slot, port))
+            continue;
+        sum->working += slot->state == SLOT_WORKING;
+        sum->failing += slot->state == SLOT_FAILING;
+        sum->open[backend->mode] += slot->open;
+    }
+}
+
+struct target_traffic traffic_at_targets(struct generation *const *generations, size_t count, unsigned port)
+{
+    struct target_traffic sum = { .is_known = true };
+    for (size_t i = 0; i < count; i++) {
+        sum.is_known &= generations[i]->has_figures;
+        for (size_t j = 0; j < generations[i]->figures.backend_count; j++)
+            add_targets(&sum, &generations[i]->figures.backends[j], port);
+    }
+    return sum;
+}
+
+static void close_streams(const struct generation *generation, const struct backend *backend, unsigned port)
+{
+    struct problem problem;
+    for (const struct slot *slot = backend->slots; slot < backend->slots + backend->slot_count; slot++)
+        if (is_target_at(slot, port) && steering_close_streams(generation->scratch.path, backend, slot, &problem))
+            ingress_log("can't close the streams of %s: %s", slot->server.address, problem.message);
+}
+
+void traffic_close_streams(struct generation *const *generations, size_t count, unsigned port)
+{
+    for (size_t i = 0; i < count; i++)
+        for (size_t j = 0; generations[i]->has_figures && j < generations[i]->figures.backend_count; j++)
+            close_streams(generations[i], &generations[i]->figures.backends[j], port);
 }

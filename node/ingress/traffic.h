@@ -5,10 +5,9 @@
 #include "node/ingress/generation.h"
 
 struct traffic {
-    bool is_known;                /* HAProxy has told all of it */
-    unsigned clients;             /* connections, also idle ones */
-    unsigned open;                /* requests and TCP connections that are held or passed on */
-    unsigned open_at[MODE_COUNT]; /* those at targets, without fallbacks */
+    bool is_known;    /* HAProxy has told all of it */
+    unsigned clients; /* connections, also idle ones */
+    unsigned open;    /* requests and TCP connections that are held or passed on, without streams */
     struct route_traffic {
         unsigned port;             /* the public one */
         unsigned targets, working; /* addresses, with those of fallbacks */
@@ -21,5 +20,20 @@ struct traffic {
 /* The newest generation is the last. */
 void traffic_sum_up(struct traffic *traffic, const struct course *course, struct generation *const *generations,
                     size_t count);
+
+/* The same for the targets that have one port, without fallbacks. */
+struct target_traffic {
+    bool is_known;
+    unsigned working, failing; /* the others are taken out */
+    unsigned open[MODE_COUNT];
+};
+
+#define ANY_PORT 0u
+
+struct target_traffic traffic_at_targets(struct generation *const *generations, size_t count, unsigned port);
+
+/* For those of these targets that are taken out, and have no request left. A program that ends gracefully would wait
+ * for its streams. */
+void traffic_close_streams(struct generation *const *generations, size_t count, unsigned port);
 
 #endif

@@ -263,6 +263,48 @@ class Targets(Case):
         target.may_answer.set()
         self.assertEqual(pending.answer()["status"], 200)
 
+    def open_streams(self):
+        streams = [self.raw(), self.raw()]
+        streams[0].sendall(b"GET /upgrade HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
+                           b"Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n")
+        streams[1].sendall(b"GET /events HTTP/1.1\r\nHost: a\r\n\r\n")
+        self.assertEqual([stream.recv(999).split()[1] for stream in streams], [b"101", b"200"])
+        return streams
+
+    def assert_waits_only_for(self, pending, target, command, answer):
+        """If the gateway took the target's streams for requests, it would leave them open."""
+        with self.gateway.command(command) as waiting:
+            self.assertFalse(select.select([waiting], [], [], 0.3)[0])
+            target.may_answer.set()
+            self.assertEqual(waiting.readline(), answer + "\n")
+            self.assertEqual(pending.answer()["name"], target.name)
+            wait_until(lambda: not target.connections)
+
+    def test_a_hold_closes_streams_after_the_last_request(self):
+        target = self.target("a").start()
+        self.serve(target)
+        self.open_streams()
+        pending = self.send("POST", "/slow")
+        wait_until(lambda: ("POST", "/slow") in target.requests)
+        self.assert_waits_only_for(pending, target, "hold", "held")
+
+    def test_a_target_hands_over_to_another(self):
+        old, new = self.target("a").start(), self.target("b").start()
+        gateway = self.serve(old)
+        self.open_streams()
+        pending = self.send("POST", "/slow")
+        wait_until(lambda: ("POST", "/slow") in old.requests)
+        gateway.set(self.route(old, new))
+        self.assertEqual(gateway.tell(f"await {new.port}"), "working")
+        self.assertEqual({self.ask()["name"] for _ in range(4)}, {"a", "b"})
+        gateway.set(self.route(new))
+        gateway.await_route(working=1)
+        tunnel = self.open_streams()[0]
+        self.assert_waits_only_for(pending, old, f"retire {old.port}", "retired")
+        self.assert_echoes(tunnel)
+        for wrong in "retire 0", "retire 65536", "await -1", "await ":
+            self.assertRegex(gateway.tell(wrong), "^error")
+
     def test_a_name_is_followed(self):
         resolver, port = Resolver(), self.reserve_port()
         targets = [self.target(str(i), f"127.0.0.{i}", port) for i in (2, 3, 4, 2)]

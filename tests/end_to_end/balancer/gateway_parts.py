@@ -53,7 +53,8 @@ def in_thread(function, *arguments):
 
 class Target:
     """Answers HTTP with its name and the headers, and echoes anything else. Some paths do more: /ready tells
-    `is_ready`, /slow waits for `may_answer`, /mute closes without an answer, and /upgrade becomes an echo."""
+    `is_ready`, /slow waits for `may_answer`, /mute closes without an answer, /upgrade becomes an echo, and /events
+    never ends."""
 
     def __init__(self, name, host, port, reads_proxy=False):
         self.name, self.host, self.port, self.reads_proxy = name, host, port, reads_proxy
@@ -125,6 +126,8 @@ class Target:
         if path == "/upgrade":
             return self.echo(connection, stream, b"HTTP/1.1 101 -\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
                              b"Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n")
+        if path == "/events":
+            return self.echo(connection, stream, b"HTTP/1.1 200 -\r\nContent-Type: text/event-stream; a=b\r\n\r\n:\n\n")
         if path == "/slow":
             self.may_answer.wait()
         text = json.dumps({"name": self.name, "client": client, "bytes": len(body),
