@@ -26,6 +26,7 @@ dist_server_doc_DATA += docs/server/use-case.md
 application_docdir = $(docdir)/application
 dist_application_doc_DATA = docs/application/build.md docs/application/migrations.md docs/application/database.md
 dist_application_doc_DATA += docs/application/jobs.md
+dist_application_doc_DATA += docs/application/updates.md
 topologies_docdir = $(docdir)/topologies
 dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
 providers_docdir = $(docdir)/providers

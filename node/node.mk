@@ -43,10 +43,10 @@ node/guest.sh node/guest_packages.sh: node/scripts/guest.sh node/scripts/guest_p
 
 # Modules become one script, and so script_receiver[] and script_updater[]. Each comes after those that it imports.
 receiver_modules = node/receiver/launcher.py node/receiver/server.py
-updater_modules = node/updater/runner.py node/updater/cron.py \
+updater_modules = node/updater/keeper.py node/updater/runner.py node/updater/cron.py \
 	node/updater/node.py node/updater/store.py node/updater/accounts.py node/updater/plan.py \
 	node/updater/database.py \
-	node/updater/files.py node/updater/processes.py node/updater/gateway.py \
+	node/updater/files.py node/updater/processes.py node/updater/gateway.py node/updater/slots.py \
 	node/updater/recipes.py node/updater/sandbox.py node/updater/saved_build.py node/updater/build.py \
 	node/updater/trees.py node/updater/release.py node/updater/jobs.py node/updater/update.py \
 	node/updater/requests.py

@@ -93,23 +93,28 @@ static int receiver_port(const struct session *session)
     return (int)json_get_int(shipment_of(first), "port", 0);
 }
 
+static int send_order(struct session *session, json_object *entry, const char *order, json_object **answer,
+                      memories_error **error)
+{
+    __attribute__((cleanup(shipper_clear))) struct shipper shipper = { 0 };
+    const struct receiver receiver = { session, json_get_string(entry, "node"), json_get_string(entry, "address"),
+                                       receiver_port(session), .shipper = &shipper };
+    int failed = secrets_make_shipper(session->secrets, &shipper, error);
+    return failed ? failed : receiver_order(&receiver, order, answer, error);
+}
+
 /* order: as for receiver_order. *is_done may be NULL. A gateway that can't be told counts as done, with a warning. */
 static int tell_gateway(struct session *session, json_object *entry, const char *order, bool *is_done,
                         memories_error **error)
 {
-    __attribute__((cleanup(shipper_clear))) struct shipper shipper = { 0 };
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *answer = NULL;
-    const struct receiver receiver = { session, json_get_string(entry, "node"), json_get_string(entry, "address"),
-                                       receiver_port(session), .shipper = &shipper };
-    int failed = secrets_make_shipper(session->secrets, &shipper, &problem);
-    if (!failed)
-        failed = receiver_order(&receiver, order, &answer, &problem);
+    int failed = send_order(session, entry, order, &answer, &problem);
     if (failed == MEMORIES_CANCELLED || failed == MEMORIES_NO_MEMORY)
         return error_move(error, STEAL(problem));
     if (failed)
         session_printf(session, MEMORIES_EVENT_WARNING, "balance", "the gateway of %s can't be told to %s: %s",
-                       receiver.node, order, memories_error_message(problem));
+                       json_get_string(entry, "node"), order, memories_error_message(problem));
     if (is_done)
         *is_done = failed || json_get_bool(answer, "done", false);
     return 0;
@@ -317,6 +322,29 @@ int traffic_hold(struct session *session, const char *node, const char *service,
     if (!entries)
         return MEMORIES_FAILED;
     return json_get_string(entry, "address") ? tell_gateway(session, entry, order, NULL, error) : 0;
+}
+
+int traffic_overlap(struct session *session, const char *node, const char *service, bool *is_done,
+                    memories_error **error)
+{
+    if (!json_says(json_get(record_spec(session->record), "overlap"), "service", service))
+        return 0;
+    AUTO_JSON json_object *names = json_object_new_array();
+    AUTO_JSON json_object *entries =
+        json_add_string(names, node) ? error_null(error) : ask_gateways(session, names, error);
+    while (json_says(json_at(entries, 0), "gateway", "serving")) { /* each answer takes some seconds */
+        AUTO_ERROR memories_error *problem = NULL;
+        AUTO_JSON json_object *answer = NULL;
+        int failed = send_order(session, json_at(entries, 0), "overlap", &answer, &problem);
+        *is_done = json_get_bool(answer, "overlapped", false);
+        if (failed == MEMORIES_TRANSIENT || json_get_bool(answer, "done", false))
+            break;
+        if (failed)
+            return error_move(error, STEAL(problem));
+        if (session_is_out_of_time(session))
+            return error_set(error, MEMORIES_TIMEOUT, "%s on %s has not started again in time", service, node);
+    }
+    return entries ? 0 : MEMORIES_FAILED;
 }
 
 /* ---- After a change ---- */

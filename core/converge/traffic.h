@@ -24,6 +24,11 @@ int traffic_rest(struct session *session, json_object *nodes, memories_error **e
  * again. If the service is the gateway, the node is drained. */
 int traffic_hold(struct session *session, const char *node, const char *service, memories_error **error);
 
+/* Restarts a service whose versions overlap beside its old process. *is_done stays false if it needs a usual restart.
+ */
+int traffic_overlap(struct session *session, const char *node, const char *service, bool *is_done,
+                    memories_error **error);
+
 /* After the topology has converged: waits until the balancer has a member. An update fails if a port has no program
  * that passes its check. */
 int traffic_await(struct session *session, memories_error **error);

@@ -195,10 +195,13 @@ static int watch_version(struct watch *watch, json_object *answer, json_object *
 {
     json_object *program = find_youngest(programs);
     int64_t watch_ms = json_get_int(answer, "watch_ms", 0), up_ms = json_get_int(program, "up_ms", 0);
+    int64_t watched_ms = clock_monotonic_ms() - watch->began_ms;
+    if (program && up_ms > watched_ms &&
+        json_says(watch->session->shipped, json_get_string(program, "node"), "overlapped"))
+        up_ms = watched_ms; /* its supervisor has seen no start */
     if (!program || up_ms >= watch_ms)
         return 0;
-    if (!watch->has_worked && up_ms >= STEADY_AGAIN_MS &&
-        clock_monotonic_ms() - watch->began_ms >= json_get_int(answer, "may_end_ms", 0)) {
+    if (!watch->has_worked && up_ms >= STEADY_AGAIN_MS && watched_ms >= json_get_int(answer, "may_end_ms", 0)) {
         watch->has_worked = true;
         watch->restarts = count_restarts(programs);
     }

@@ -20,7 +20,7 @@ struct receiver {
 int receiver_offer(const struct receiver *receiver, json_object *settings, json_object **answer,
                    memories_error **error);
 
-/* order: "drain", "serve" or "hold/SERVICE", for the node's gateway; or "jobs". *answer: a new reference. */
+/* order: "drain", "serve" or "hold/SERVICE", for the node's gateway; "jobs" or "overlap". *answer: a new reference. */
 int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error);
 
 #endif

@@ -60,8 +60,9 @@ static int restart_service_on(struct session *session, const char *node, memorie
         return error_no_memory(error);
     session_printf(session, MEMORIES_EVENT_PHASE, "restart", "restarting %s on %s", service, node);
     const struct node_command command = { .node = node, .restart = service, .doing = doing };
-    int failed = traffic_hold(session, node, service, error);
-    if (!failed)
+    bool is_done = false;
+    int failed = traffic_overlap(session, node, service, &is_done, error);
+    if (!failed && !is_done && !(failed = traffic_hold(session, node, service, error)))
         failed = node_command_run(session, &command, error);
     return failed ? failed : note_done(session, done, error);
 }

@@ -198,6 +198,9 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
         session_printf(session, MEMORIES_EVENT_WARNING, "change", "%s: %s", name, json_string_at(warnings, i));
     delivery->has_restarted =
         json_count(json_get_array(answer, "restarted")) || json_count(json_get_array(answer, "needs_restart"));
+    json_object *overlapped = json_get_bool(answer, "overlapped", false) ? delivery->shipping->overlapped : NULL;
+    if (overlapped && json_set_string(overlapped, name, "overlapped"))
+        return error_no_memory(error);
     if (!failed && record_has_worked(session->record)) {
         say_restarted(session, name, json_get_array(answer, "restarted"));
         say_restarted(session, name, json_get_array(answer, "needs_restart"));
@@ -342,7 +345,8 @@ int ship_all(struct session *session, memories_error **error)
     json_object *nodes = pending_is_restoring(session->record, "check") ? record_nodes(session->record) : NULL;
     for (size_t i = 0; is_done && i < json_count(nodes); i++) /* restored data may be those of another version */
         is_done = !prepares_versions(shipment_of(json_at(nodes, i)));
-    const struct shipping shipping = { .hands_over = traffic_can_hand_over(session) &&
+    const struct shipping shipping = { .overlapped = names,
+                                       .hands_over = traffic_can_hand_over(session) &&
                                                      reasons[session->reason].has_new_config &&
                                                      record_has_worked(session->record) };
     int failed = is_done ? 0 : ship_nodes(session, &shipping, error);

@@ -13,10 +13,11 @@ struct shipping {
     /* Takes over the problem of one node. Unless it fails, the next node has its turn. NULL: a problem ends the work.
      */
     int (*excuse)(struct session *session, const char *node, memories_error *problem, memories_error **error);
-    json_object *reached; /* gets {node: true} of those that have their shipments; or NULL */
-    bool takes_turns;     /* after programs have restarted, the topology has to work before the next node is changed */
-    bool hands_over;      /* the nodes take turns, and the topology is told before each */
-    bool side_by_side;    /* nothing serves yet, so that the nodes need not wait for each other */
+    json_object *reached;    /* gets {node: true} of those that have their shipments; or NULL */
+    json_object *overlapped; /* gets {node: "overlapped"} where a version has started beside its old one; or NULL */
+    bool takes_turns;  /* after programs have restarted, the topology has to work before the next node is changed */
+    bool hands_over;   /* the nodes take turns, and the topology is told before each */
+    bool side_by_side; /* nothing serves yet, so that the nodes need not wait for each other */
 };
 
 /* Brings each node its shipment, whatever is noted. */

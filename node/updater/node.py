@@ -37,9 +37,10 @@ IS_LOCAL = "MEMORIES_NODE" in os.environ  # memories-node supervises it, among t
 #   listed       the tree of each release that the sender keeps, by its number
 #   built        the keys of the steps whose results are whole in BUILDS
 #   last_build   the keys of all steps of the build that began last
+#   slot         which of the two ports of a service that overlaps serves
 state: dict[str, Any] = {"settings": {}, "former": [], "written": {}, "done": [], "done_for_all": [], "released": [],
                          "treeless": [], "data_tell": False, "migrations": 0, "trees": {}, "listed": {}, "built": [],
-                         "last_build": []}
+                         "last_build": [], "slot": 0}
 warnings: list[str] = []  # for the sender of the settings that are being put into force
 
 

@@ -63,11 +63,41 @@ def expand(value: Any, settings: Any, tree: str = "") -> Any:
     return re.sub("%([cdlrp%])", lambda match: places[match[1]], value) if isinstance(value, str) else value
 
 
-def files_of(settings: Any) -> dict[str, Any]:
+def ports_in_turn(settings: Any) -> Any:
+    """Those of the service that overlaps: first the one that serves."""
+    ports = settings["overlap"]["ports"]
+    return ports[::-1] if state["slot"] else ports
+
+
+def gateway_file(settings: Any) -> Any:
+    return next(file for file in expand(settings["files"], settings) if file.get("service") == GATEWAY)
+
+
+def routes_in(document: Any) -> list[Any]:
+    return [*document["routes"], *document.get("sites", {}).get("routes", [])]
+
+
+def routes_of(settings: Any) -> list[Any]:
+    return routes_in(json.loads(gateway_file(settings)["content"]))
+
+
+def lead_to_slots(text: str, settings: Any, slots: int) -> str:
+    """The gateway's routes come with the first port. They get the one that serves, or both."""
+    document = json.loads(text)
+    for route in routes_in(document):
+        address, _, planned = route["targets"][0].rpartition(":")
+        if int(planned) == settings["overlap"]["ports"][0]:
+            route["targets"] = [f"{address}:{port}" for port in ports_in_turn(settings)[:slots]]
+    return json.dumps(document)
+
+
+def files_of(settings: Any, slots: int = 1) -> dict[str, Any]:
     """The digest, mode, text and service of each file by its path. The digest of one without a text names an object."""
     files = {}
     for file in expand(settings.get("files", []), settings):
         path, text = os.path.normpath(file["path"]), file.get("content", "")
+        if "overlap" in settings and file.get("service") == GATEWAY and file == gateway_file(settings):
+            text = lead_to_slots(text, settings, slots)
         digest, mode = hashlib.sha256(text.encode()).hexdigest(), "644"
         require(not f"{path}/".startswith((SHIPPING + "/", APP + "/")), f"{path} is reserved for shipped files")
         if "source" in file:
@@ -108,6 +138,10 @@ def programs_of(settings: Any) -> dict[str, Any]:
             program["environment"]["PATH"] = search_path(settings["build"], tree_of(settings), program["environment"])
     if DATABASE in programs:  # Nothing of the application concerns it.
         programs[DATABASE]["stamp"] = DATABASE
+    if "overlap" in settings:
+        program = programs[settings["overlap"]["service"]]
+        program.update(stamp=digest_of([program["stamp"], settings["overlap"]["ports"]]), ports=ports_in_turn(settings))
+        program["environment"]["PORT"] = str(program["ports"][0])
     if GATEWAY in programs:  # It follows its files itself, and nobody would hold the requests during its restart.
         # Only a balancer that comes or goes needs other options, and changes the clients' address anyway.
         programs[GATEWAY]["stamp"] = GATEWAY + ("-direct" if settings.get("has_direct_gateway") else "")

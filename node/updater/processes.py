@@ -19,6 +19,7 @@ from .node import BLOCK, DATA, DATABASE, IS_LOCAL, SHIPPING, USERS, Refusal, has
 
 # A log is no terminal, so Python would keep what is printed in a buffer. No program is restarted for these variables.
 DEFAULTS = {"PYTHONUNBUFFERED": "1"}
+KEEPER = SHIPPING + "/keeper.py"
 
 change = threading.Condition()  # guards the next two, and tells of their changes
 programs: dict[str, Any] = {}  # what each launcher gets, see programs_of
@@ -69,6 +70,10 @@ def stop_signal(program: Any) -> int:
     return signal.Signals[program.get("stop_signal", "SIGTERM")]
 
 
+def stop_timeout_s(program: Any) -> float:
+    return float(program.get("stop_timeout_ms", 5000 if IS_LOCAL else 90000)) / 1000
+
+
 def try_to_write(name: str, content: bytes) -> None:
     """A full disk must not keep a program from starting."""
     with suppress(OSError):
@@ -92,6 +97,14 @@ def launch_command(program: Any) -> Any:
     return ["/bin/sh", "-c", 'cd "$1" && shift && exec "$@"', "memories", program["directory"], *program["command"]]
 
 
+def launch_of(program: Any) -> Any:
+    """The command and the variables. A service that overlaps becomes a keeper, which asks for them itself."""
+    if "ports" in program:
+        supervisor = "systemd" if has_systemd() else "other"
+        return ["python3", "-I", "-S", KEEPER, "run-versions", f"{SHIPPING}/{program['name']}.keeper", supervisor], {}
+    return launch_command(program), {**DEFAULTS, **program["environment"]}
+
+
 def serve_launcher(name: str, listener: socket.socket) -> None:
     while True:
         with suppress(OSError), listener.accept()[0] as connection:
@@ -107,7 +120,7 @@ def serve_launcher(name: str, listener: socket.socket) -> None:
             elif program.get("stops_before") == DATABASE:
                 await_database(lambda: is_alive(running[name]))
             connection.settimeout(10)
-            connection.sendall(marshal.dumps((launch_command(program), {**DEFAULTS, **program["environment"]})))
+            connection.sendall(marshal.dumps(launch_of(program)))
 
 
 def give_sockets() -> None:
@@ -116,16 +129,21 @@ def give_sockets() -> None:
         os.chown(f"{SHIPPING}/{name}.socket", account.pw_uid, -1)
 
 
-def listen_for_launchers() -> None:
+def listen_at(name: str) -> socket.socket:
     directory = os.open(SHIPPING, os.O_PATH)  # A socket's path may have only 107 bytes.
+    path, listener = f"/proc/self/fd/{directory}/{name}", socket.socket(socket.AF_UNIX)
+    with suppress(FileNotFoundError):
+        os.unlink(path)
+    listener.bind(path)
+    os.chmod(path, 0o600)
+    os.close(directory)
+    listener.listen()
+    return listener
+
+
+def listen_for_launchers() -> None:
     for name in USERS:
-        path, listener = f"/proc/self/fd/{directory}/{name}.socket", socket.socket(socket.AF_UNIX)
-        with suppress(FileNotFoundError):
-            os.unlink(path)
-        listener.bind(path)
-        os.chmod(path, 0o600)
-        listener.listen()
-        spawn(serve_launcher, name, listener)
+        spawn(serve_launcher, name, listen_at(name + ".socket"))
     give_sockets()
 
 
@@ -148,7 +166,7 @@ def restart(outdated: dict[str, Any]) -> dict[str, list[str]]:
     now, waits = time.monotonic(), {}
     for name, process in outdated.items():
         program = programs.get(name, {})
-        kill_at = now + program.get("stop_timeout_ms", 5000 if IS_LOCAL else 90000) / 1000
+        kill_at = now + stop_timeout_s(program)
         # A restart that systemd is asked for does not count as a crash, and does not wait for the pause after one.
         if process and has_systemd() and not subprocess.call(
                 ["systemctl", "restart", "--no-block", f"{stem()}-{name}.service"]):

@@ -11,7 +11,7 @@ from .node import require, spawn, state
 from .processes import listen_for_launchers
 from .release import data_lack_release
 from .store import PENDING_S, announce, checked, pending, receive, receive_objects, store_lock
-from .update import catch_up, job_lock, put_settings, refusal, resume, tidy
+from .update import catch_up, job_lock, put_settings, refusal, restart_beside, resume, resume_overlap, tidy
 
 
 def put_bundle(digest: str, body: IO[bytes]) -> Any:
@@ -34,6 +34,8 @@ def handle(request: str, body: IO[bytes]) -> Any:
             text = body.read(1 << 23)
             require(not body.read(1), "settings may have 8 MiB", 413)
             return put_settings(json.loads(text))
+        if request == "PUT /v1/overlap":
+            return put_settings({}, restart_beside)
         if request == "PUT /v1/drain":
             return 200, {"done": drain()}
         if request == "PUT /v1/serve":
@@ -73,3 +75,4 @@ spawn(tidy_regularly)
 if data_lack_release(state["settings"]) and job_lock.acquire():
     spawn(catch_up)
 spawn(keep_timetable, job_lock)
+spawn(resume_overlap)

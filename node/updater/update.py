@@ -19,6 +19,8 @@ from .processes import (give_sockets, is_alive, is_bootstrap_at_work, offer, res
                         start_database)
 from .release import data_lack_release, helpers_among, run_release
 from .saved_build import drop_saved_builds, pack_build, save_build
+from .slots import (finish_interrupted, hand_over, has_other_routes, is_worker, overlapping, prepare_keeper,
+                    start_beside, withdraw)
 from .store import is_whole, pending, store_lock, sweep
 from .trees import (builds_to_save, forget_removed_trees, has_tree, make_trees, note_release_number, trees_in_use,
                     trees_of_releases)
@@ -94,18 +96,49 @@ def files_before_switch(settings: Any, former: Any) -> dict[str, Any]:
             **{path: file for path, file in files_of(former).items() if file[3] == GATEWAY}}
 
 
-def switch(settings: Any, wanted: dict[str, Any]) -> dict[str, list[str]]:
+def try_new_version(settings: Any, wanted: dict[str, Any]) -> bool:
+    """Whether one works beside its old one now."""
+    name = overlapping(settings)
+    if name not in running or running[name]["stamp"] == wanted[name]["stamp"]:
+        return False
+    job["message"] = f"the new version of {name} beside the old one"
+    return start_beside(settings, wanted)
+
+
+def restart_beside(_: Any) -> dict[str, Any]:
+    try:
+        overlaps = start_beside(state["settings"], programs_of(state["settings"]))
+    except Exception:
+        withdraw()
+        raise
+    if overlaps:
+        hand_over()
+    return {"done": True, "overlapped": overlaps}
+
+
+def needs_hold(name: str, settings: Any, wanted: dict[str, Any]) -> bool:
+    """Requests do not wait for a worker of the service that overlaps."""
+    web = overlapping(settings)
+    return name == web or has_other_routes(settings) or not is_worker(wanted[name], wanted[web])
+
+
+def switch(settings: Any, wanted: dict[str, Any], overlaps: bool) -> dict[str, Any]:
     """The settings are stored. A gateway holds the requests while programs are restarted."""
     link_app()
     for digest in bundles_of(settings):
         pending.pop(digest, 0)
+    if overlaps:
+        hand_over()
+        wanted = programs_of(settings)
     outdated = offer(wanted)
-    hold([name for name in outdated if name in wanted])
+    hold([name for name in outdated if name in wanted and needs_hold(name, settings, wanted)])
     try:
         put_files(files_of(settings))
     finally:
         answer = restart(outdated)
     end_drain()
+    if overlaps:
+        return {**answer, "restarted": [*answer["restarted"], overlapping(settings)], "overlapped": True}
     return answer
 
 
@@ -114,6 +147,7 @@ def apply(settings: Any) -> dict[str, Any]:
     warnings.clear()
     await_bootstrap()
     prepare_certificates(settings)
+    prepare_keeper(settings)
     if "build" in settings:
         job["message"] = "the build"
     make_trees(settings)
@@ -128,6 +162,7 @@ def apply(settings: Any) -> dict[str, Any]:
         wanted = programs_of(settings)
         for name, program in wanted.items():
             check_start(program["command"][0], name, settings, program.get("directory", DATA))
+        overlaps = try_new_version(settings, wanted)
         job["message"] = "the switch"
         save_build(builds_to_save(settings))
         note_release_number(settings, occasion)
@@ -137,6 +172,7 @@ def apply(settings: Any) -> dict[str, Any]:
             remember(settings=settings, former=state["former"] if version_of(settings) == version_of(former)
                      else version_of(former))
     except Exception:
+        withdraw()
         if former:
             with suppress(Exception):
                 put_files(files_of(former))
@@ -144,13 +180,13 @@ def apply(settings: Any) -> dict[str, Any]:
     finally:
         if state["settings"]:
             drop_saved_builds(DATA, builds_to_save(state["settings"]))
-    answer = switch(settings, wanted)
+    answer = switch(settings, wanted, overlaps)
     if warnings:
         answer["warnings"] = list(warnings)
     return {"done": True, **answer, "restarted": sorted({*started, *answer["restarted"]})}
 
 
-def work(this: dict[str, Any]) -> None:
+def work(this: dict[str, Any], action: Any) -> None:
     """Runs in a thread of its own, and ends the hold on job_lock that put_settings has begun."""
     try:
         settings = this["settings"]
@@ -158,7 +194,7 @@ def work(this: dict[str, Any]) -> None:
             unpacked = {digest for name, digest in trees_of(settings).items() if has_tree(name)}
             lacking = [digest for digest in bundles_of(settings) if not (digest in unpacked or is_whole(digest))]
         this["answer"] = (409, {"message": "waiting for the files that are new", "bundles": lacking}) if lacking else (
-            200, apply(settings))
+            200, action(settings))
     except Exception as error:
         this["answer"] = refusal(error)
     this.update(settings={}, ended=time.monotonic())
@@ -190,16 +226,16 @@ def describe_obstacle() -> str:
     return "waiting for another update"
 
 
-def put_settings(settings: Any) -> Any:
+def put_settings(settings: Any, action: Any = apply) -> Any:
     """An answer waits ten seconds for its sender to ask again. It is given once, so that a failure can be retried."""
     global job
-    key, this = digest_of(settings), job
+    key, this = digest_of([settings, action.__name__]), job
     if this.get("key") != key or time.monotonic() - 10 > this.get("ended", float("inf")):
         bundles_of(settings)
         if not job_lock.acquire(timeout=2):
             return 200, {"done": False, "message": describe_obstacle()}
         job = this = {"key": key, "settings": settings, "message": "the unpacking", "end": threading.Event()}
-        spawn(work, this)
+        spawn(work, this, action)
     if not this["end"].wait(2):
         return 200, {"done": False, "message": "running " + this["message"]}
     this["key"] = None
@@ -218,6 +254,11 @@ def catch_up() -> None:
         job_lock.release()
 
 
+def resume_overlap() -> None:
+    with job_lock:
+        finish_interrupted()
+
+
 def resume() -> None:
     """Goes on from what the disk holds. What has arrived since the last switch may not have been durable."""
     stored = load("state.json")
@@ -232,6 +273,7 @@ def resume() -> None:
         wanted = programs_of(state["settings"])
         offer(helpers_among(wanted) if data_lack_release(state["settings"]) else wanted)
         prepare_control()
+        prepare_keeper(state["settings"])
         prepare_certificates(state["settings"])
         for path in "objects", "manifests", TREES, "incoming":
             os.makedirs(path, exist_ok=True)

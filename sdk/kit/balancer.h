@@ -21,6 +21,10 @@ void balancer_set_acme(struct balancer_setup *plan, struct spec *spec, const cha
 /* How long requests wait while nothing can serve them. */
 int64_t balancer_hold_s(const struct spec *spec);
 
+/* Before spec_network, if neither a balancer nor a site is wanted: a gateway listens on this port of the nodes all the
+ * same. The target of its offer has to be another one. */
+void balancer_front_port(struct spec *spec, int port);
+
 /* Whether config.network.load_balancer is set. Sites have gateways without it too. */
 bool balancer_is_asked_for(const struct spec *spec);
 /* Whether clients connect to the gateways themselves, at the balancer's ports. */

@@ -7,6 +7,7 @@
 
 #define WHERE "config.network.load_balancer"
 #define HOLD_S 90
+#define FRONTED_PORT "fronted_port" /* in the request, since struct spec can't grow */
 /* By these memories checks gateways, and reaches servers and receivers. */
 #define RESERVED_PORT_FIRST SERVER_PROXY_PORT
 #define RESERVED_PORT_LAST 8437
@@ -33,9 +34,19 @@ bool balancer_is_asked_for(const struct spec *spec)
     return json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
 }
 
+void balancer_front_port(struct spec *spec, int port)
+{
+    spec->failed |= json_set_int(spec->request, FRONTED_PORT, port);
+}
+
+static int fronted_port(const struct spec *spec)
+{
+    return (int)json_get_int(spec->request, FRONTED_PORT, 0);
+}
+
 bool balancer_is_wanted(const struct spec *spec)
 {
-    return balancer_is_asked_for(spec) || sites_are_wanted(spec);
+    return balancer_is_asked_for(spec) || sites_are_wanted(spec) || fronted_port(spec);
 }
 
 static bool belongs_to_sites(const struct spec *spec, int port)
@@ -46,6 +57,8 @@ static bool belongs_to_sites(const struct spec *spec, int port)
 /* Whether an offered port is balanced without being listed. */
 static bool is_implied(const struct spec *spec, int port)
 {
+    if (fronted_port(spec))
+        return port == fronted_port(spec);
     return balancer_is_asked_for(spec) && !json_get(asked_of(spec), "ports") && !belongs_to_sites(spec, port);
 }
 
@@ -76,7 +89,7 @@ bool balancer_is_always_direct(const struct spec *spec)
 
 bool balancer_is_direct(const struct spec *spec)
 {
-    return balancer_is_always_direct(spec) || (sites_are_wanted(spec) && !balancer_is_asked_for(spec));
+    return balancer_is_always_direct(spec) || (balancer_is_wanted(spec) && !balancer_is_asked_for(spec));
 }
 
 bool balancer_displaces(const struct spec *spec, int port)
@@ -166,7 +179,7 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
 static int choose_node_port(const struct planner *planner, int port)
 {
     const struct balancer_offer *holder = balancer_find_offer(planner->options, port);
-    bool is_free = !holder || holder->is_server;
+    bool is_free = !holder || holder->is_server || port == fronted_port(planner->spec);
     if (!planner->options->shares_ports || (is_free && balancer_is_direct(planner->spec)))
         return port;
     int chosen = GATEWAY_PORT_BASE + port % GATEWAY_PORT_SPAN;

@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "sdk/kit/balancer.h"
 #include "sdk/kit/block.h"
+#include "sdk/kit/sites.h"
 #include "sdk/kit/spec.h"
 
 #define NAME_LENGTH_MAX 63 /* of a subnet in a spec */
@@ -33,7 +34,7 @@ static void add_subnet(struct spec *spec, json_object *list, const char *name, j
 /* Whether DNS records will point at nodes whose addresses would change when they are stopped or replaced. */
 static bool is_named_in_dns(const struct spec *spec)
 {
-    return balancer_is_direct(spec) && !balancer_is_always_direct(spec) &&
+    return sites_are_wanted(spec) && balancer_is_direct(spec) && !balancer_is_always_direct(spec) &&
            !json_get_bool(spec->request, "on_this_machine", false);
 }
 

@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/server.h"
+#include "plugins/topologies/standalone/overlap.h"
 #include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/sites.h"
 
@@ -55,7 +56,8 @@ static const char *check_of(struct spec *spec, int port)
 
 static struct balancer_offer workload_offer(struct spec *spec, int port)
 {
-    const char *target = plugin_format(spec->call, "%%a:%d", port);
+    int slot = overlap_port(spec->document, port, 0); /* the updater puts the one that serves in its place */
+    const char *target = plugin_format(spec->call, "%%a:%d", slot ? slot : port);
     json_object *health = json_get(spec->document, "health");
     const char *host = json_get_int(health, "port", 0) == port ? json_get_string(health, "host") : NULL;
     return (struct balancer_offer){ .port = port, .target = target, .check = check_of(spec, port), .check_host = host };
@@ -70,6 +72,15 @@ static void name_health_host(struct spec *spec)
     const char *host = sites_host_of(spec, (int)json_get_int(health, "port", 0));
     spec->failed |=
         json_set_string(health, "host", host ? host : sites_host_of(spec, (int)json_get_int(first, "to", 0)));
+}
+
+/* The gateway does not make the default check, but a port that has it speaks HTTP all the same. */
+static void name_scheme(struct spec *spec)
+{
+    json_object *health = json_get(spec->document, "health");
+    json_object *entry = balancer_port_to(spec->document, (int)json_get_int(health, "port", -1));
+    if (entry && json_get(health, "status_below") && !json_get_string(entry, "scheme"))
+        spec->failed |= json_set_string(entry, "scheme", "http");
 }
 
 static void warn_of_slow_start(struct spec *spec)
@@ -101,9 +112,12 @@ int32_t balancing_plan(struct spec *spec, json_object *bootstrap, bool is_server
         return code;
     if (!is_server)
         name_health_host(spec);
+    name_scheme(spec);
     server_open_aside(spec);
     balancer_add_member(spec, NODE);
     balancer_add_to_node(&plan, spec, bootstrap);
-    warn_of_slow_start(spec);
+    overlap_add(spec, bootstrap);
+    if (!json_get(spec->document, "overlap"))
+        warn_of_slow_start(spec);
     return MEMORIES_OK;
 }

@@ -9,6 +9,7 @@
 #include "plugins/topologies/standalone/database.h"
 #include "plugins/topologies/standalone/forms.h"
 #include "plugins/topologies/standalone/jobs.h"
+#include "plugins/topologies/standalone/overlap.h"
 #include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/site_name.h"
@@ -137,7 +138,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (json_get(spec->config, "server"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server", "leave one out, or make two deployments",
                            "expected either server or workload, found both");
-    wish->ships = shipment_is_wanted(wish->workload) || balancer_is_wanted(spec);
+    wish->ships = shipment_is_wanted(wish->workload);
     int32_t code = forms_expand(spec, wish->workload);
     if (!code)
         code = check_workload(wish);
@@ -147,6 +148,9 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         code = read_ports(wish);
     if (!code)
         code = read_health(wish);
+    if (!code)
+        code = overlap_choose(spec, wish->workload, wish->ports, wish->port_count, wish->health_port);
+    wish->ships |= balancer_is_wanted(spec);
     if (!code)
         code = shipment_check_directory(spec, wish->workload);
     return code || !wish->ships ? code : shipment_check(spec, wish->workload, wish->ports, wish->port_count);
@@ -279,7 +283,7 @@ static void warn_of_level(struct spec *spec)
 }
 
 /* Clients find a port that the balancer takes there. On the node it is open only for memories' own health check;
- * if the gateway has its number, balancing_plan opens another one for that. */
+ * if the gateway has its number or the program has two ports, balancing_plan opens others for that. */
 static int32_t add_network(const struct wish *wish)
 {
     int unbalanced[PORTS_MAX], managed[PORTS_MAX];
@@ -288,7 +292,8 @@ static int32_t add_network(const struct wish *wish)
     for (size_t i = 0; !is_aside && i < wish->port_count; i++) {
         if (!balancer_takes(wish->spec, wish->ports[i]))
             unbalanced[unbalanced_count++] = wish->ports[i];
-        else if (!balancer_displaces(wish->spec, wish->ports[i]))
+        else if (!balancer_displaces(wish->spec, wish->ports[i]) &&
+                 !overlap_port(wish->spec->document, wish->ports[i], 0))
             managed[managed_count++] = wish->ports[i];
     }
     const struct spec_opening openings[] = {

@@ -2,10 +2,12 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/product/notes.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/standalone/balancing.h"
+#include "plugins/topologies/standalone/overlap.h"
 #include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
@@ -93,19 +95,9 @@ static int32_t name_first_port(struct probe *probe)
     return probe->address ? MEMORIES_OK : plugin_no_memory(probe->call);
 }
 
-static int32_t probe_workload(struct probe *probe)
+static int32_t probe_port(struct probe *probe, json_object *health, int port)
 {
-    json_object *health = json_get_object(json_get_object(probe->request, "spec"), "health");
-    const char *address = json_get_string(probe->outputs, "address");
-    const char *path = json_get_string(health, "path");
-    int port = balancer_bypass(json_get_object(probe->request, "spec"), (int)json_get_int(health, "port", 0));
-    probe->address = address;
-    if (strcmp(probe->state, "ready"))
-        return set_problem(probe, plugin_format(probe->call, "the node is %s", probe->state));
-    if (!port)
-        return name_first_port(probe);
-    if (!address)
-        return set_problem(probe, "the node has no address");
+    const char *address = json_get_string(probe->outputs, "address"), *path = json_get_string(health, "path");
     const char *authority = http_authority(probe->call, address, port);
     probe->address = path ? plugin_format(probe->call, "http://%s", authority ? authority : "") : authority;
     if (!authority || !probe->address)
@@ -115,6 +107,40 @@ static int32_t probe_workload(struct probe *probe)
         return probe_http(probe, authority, path, json_get_string(health, "host"));
     const char *reason = tcp_problem(address, port, NODE_TIMEOUT_MS);
     return reason ? set_problem(probe, plugin_format(probe->call, "%s: %s", authority, reason)) : MEMORIES_OK;
+}
+
+/* Only the node knows which of the two ports serves. The first is asked again, in case they have just changed places.
+ */
+static int32_t probe_slots(struct probe *probe, json_object *spec, int port)
+{
+    const struct probe before = *probe;
+    for (size_t i = 0; i <= OVERLAP_SLOTS; i++) {
+        struct probe slot = before;
+        int64_t began_ms = clock_monotonic_ms();
+        int32_t code = probe_port(&slot, json_get(spec, "health"), overlap_port(spec, port, i % OVERLAP_SLOTS));
+        bool is_there = slot.has_answered || clock_monotonic_ms() - began_ms >= NODE_TIMEOUT_MS;
+        if (!i || !slot.problem || is_there)
+            *probe = slot;
+        if (code || !slot.problem || (i && is_there))
+            return code;
+    }
+    return MEMORIES_OK;
+}
+
+static int32_t probe_workload(struct probe *probe)
+{
+    json_object *spec = json_get_object(probe->request, "spec"), *health = json_get_object(spec, "health");
+    const char *address = json_get_string(probe->outputs, "address");
+    int port = (int)json_get_int(health, "port", 0);
+    probe->address = address;
+    if (strcmp(probe->state, "ready"))
+        return set_problem(probe, plugin_format(probe->call, "the node is %s", probe->state));
+    if (!port)
+        return name_first_port(probe);
+    if (!address)
+        return set_problem(probe, "the node has no address");
+    return overlap_port(spec, port, 0) ? probe_slots(probe, spec, port)
+                                       : probe_port(probe, health, balancer_bypass(spec, port));
 }
 
 static int32_t probe_node(struct probe *probe, struct memories_call *call, const char *request)

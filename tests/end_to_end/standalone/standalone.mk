@@ -1,3 +1,9 @@
 # The topology standalone on this machine, and the image of its default server.
 sanitized_tests += %D%/data.sh %D%/image.sh %D%/life.sh %D%/workload_updates.sh
 plain_tests += %D%/database.sh
+
+# A new version beside the old one
+sanitized_tests += %D%/overlap.sh
+plain_tests += %D%/overlap_faults.sh %D%/overlap_sites.sh
+system_tests += %D%/overlap_booted.sh
+EXTRA_DIST += %D%/overlap_app.py tests/end_to_end/lib/overlap.sh

@@ -1,0 +1,19 @@
+#!/bin/sh
+# overlap.sh - the new version of `web` starts beside the old one, without a domain or a balancer
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/overlap.sh"
+PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+
+deploy_shop local "isolation: process"
+contains "$MEMORIES_ENDPOINT" http://
+hands_over one two
+refuses_broken
+expect 0 memories status shop
+memories logs shop --service web | finds "two starts"
+equal "$(memories exec shop --service web -- printenv PORT)" "$(get /port)"
+takes_other_port memories rollback shop 1
+equal "$(get /)" one
+takes_other_port memories restart shop --service web
+
+expect 3 memories update shop --set update.overlap=true --set workload.health.port=9 --set 'workload.ports=[8080]'
+contains "$err" "two versions can't run at once: workload.health.port is not the port in PORT"

@@ -1,0 +1,44 @@
+"""A web service for the tests of overlap. The file `version` beside it has its name, and how it behaves."""
+import http.server
+import os
+import pathlib
+import sys
+import time
+
+VERSION = pathlib.Path("version").read_text().strip()
+DATA = pathlib.Path(os.environ["DATA"])
+
+
+def pass_gate(name):
+    """Waits for as long as the test has a file of this name."""
+    (DATA / f"at-{name}").touch()
+    while (DATA / name).exists():
+        time.sleep(0.05)
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.path == "/long":
+            pass_gate("long")
+        if self.path == "/crash" and VERSION == "short":
+            os._exit(7)
+        answers = {"/pid": os.getpid(), "/port": os.environ["PORT"], "/word": os.environ.get("WORD")}
+        self.send_response(500 if VERSION == "sick" else 200)
+        self.send_header("Content-Type", "text/event-stream" if self.path == "/events" else "text/plain")
+        self.end_headers()
+        self.wfile.write(f"{answers.get(self.path, VERSION)}\n".encode())
+        if self.path == "/events":
+            self.rfile.read()
+
+    do_POST = do_GET
+
+    def log_message(self, *_):
+        pass
+
+
+print(f"{VERSION} starts")
+pass_gate(f"start-{VERSION}")
+if VERSION == "broken":
+    sys.exit("no module named shop")
+http.server.ThreadingHTTPServer((sys.argv[1], int(os.environ["PORT"])), Handler).serve_forever()
