@@ -44,7 +44,7 @@ bench_scripts =
 include bench/bench.mk
 include debian/debian.mk
 
-pkginclude_HEADERS = include/memories/actions.h include/memories/care.h include/memories/logs.h include/memories/memories.h include/memories/plugin.h \
+pkginclude_HEADERS = include/memories/actions.h include/memories/care.h include/memories/environments.h include/memories/logs.h include/memories/memories.h include/memories/plugin.h \
 	include/memories/run.h
 pkginclude_HEADERS += include/memories/kit.h
 nodist_pkginclude_HEADERS = include/memories/version.h

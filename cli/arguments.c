@@ -240,6 +240,9 @@ static int set_option(struct program *program, enum option_id id, const char *va
     case OPTION_DEPLOYMENT:
         settings->deployment = value;
         break;
+    case OPTION_ENV:
+        settings->environment = value;
+        break;
     case OPTION_REGION:
         settings->region = value;
         break;

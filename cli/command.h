@@ -44,6 +44,7 @@ enum words {
     WORDS_STATUS,
     WORDS_CONDITION, /* "status=running" */
     WORDS_ASSIGNMENT, /* "network.cidr=10.0.0.0/16" */
+    WORDS_ENVIRONMENT,
     WORDS_TOPOLOGY,
     WORDS_PROVIDER,
     WORDS_METRIC,
@@ -54,6 +55,7 @@ enum words {
 
 /* In the order in which --help lists them. */
 enum option_id {
+    OPTION_ENV,
     OPTION_TOPOLOGY,
     OPTION_PROVIDER,
     OPTION_NAME,
@@ -200,7 +202,7 @@ struct given_option {
 
 /* The content of the command line. The strings are those of argv. */
 struct settings {
-    const char *topology, *provider, *name, *node, *deployment, *region;
+    const char *topology, *provider, *name, *node, *deployment, *region, *environment;
     const char *state_dir, *plugin_path;
     const char **sets;       /* --set, in this order; ends with NULL */
     const char **secrets;    /* --secret, in this order; ends with NULL */
@@ -272,6 +274,7 @@ int run_doctor(struct program *program);
 int run_trial(struct program *program, const memories_config *config);
 int run_plan(struct program *program);
 int run_validate(struct program *program);
+int run_init(struct program *program);
 int run_import(struct program *program);
 int run_schema(struct program *program);
 int run_export(struct program *program);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 const struct option_description option_descriptions[OPTION_COUNT] = {
+    [OPTION_ENV] = { "env", "NAME", "use this one of the file's environments", WORDS_ENVIRONMENT, 0 },
     [OPTION_TOPOLOGY] = { "topology", "NAME", "use this topology, whatever the file says", WORDS_TOPOLOGY, 't' },
     [OPTION_PROVIDER] = { "provider", "NAME", "use this provider, whatever the file says", WORDS_PROVIDER, 'p' },
     [OPTION_NAME] = { "name", "NAME", "a name for the deployment, usable instead of its id", WORDS_NONE, 'n' },
@@ -120,12 +121,12 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
 const struct option_set added_options[] = { { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
-                                              OPTION(CONSOLE) },
+                                              OPTION(CONSOLE), OPTION(ENV) },
                                             { OPTION(REVEAL_VALUES) },
                                             { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
 const size_t added_options_count = ARRAY_COUNT(added_options);
 
-#define CONFIG_OPTIONS OPTION(TOPOLOGY), OPTION(PROVIDER), OPTION(SET), OPTION(SECRET)
+#define CONFIG_OPTIONS OPTION(ENV), OPTION(TOPOLOGY), OPTION(PROVIDER), OPTION(SET), OPTION(SECRET)
 #define WORK_OPTIONS OPTION(TIMEOUT), OPTION(WAIT), OPTION(NO_WAIT), OPTION(EVENTS)
 #define CHANGE_OPTIONS WORK_OPTIONS, OPTION(ALLOW_DATA_LOSS)
 

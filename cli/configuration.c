@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <memories/environments.h>
+
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "common/base/cleanup.h"
@@ -21,8 +23,8 @@ static int set_region(memories_config *config, const char *region, memories_erro
 
 static int apply_options(const struct settings *settings, memories_config *config, memories_error **error)
 {
-    int failed = 0;
-    if (settings->topology)
+    int failed = settings->environment ? memories_config_set_environment(config, settings->environment, error) : 0;
+    if (!failed && settings->topology)
         failed = memories_config_set_topology(config, settings->topology, error);
     if (!failed && settings->provider) {
         unsetenv("MEMORIES_PROVIDER"); /* what is typed on the command line overrides the environment */

@@ -177,6 +177,8 @@ int run_update(struct program *program)
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
     memories_config *config;
+    if (settings->argument_count < 2 && settings->environment)
+        return report_usage(program, "--env chooses from a file: memories update ID FILE --env NAME");
     if (settings->argument_count < 2 && !settings->sets && !settings->secrets && program_has(program, OPTION_ROLLBACK))
         return change(program, memories_roll_back, NULL);
     int code = settings->argument_count < 2 ? configuration_recorded(program, &config)

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "cli/completion/complete_set.h"
 #include "cli/report.h"
@@ -151,6 +152,20 @@ static void offer_releases(memories_context *context, const char *id, const char
     memories_free(text);
 }
 
+static void offer_environments(memories_context *context, const char *file, const char *prefix, const char *typed)
+{
+    struct stat info;
+    memories_config *config =
+        !stat(file, &info) && S_ISREG(info.st_mode) ? memories_config_load(context, file, NULL) : NULL;
+    char *text = config ? memories_config_json(config) : NULL;
+    json_object *whole = text ? json_tokener_parse(text) : NULL;
+    json_each_member(json_get_object(whole, "environments"), name, overlay)
+        offer(prefix, typed, name, NULL);
+    json_object_put(whole);
+    memories_free(text);
+    memories_config_free(config);
+}
+
 /* path: as for complete_set. */
 static void offer_assignments(struct program *program, const char *prefix, const char *path, const char *typed)
 {
@@ -170,6 +185,8 @@ static void offer_from_library(struct program *program, enum words kind, const c
         offer_deployments(context, prefix, typed, kind == WORDS_DEPLOYMENT);
     else if (kind == WORDS_TOPOLOGY || kind == WORDS_PROVIDER)
         offer_plugins(context, prefix, typed, kind == WORDS_TOPOLOGY ? "topology" : "provider");
+    else if (program->settings.argument_count && kind == WORDS_ENVIRONMENT)
+        offer_environments(context, program->settings.arguments[program->settings.argument_count - 1], prefix, typed);
     else if (program->settings.argument_count && kind == WORDS_RELEASE)
         offer_releases(context, program->settings.arguments[0], prefix, typed);
     else if (program->settings.argument_count && kind == WORDS_JOB)

@@ -22,7 +22,7 @@
 #include "core/base/secret.h"
 #include "core/blueprint/certificates.h"
 #include "core/bootstrap/notes.h"
-#include "core/config/config.h"
+#include "core/config/environments.h"
 #include "core/context/packing.h"
 #include "core/session/discover.h"
 
@@ -468,7 +468,7 @@ memories_deployment *memories_recover(memories_context *context, const char *id,
     context_begin(context);
     PACKING(context, PACK_TO_KEEP);
     AUTO_CONFIG memories_config *config = config_copy(given, error);
-    if (!config)
+    if (!config || environment_require_chosen(config, error))
         return NULL;
     if (argument_given(id, "id", error) || config_settle_pair(config, error) || refuse_wrong(context, id, config, error) ||
         context_settle_typed(context, config, config->topology, config->provider, error) ||

@@ -10,13 +10,16 @@
 #include "core/change/redesign.h"
 #include "core/change/rollback.h"
 #include "core/change/update.h"
-#include "core/config/config.h"
+#include "core/config/environments.h"
 #include "core/context/packing.h"
 #include "core/preview/service_changes.h"
 
 static int check_fixed(json_object *record, const memories_config *config, memories_error **error)
 {
     const char *id = record_id(record), *provider = record_provider(record);
+    static const char move[] = "to move a deployment to another one: memories update ID --set " ENVIRONMENT_KEY "=NAME";
+    if (!config->assignments && environment_require_same(config, record_config(record), id, move, error))
+        return MEMORIES_INVALID;
     /* the deployment may be on another provider than its configuration names, see config_provider_for_all */
     const char *for_all = config_provider_for_all();
     bool is_redirected = for_all && !strcmp(for_all, provider);

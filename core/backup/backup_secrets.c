@@ -9,7 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/config/config.h"
+#include "core/config/environments.h"
 
 /* ---- Writing ---- */
 
@@ -157,11 +157,12 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
                          memories_error **error)
 {
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
-    if (!values)
-        return 0;
     struct store *store = context_store(context, error);
     int failed = store ? backup_source_read(config->backup_file, &file, error) : MEMORIES_FAILED;
-    if (failed)
+    static const char copy[] = "to copy only its data, deploy without it, and then: memories restore ID BACKUP";
+    if (!failed)
+        failed = environment_require_same(config, json_get(file.header, "config"), file.name, copy, error);
+    if (failed || !values)
         return failed;
     AUTO_JSON json_object *whole = read_whole(store, &file), *missing = json_object_new_array();
     AUTO_JSON json_object *names = names_of(values);

@@ -24,7 +24,7 @@ int backup_secrets_seal(memories_context *context, json_object *header, memories
 json_object *backup_secrets_config(memories_context *context, const struct backup_file *file, memories_error **error);
 
 /* For the new deployment `id`: puts the values of config->backup_file in place of the random ones in `values` (may be
- * NULL). Fails if they can't be read, and warns where data and values may not fit. */
+ * NULL). Fails if they can't be read or are another environment's, and warns where data and values may not fit. */
 int backup_secrets_adopt(memories_context *context, const char *id, const memories_config *config, json_object *values,
                          memories_error **error);
 /* For a deployment that keeps its own values: warns of those that the backup's data may not know. */

@@ -16,10 +16,10 @@
 /* In these lists each word stands between spaces. */
 static const char flags[] = " allow-data-loss audit ca console dry-run follow forget json keep-on-failure no-rollback"
                             " no-wait once rollback seal trial tty verify wait yes ";
-static const char options_with_values[] = " deployment end for force-new-cluster from group interval isolate job last"
-                                          " lines manager-nodes metric name node passphrase-file period plugin-path"
-                                          " provider region reveal secret service set since stage start state-dir"
-                                          " status timeout topology until worker-nodes ";
+static const char options_with_values[] = " deployment end env for force-new-cluster from group interval isolate job"
+                                          " last lines manager-nodes metric name node passphrase-file period"
+                                          " plugin-path provider region reveal secret service set since stage start"
+                                          " state-dir status timeout topology until worker-nodes ";
 static const char words_before_options[] = " add and another give if or out use with without ";
 
 /* ---- Words ---- */

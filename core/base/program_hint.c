@@ -41,6 +41,7 @@ static const struct option {
     { "allow-data-loss", "MEMORIES_ALLOW_DATA_LOSS", NULL },
     { "ca", "MEMORIES_ROTATE_AUTHORITY", NULL },
     { "console", "MEMORIES_LOG_CONSOLE", NULL },
+    { "env", "environment", "memories_config_set_environment" },
     { "force-new-cluster", "force_new_cluster", NULL },
     { "forget", "MEMORIES_FORGET", NULL },
     { "from", "backup", "memories_config_load_backup" },

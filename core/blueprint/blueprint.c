@@ -6,6 +6,7 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/product/gateway.h"
+#include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -15,6 +16,7 @@
 #include "core/blueprint/given_secrets.h"
 #include "core/blueprint/joins.h"
 #include "core/blueprint/secret_values.h"
+#include "core/blueprint/text_check.h"
 #include "core/bootstrap/architecture.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/bootstrap/gateway.h"
@@ -192,7 +194,8 @@ static bool may_refer(json_object *value)
 {
     bool refers = false;
     if (json_object_is_type(value, json_type_string)) {
-        refers = secret_looks_like_one(json_object_get_string(value));
+        const char *text = json_object_get_string(value);
+        refers = secret_looks_like_one(text) || specifiers_find_secret(text);
     } else if (json_object_is_type(value, json_type_array)) {
         for (size_t i = 0; !refers && i < json_count(value); i++)
             refers = may_refer(json_object_array_get_idx(value, i));
@@ -242,6 +245,8 @@ static int settle_secrets_and_care(const struct plugin *topology, const struct p
     AUTO_JSON json_object *recorded = json_ref(blueprint->secrets);
     int failed = settle_secrets(schema, config, blueprint, error);
     bool is_new = blueprint->is_new_config || !blueprint->earlier;
+    if (!failed && is_new)
+        failed = text_check(config, blueprint, error);
     return failed || !is_new ? failed : care_check(topology, provider, config, recorded, blueprint, error);
 }
 

@@ -6,6 +6,7 @@
 #include <openssl/crypto.h>
 #include <openssl/rand.h>
 
+#include "common/base/buffer.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -75,10 +76,14 @@ json_object *secret_values_settle(json_object *texts, json_object *given, json_o
     int failed = values && used ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(texts); i++) {
         const char *name = secret_name(json_string_at(texts, i));
-        if (!name || json_get(used, name))
-            continue;
-        failed = json_set_bool(used, name, true) ? error_no_memory(error) : settle_one(values, name, given, error);
+        if (name && json_set_bool(used, name, true))
+            failed = error_no_memory(error);
+        for (struct secret_insert insert = { .end = json_string_at(texts, i) }; secret_next_insert(&insert);)
+            if (*insert.name && json_set_bool(used, insert.name, true))
+                failed = error_no_memory(error);
     }
+    json_each_member(used, name, yes)
+        failed = failed ? failed : settle_one(values, name, given, error);
     if (!failed && given)
         failed = refuse_unused(used, given, error);
     return failed ? NULL : STEAL(values);
@@ -131,6 +136,28 @@ static json_object *text_of(const struct place *place, const char *value)
     return whole ? json_object_new_string(whole) : NULL;
 }
 
+/* Inside a text a secret has the form for variables, also in a file. */
+static json_object *put_inserts(const struct place *place, const char *text)
+{
+    AUTO_BUFFER struct buffer whole = { 0 };
+    for (struct secret_insert insert = { .end = text }; secret_next_insert(&insert);) {
+        AUTO_BUFFER struct buffer encoded = { 0 };
+        const char *value = json_get_string(place->values, insert.name);
+        if (!value)
+            continue;
+        if (insert.is_for_url)
+            buffer_add_encoded(&encoded, value, strlen(value), "");
+        AUTO_JSON json_object *part = encoded.failed ? NULL : text_of(place, encoded.data ? encoded.data : value);
+        if (!part)
+            return NULL;
+        buffer_add_bytes(&whole, text, (size_t)(insert.begin - text));
+        buffer_add(&whole, json_object_get_string(part));
+        text = insert.end;
+    }
+    buffer_add(&whole, text);
+    return buffer_text(&whole) ? json_object_new_string(buffer_text(&whole)) : NULL;
+}
+
 static json_object *put(const struct place *place, json_object *value);
 
 static json_object *put_object(const struct place *place, json_object *object)
@@ -163,6 +190,8 @@ static json_object *put(const struct place *place, json_object *value)
     if (json_object_is_type(value, json_type_array))
         return put_array(place, value);
     const char *text = json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
+    if (specifiers_find_secret(text))
+        return put_inserts(place, text);
     if (!secret_looks_like_one(text))
         return json_ref(value);
     const char *secret = secret_name(text) ? value_at(place, secret_name(text)) : json_get_string(place->values, text);

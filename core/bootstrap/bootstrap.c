@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -40,7 +41,7 @@ static int unknown(const struct resolver *resolver, const char *specifier)
 {
     error_set(resolver->error, MEMORIES_INVALID, "the specifier %s is not known", specifier);
     locate(resolver);
-    error_hint(resolver->error, "known are %%c %%d %%l %%p %%n %%a %%r %%{NODE} and %%%%");
+    error_hint(resolver->error, "known are %%c %%d %%l %%p %%n %%a %%r %%{NODE} and %%%%, which is a per cent sign");
     return MEMORIES_INVALID;
 }
 
@@ -104,7 +105,10 @@ static const char *append_specifier(const struct resolver *resolver, struct buff
         return append_address(resolver, text, resolver->node, access_address_of(resolver, resolver->node)) ? NULL
                                                                                                            : at + 1;
     case '{':
-        return append_named(resolver, text, at);
+        if (!text_begins_with(at - 1, SPECIFIER_SECRET))
+            return append_named(resolver, text, at);
+        buffer_add(text, kept); /* the spec never has a secret's value */
+        return at + 1;
     default:
         unknown(resolver, kept);
         return NULL;

@@ -151,12 +151,20 @@ static json_object *name_schema(void)
                       "the schema of names", NULL);
 }
 
+static json_object *environments_schema(void)
+{
+    return json_parse("{\"description\": \"By name, what --env changes: provider, name and parts of config\","
+                      " \"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]}}",
+                      "the schema of environments", NULL);
+}
+
 static json_object *file_properties(const char *topology, const char *provider, json_object *config)
 {
     AUTO_JSON json_object *properties = json_object_new_object();
     if (json_set_new(properties, "topology", fixed("How the nodes form a whole", topology)) ||
         json_set_new(properties, "provider", fixed("Where the nodes run", provider)) ||
-        json_set_new(properties, "name", name_schema()) || json_set_new(properties, "config", json_ref(config)))
+        json_set_new(properties, "name", name_schema()) || json_set_new(properties, "config", json_ref(config)) ||
+        json_set_new(properties, "environments", environments_schema()))
         return NULL;
     return STEAL(properties);
 }

@@ -22,11 +22,12 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/config/environments.h"
 #include "core/config/schema_problem.h"
 
 #define DEFAULT_PROVIDER "local"
 
-static const char *const file_keys[] = { "topology", "provider", "name", "config" };
+static const char *const file_keys[] = { "topology", "provider", "name", "config", "environments" };
 
 static void add_place(const memories_config *config, json_object *value, const char *path, memories_error **error)
 {
@@ -195,14 +196,45 @@ static bool is_whole_file(json_object *root)
 {
     for (size_t i = 0; i < ARRAY_COUNT(file_keys); i++)
         if (json_object_object_get_ex(root, file_keys[i], NULL))
-            return true;
+            return strcmp(file_keys[i], "environments") != 0; /* alone, it may be a plugin's key */
     return false;
+}
+
+/* An environment has the form of a file, so it is read as one. */
+static int check_environment(const memories_config *config, const char *name, json_object *overlay,
+                             memories_error **error)
+{
+    if (overlay && !json_object_is_type(overlay, json_type_object))
+        return fail_type(config, overlay, name, "a mapping", error);
+    bool is_named = is_deployment_name(name) && strcmp(name, MEMORIES_ENVIRONMENT_BASE) != 0;
+    if (!is_named || json_get(overlay, "topology") || json_get(overlay, "environments")) {
+        error_set(error, MEMORIES_INVALID,
+                  is_named ? "an environment can have only provider, name and config"
+                           : "an environment's name has lower-case letters, digits and hyphens, and is not `base`");
+        add_place(config, overlay, name, error);
+        return MEMORIES_INVALID;
+    }
+    AUTO_CONFIG memories_config *trial = config_copy(&(memories_config){ .file = config->file }, error);
+    return !trial ? MEMORIES_NO_MEMORY : overlay ? take_whole_file(trial, overlay, error) : 0;
+}
+
+static int take_environments(memories_config *config, json_object *environments, memories_error **error)
+{
+    if (environments && !json_object_is_type(environments, json_type_object))
+        return fail_type(config, environments, "environments", "a mapping", error);
+    int failed = 0;
+    json_each_member(environments, name, overlay)
+        failed = failed ? failed : check_environment(config, name, overlay, error);
+    config->environments = json_ref(environments);
+    return failed;
 }
 
 static int take_root(memories_config *config, json_object *root, memories_error **error)
 {
-    if (is_whole_file(root))
-        return take_whole_file(config, root, error);
+    if (is_whole_file(root)) {
+        int failed = take_whole_file(config, root, error);
+        return failed ? failed : take_environments(config, json_get(root, "environments"), error);
+    }
     config->config = json_ref(root);
     config->is_bare = true;
     return 0;
@@ -271,6 +303,7 @@ void memories_config_free(memories_config *config)
     json_object_put(config->config);
     json_object_put(config->assignments);
     json_object_put(config->typed);
+    json_object_put(config->environments);
     json_object_put(config->secrets);
     free(config->backup);
     memories_backup_file_free(config->backup_file);
@@ -291,6 +324,7 @@ memories_config *config_copy(const memories_config *config, memories_error **err
         text_keep(&copy->backup, config->backup) && text_keep(&copy->directory, config->directory) &&
         (!config->config || (copy->config = config_copy_tree(config->config))) &&
         (!config->assignments || (copy->assignments = json_copy(config->assignments))) &&
+        (!config->environments || (copy->environments = config_copy_tree(config->environments))) &&
         (!config->typed || (copy->typed = json_copy(config->typed))) &&
         (!config->secrets || (copy->secrets = json_copy(config->secrets))))
         return copy;
@@ -352,7 +386,8 @@ static json_object *whole_file(const memories_config *config)
     AUTO_JSON json_object *json = config ? json_object_new_object() : NULL;
     if (!json || json_set_string(json, "topology", config->topology) ||
         json_set_string(json, "provider", config->provider) || json_set_string(json, "name", config->name) ||
-        json_set(json, "config", json_copy(config->config)))
+        json_set(json, "config", json_copy(config->config)) ||
+        (config->environments && json_set_new(json, "environments", json_copy(config->environments))))
         return NULL;
     return STEAL(json);
 }

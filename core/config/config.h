@@ -29,6 +29,7 @@ struct memories_config {
         *secrets; /* {name: value} of the secrets that the caller has given; null: a new value is to be made; or NULL */
     char *backup; /* a backup whose data a new deployment gets; or NULL */
     memories_backup_file *backup_file; /* that backup, if it is open already; or NULL */
+    json_object *environments;         /* those of the file, until one is chosen; or NULL */
 };
 
 /* A copy for one call. Several threads may use one configuration at the same time, and json-c's counters of references

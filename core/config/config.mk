@@ -5,6 +5,7 @@ core_sources += \
 	core/config/check.c \
 	core/config/combine.c \
 	core/config/config.c core/config/config.h \
+	core/config/environments.c core/config/environments.h \
 	core/config/foreign.c \
 	core/config/format.c core/config/format.h \
 	core/config/key_path.c core/config/key_path.h \

@@ -27,6 +27,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <memories/environments.h>
+
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "core/api/result.h"
@@ -343,6 +345,12 @@ int memories_config_set_provider(memories_config *config, const char *provider, 
 {
     (void)error;
     return replace(&config->provider, provider);
+}
+
+int memories_config_set_environment(memories_config *config, const char *name, memories_error **error)
+{
+    (void)config;
+    return error_set(error, MEMORIES_INVALID, "there is no environment \"%s\" to choose", name);
 }
 
 int memories_config_set_name(memories_config *config, const char *name, memories_error **error)

@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/specifiers.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/text.h"
@@ -48,12 +49,12 @@ static int32_t check_path(struct files *files, const char *where, const char *pa
 }
 
 /* Docker shows the content of a config to its clients, and writes it to the nodes' disks. So a file whose content is
- * `secret:NAME` becomes one of the secrets. */
+ * `secret:NAME`, or has a secret inside, becomes one of the secrets. */
 static void add_file(struct files *files, json_object *asked, const char *key, const char *path)
 {
     static const char *const keys[] = { "content", "source", "uid", "gid" };
     const char *content = json_get_string(asked, "content"), *mode = json_get_string(asked, "mode");
-    if (content && !strncmp(content, "secret:", strlen("secret:")) && !strchr(content, '/'))
+    if (content && ((text_begins_with(content, "secret:") && !strchr(content, '/')) || specifiers_find_secret(content)))
         key = "secrets";
     json_object *file = json_add_new_object(json_ensure_array(files->service, key));
     files->spec->failed |=

@@ -22,6 +22,7 @@ class Overrides(NamedTuple):
     name: Optional[str] = None
     changes: Optional[Changes] = None
     secrets: Optional[Secrets] = None
+    environment: Optional[str] = None
 
 
 def _plain(value: object) -> object:
@@ -65,7 +66,7 @@ def _overridden(call: Call, config: int, overrides: Overrides) -> Iterator[int]:
     library = call.library
     try:
         _check(overrides)
-        for what in ("topology", "provider", "name"):
+        for what in ("environment", "topology", "provider", "name"):
             value = getattr(overrides, what)
             if value is not None:
                 call.check(getattr(library, f"memories_config_set_{what}")(config, encode(value), call.error))
@@ -119,6 +120,13 @@ def config_document(call: Call, config: int) -> Document:
         return document
     finally:
         call.library.memories_config_free(config)
+
+
+def read_document(call: Call, config: Config, environment: Optional[str]) -> Document:
+    """The same of a mapping or a file, in one of its environments."""
+    with new_config(call, config, Overrides(environment=environment)) as made:
+        document: Document = json.loads(take_text(call.library.memories_config_json(made)))
+        return document
 
 
 def encode_passphrase(passphrase: Optional[str]) -> Optional[bytes]:

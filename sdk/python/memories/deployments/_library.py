@@ -223,6 +223,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_config_name": _TEXT,
     "memories_config_set_topology": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_config_set_provider": (c_int, [c_void_p, c_char_p, _ERROR]),
+    "memories_config_set_environment": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_config_set_name": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_config_set_secret": (c_int, [c_void_p, c_char_p, c_char_p, _ERROR]),
     "memories_config_set_secret_bytes": (c_int, [c_void_p, c_char_p, c_void_p, c_size_t, _ERROR]),

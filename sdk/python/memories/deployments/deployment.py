@@ -33,16 +33,19 @@ class Deployment:
         *,
         name: Optional[str] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         deployment_id: Optional[str] = None,
         manager: Optional[DeploymentManager] = None,
     ) -> None:
         """provider: "local", "ssh", "aws", "gcp", "azure", or a third party's; None: that of the file, or "local".
         config: a mapping, or a file, which each method reads again. secrets: for `deploy`, its plan and its check.
         deployment_id: of a deployment that is there already. manager: with other settings than the default ones.
+        env: one of the configuration's `environments`.
         Raises Invalid if the file or the deployment has another topology than the class."""
         self.manager = manager or DeploymentManager()
         self.config: Any = _own({} if config is None else config)
         self._secrets = dict(secrets or {})
+        self.env = env
         self._id = deployment_id
         self._knows_config = config is not None or deployment_id is None
         self._is_in_with = False
@@ -64,15 +67,17 @@ class Deployment:
         provider: Optional[str] = None,
         name: Optional[str] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         manager: Optional[DeploymentManager] = None,
     ) -> Self:
         """What a YAML or JSON file describes. Relative paths in it begin in its directory."""
-        return cls(provider, file, name=name, secrets=secrets, manager=manager)
+        return cls(provider, file, name=name, secrets=secrets, env=env, manager=manager)
 
     def _read_config(self) -> Document:
         """The provider and the name that the configuration has now. Its topology has to be this object's."""
         is_file = isinstance(self.config, (str, os.PathLike))
-        said = self.manager.read_config(self.config) if is_file else as_document(self.config or {})
+        is_read = is_file or (self.env is not None and self._knows_config)
+        said = self.manager.read_config(self.config, env=self.env) if is_read else as_document(self.config or {})
         self._take_topology(said.get("topology"), os.fspath(self.config) if is_file else "config")
         return {"provider": said.get("provider"), "name": said.get("name")}
 
@@ -163,6 +168,7 @@ class Deployment:
             "name": self.name,
             "changes": changes,
             "secrets": {**self._secrets, **(secrets or {})},
+            "env": self.env,
         }
 
     # ---- Changing ----
@@ -173,6 +179,7 @@ class Deployment:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         allow_data_loss: bool = False,
         roll_back: Optional[bool] = None,
         reveal: bool = False,
@@ -187,6 +194,7 @@ class Deployment:
             wanted,
             changes=changes,
             secrets=secrets,
+            env=env if wanted is None else env or self.env,
             allow_data_loss=allow_data_loss,
             roll_back=roll_back,
             reveal=reveal,
@@ -202,11 +210,13 @@ class Deployment:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         reveal: bool = False,
     ) -> Document:
         """What `update` would do."""
         wanted = self._wanted(config, changes)
-        return self.manager.plan_update(self.id, wanted, changes=changes, secrets=secrets, reveal=reveal)
+        env = env if wanted is None else env or self.env
+        return self.manager.plan_update(self.id, wanted, changes=changes, secrets=secrets, env=env, reveal=reveal)
 
     def _wanted(self, config: Optional[Config], changes: Optional[Changes]) -> Optional[Config]:
         """None: the configuration on record."""

@@ -36,6 +36,7 @@ from ._config import (
     encode_passphrase,
     new_config,
     open_backup,
+    read_document,
 )
 from ._library import (
     ALLOW_DATA_LOSS,
@@ -89,7 +90,7 @@ class DeploymentManager:
     its `topology`, as from get_config. Relative paths in a file begin in its directory, all others in the working
     directory. The arguments `topology`, `provider` and `name` go before those in it. `changes` are single values,
     {"network.cidr": "10.1.0.0/16"}. `secrets` are the values of those that the configuration refers to as secret:NAME:
-    text, bytes, the Path of a file, or None for a new random one.
+    text, bytes, the Path of a file, or None for a new random one. `env` chooses one of the file's `environments`.
 
     Methods that change a deployment return it as a dictionary. With wait=False they return as soon as what they began
     is on its way, and the work goes on while the program does something else; neither the program nor a `with`
@@ -131,10 +132,10 @@ class DeploymentManager:
 
     # ---- Configurations ----
 
-    def read_config(self, file: Path) -> Document:
+    def read_config(self, file: Config, *, env: Optional[str] = None) -> Document:
         """What a file says: topology, provider, name, config. Only its syntax is checked. Paths stay as they are
         written, so hand the file itself to other methods."""
-        return make_call(self._settings, lambda call: config_document(call, call.get("config_load", encode(file))))
+        return make_call(self._settings, lambda call: read_document(call, file, env))
 
     def validate(
         self,
@@ -145,13 +146,14 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
     ) -> Document:
         """Raises Invalid with all that is wrong with a configuration, or returns topology, provider and notes. It needs
         no credentials."""
 
         def work(call: Call) -> Any:
             text = ctypes.c_void_p()
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets)) as made:
+            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
                 call.do("validate", made, ctypes.byref(text))
             return json.loads(take_text(text.value))
 
@@ -394,6 +396,7 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         reveal: bool = False,
     ) -> Document:
         """What `deploy` would do: spec, resources, operations, notes, and calls. Nothing is changed. reveal: as in
@@ -401,7 +404,7 @@ class DeploymentManager:
 
         def work(call: Call) -> Any:
             call.library.memories_context_set_reveal(call.context, reveal)
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets)) as made:
+            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
                 return call.ask("plan", made)
 
         plan: Document = make_call(self._settings, work)
@@ -414,6 +417,7 @@ class DeploymentManager:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         reveal: bool = False,
     ) -> Document:
         """What `update_deployment` would do: config_changes, operations and services with old and new values, restarts,
@@ -421,7 +425,7 @@ class DeploymentManager:
 
         def work(call: Call) -> Any:
             call.library.memories_context_set_reveal(call.context, reveal)
-            with changed_config(call, config, Overrides(changes=changes, secrets=secrets)) as made:
+            with changed_config(call, config, Overrides(changes=changes, secrets=secrets, environment=env)) as made:
                 return call.ask("plan_update", encode(deployment), made)
 
         plan: Document = make_call(self._settings, work)
@@ -526,6 +530,7 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         keep_on_failure: bool = False,
         wait: bool = True,
     ) -> Document:
@@ -533,7 +538,7 @@ class DeploymentManager:
         again, unless keep_on_failure."""
 
         def work(call: Call, wait_flag: int) -> int:
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets)) as made:
+            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
                 return self._deploy(call, made, keep_on_failure, wait_flag)
 
         return self._change("deploy", work, wait)
@@ -548,6 +553,7 @@ class DeploymentManager:
         config: Optional[Config] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         keep_on_failure: bool = False,
         wait: bool = True,
     ) -> Document:
@@ -555,7 +561,7 @@ class DeploymentManager:
 
         name, provider: others than it had. passphrase: that of a sealed file. config, secrets: in place of the
         backup's, which can't be read with another state directory's key."""
-        overrides = Overrides(None, provider, name, changes, secrets)
+        overrides = Overrides(None, provider, name, changes, secrets, env)
 
         def work(call: Call, wait_flag: int) -> int:
             with open_backup(call, file, passphrase) as backup, backup_config(call, backup, config, overrides) as made:
@@ -573,12 +579,13 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
     ) -> Document:
         """Puts a deployment of discover_deployments on record, and changes nothing of it. config: the one that it was
         deployed with."""
 
         def work(call: Call, _wait_flag: int) -> int:
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets)) as made:
+            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
                 return call.get("recover", encode(deployment_id), made)
 
         return self._change("recover", work, wait=True)
@@ -592,6 +599,7 @@ class DeploymentManager:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
         allow_data_loss: bool = False,
         roll_back: Optional[bool] = None,
         reveal: bool = False,
@@ -606,7 +614,7 @@ class DeploymentManager:
 
         def work(call: Call, wait_flag: int) -> int:
             call.library.memories_context_set_reveal(call.context, reveal)
-            with changed_config(call, config, Overrides(changes=changes, secrets=secrets)) as made:
+            with changed_config(call, config, Overrides(changes=changes, secrets=secrets, environment=env)) as made:
                 return call.get("update", encode(deployment), made, flags | wait_flag)
 
         return self._change("update", work, wait, after=deployment)
