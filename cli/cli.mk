@@ -26,6 +26,7 @@ cli_libcli_la_SOURCES = \
 	cli/commands/events.c \
 	cli/commands/exec.c \
 	cli/commands/import.c \
+	cli/commands/init.c \
 	cli/commands/log_lines.c cli/commands/log_lines.h \
 	cli/commands/logs.c \
 	cli/commands/look.c \
@@ -40,6 +41,11 @@ cli_libcli_la_SOURCES = \
 	cli/commands/work.c \
 	cli/completion/complete.c cli/completion/complete.h \
 	cli/completion/complete_set.c cli/completion/complete_set.h \
+	cli/init/django.c \
+	cli/init/languages.c \
+	cli/init/procfile.c \
+	cli/init/project.c cli/init/project.h \
+	cli/init/variables.c \
 	cli/terminal/plot.c cli/terminal/plot.h \
 	cli/terminal/screen.c cli/terminal/screen.h \
 	cli/terminal/table.c cli/terminal/table.h \

@@ -170,6 +170,16 @@ const struct command commands[] = {
         .run = run_validate,
     },
     {
+        .name = "init",
+        .arguments = "[DIR]",
+        .summary = "Write a first configuration for the application in a directory",
+        .details = "It knows a Procfile, Django, package.json, go.mod and Compose. It runs and overwrites nothing.",
+        .arguments_max = 1,
+        .words = { WORDS_DIRECTORY },
+        .reads_config = true,
+        .run = run_init,
+    },
+    {
         .name = "import",
         .arguments = "FILE",
         .summary = "Print the configuration for a Compose file",

@@ -6,7 +6,7 @@ dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.
 	docs/man/memories-action.1 docs/man/memories-agent.1 docs/man/memories-defragment.1 docs/man/memories-deploy.1 docs/man/memories-doctor.1 docs/man/memories-events.1 docs/man/memories-export.1 docs/man/memories-heal.1 docs/man/memories-help.1 docs/man/memories-import.1 docs/man/memories-list.1 \
 	docs/man/memories-logs.1 docs/man/memories-metrics.1 docs/man/memories-plan.1 docs/man/memories-plugins.1 docs/man/memories-recover.1 \
 	docs/man/memories-env.1 docs/man/memories-exec.1 docs/man/memories-run.1 docs/man/memories-resume.1 docs/man/memories-rotate.1 \
-	docs/man/memories-releases.1 docs/man/memories-rollback.1 \
+	docs/man/memories-init.1 docs/man/memories-releases.1 docs/man/memories-rollback.1 \
 	docs/man/memories-scale.1 docs/man/memories-schema.1 docs/man/memories-services.1 \
 	docs/man/memories-show.1 docs/man/memories-restart.1 docs/man/memories-wait.1 docs/man/memories-start.1 docs/man/memories-status.1 docs/man/memories-stop.1 \
 	docs/man/memories-update.1 docs/man/memories-validate.1 docs/man/memories-version.1

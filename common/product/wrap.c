@@ -13,7 +13,7 @@
 
 /* ---- Commands within a text ---- */
 
-#define WRAP_VERBS LIBRARY_VERBS "--help agent help version "
+#define WRAP_VERBS LIBRARY_VERBS "--help agent help init version "
 #define WRAP_PROGRAMS                                                                                                  \
     " apt aws az cd chmod chown docker etcdctl eval gcloud journalctl loginctl memories-plugin ssh-keygen sudo sysctl" \
     " systemctl "

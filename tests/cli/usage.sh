@@ -20,7 +20,7 @@ wrong 'unknown command "depoly": did you mean "deploy"?' depoly x
 wrong 'unknown command "ps": did you mean "list" or "services"?' ps
 wrong 'unknown command "destroy": did you mean "delete"?' destroy x
 wrong 'there is no command "ssh": did you mean "exec"?' help ssh
-wrong 'unknown command "init": did you mean "import" or "deploy"?' init
+wrong 'unknown command "launch": did you mean "init" or "deploy"?' launch
 wrong 'unknown command "frobnicate"' frobnicate
 wrong 'unknown option --bogus' --bogus list
 wrong 'unknown option --bogus' list --bogus

@@ -112,6 +112,15 @@ class PackageTest(unittest.TestCase):
         file.write_text("{topology: swarmed, provider: fake}")
         self.assertRaisesRegex(Invalid, "its topology is swarmed, not fake", following.validate)
 
+    def test_environments(self):
+        config = {"topology": "fake", "name": "shop", "environments": {"test": {"provider": "fake"}, "live": None}}
+        with Deployment(config=config, env="test") as deployment:
+            self.assertEqual((deployment.get_details()["name"], deployment.provider), ("shop-test", "fake"))
+            self.assertFalse(deployment.plan_update()["has_effect"])
+            deployment.update(changes={"fake_nodes": 2})
+            self.assertRaisesRegex(Invalid, 'env="test"', deployment.update, env="live")
+            self.assertRaisesRegex(Invalid, 'env="test"', deployment.manager.update_deployment, deployment.id, config)
+
     def test_an_export_is_a_configuration(self):
         deployment = self.deployed({"fake_nodes": 1})
         exported = deployment.get_config()

@@ -15,7 +15,8 @@ from memories.deployments._words import METHODS, keyword_for, method_for, reword
 SOURCES = pathlib.Path(__file__).parents[2]
 
 # What has no method or keyword of its own, and why.
-OTHER_COMMANDS = {"agent": "a program of its own", "help": "help()", "version": "library_version"}
+OTHER_COMMANDS = {"agent": "a program of its own", "help": "help()", "version": "library_version",
+                  "init": "for people"}
 OTHER_OPTIONS = {
     **dict.fromkeys(("json", "json-lines", "timestamps", "plot", "report"), "results are dictionaries"),
     **dict.fromkeys(("spec", "resources", "calls", "exit-code", "detailed-exitcode"), "results have all fields"),

@@ -66,6 +66,8 @@ START_TEST(a_file_whose_content_is_a_secret_is_one_for_docker)
 {
     swarmed_open_formed(1, 1, WEB(""));
     ck_assert_str_eq(changes_of(WEB(FILE_A("secret:ab"))), "create secret c2VjcmV0OmFi\nupdate web\n");
+    swarmed_plan(1, 1, WEB(FILE_A("a/%{secret:ab}")));
+    ck_assert_uint_eq(json_count(json_get(json_at(json_get(swarmed_spec(), "services"), 0), "secrets")), 1);
 }
 END_TEST
 

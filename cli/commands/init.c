@@ -1,0 +1,205 @@
+/* init.c - the command init, which writes a first configuration for the application in a directory */
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "cli/init/project.h"
+#include "cli/report.h"
+#include "common/base/cleanup.h"
+#include "common/base/io.h"
+
+#define CONFIGURATION "memories.yaml"
+#define IGNORE_FILE ".memoriesignore"
+/* Leaves room for the name of an environment. */
+#define NAME_BYTES_MAX 40
+
+/* ---- Guessing ---- */
+
+/* "my-shop" in the directory "2 My_Shop". */
+static const char *guess_name(struct project *project)
+{
+    AUTO_FREE char *directory = getcwd(NULL, 0);
+    char name[NAME_BYTES_MAX];
+    int length = 0;
+    for (const char *at = directory ? strrchr(directory, '/') : ""; *at && length < NAME_BYTES_MAX; at++) {
+        if (*at != '_' && strchr(WORD_CHARACTERS, *at) && (length || !isdigit((unsigned char)*at)))
+            name[length++] = *at | ('a' - 'A'); /* in lower case whatever the locale; digits have that bit */
+        else if (length && name[length - 1] != '-')
+            name[length++] = '-';
+    }
+    return length ? project_format(project, "%.*s", length - (name[length - 1] == '-'), name) : "app";
+}
+
+static const char *find_compose_file(void)
+{
+    static const char *const names[] = { "compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml" };
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
+        if (project_has(names[i]))
+            return names[i];
+    return NULL;
+}
+
+/* These two return the configuration, which the project owns, or NULL. */
+
+static json_object *of_workload(struct project *project)
+{
+    static const char ignored[] = "# What is not shipped to the node, in the notation of .gitignore\n"
+                                  "/" CONFIGURATION "\n.env\n.env.*\n.venv\n/venv\n__pycache__\nnode_modules\n"
+                                  "/db.sqlite3*\n";
+    static const char *const order[] = { "directory", "packages", "build", "database", "environment",
+                                         "release",   "services", "ports", NULL };
+    project_set(project, NULL, "directory", ".");
+    guess_variables(project);
+    if (!project_add_file(project, IGNORE_FILE, ignored))
+        project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
+    if (find_compose_file())
+        project_say(project, find_compose_file(), "it is not used; `memories import` makes a swarm of it");
+    json_object *file = project_keep(project, json_object_new_object());
+    json_object *workload = json_set_new_object(json_set_new_object(file, "config"), "workload");
+    project->no_memory |= json_set_string(file, "topology", "standalone") != 0;
+    for (const char *const *key = order; *key; key++) {
+        json_object *value = json_get(project->workload, *key);
+        project->no_memory |= value && json_set(workload, *key, json_ref(value));
+    }
+    return file;
+}
+
+static json_object *of_compose(struct project *project, memories_context *context, const char *file,
+                               memories_error **error)
+{
+    const char *source = project_read(project, file);
+    if (strstr(source, "env_file") || (project_has(".env") && (strchr(source, '$') || strstr(source, "environment")))) {
+        project_fail(
+            project,
+            project_format(project, "look for secrets in the result of: memories import %s >" CONFIGURATION, file),
+            "%s may take values from .env or an env_file, which init does not copy", file);
+        return NULL;
+    }
+    char *text = memories_import(context, file, error);
+    json_object *answer = text ? project_keep(project, json_tokener_parse(text)) : NULL;
+    memories_free(text);
+    project_say(project, file, "its services run in a swarm");
+    json_object *notes = json_get(answer, "notes");
+    for (size_t i = 0; i < json_count(notes); i++) {
+        json_object *note = json_at(notes, i);
+        project_say(project, file, "%s: %s; %s", json_get_string(note, "key"), json_get_string(note, "text"),
+                    json_get_string(note, "hint"));
+    }
+    return json_get(answer, "configuration");
+}
+
+static void add_configuration(struct project *project, memories_context *context, json_object *file,
+                              memories_error **error)
+{
+    project->no_memory |= !json_get(file, "name") && json_set_string(file, "name", guess_name(project));
+    AUTO_FREE char *json = json_text(file);
+    memories_config *config = json ? memories_config_parse(context, json, strlen(json), "", error) : NULL;
+    char *yaml = config ? memories_config_yaml(config) : NULL;
+    project->no_memory |= !yaml || json_set_string(project->files, CONFIGURATION, yaml);
+    memories_free(yaml);
+    memories_config_free(config);
+}
+
+static int guess(struct program *program, struct project *project)
+{
+    memories_error *error = NULL;
+    json_object *file = NULL;
+    guess_procfile(project);
+    guess_django(project);
+    guess_language(project);
+    if (json_get(project->workload, "services")) {
+        file = of_workload(project);
+    } else if (find_compose_file()) {
+        project->guesses = project_keep(project, json_object_new_array());
+        file = of_compose(project, program->context, find_compose_file(), &error);
+    } else {
+        project_fail(project, "write a Procfile with a line like this one: web: python3 server.py --port $PORT",
+                     "no Procfile, manage.py, package.json, go.mod or compose.yaml tells what to start");
+    }
+    if (file && !project->problem)
+        add_configuration(project, program->context, file, &error);
+    if (error)
+        return report_error(program, error);
+    if (project->no_memory)
+        return report_no_memory(program);
+    return project->problem ? report_problem(program, EXIT_INVALID_CONFIG, project->hint, "%s", project->problem)
+                            : EXIT_OK;
+}
+
+/* ---- Writing ---- */
+
+/* Returns 0 or an errno value. */
+static int create_file(const char *name, const char *content)
+{
+    int fd = open(name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+    if (fd < 0)
+        return errno;
+    int problem = write_all(fd, content, strlen(content)) ? errno : 0;
+    if (close(fd) && !problem)
+        problem = errno;
+    if (problem)
+        unlink(name);
+    return problem;
+}
+
+/* All or none. */
+static int create_files(const struct program *program, json_object *files)
+{
+    json_each_member(files, name, content) {
+        int problem = create_file(name, json_object_get_string(content));
+        if (!problem)
+            continue;
+        json_each_member(files, written, its_content) {
+            if (written == name)
+                break;
+            unlink(written);
+        }
+        return report_problem(program, EXIT_FAILED, NULL, "can't write %s: %s", name, strerror(problem));
+    }
+    return EXIT_OK;
+}
+
+static int print_result(const struct program *program, struct project *project)
+{
+    if (program_has(program, OPTION_JSON)) {
+        AUTO_JSON json_object *result = json_object_new_object();
+        if (json_set_new(result, "written", json_keys(project->files)) ||
+            json_set(result, "guesses", json_ref(project->guesses)))
+            return report_no_memory(program);
+        return print_json_object(program, result);
+    }
+    for (size_t i = 0; i < json_count(project->guesses); i++) {
+        json_object *one = json_at(project->guesses, i);
+        print_field(json_get_string(one, "file"), json_get_string(one, "text"));
+    }
+    json_each_member(project->files, name, content)
+        printf("Wrote %s\n", name);
+    fflush(stdout);
+    report_advice(program, "check these guesses, and try it%s with: memories deploy " CONFIGURATION,
+                  program->settings.argument_count ? " in that directory" : "");
+    return EXIT_OK;
+}
+
+int run_init(struct program *program)
+{
+    const char *directory = program->settings.argument_count ? program->settings.arguments[0] : ".";
+    struct stat info;
+    if (!program_open(program))
+        return EXIT_FAILED;
+    if (chdir(directory))
+        return report_problem(program, EXIT_FAILED, NULL, "can't enter %s: %s", directory, strerror(errno));
+    if (!lstat(CONFIGURATION, &info))
+        return report_problem(program, EXIT_FAILED, "deploy it, or move it away to get a new one",
+                              "%s/" CONFIGURATION " is there already", directory);
+    struct project project = project_new();
+    int code = guess(program, &project);
+    if (code == EXIT_OK)
+        code = create_files(program, project.files);
+    if (code == EXIT_OK)
+        code = print_result(program, &project);
+    project_clear(&project);
+    return code;
+}

@@ -1,0 +1,46 @@
+/* procfile.c - the lines "NAME: COMMAND" of a Procfile become services, and `release` */
+#include <ctype.h>
+#include <string.h>
+
+#include "cli/init/project.h"
+#include "common/base/cleanup.h"
+#include "common/base/utf8.h"
+#include "common/product/specifiers.h"
+
+#define PROCFILE "Procfile"
+
+/* false: the name has been there before. */
+static bool add_process(struct project *project, const char *name, const char *command)
+{
+    static const char *const for_people[] = { "console", "shell", "rake", NULL };
+    if (text_is_listed(name, for_people)) {
+        project_say(project, PROCFILE, "%s is left out; `memories run` runs such commands", name);
+        return true;
+    }
+    AUTO_FREE char *escaped = specifiers_escape(command);
+    project->no_memory |= !escaped;
+    bool is_release = !strcmp(name, "release");
+    project_say(project, PROCFILE, "%s %s", name,
+                is_release            ? "runs before each new version starts"
+                : strcmp(name, "web") ? "is a service"
+                                      : "is a service that listens on $PORT");
+    return project_set(project, is_release ? NULL : "services", name, escaped);
+}
+
+void guess_procfile(struct project *project)
+{
+    const char *text = project_read(project, PROCFILE), *line;
+    for (unsigned number = 1; !project->problem && (line = project_next_line(project, &text)); number++) {
+        if (!*line || *line == '#')
+            continue;
+        int length = (int)strspn(line, WORD_CHARACTERS "-");
+        const char *command = text_after(line + length + strspn(line + length, " \t"), ":");
+        if (!utf8_is_valid(line, strlen(line)))
+            project_fail(project, "save it as UTF-8", PROCFILE ":%u: the line is not UTF-8", number);
+        else if (!isalnum((unsigned char)*line) || !command || !*command)
+            project_fail(project, "write each on one line, as in web: python3 server.py",
+                         PROCFILE ":%u: expected NAME: COMMAND", number);
+        else if (!add_process(project, project_format(project, "%.*s", length, line), command + strspn(command, " \t")))
+            project_fail(project, "remove one of them", PROCFILE ":%u: %.*s is there twice", number, length, line);
+    }
+}

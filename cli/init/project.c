@@ -1,0 +1,125 @@
+/* project.c - reads a project's files, and collects what is guessed from them, see project.h */
+#include "cli/init/project.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/encoding.h"
+#include "common/base/fs.h"
+
+#define FILE_BYTES_MAX (1u << 20)
+
+struct project project_new(void)
+{
+    struct project project = { .kept = json_object_new_array() };
+    project.workload = project_keep(&project, json_object_new_object());
+    project.files = project_keep(&project, json_object_new_object());
+    project.guesses = project_keep(&project, json_object_new_array());
+    return project;
+}
+
+void project_clear(struct project *project)
+{
+    json_object_put(project->kept);
+}
+
+json_object *project_keep(struct project *project, json_object *value)
+{
+    if (value && !json_add(project->kept, value))
+        return value;
+    project->no_memory = true;
+    return NULL;
+}
+
+static PRINTF_LIKE(2, 0) const char *keep_text(struct project *project, const char *format, va_list arguments)
+{
+    AUTO_FREE char *text = text_vformat(format, arguments);
+    json_object *kept = project_keep(project, text ? json_object_new_string(text) : NULL);
+    return kept ? json_object_get_string(kept) : "";
+}
+
+const char *project_format(struct project *project, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    const char *text = keep_text(project, format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+void project_say(struct project *project, const char *file, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    json_object *guess = json_add_new_object(project->guesses);
+    project->no_memory |=
+        json_set_string(guess, "file", file) || json_set_string(guess, "text", keep_text(project, format, arguments));
+    va_end(arguments);
+}
+
+void project_fail(struct project *project, const char *hint, const char *format, ...)
+{
+    if (project->problem)
+        return;
+    va_list arguments;
+    va_start(arguments, format);
+    project->problem = keep_text(project, format, arguments);
+    project->hint = hint;
+    va_end(arguments);
+}
+
+bool project_has(const char *file)
+{
+    struct stat info;
+    return !stat(file, &info) && S_ISREG(info.st_mode);
+}
+
+const char *project_read(struct project *project, const char *file)
+{
+    if (!project_has(file))
+        return "";
+    size_t count;
+    AUTO_FREE char *bytes = fs_read(AT_FDCWD, file, FILE_BYTES_MAX, &count);
+    AUTO_FREE char *text = bytes ? encoding_read_lines(bytes, &count) : NULL;
+    if (!text) {
+        project_fail(project, NULL, "can't read %s: %s", file, strerror(errno));
+        return "";
+    }
+    if (strlen(text) != count)
+        project_fail(project, "save it as UTF-8", "%s has NUL characters in it", file);
+    for (char *at = text; (at = strchr(at, '\r'));)
+        *at = '\n';
+    return project_format(project, "%s", text);
+}
+
+const char *project_next_line(struct project *project, const char **text)
+{
+    if (!**text)
+        return NULL;
+    const char *line = *text + strspn(*text, " \t");
+    size_t length = strcspn(line, "\n");
+    *text = line + length + (line[length] == '\n');
+    while (length && strchr(" \t", line[length - 1]))
+        length--;
+    return length ? project_format(project, "%.*s", (int)length, line) : "";
+}
+
+bool project_set(struct project *project, const char *group, const char *key, const char *value)
+{
+    json_object *holder = group ? json_ensure_object(project->workload, group) : project->workload;
+    if (json_get(holder, key))
+        return false;
+    project->no_memory |= json_set_string(holder, key, value) != 0;
+    return true;
+}
+
+bool project_add_file(struct project *project, const char *name, const char *content)
+{
+    struct stat info;
+    if (!lstat(name, &info))
+        return false;
+    project->no_memory |= json_set_string(project->files, name, content) != 0;
+    return true;
+}

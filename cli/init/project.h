@@ -1,0 +1,59 @@
+/*
+ * project.h - guesses a configuration from the files of the working directory, and runs none of them
+ *
+ * After a failure the functions go on and do no harm, so the caller checks once: `no_memory`, then `problem`. All texts
+ * belong to the project.
+ */
+#ifndef CLI_INIT_PROJECT_H
+#define CLI_INIT_PROJECT_H
+
+#include "common/base/json.h"
+#include "common/base/text.h"
+
+#define UPPER_CASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define WORD_CHARACTERS UPPER_CASE "abcdefghijklmnopqrstuvwxyz0123456789_"
+
+struct project {
+    json_object *workload;
+    json_object *files;   /* {name: content} of those to be written */
+    json_object *guesses; /* [{"file", "text"}] */
+    json_object *kept;    /* owns texts and documents */
+    const char *problem, *hint;
+    bool no_memory;
+};
+
+/* ---- project.c ---- */
+
+struct project project_new(void);
+void project_clear(struct project *project);
+
+/* Takes the reference over. */
+json_object *project_keep(struct project *project, json_object *value);
+/* Never NULL. */
+const char *project_format(struct project *project, const char *format, ...) PRINTF_LIKE(2, 3);
+void project_say(struct project *project, const char *file, const char *format, ...) PRINTF_LIKE(3, 4);
+/* The first failure counts. */
+void project_fail(struct project *project, const char *hint, const char *format, ...) PRINTF_LIKE(3, 4);
+
+bool project_has(const char *file);
+/* With LF and without a byte order mark, however it was saved; "" if there is no such file. */
+const char *project_read(struct project *project, const char *file);
+/* The line at *text without the spaces around it, and moves on; NULL at the end. */
+const char *project_next_line(struct project *project, const char **text);
+
+/* A key of the workload, or of its mapping `group`. The first value for a key counts: returns whether this is it. */
+bool project_set(struct project *project, const char *group, const char *key, const char *value);
+/* Adds a file to be written, unless something has its name: then false. */
+bool project_add_file(struct project *project, const char *name, const char *content);
+
+/* ---- Each of these does nothing without its files ---- */
+
+void guess_procfile(struct project *project);
+void guess_django(struct project *project);
+void guess_language(struct project *project);
+void guess_variables(struct project *project);
+
+/* languages.c: whether the requirements name a Python package that begins so. */
+bool python_requires(struct project *project, const char *package);
+
+#endif

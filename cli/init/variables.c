@@ -1,0 +1,65 @@
+/* variables.c - the names of a project's variables. Their values are a developer's, or secret, and are never taken. */
+#include <ctype.h>
+#include <string.h>
+
+#include "cli/init/project.h"
+
+#define NAME_BYTES_MAX 63
+
+static bool sounds_secret(const char *name)
+{
+    return strstr(name, "SECRET") || strstr(name, "PASSW") ||
+           text_is_listed(strrchr(name, '_') ? strrchr(name, '_') + 1 : name,
+                          (const char *const[]){ "KEY", "TOKEN", "PASS", "SALT", NULL });
+}
+
+/* A random value in a URL or a switch would only break the application. */
+static void add_variable(struct project *project, const char *file, const char *name)
+{
+    if (!strcmp(name, "PORT") || json_get(json_get(project->workload, "environment"), name) ||
+        (!strcmp(name, "DATABASE_URL") && json_get(project->workload, "database")))
+        return;
+    if (!sounds_secret(name))
+        project_say(project, file, "%s is not set; if it is needed, add it to `environment`", name);
+    else if (project_set(project, "environment", name, project_format(project, "secret:%s", name)))
+        project_say(project, file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name, name);
+}
+
+/* A value in quotes, or a pasted key, may have further lines, which can look like assignments. */
+static const char *end_of_value(const char *at)
+{
+    if (*at && strchr("\"'`", *at)) {
+        for (char quote = *at++; *at && *at != quote; at++)
+            at += *at == '\\' && at[1];
+    } else if (text_begins_with(at, "-----BEGIN")) {
+        const char *end = strstr(at, "-----END");
+        at = end ? end : at + strlen(at);
+    }
+    return at + strcspn(at, "\n");
+}
+
+static void read_names(struct project *project, const char *file, json_object *seen)
+{
+    for (const char *at = project_read(project, file); *(at += strspn(at, " \t\n")); at = end_of_value(at)) {
+        const char *exported = text_after(at, "export "), *word = exported ? exported + strspn(exported, " ") : at;
+        size_t length = strspn(word, WORD_CHARACTERS ".-");
+        const char *value = text_after(word + length + strspn(word + length, " \t"), "=");
+        if (!value)
+            continue;
+        at = value + strspn(value, " \t");
+        const char *name = project_format(project, "%.*s", (int)length, word);
+        if (!isupper((unsigned char)*name) || name[strspn(name, UPPER_CASE "0123456789_")] || length > NAME_BYTES_MAX ||
+            json_get(seen, name))
+            continue;
+        project->no_memory |= json_set_bool(seen, name, true) != 0;
+        add_variable(project, file, name);
+    }
+}
+
+void guess_variables(struct project *project)
+{
+    json_object *seen = project_keep(project, json_object_new_object());
+    read_names(project, ".env", seen);
+    read_names(project, ".env.example", seen);
+    read_names(project, ".env.sample", seen);
+}

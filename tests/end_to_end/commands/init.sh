@@ -1,0 +1,85 @@
+#!/bin/sh
+# init.sh - what init makes of a directory, and what it leaves alone
+# shellcheck disable=SC2016 # $PORT is for the node
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/machine.sh"
+
+command -v python3 >/dev/null || skip "python3 is not installed"
+project() { mkdir "$test_dir/$1" && cd "$test_dir/$1"; }
+
+# writes PART... - the configuration is valid, and has these
+writes() {
+    expect 0 memories init
+    memories --quiet validate memories.yaml
+    for part; do contains "$(tr -d '"' <memories.yaml)" "$part"; done
+}
+
+refused() {
+    before=$(ls -A)
+    expect 3 memories init
+    contains "$err" "$1"
+    equal "$(ls -A)" "$before"
+}
+
+project wrong
+refused "tells what to start"
+printf 'web: a\nworker b\n' >Procfile
+refused "Procfile:2: expected NAME: COMMAND"
+printf 'web: a\n\nweb: b' >Procfile
+refused "Procfile:3: web is there twice"
+rm Procfile
+echo '{"scripts":' >package.json
+refused "package.json is not a JSON object"
+
+project "2 My_Shop!"
+printf '# ours\r\n\r\nweb :\tpython3 -m http.server $PORT \r\nrelease: test "$(printf %%d 7)" = 7\r\nconsole: sh' |
+    iconv -t UTF-16 >Procfile
+printf '%s\n' 'export API_KEY = hush' 'tls="hush\"' 'HUSH_KEY=' '"' 'PORT=1' 'MODE=hush' '# OLD_KEY=hush' >.env
+writes "name: my-shop" "API_KEY: secret:API_KEY"
+contains "$out" "MODE is not set"
+{ echo "$out$err" && cat memories.yaml; } | lacks 'hush\|HUSH\|OLD_KEY\|console:'
+expect 0 memories deploy memories.yaml --set isolation=process
+equal "$(memories exec my-shop -- ls -A ../config/app/)" Procfile
+expect 0 memories delete my-shop
+echo mine >memories.yaml
+expect 1 memories init "$PWD"
+equal "$(cat memories.yaml)" mine
+
+project django
+mkdir shop
+touch shop/wsgi.py
+echo "open('ran', 'w'); os.environ.setdefault('DJANGO_SETTINGS_MODULE', 'shop.settings')" >manage.py
+cat >shop/settings.py <<'END'
+"""Generated using Django 4.2.7."""
+DEBUG, ALLOWED_HOSTS, INSTALLED_APPS, MIDDLEWARE = True, ["own"], [], []
+DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite3"}}
+END
+echo mine >.memoriesignore
+writes "build: python" "shop.wsgi" "migrate"
+finds '^Django~=4.2.7$' <requirements.txt
+equal "$(cat .memoriesignore)" mine
+[ ! -e ran ]
+settings() { SECRET_KEY=k ALLOWED_HOSTS=a,b DATA_DIR=/d DATABASE_URL=$1 python3 -c "from memories_settings import *; print($2)"; }
+equal "$(settings "" 'DEBUG, *ALLOWED_HOSTS, DATABASES["default"]["NAME"]')" "False own a b /d/db.sqlite3"
+equal "$(settings postgresql://u:p%40@%2FRun/n '*map(DATABASES["default"].get, ("PASSWORD", "HOST", "NAME"))')" "p@ /Run n"
+rm memories.yaml
+printf -- '-r base.txt\n# gunicorn\n' >requirements.txt
+printf 'Psycopg2-binary==2.9\n-r requirements.txt\n' >base.txt
+writes ".extras gunicorn whitenoise" "database: postgresql"
+
+project node
+printf '\357\273\277{"scripts": {"start": "node a.js"}}' >package.json
+echo 'server.listen(3000)' >a.js
+writes "build: node" "web: npm start" 3000
+
+project go
+mkdir -p cmd/shop
+touch go.mod
+writes "go build -o bin/web ./cmd/shop/"
+
+project compose
+echo 'services: {web: {image: "nginx:${TAG:-1}"}}' >compose.yaml
+echo TAG=hush >.env
+refused "memories import compose.yaml"
+rm .env
+writes "topology: swarmed" "name: compose" "nginx:1"
