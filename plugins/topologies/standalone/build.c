@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/specifiers.h"
 #include "common/base/text.h"
 #include "plugins/topologies/standalone/forms.h"
 
@@ -78,7 +79,7 @@ static int32_t check_build(struct spec *spec, json_object *workload, json_object
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output", "add command, or leave output out",
                            "there is no command that makes it");
     const char *text = json_object_to_json_string(asked);
-    if (text && strstr(text, "\"secret:"))
+    if (text && (strstr(text, "\"secret:") || specifiers_find_secret(text)))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
                            "put private packages into workload.directory, or use the secret in workload.release",
                            "a build gets no secrets, since it runs the code of all its dependencies");
