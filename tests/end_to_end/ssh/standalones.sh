@@ -23,7 +23,7 @@ config:
   workload:
     directory: $1
     command: [python3, -m, http.server, --directory, "%p", "$2"]
-    release: [cp, "%p/page", "%d/released"]
+    release: [sh, -c, "cat page >>%d/released"]
     ports: [$2]
     environment: {KEY: hush}
     health: {port: $2, path: /page}
@@ -42,8 +42,9 @@ expect 0 memories update shop shop.yaml
 serves 8001 two
 equal "$(memories exec shop --service workload -- printenv KEY) $(on_host 1 cat /opt/shop/shipped)" "hush shipped"
 memories logs shop | finds 'GET /page'
+memories exec shop -- rm released
 expect 0 memories restore shop backup --yes
-equal "$(memories exec shop -- cat released)" shop
+equal "$(memories exec shop -- paste -sd, released)" shop,two
 expect 0 memories rollback shop
 serves 8001 shop
 expect 0 memories rotate shop
@@ -52,7 +53,7 @@ echo "a login changes, when the former one works no longer"
 on_host 1 "mv /etc/sudoers.d/admin /tmp"
 sed -i s/admin@// shop.yaml
 expect 0 memories update shop shop.yaml
-equal "$(memories exec shop -- cat released)" shop
+equal "$(memories exec shop -- paste -sd, released)" shop,two
 on_host 1 "mv /tmp/admin /etc/sudoers.d"
 
 echo "a stopped neighbour keeps its ports"
