@@ -88,6 +88,7 @@ def lead_to_slots(text: str, settings: Any, slots: int) -> str:
         address, _, planned = route["targets"][0].rpartition(":")
         if int(planned) == settings["overlap"]["ports"][0]:
             route["targets"] = [f"{address}:{port}" for port in ports_in_turn(settings)[:slots]]
+            route.setdefault("check_host", ADVERTISED)  # The user may not know of the gateway, nor allow "localhost".
     return json.dumps(document)
 
 

@@ -16,7 +16,7 @@ from typing import Any
 from .accounts import uid_of
 from .files import put_files
 from .gateway import ask_gateway
-from .node import APP, DATA, SHIPPING, Refusal, remember, require, spawn, state
+from .node import ADVERTISED, APP, DATA, SHIPPING, Refusal, remember, require, spawn, state
 from .plan import expand, files_of, ports_in_turn, programs_of, routes_of
 from .processes import (DEFAULTS, KEEPER, change, is_alive, launch_command, listen_at, note, offer, programs, running,
                         send_signal, stop_signal, stop_timeout_s, try_to_write)
@@ -103,7 +103,7 @@ def check_problem(address: str, port: int, check: Any) -> str:
         with socket.create_connection((address, port), CHECK_S) as connection:
             if not check.get("check"):
                 return ""
-            host = check.get("check_host", "localhost")
+            host = check.get("check_host", ADVERTISED)
             connection.sendall((PROXY_LOCAL if check.get("proxy_protocol") else b"") +
                                f"GET {check['check']} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n".encode())
             with http.client.HTTPResponse(connection) as answer:
@@ -157,7 +157,7 @@ def can_overlap(settings: Any, wanted: dict[str, Any]) -> bool:
 def await_health(settings: Any, keeper: Any, port: int) -> bool:
     """False if the keeper has ended with its old version."""
     overlap, address = settings["overlap"], address_of(settings)
-    checks = [{"check_host": f"{address}:{port}", **overlap}, *own_routes(settings)]
+    checks = [overlap, *own_routes(settings)]
     deadline = time.monotonic() + overlap["start_timeout_s"]
     while True:
         problem = next(filter(None, (check_problem(address, port, check) for check in checks)), "")

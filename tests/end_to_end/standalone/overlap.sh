@@ -13,6 +13,7 @@ memories logs shop --service web | finds "two starts"
 equal "$(memories exec shop --service web -- printenv PORT)" "$(get /port)"
 takes_other_port memories rollback shop 1
 equal "$(get /)" one
+expect 0 memories update shop --set workload.health.path=/
 takes_other_port memories restart shop --service web
 
 expect 3 memories update shop --set update.overlap=true --set workload.health.port=9 --set 'workload.ports=[8080]'

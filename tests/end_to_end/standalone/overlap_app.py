@@ -24,7 +24,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.path == "/crash" and VERSION == "short":
             os._exit(7)
         answers = {"/pid": os.getpid(), "/port": os.environ["PORT"], "/word": os.environ.get("WORD")}
-        self.send_response(500 if VERSION == "sick" else 200)
+        self.send_response(500 if VERSION == "sick" else 400 if self.headers["Host"] == "localhost" else 200)
         self.send_header("Content-Type", "text/event-stream" if self.path == "/events" else "text/plain")
         self.end_headers()
         self.wfile.write(f"{answers.get(self.path, VERSION)}\n".encode())
