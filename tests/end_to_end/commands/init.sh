@@ -5,6 +5,7 @@
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 
 command -v python3 >/dev/null || skip "python3 is not installed"
+command -v haproxy >/dev/null || [ -x /usr/sbin/haproxy ] || skip "haproxy is not installed"
 project() { mkdir "$test_dir/$1" && cd "$test_dir/$1"; }
 
 # writes PART... - the configuration is valid, and has these
