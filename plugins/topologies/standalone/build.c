@@ -5,8 +5,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/product/specifiers.h"
 #include "common/base/text.h"
+#include "common/product/specifiers.h"
 #include "plugins/topologies/standalone/forms.h"
 
 #define KEY "config.workload.build"

@@ -22,7 +22,7 @@ contains "$err" "add \`topology: consensus\`"
 expect 0 memories validate "$test_dir/bare.json" --topology consensus --provider local --json
 equal "$(json "$keys")" "valid topology provider notes"
 expect 0 memories schema consensus local --json
-equal "$(json 'sorted(d["properties"])')" "['config', 'name', 'provider', 'topology']"
+equal "$(json 'sorted(d["properties"])')" "['config', 'environments', 'name', 'provider', 'topology']"
 
 expect 0 memories plan "$test_dir/bare.yaml" -t consensus -p local
 contains "$out" ": 4 operations"

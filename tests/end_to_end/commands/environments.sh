@@ -45,13 +45,14 @@ equal "$(pick 'd["provider"]' "$out")" aws
 refused "shop.yaml:19: config.workload.ports[0]" validate shop.yaml --env broken
 refused "staging, production, cloud, broken, or base" validate shop.yaml --env stage
 for wrong in 'a: {workload: {}}' 'a: {topology: swarmed}' 'a: [1]' 'a: {name: A}' 'base: {}'; do
-    { cat shop.yaml && echo "  $wrong"; } >wrong.yaml
+    { cat shop.yaml; echo "  $wrong"; } >wrong.yaml
     refused "wrong.yaml:20:" validate wrong.yaml
 done
 equal "$(memories __complete update shop shop.yaml --env st | cut -f1)" staging
 
 refused "only in a variable" validate shop.yaml --set 'workload.command=[a, "-p%{secret:db}"]'
-mkdir app && touch app/a
+mkdir app
+touch app/a
 refused "a build gets no secrets" validate shop.yaml --set workload.directory=app \
     --set 'workload.build={command: make, environment: {A: "-%{secret:db}"}}'
 for wrong in 'db' '}' 'db:uri}' 'ca/key}'; do

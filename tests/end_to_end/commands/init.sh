@@ -6,7 +6,7 @@
 
 command -v python3 >/dev/null || skip "python3 is not installed"
 command -v haproxy >/dev/null || [ -x /usr/sbin/haproxy ] || skip "haproxy is not installed"
-project() { mkdir "$test_dir/$1" && cd "$test_dir/$1"; }
+project() { mkdir "$test_dir/$1"; cd "$test_dir/$1"; }
 
 # writes PART... - the configuration is valid, and has these
 writes() {
@@ -38,7 +38,7 @@ printf '# ours\r\n\r\nweb :\tpython3 -m http.server $PORT \r\nrelease: test "$(p
 printf '%s\n' 'export API_KEY = hush' 'tls="hush\"' 'HUSH_KEY=' '"' 'PORT=1' 'MODE=hush' '# OLD_KEY=hush' >.env
 writes "name: my-shop" "API_KEY: secret:API_KEY"
 contains "$out" "MODE is not set"
-{ echo "$out$err" && cat memories.yaml; } | lacks 'hush\|HUSH\|OLD_KEY\|console:'
+{ echo "$out$err"; cat memories.yaml; } | lacks 'hush\|HUSH\|OLD_KEY\|console:'
 expect 0 memories deploy memories.yaml --set isolation=process
 equal "$(memories exec my-shop -- ls -A ../config/app/)" Procfile
 expect 0 memories delete my-shop
