@@ -12,12 +12,14 @@ from contextlib import ExitStack, suppress
 from typing import Any
 
 from .cron import is_clock_reset, next_moment, time_zone_of
+from .database import await_database
 from .node import DATA, GATEWAY, Refusal, digest_of, has_systemd, load, require, save, spawn, state, stem
 from .plan import directory_of, expand, programs_of, tree_of
 from .processes import change, identity, in_place_of, is_alive, note, running
 from .runner import RUN_SOCKET, read_job_record, write_fully, write_job_record
 
 RESTORE_MARK = DATA + "/.memories-restore/kept"  # until the restored data are known to work
+DATABASE_WAIT_S = 300  # Then a job has to fail, or nobody would be told.
 
 records_lock = threading.Lock()  # A look at a job's lock takes it for a moment, which must not turn a run away.
 # What timetable.json holds for each job: the digest of its `schedule`, and the time up to which its runs are `settled`.
@@ -207,6 +209,7 @@ def keep_timetable(update_lock: Any) -> None:
     """After a boot the services get their start period first: a job that is caught up may need the database."""
     timetable.update(load("timetable.json"))
     ready_at = time.monotonic() + state["settings"].get("jobs_wait_s", 0)
+    await_database(lambda: bool(timetable) and time.monotonic() < ready_at + DATABASE_WAIT_S)
     while True:
         timetable_news.clear()
         now = time.time()

@@ -24,6 +24,7 @@ RUN_SOCKET = "run.socket"
 RUN_REFUSED = 125  # The exit codes are those of timeout(1).
 RUN_TIMED_OUT = 124
 RUN_GRACE_S = 10  # between SIGTERM and SIGKILL
+RECEIVER_START_S = 20
 RECEIVER_AWAY_S = 60  # After that the node counts as stopped.
 JOB_RECORD_BYTES = 512
 JOB_LINE_BYTES = 4000  # A pipe does not mix writes of this size.
@@ -201,8 +202,10 @@ class Runner:
 
 
 def ask_for_order(receiver: socket.socket, request: str) -> tuple[Any, list[int]]:
+    deadline = time.monotonic() + RECEIVER_START_S
+    while receiver.connect_ex(RUN_SOCKET) and time.monotonic() < deadline:
+        time.sleep(0.1)
     try:
-        receiver.connect(RUN_SOCKET)
         receiver.sendall(json.dumps(json.loads(request)).encode() + b"\n")
         descriptors = socket.recv_fds(receiver, 1, 2)[1]
         with receiver.makefile("rb") as answer:

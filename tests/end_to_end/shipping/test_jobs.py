@@ -165,6 +165,13 @@ class Runs(unittest.TestCase):
         self.assertEqual(runner.wait(60), 128 + signal.SIGTERM)
         self.assertTrue(has_ended(pid))
 
+    def test_a_command_waits_for_a_receiver_that_starts(self):
+        self.ship("one")
+        self.node.halt()
+        runner = self.begin(command=["cat", "version"])
+        self.node.boot()
+        self.assertEqual(self.outcome(runner), (0, "one"))
+
     def test_a_terminal(self):
         self.ship("one")
         master, slave = os.openpty()
