@@ -1,7 +1,7 @@
 """`updater.py run REQUEST`: the process around a job, or around a command of `memories run`.
 
 It is root's, and starts in %c/shipping/private. jobs.py tells it the account, the directory and the variables. As a
-process of its own it outlives a change of the updater. It comes first in the script, whose rest it never reaches.
+process of its own it outlives a change of the updater. It comes early in the script, whose rest it never reaches.
 
 REQUEST is JSON: {"job"}, or {"command", "service", "terminal"}.
 """

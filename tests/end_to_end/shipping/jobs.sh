@@ -15,8 +15,9 @@ config:
   workload:
     directory: app
     environment: {KEY: "secret:key", DATA: "%d"}
+    health: {port: 8080}
     services:
-      main: echo "$(ls -A %d/.memories-restore 2>/dev/null)" >>%d/starts; exec sleep 600
+      main: echo "$(ls -A %d/.memories-restore 2>/dev/null)" >>%d/starts; exec python3 -S -m http.server --bind %a 8080
       other: {command: sleep 600, environment: {KEY: other}}
     jobs:
       clean: {at: "0 3 29 feb *", command: 'echo "cleaning $(cat version)"; test -e %d/mended'}
