@@ -31,6 +31,9 @@ takes_other_port memories restart shop --service web
 nothing_lost "updates with overlap"
 
 survives_restart two
+expect 0 memories backup shop shop.backup
+expect 0 memories restore shop shop.backup --yes
+equal "$(get /)" two
 wait_until 60 sh -c "[ \$(ps -o etimes= -p $(get /pid)) -gt 10 ]"
 takes_back_short_life
 
