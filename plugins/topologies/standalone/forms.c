@@ -63,7 +63,7 @@ static int32_t expand_command(struct spec *spec, json_object *holder, const char
 /* ---- The program that serves the web ---- */
 
 /* Many programs listen on all addresses. So deployments that may share this machine's network need ports of their own,
- * as do those that share a host. The port after it is left for the next version. */
+ * as do those that share a host. */
 static int choose_port(struct spec *spec)
 {
     const char *deployment = json_get_string(spec->request, "deployment");
