@@ -223,6 +223,69 @@ START_TEST(a_level_that_a_workload_does_not_get_is_told)
 }
 END_TEST
 
+/* What sh gets for a command that is one text. NULL: the same. */
+static const char *const shell_lines[][2] = {
+    { "gunicorn shop.wsgi\n", "exec gunicorn shop.wsgi\n" },
+    { "cd web && A=1 B=$C ./serve 2>&1", "cd web && A=1 B=$C exec ./serve 2>&1" },
+    { "serve 'a; b' \"c && d\" e\\;f", "exec serve 'a; b' \"c && d\" e\\;f" },
+    { "./bootstrap now; serve -w $(nproc)", "./bootstrap now; exec serve -w $(nproc)" },
+    { "exec serve", NULL },
+    { "A='b c' serve", NULL },
+    { "a & b & wait", NULL },
+    { "while :; do work; done", NULL },
+    { "trap clean EXIT; serve", NULL },
+    { "serve \"$(cut -d \";\" -f 1)\"", NULL },
+    { "serve <<END\nline\nEND", NULL },
+    { "[ -e ready ] || exit 3", NULL },
+};
+
+static json_object *first_bootstrap(struct memories_call *call)
+{
+    return json_get(json_at(json_get(fake_call_result(call), "nodes"), 0), "bootstrap");
+}
+
+START_TEST(a_line_ends_with_exec_where_it_means_the_same)
+{
+    const char *typed = shell_lines[_i][0], *expected = shell_lines[_i][1] ? shell_lines[_i][1] : typed;
+    AUTO_JSON json_object *config = json_object_new_object();
+    ck_assert(!json_set_string(json_set_new_object(config, "workload"), "command", typed));
+    struct memories_call *call = plan(open_topology("standalone"), config, MEMORIES_OK);
+    json_object *service = json_at(json_get(first_bootstrap(call), "services"), 0);
+    ck_assert_str_eq(json_string_at(json_get(service, "command"), 2), expected);
+    fake_call_free(call);
+}
+END_TEST
+
+static const struct {
+    const char *workload, *port;
+    bool takes_port;
+    int status_below;
+} webs[] = {
+    { "services: {worker: work, web: serve}", "8080", true, 500 },
+    { "services: {web: [serve]}, health: {path: /up}", "8080", true, 0 },
+    { "services: {web: serve}, ports: [9000]", "9000", false, 500 },
+    { "services: {web: {command: serve, environment: {PORT: '3000'}}}", "3000", false, 500 },
+    { "command: serve $PORT, ports: [9000]", "9000", true, 500 },
+    { "command: work", NULL, false, 0 },
+    { "services: [{name: web, command: [serve]}]", NULL, false, 0 },
+};
+
+START_TEST(only_a_short_web_gets_a_port_and_a_check)
+{
+    AUTO_FREE char *text = text_format("workload: {release: migrate, %s}", webs[_i].workload);
+    AUTO_JSON json_object *config = parse_yaml(text, "test");
+    check_against_schema(open_topology("standalone"), config);
+    struct memories_call *call = plan(open_topology("standalone"), config, MEMORIES_OK);
+    json_object *service = json_at(json_get(first_bootstrap(call), "services"), 0);
+    ck_assert_pstr_eq(json_get_string(json_get(service, "environment"), "PORT"), webs[_i].port);
+    ck_assert_pstr_eq(json_object_get_string(json_at(json_get(first_bootstrap(call), "ports"), 0)), webs[_i].port);
+    ck_assert_int_eq(json_get_bool(service, "takes_port", false), webs[_i].takes_port);
+    ck_assert_int_eq(json_get_int(json_get(fake_call_result(call), "health"), "status_below", 0),
+                     webs[_i].status_below);
+    fake_call_free(call);
+}
+END_TEST
+
 /* Any other byte would restart the engines of a swarm that is only scaled or healed. */
 START_TEST(engines_of_an_earlier_revision_stay_as_they_are)
 {
@@ -358,6 +421,8 @@ int main(void)
     tcase_add_test(test_case, every_configuration_gives_its_golden_spec);
     tcase_add_loop_test(test_case, a_rule_without_ports_decides_for_all_of_them, 0, (int)ARRAY_COUNT(topologies));
     tcase_add_test(test_case, a_level_that_a_workload_does_not_get_is_told);
+    tcase_add_loop_test(test_case, a_line_ends_with_exec_where_it_means_the_same, 0, (int)ARRAY_COUNT(shell_lines));
+    tcase_add_loop_test(test_case, only_a_short_web_gets_a_port_and_a_check, 0, (int)ARRAY_COUNT(webs));
     tcase_add_test(test_case, engines_of_an_earlier_revision_stay_as_they_are);
     tcase_add_loop_test(test_case, wrong_configurations_are_refused, 0, (int)ARRAY_COUNT(wrong));
     tcase_add_loop_test(test_case, a_newer_request_is_refused, 0, (int)ARRAY_COUNT(topologies));
