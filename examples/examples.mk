@@ -14,6 +14,11 @@ dist_exampleapplication_DATA = examples/application/memories.yaml
 exampleappdir = $(exampleapplicationdir)/app
 dist_exampleapp_DATA = examples/application/app/.memoriesignore examples/application/app/database.py \
 	examples/application/app/migrate.py examples/application/app/server.py
+django_exampledir = $(docdir)
+nobase_dist_django_example_DATA = examples/django/.memoriesignore examples/django/manage.py examples/django/memories.yaml \
+	examples/django/requirements.txt examples/django/worker.py examples/django/shop/__init__.py examples/django/shop/models.py \
+	examples/django/shop/settings.py examples/django/shop/urls.py examples/django/shop/wsgi.py \
+	examples/django/shop/migrations/__init__.py examples/django/shop/migrations/0001_initial.py
 plugins_exampledir = $(exampledir)/plugins
 dist_plugins_example_DATA = examples/plugins/provider-paper.c examples/plugins/topology-pair.c
 fields_exampledir = $(exampledir)/fields

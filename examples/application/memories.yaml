@@ -1,4 +1,4 @@
-# A web application with its database and a password. docs/your-application.md goes through it.
+# A web application with Redis and a password, in the long forms of docs/topologies/standalone.md.
 topology: standalone
 name: shop
 config:

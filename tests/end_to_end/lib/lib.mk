@@ -10,5 +10,5 @@ EXTRA_DIST += %D%/agent_backups.sh
 EXTRA_DIST += %D%/cloud_trial.sh
 EXTRA_DIST += %D%/hosts.sh %D%/with-hosts
 EXTRA_DIST += %D%/acme.sh %D%/acme_gateways.sh %D%/sites.sh
-EXTRA_DIST += %D%/router.sh
+EXTRA_DIST += %D%/django.sh %D%/router.sh
 EXTRA_DIST += %D%/acme.sh

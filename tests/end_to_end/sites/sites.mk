@@ -7,5 +7,5 @@ sanitized_tests += %D%/standalone.sh
 system_tests += %D%/swarm.sh %D%/swarm_server.sh
 EXTRA_DIST += %D%/named_app.py
 sanitized_tests += %D%/restore_test.sh
-plain_tests += %D%/agent.sh %D%/cluster.sh
+plain_tests += %D%/agent.sh %D%/cluster.sh %D%/django.sh
 sanitized_tests += %D%/keys.sh %D%/own_certificate.sh

@@ -17,6 +17,7 @@ its power is cut. Its /dev/console is the file DIRECTORY/console, to which progr
 import gzip
 import json
 import os
+import pwd
 import shlex
 import signal
 import subprocess
@@ -83,7 +84,14 @@ class Unit(threading.Thread):
             host.libc.prctl(host.PR_SET_PDEATHSIG, signal.SIGKILL)
 
         return subprocess.Popen(self.words(command), stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment,
-                                cwd=self.settings.get("WorkingDirectory", "/"), preexec_fn=prepare)
+                                cwd=self.settings.get("WorkingDirectory", "/"), preexec_fn=prepare, **self.account())
+
+    def account(self):
+        """Only PostgreSQL insists on its own."""
+        if self.name != "memories-memories-database.service":
+            return {}
+        account = pwd.getpwnam(self.settings["User"])
+        return {"user": account.pw_uid, "group": account.pw_gid, "extra_groups": []}
 
     def run_once(self):
         output = self.settings.get("StandardOutput", "append:/dev/null").removeprefix("append:")
@@ -107,7 +115,8 @@ class Unit(threading.Thread):
 
     def stop(self):
         self.ended.set()
-        for signal_number, wait_s in ((signal.SIGTERM, int(self.settings.get("TimeoutStopSec", "90000ms")[:-2]) / 1000),
+        request = signal.Signals[self.settings.get("KillSignal", "SIGTERM")]
+        for signal_number, wait_s in ((request, int(self.settings.get("TimeoutStopSec", "90000ms")[:-2]) / 1000),
                                       (signal.SIGKILL, 5)):
             if self.process and self.process.poll() is None:
                 try:
