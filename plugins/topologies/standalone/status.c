@@ -73,10 +73,11 @@ static int32_t probe_http(struct probe *probe, const char *authority, const char
         probe->server = server_judge(call, response);
     if (probe->is_server && probe->server.state != SERVER_WAITING)
         return MEMORIES_OK;
-    if (!probe->is_server && response->status >= 200 && response->status < probe->status_below)
+    probe->refuses_check = !probe->is_server && (response->status == 400 || response->status == 421);
+    bool refuses_site = host && probe->refuses_check; /* then it does so with each visitor, at any path */
+    if (!probe->is_server && !refuses_site && response->status >= 200 && response->status < probe->status_below)
         return MEMORIES_OK;
     const char *reason = probe->is_server ? probe->server.reason : http_problem(call, response);
-    probe->refuses_check = !probe->is_server && (response->status == 400 || response->status == 421);
     if (reason && probe->refuses_check)
         reason = plugin_format(call, "%s; if the program refuses \"Host: %s\", set workload.health.host", reason,
                                host ? host : authority);
