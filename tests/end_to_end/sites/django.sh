@@ -25,6 +25,12 @@ echo 'urlpatterns.append(path("", lambda request: 1 / 0))' >>shop/shop/urls.py
 expect 1 memories update shop "$@" --set workload.health.start_period_s=10
 contains "$err" 500
 equal "$(visit)" "Hello, visitor 3"
+echo "so is one that refuses its domain"
+cp shop/shop/settings.py settings.good
+echo 'ALLOWED_HOSTS = ["other.example"]' >>shop/shop/settings.py
+expect 1 memories update shop "$@" --set workload.health.start_period_s=10
+contains "$err" 400
+cp settings.good shop/shop/settings.py
 sed s/Hello/Welcome/ urls.good >shop/shop/urls.py
 expect 0 memories update shop "$@" --set "backup={every: 1d, to: $test_dir/vault}"
 equal "$(visit)" "Welcome, visitor 4"
