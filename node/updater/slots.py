@@ -109,7 +109,8 @@ def check_problem(address: str, port: int, check: Any) -> str:
             with http.client.HTTPResponse(connection) as answer:
                 answer.begin()
                 answer.read1(1 << 16)
-                is_well = 200 <= answer.status < check.get("status_below", 400)
+                refuses_site = "check_host" in check and answer.status in (400, 421)
+                is_well = 200 <= answer.status < check.get("status_below", 400) and not refuses_site
                 return "" if is_well else f"GET {check['check']} with Host: {host} gets HTTP status {answer.status}"
     except OSError as error:
         return f"{address}:{port}, which PORT names: {error.strerror or error}"

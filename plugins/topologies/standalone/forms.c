@@ -14,7 +14,7 @@
 #define WEB_PORT 8080
 /* Below the ports of gateways, and those that the kernel hands out. */
 #define LOCAL_PORT_FIRST 10000
-#define LOCAL_PORT_PAIRS 5000
+#define LOCAL_PORT_COUNT 10000
 
 /* ---- Commands ---- */
 
@@ -66,10 +66,9 @@ static int32_t expand_command(struct spec *spec, json_object *holder, const char
  * as do those that share a host. */
 static int choose_port(struct spec *spec)
 {
-    const char *deployment = json_get_string(spec->request, "deployment");
-    if (!deployment || !json_get_bool(spec->request, "on_this_machine", false))
+    if (!spec->deployment || !json_get_bool(spec->request, "on_this_machine", false))
         return spec_use_inner_port(spec, WEB_PORT);
-    return LOCAL_PORT_FIRST + 2 * (int)(fnv1a_32(deployment) % LOCAL_PORT_PAIRS);
+    return LOCAL_PORT_FIRST + (int)(fnv1a_32(spec->deployment) % LOCAL_PORT_COUNT);
 }
 
 static bool mentions_port(json_object *program)

@@ -15,7 +15,7 @@ name: shop
 topology: standalone
 config:
   isolation: process
-  update: {watch_s: 0}
+  update: {watch_s: 0, overlap: false}
   workload:
     directory: app
     database: postgresql
