@@ -16,6 +16,7 @@ from .database import await_database
 from .node import DATA, GATEWAY, Refusal, digest_of, has_systemd, load, require, save, spawn, state, stem
 from .plan import directory_of, expand, programs_of, tree_of
 from .processes import change, identity, in_place_of, is_alive, note, running
+from .release import data_lack_release
 from .runner import RUN_SOCKET, read_job_record, write_fully, write_job_record
 
 RESTORE_MARK = DATA + "/.memories-restore/kept"  # until the restored data are known to work
@@ -29,6 +30,11 @@ timetable_news = threading.Event()
 
 def jobs_of(settings: Any) -> dict[str, Any]:
     return {entry["name"]: entry for entry in settings.get("jobs", [])}
+
+
+def is_being_restored() -> bool:
+    """Data that were put back by other means wait for their migration too."""
+    return os.path.exists(RESTORE_MARK) or data_lack_release(state["settings"])
 
 
 def check_jobs(settings: Any) -> None:
@@ -90,7 +96,7 @@ def order_for(request: Any) -> dict[str, Any]:
     settings, name = state["settings"], request.get("job")
     require(settings, "the node has not got its application yet")
     require(not name or name in jobs_of(settings), f"the node has no job {name} yet")
-    require(not name or not os.path.exists(RESTORE_MARK), "no job runs before the restore has ended")
+    require(not name or not is_being_restored(), "no job runs before the restore has ended")
     task = expand(jobs_of(settings)[name], settings) if name else request
     services = {service: program for service, program in programs_of(settings).items() if service != GATEWAY}
     service = task.get("service") or settings.get("release", {}).get("service") or min(
@@ -213,7 +219,7 @@ def keep_timetable(update_lock: Any) -> None:
     while True:
         timetable_news.clear()
         now = time.time()
-        may_start = time.monotonic() >= ready_at and not update_lock.locked() and not os.path.exists(RESTORE_MARK)
+        may_start = time.monotonic() >= ready_at and not update_lock.locked() and not is_being_restored()
         try:
             start_due_jobs(now, may_start)
         except Exception as error:  # The next minute may be better.

@@ -83,10 +83,10 @@ class Runs(unittest.TestCase):
         self.addCleanup(self.node.close)
         self.node.first_boot()
 
-    def ship(self, version, *wanted, status=200):
+    def ship(self, version, *wanted, status=200, **more):
         bundle = Bundle({"version": version.encode()})
         web = {"name": "web", "command": ["sleep", "600"], "environment": {"DATA": "%d"}}
-        answer = self.node.settle({"directory": bundle.reference, "services": [web], "jobs": wanted}, bundle)
+        answer = self.node.settle({"directory": bundle.reference, "services": [web], "jobs": wanted, **more}, bundle)
         self.assertEqual(answer[0], status, answer)
         return answer[1]
 
@@ -138,6 +138,11 @@ class Runs(unittest.TestCase):
         self.node.kill_receiver()
         self.assertGreater(self.report()["next_ms"], time.time() * 1000)
         self.assertEqual(self.node.lines("runs"), [pwd.getpwuid(os.getuid()).pw_name if os.getuid() else "nobody"])
+
+    def test_no_job_runs_on_data_that_lack_their_migration(self):
+        self.ship("one", job(), release={"command": ["true"]})
+        (self.node.data / ".memories-released").write_text("0" * 64 + "\n")
+        self.assertEqual(self.outcome(self.begin(job="clean"))[0], 125)
 
     def test_the_time_limit_and_an_unknown_zone(self):
         self.ship("one", job("trap 'exit 0' TERM; sleep 600 & wait", timeout_s=1))
