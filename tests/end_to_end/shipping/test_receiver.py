@@ -456,6 +456,22 @@ class Release(Case):
         self.assertEqual(node.lines("ran"), [*scripts, "rewrites"])
         self.assertEqual(len(node.lines(".memories-released")), len(scripts))
 
+    def test_older_data_at_a_start(self):
+        node, first = self.start("web", "db"), version("one")
+        wanted = settings(first, shell("db"), release=release("echo >>%d/tries; test ! -e %d/bad"))
+        self.assertEqual(node.settle(wanted, first), done("db", "web"))
+        node.await_line("web", "one")
+        node.halt()
+        (node.data / ".memories-released").write_text(sha256(b"another version"))
+        (node.data / "bad").touch()
+        node.boot()
+        wait_until(lambda: len(node.lines("tries")) == 2)
+        self.assert_refused(node.settle(wanted), 422, "the release command failed")
+        self.assertEqual(node.lines("web"), ["one"])
+        (node.data / "bad").unlink()
+        self.assertEqual(node.settle(wanted)[0], 200)
+        wait_until(lambda: node.lines("web") == ["one", "one"])
+
     def test_a_command_tells_its_progress(self):
         node = self.start_first_version()
         os.mkfifo(node.data / "gate")
