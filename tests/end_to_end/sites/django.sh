@@ -37,7 +37,8 @@ equal "$(visit)" "Welcome, visitor 4"
 
 echo "a second gunicorn in the same network"
 expect 0 memories deploy shop/memories.yaml --name other --set network=null --set isolation=process
-equal "$(eval "$(memories env other)" && curl -sS "$MEMORIES_ENDPOINT/visit")" "Welcome, visitor 1"
+eval "$(memories env other)"
+equal "$(curl -sS "$MEMORIES_ENDPOINT/visit")" "Welcome, visitor 1"
 expect 0 memories delete other
 
 echo "the agent proves a backup"
