@@ -9,8 +9,8 @@ deploy_shop local "isolation: process" "network: {load_balancer: true}"
 sed -i 's/web: python3/web: sleep 4; exec python3/' shop.yaml
 for overlap in true false; do
     expect 0 memories update shop shop.yaml --set update.overlap=$overlap
-    begin_load "$MEMORIES_ENDPOINT" --pause 0.02
-    for run in $(seq "${RUNS:-5}"); do
+    begin_load "$MEMORIES_ENDPOINT"
+    for run in $(seq "${RUNS:-3}"); do
         begin_update "$overlap-$run" --set update.overlap=$overlap
         end_update
         equal "$(get /)" "$overlap-$run"

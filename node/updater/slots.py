@@ -83,7 +83,7 @@ def tell_keeper(keeper: Any, *wanted: Any) -> bool:
         spare[:] = wanted
         report["pid"] = 0
         send_signal(keeper, WAKE)
-        return is_alive(keeper) and change.wait_for(lambda: report["pid"] == keeper["pid"], REPORT_S)
+        return is_alive(keeper) and change.wait_for(lambda: bool(report["pid"] == keeper["pid"]), REPORT_S)
 
 
 def clear_spare(name: str) -> bool:
@@ -92,7 +92,7 @@ def clear_spare(name: str) -> bool:
     deadline = time.monotonic() + stop_timeout_s(program) + REPORT_S
     while tell_keeper(keeper) and time.monotonic() < deadline:
         with change:
-            if change.wait_for(lambda: list(report["versions"]) == program["ports"][:1], 0.5):
+            if change.wait_for(lambda: list(report["versions"]) == [program["ports"][0]], 0.5):
                 return True
     return False
 
