@@ -23,6 +23,7 @@ config:
   workload:
     directory: $1
     command: [python3, -m, http.server, --directory, "%p", "$2"]
+    build: {command: "id -u >builder; ! ls -A %d | grep .", inputs: page}
     release: [sh, -c, "cat page >>%d/released"]
     ports: [$2]
     environment: {KEY: hush}
@@ -44,6 +45,7 @@ equal "$(memories exec shop --service workload -- printenv KEY) $(on_host 1 cat 
 memories logs shop | finds 'GET /page'
 memories exec shop -- rm released
 expect 0 memories restore shop backup --yes
+equal "$(curl -sS -m 5 --noproxy '*' http://10.0.0.11:8001/builder)" 65533
 equal "$(memories exec shop -- paste -sd, released)" shop,two
 expect 0 memories rollback shop
 serves 8001 shop
