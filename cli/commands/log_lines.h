@@ -6,7 +6,9 @@
 
 /* Whether there is such an option on the command line. */
 bool log_lines_wanted(const struct program *program);
-/* Prints them; returns the exit code. */
+/* Prints them, and returns the exit code; or LOG_LINES_UNTIMED if the logs have no times, and the options can do
+ * without. */
+#define LOG_LINES_UNTIMED (-1)
 int log_lines_print(struct program *program, memories_context *context);
 
 #endif

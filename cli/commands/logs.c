@@ -10,13 +10,14 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "common/product/log_header.h"
 
 /* The last line of a node, which is not finished: the text comes in pieces that may end anywhere. */
 struct source {
     char *node;
-    char *log; /* with --json: the log that the text belongs to, according to the last header */
+    char *log; /* with --json or --service: the log that the text belongs to, according to the last header */
     char *bytes;
     size_t count, capacity;
     enum colour colour;
@@ -24,8 +25,10 @@ struct source {
 
 struct printer {
     bool prefixed, json, follow, failed, terminal;
-    unsigned width; /* the length of the longest node name so far */
-    bool first;     /* nothing was printed yet */
+    unsigned width;      /* the length of the longest node name so far */
+    bool first;          /* nothing was printed yet */
+    const char *service; /* the only log to print; or NULL */
+    bool has_met_service;
     struct source *sources;
     size_t source_count, last; /* last: the node of the last piece, because the next one is often from the same node */
 };
@@ -120,12 +123,15 @@ static int on_log(const char *node, const char *bytes, size_t count, void *user_
     struct printer *printer = user_data;
     interrupt_repeat();
     struct source *source = source_of(printer, node ? node : "");
-    char *header = source && printer->json ? log_header_name(bytes, count) : NULL;
+    char *header = source && (printer->json || printer->service) ? log_header_name(bytes, count) : NULL;
     if (header) {
         free(source->log);
         source->log = header;
         return 0;
     }
+    if (source && printer->service && !text_equals(source->log, printer->service))
+        return 0;
+    printer->has_met_service = true;
     while (source && count) {
         const char *end = memchr(bytes, '\n', count);
         size_t part = end ? (size_t)(end - bytes) : count;
@@ -186,13 +192,15 @@ int run_logs(struct program *program)
     memories_context *context = program_open(program);
     if (!context)
         return EXIT_FAILED;
-    if (log_lines_wanted(program))
-        return log_lines_print(program, context);
+    int code = log_lines_wanted(program) ? log_lines_print(program, context) : LOG_LINES_UNTIMED;
+    if (code != LOG_LINES_UNTIMED)
+        return code;
     struct printer printer = { .prefixed = settings->node == NULL,
                                .json = program_has(program, OPTION_JSON),
                                .follow = program_has(program, OPTION_FOLLOW),
                                .terminal = isatty(STDOUT_FILENO),
-                               .first = true };
+                               .first = true,
+                               .service = settings->service };
     if (printer.prefixed && !printer.json)
         learn_nodes(&printer, context, settings->arguments[0]);
     if (printer.follow)
@@ -206,5 +214,8 @@ int run_logs(struct program *program)
     if (failed && !wanted)
         return report_error(program, error);
     memories_error_free(error);
+    if (printer.service && !printer.has_met_service && !printer.follow)
+        return report_problem(program, EXIT_FAILED, "leave out --service to see all logs",
+                              "%s has no logs of a service \"%s\"", settings->arguments[0], printer.service);
     return EXIT_OK;
 }

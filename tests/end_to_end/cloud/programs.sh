@@ -108,6 +108,12 @@ node1 | three"
 expect 0 memories logs shop --node node1 --lines all
 contains "$out" "==> workload <==
 one"
+echo other >"$FAR/other.log"
+expect 0 memories logs shop --service other
+equal "$out" "node1 | other"
+rm "$FAR/other.log"
+expect 1 memories logs shop --service other
+contains "$err" 'no logs of a service "other"'
 expect 1 memories logs shop --since -1h
 contains "$err" "without options that need times, memories logs"
 
