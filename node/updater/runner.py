@@ -24,6 +24,7 @@ RUN_SOCKET = "run.socket"
 RUN_REFUSED = 125  # The exit codes are those of timeout(1).
 RUN_TIMED_OUT = 124
 RUN_GRACE_S = 10  # between SIGTERM and SIGKILL
+READER_AWAY_S = 2  # A command may be about to end when its reader has had enough.
 RECEIVER_START_S = 20
 RECEIVER_AWAY_S = 60  # After that the node counts as stopped.
 JOB_RECORD_BYTES = 512
@@ -63,7 +64,7 @@ class Runner:
     def __init__(self, order: Any, receiver: socket.socket, log: int = -1, record: int = -1) -> None:
         self.order, self.receiver, self.log, self.record = order, receiver, log, record
         self.relays: list[threading.Thread] = []
-        self.receiver_seen = time.monotonic()
+        self.receiver_seen = self.reader_seen = time.monotonic()
         self.ending = ""  # why this process has ended the command
         self.is_late = False
 
@@ -144,11 +145,18 @@ class Runner:
             self.receiver_seen = time.monotonic()
         return os.path.exists(self.order["held"]) or time.monotonic() > self.receiver_seen + RECEIVER_AWAY_S
 
+    def is_caller_gone(self) -> bool:
+        """Without a terminal, sshd only closes the outputs; on a connection that clients share, only the first."""
+        if not has_hung_up(1):
+            self.reader_seen = time.monotonic()
+            return False
+        return has_hung_up(2) or time.monotonic() > self.reader_seen + READER_AWAY_S
+
     def reason_to_end(self, elapsed_s: float) -> str:
         self.is_late = 0 < self.order["timeout_s"] < elapsed_s
         if self.is_late:
             return f"did not end within {self.order['timeout_s']} s"
-        if has_hung_up(1) and has_hung_up(2):  # Without a terminal, this is all that sshd tells of a client's end.
+        if self.is_caller_gone():
             return "was ended because its caller is gone"
         return "was ended because the node's services were stopped" if self.is_node_stopped() else ""
 
@@ -157,7 +165,7 @@ class Runner:
         began, kill_at = time.monotonic(), float("inf")
         while not os.waitid(os.P_PID, pid, os.WEXITED | os.WNOHANG | os.WNOWAIT):
             now = time.monotonic()
-            if now > kill_at:
+            if now > kill_at or not os.path.exists("state.json"):  # The node is deleted, and its accounts have to go.
                 os.killpg(pid, signal.SIGKILL)
             elif not self.ending and (reason := self.reason_to_end(now - began)):
                 self.ending, kill_at = reason, now + RUN_GRACE_S

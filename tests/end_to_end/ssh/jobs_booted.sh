@@ -48,4 +48,9 @@ echo "after a restore, the node starts jobs by itself"
 expect 0 memories restore shop shop.backup --yes
 wait_until 120 job_has tick ".last | .result == \"succeeded\" and .started > \"$(date -u +%FT%TZ)\"" true
 memories logs shop --service memories-receiver | finds "job tick: one"
+
+echo "a command does not outlive the deployment"
+memories run shop --job long &
+wait_until 60 job_has long .state running
 expect 0 memories delete shop --yes
+expect 1 on_host 1 pgrep -xf "'sleep 500'"
