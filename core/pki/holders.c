@@ -111,7 +111,7 @@ int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object 
         names[at] = name;
         addresses[at++] = json_object_get_string(value);
     }
-    int failed = tokens_of(spec) ? tokens_make(secrets_directory(secrets), tokens_of(spec), error) : 0;
+    int failed = tokens_of(spec) ? tokens_make(secrets, tokens_of(spec), error) : 0;
     if (!failed)
         failed = secrets_renew(secrets, names, addresses, count, renewal, error);
     if (!failed)

@@ -1,4 +1,4 @@
-/* tokens.c - the tokens of a deployment's Memories Server, see tokens.h */
+/* tokens.c - the secrets that the core generates for a spec, see tokens.h */
 #include "core/pki/tokens.h"
 
 #include <errno.h>
@@ -25,7 +25,8 @@
 
 json_object *tokens_of(json_object *spec)
 {
-    return json_get_array(json_get_object(spec, "memories_server"), "tokens");
+    json_object *server = json_get_object(spec, "memories_server");
+    return json_get_array(server ? server : spec, "tokens");
 }
 
 /* ---- The digests, in the form of sha256sum ---- */
@@ -64,28 +65,31 @@ static int write_digests(const char *path, json_object *digests, memories_error 
 
 /* ---- The tokens ---- */
 
-static int make_token(const char *directory, const char *name, json_object *digests, memories_error **error)
+/* One that exists stays: `recover` has found it on a node. */
+static int make_token(struct secrets *secrets, const char *name, json_object *digests, memories_error **error)
 {
     unsigned char random[RANDOM_BYTES], digest[SHA256_DIGEST_LENGTH];
     char token[sizeof PREFIX + 2 * RANDOM_BYTES] = PREFIX, digits[DIGEST_DIGITS + 1];
-    AUTO_FREE char *place = text_format("%s/" TOKENS_DIRECTORY, directory);
-    AUTO_FREE char *path = place ? text_format("%s/%s", place, name) : NULL;
-    if (!path)
+    AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", name);
+    if (!reference)
         return error_no_memory(error);
     if (RAND_bytes(random, sizeof random) != 1)
         return error_set(error, MEMORIES_FAILED, "can't make the token %s: there are no random numbers", name);
     hex_write(random, sizeof random, token + strlen(PREFIX));
-    hex_write(SHA256((const unsigned char *)token, strlen(token), digest), sizeof digest, digits);
-    int failed = directory_make(place, 0700, error);
-    if (!failed)
-        failed = file_write(path, token, strlen(token), 0600, true, error);
+    int failed = secrets_put(secrets, reference, token, error);
     OPENSSL_cleanse(random, sizeof random);
     OPENSSL_cleanse(token, sizeof token);
-    return !failed && json_set_string(digests, name, digits) ? error_no_memory(error) : failed;
+    secrets_forget(secrets); /* it may know a revoked one of this name */
+    const char *kept = failed ? NULL : secrets_get(secrets, reference, NULL, error);
+    if (!kept)
+        return MEMORIES_FAILED;
+    hex_write(SHA256((const unsigned char *)kept, strlen(kept), digest), sizeof digest, digits);
+    return json_set_string(digests, name, digits) ? error_no_memory(error) : 0;
 }
 
-int tokens_make(const char *directory, json_object *names, memories_error **error)
+int tokens_make(struct secrets *secrets, json_object *names, memories_error **error)
 {
+    const char *directory = secrets_directory(secrets);
     AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, directory);
     AUTO_JSON json_object *digests = read_digests(path, error);
     int failed = digests ? directory_make(directory, 0700, error) : MEMORIES_FAILED;
@@ -94,7 +98,7 @@ int tokens_make(const char *directory, json_object *names, memories_error **erro
         const char *name = json_string_at(names, i);
         if (json_get(digests, name))
             continue;
-        failed = make_token(directory, name, digests, error);
+        failed = make_token(secrets, name, digests, error);
         is_changed = true;
     }
     return failed || !is_changed ? failed : write_digests(path, digests, error);

@@ -61,7 +61,7 @@ static bool keeps_addresses(const struct session *session)
 
 int server_secrets_certify(struct session *session, enum secrets_renewal renewal, memories_error **error)
 {
-    if (!tokens_of(record_spec(session->record)) || !secrets_have_authority(session->secrets))
+    if (!json_get(record_spec(session->record), "memories_server") || !secrets_have_authority(session->secrets))
         return 0;
     AUTO_JSON json_object *resources = session_recorded(session, error);
     if (!resources)

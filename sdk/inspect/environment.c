@@ -3,9 +3,11 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/base/secret.h"
 #include "core/pki/client_links.h"
 #include "core/pki/tokens.h"
 #include "core/session/static_ips.h"
@@ -18,6 +20,7 @@ struct environment {
     json_object *addresses; /* {node: the address by which this machine reaches it} */
     json_object *choices;   /* the provider's, with the static public addresses */
     json_object *files;     /* as secrets_client_files returns it; NULL: there are none */
+    bool lacks_token;       /* the present variable needs one that is not on this machine */
 };
 
 /* ---- Addresses ---- */
@@ -89,50 +92,79 @@ static char *path_of(struct environment *environment, const char *reference, mem
     return NULL;
 }
 
-/* Replaces %{NODE} by the node's host. NULL: the text has another specifier, or names a node without an address. */
-static char *resolve(struct environment *environment, const char *value)
+/* suffix: a colon and a word. */
+static bool cut_suffix(char *text, const char *suffix)
 {
-    struct buffer text = { 0 };
-    for (const char *at = value; *at;) {
-        size_t plain = strcspn(at, "%");
-        buffer_add_bytes(&text, at, plain);
-        at += plain;
-        if (!*at)
-            break;
-        const char *end = at[1] == '{' ? strchr(at, '}') : NULL;
-        AUTO_FREE char *node = end ? strndup(at + 2, (size_t)(end - at - 2)) : NULL;
-        const char *host = node ? host_of(environment, node) : at[1] == '%' ? "%" : NULL;
-        if (!host) {
-            buffer_clear(&text);
-            return NULL;
-        }
-        buffer_add(&text, host);
-        at = end ? end + 1 : at + 2;
+    char *last = strrchr(text, ':');
+    bool has_it = text_equals(last, suffix);
+    if (has_it)
+        *last = '\0';
+    return has_it;
+}
+
+/* Adds what a reference stands for: a token's value, or a file's path. */
+static bool add_secret(struct environment *environment, struct buffer *text, const char *reference, bool is_for_url,
+                       memories_error **error)
+{
+    if (text_begins_with(reference, SECRET_TOKEN)) {
+        const char *token = secrets_get(environment->session->secrets, reference, NULL, NULL);
+        environment->lacks_token |= !token;
+        buffer_add(text, token ? token : "");
+        return true;
     }
+    AUTO_FREE char *path = path_of(environment, reference, error);
+    if (path && is_for_url)
+        buffer_add_encoded(text, path, strlen(path), "/");
+    else if (path)
+        buffer_add(text, path);
+    return path;
+}
+
+/* inner: what stands between the braces. */
+static bool add_specifier(struct environment *environment, struct buffer *text, char *inner, memories_error **error)
+{
+    if (secret_looks_like_one(inner))
+        return add_secret(environment, text, inner, cut_suffix(inner, ":url"), error);
+    const char *host =
+        cut_suffix(inner, ":address") ? json_get_string(environment->addresses, inner) : host_of(environment, inner);
+    buffer_add(text, host ? host : "");
+    return host;
+}
+
+/* NULL without an error: the text has an unknown specifier, or names a node without an address. */
+static char *resolve(struct environment *environment, const char *value, memories_error **error)
+{
+    AUTO_BUFFER struct buffer text = { 0 };
+    if (secret_looks_like_one(value))
+        return add_secret(environment, &text, value, false, error) ? buffer_take(&text) : NULL;
+    for (const char *at; (at = strchr(value, '%'));) {
+        buffer_add_bytes(&text, value, (size_t)(at - value));
+        const char *end = at[1] == '{' ? strchr(at, '}') : NULL;
+        AUTO_FREE char *inner = end ? strndup(at + 2, (size_t)(end - at - 2)) : NULL;
+        if (at[1] == '%')
+            buffer_add(&text, "%");
+        else if (!inner || !add_specifier(environment, &text, inner, error))
+            return NULL;
+        value = end ? end + 1 : at + 2;
+    }
+    buffer_add(&text, value);
     return buffer_take(&text);
 }
 
-/* A variable that is null must not be set. */
+/* A variable that is null must not be set. Nor is one whose token is not on this machine, so that no other deployment's
+ * is sent in its place. */
 static int add_variables(struct environment *environment, json_object *given, memories_error **error)
 {
     json_each_member(given, name, json) {
         const char *value = json_object_is_type(json, json_type_string) ? json_object_get_string(json) : NULL;
-        if (value && !strncmp(value, SECRET_TOKEN, strlen(SECRET_TOKEN)) && is_variable(name)) {
-            /* One that is not on this machine is unset, so that no other deployment's is sent in its place. */
-            if (json_set_string(environment->variables, name,
-                                secrets_get(environment->session->secrets, value, NULL, NULL)))
-                return error_no_memory(error);
-            continue;
-        }
         AUTO_ERROR memories_error *problem = NULL;
-        AUTO_FREE char *whole = !value                          ? NULL
-                                : !strncmp(value, "secret:", 7) ? path_of(environment, value, &problem)
-                                                                : resolve(environment, value);
+        environment->lacks_token = false;
+        AUTO_FREE char *whole = value ? resolve(environment, value, &problem) : NULL;
         if (problem)
             return error_move(error, STEAL(problem));
         if (!is_variable(name) || (json && !whole))
             return refuse(environment, name, value, error);
-        if (json_set_string(environment->variables, name, whole))
+        if (json_set_string(environment->variables, name, environment->lacks_token ? NULL : whole))
             return error_no_memory(error);
     }
     return 0;
@@ -193,7 +225,7 @@ static json_object *describe(struct session *session, memories_error **error)
     AUTO_JSON json_object *addresses = json_object_new_object();
     AUTO_JSON json_object *files = secrets_client_files(session->secrets);
     json_object *variables = json_object_new_object();
-    struct environment environment = { session, document, variables, addresses, choices, files };
+    struct environment environment = { session, document, variables, addresses, choices, files, false };
     if (json_set_string(document, "deployment_id", session->id) || json_set_string(document, "id", session->id) ||
         json_set_string(document, "status", json_get_string(answer, "status")) ||
         json_set(document, "variables", variables) || !addresses || read_addresses(&environment, resources) ||

@@ -14,17 +14,21 @@
 /* The PEM of an EC P-256 key, and of its certificate, encodes at least this many bytes. */
 #define KEY_BYTES 138
 #define CERTIFICATE_BYTES 500
+/* In base64 these are as long as a token. */
+#define TOKEN_BYTES 39
 #define BYTES_PER_GB 1e9
 #define MEMORY_LEVEL_MIN 4
 
 /* ---- What all clouds tell a node ---- */
 
-/* A text that is at least as long as a key or a certificate of the deployment, and as hard to compress. */
+/* A text that is at least as long as a key, certificate or token of the deployment, and as hard to compress. */
 static const char *stand_in(struct memories_call *call, const char *reference)
 {
     unsigned char bytes[CERTIFICATE_BYTES];
     const char *slash = strrchr(reference, '/');
     size_t count = slash && !strcmp(slash, "/key") ? KEY_BYTES : CERTIFICATE_BYTES;
+    if (text_begins_with(reference, "secret:token/"))
+        count = TOKEN_BYTES;
     for (size_t at = 0; at < count; at += SHA256_BYTES) {
         unsigned char part[SHA256_BYTES];
         if (!digest_hmac(&at, sizeof at, reference, part))

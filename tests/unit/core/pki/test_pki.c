@@ -138,6 +138,22 @@ START_TEST(a_group_shares_a_certificate_that_is_for_servers_only)
 }
 END_TEST
 
+/* The second one is what `recover` has found on a node. */
+START_TEST(tokens_of_a_spec_are_made_once)
+{
+    AUTO_JSON json_object *spec = json_tokener_parse("{\"tokens\": [\"app\", \"found\"], \"nodes\": []}");
+    struct secrets *secrets = secrets_open(directory, "x", NULL);
+    ck_assert_int_eq(secrets_put(secrets, "secret:token/found", "mem_found", NULL), 0);
+    ck_assert_int_eq(secrets_prepare_for(secrets, spec, NULL, RENEW_NOTHING, NULL), 0);
+    AUTO_FREE char *first = strdup(secrets_get(secrets, "secret:token/app", NULL, NULL));
+    ck_assert_uint_eq(strspn(first, "m_0123456789abcdef"), 52);
+    ck_assert_int_eq(secrets_prepare_for(secrets, spec, NULL, RENEW_ALL, NULL), 0);
+    ck_assert_str_eq(secrets_get(secrets, "secret:token/app", NULL, NULL), first);
+    ck_assert_str_eq(secrets_get(secrets, "secret:token/found", NULL, NULL), "mem_found");
+    secrets_free(secrets);
+}
+END_TEST
+
 /* What an earlier version recorded for a swarm says nothing of the certificate's use. */
 static const char *const server_specs[] = {
     "{\"topology\": \"other\", \"nodes\": [{\"name\": \"node1\", \"certificate_use\": \"server\"}]}",
@@ -729,6 +745,7 @@ int main(void)
     tcase_add_test(certificates, an_authority_without_its_certificate_is_replaced_at_once);
     tcase_add_test(certificates, removing_leaves_nothing_and_twice_is_fine);
     tcase_add_test(certificates, many_nodes_are_made_once);
+    tcase_add_test(certificates, tokens_of_a_spec_are_made_once);
     suite_add_tcase(suite, certificates);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
