@@ -14,7 +14,7 @@
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/grpc.h"
+#include "sdk/kit/etcd/grpc.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
@@ -383,9 +383,9 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
     const char *problem = NULL;
-    int32_t code = cluster_read(&cluster, call, request);
+    int32_t code = consensus_read(&cluster, call, request);
     if (!code)
-        code = cluster_ask(&cluster);
+        code = consensus_ask(&cluster);
     if (code)
         return code;
     const struct member *member = find_source(&cluster);

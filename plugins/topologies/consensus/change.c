@@ -58,7 +58,7 @@ static int32_t check_staying(const struct change *change)
 {
     json_object *nodes = json_get_array(change->after, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++)
-        if (cluster_is_node(change->cluster, json_get_string(json_at(nodes, i), "name")))
+        if (cluster_find_member(change->cluster, json_get_string(json_at(nodes, i), "name")))
             return MEMORIES_OK;
     return plugin_fail(change->cluster->call, MEMORIES_CONFLICT, "config.node_specs",
                        "keep one of the present members in this update, and remove it with the next one",
@@ -71,7 +71,7 @@ static int32_t check_quota(const struct change *change)
     cluster->quota_bytes = space_quota_bytes(change->after);
     if (cluster->quota_bytes >= space_quota_bytes(change->before))
         return MEMORIES_OK;
-    int32_t code = cluster_ask(cluster);
+    int32_t code = consensus_ask(cluster);
     if (code || space_has_room(cluster))
         return code;
     const struct member *member = space_largest(cluster);

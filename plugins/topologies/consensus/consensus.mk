@@ -10,22 +10,13 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/data.h \
 	plugins/topologies/consensus/defragment.c \
 	plugins/topologies/consensus/empty.c \
-	plugins/topologies/consensus/grpc.c \
-	plugins/topologies/consensus/grpc.h \
-	plugins/topologies/consensus/join.c \
 	plugins/topologies/consensus/leader.c \
 	plugins/topologies/consensus/lineage.c \
-	plugins/topologies/consensus/members.c \
-	plugins/topologies/consensus/peers.c \
 	plugins/topologies/consensus/plan.c \
 	plugins/topologies/consensus/plan_balancer.c \
 	plugins/topologies/consensus/plan_balancer.h \
-	plugins/topologies/consensus/plan_guard.c \
-	plugins/topologies/consensus/plan_guard.h \
-	plugins/topologies/consensus/protobuf.c \
-	plugins/topologies/consensus/protobuf.h \
+	plugins/topologies/consensus/probe.c \
 	plugins/topologies/consensus/release.c \
-	plugins/topologies/consensus/requests.c \
 	plugins/topologies/consensus/restore.c \
 	plugins/topologies/consensus/revision.c \
 	plugins/topologies/consensus/servers.c \

@@ -8,12 +8,6 @@
 /* The time from etcd's start until it listens. */
 #define LISTENS_AFTER_MS 100
 
-/* A member that has served before comes back within seconds. When it has not done so after this time, and nothing new
- * was seen of the cluster for NOTHING_NEW_MS, somebody has to look after it. */
-#define PATIENCE_MS 120000
-/* When the deployment was stopped, the machines have to boot first. The machine of a new member also installs etcd. */
-#define LATE_PATIENCE_MS 300000
-#define NOTHING_NEW_MS 8000
 /* A member that keeps ending with restored data will go on doing so, and the former data wait to be put back. */
 #define RESTORED_PATIENCE_MS 5000
 /* Beside an etcd that works, a server that keeps ending waits for nothing. Requests may be waiting for it. */
@@ -37,8 +31,8 @@ static int64_t poll_after_ms(const struct cluster *cluster)
     return elapsed < 5000 ? 20 : elapsed < 15000 ? 100 : 500;
 }
 
-/* message: NULL when memory ran out. */
-static int32_t wait_on(const struct cluster *cluster, const char *message, int64_t after_ms)
+/* message: NULL when memory ran out. awaits_server: etcd works, and a server does not. */
+static int32_t answer_waiting(const struct cluster *cluster, const char *message, int64_t after_ms, bool awaits_server)
 {
     if (!message)
         return plugin_no_memory(cluster->call);
@@ -51,9 +45,14 @@ static int32_t wait_on(const struct cluster *cluster, const char *message, int64
         failed |= json_set(result, "progress", json_ref(progress));
     if (cluster_is_for(cluster, "restore"))
         failed |= json_set_int(result, "start_period_ms", RESTORED_PATIENCE_MS);
-    else if (cluster->awaits_server && json_get(cluster->request, "load_balancer"))
+    else if (awaits_server && json_get(cluster->request, "load_balancer"))
         failed |= json_set_int(result, "start_period_ms", SERVER_PATIENCE_MS);
     return plugin_result(cluster->call, failed ? NULL : STEAL(result));
+}
+
+static int32_t wait_on(const struct cluster *cluster, const char *message, int64_t after_ms)
+{
+    return answer_waiting(cluster, message, after_ms, false);
 }
 
 /* The time until all members that are starting now listen; 0: they should listen already. A member that listens answers
@@ -62,7 +61,7 @@ static int32_t wait_on(const struct cluster *cluster, const char *message, int64
 static int64_t too_early(const struct cluster *cluster)
 {
     int64_t elapsed_ms = json_get_int(cluster->request, "elapsed_ms", INT64_MAX);
-    int64_t listening_ms = CONSENSUS_START_GAP_MS * ((int64_t)cluster->count - 1) + LISTENS_AFTER_MS;
+    int64_t listening_ms = ETCD_START_GAP_MS * ((int64_t)cluster->count - 1) + LISTENS_AFTER_MS;
     if (!cluster_is_for(cluster, "deploy") || elapsed_ms >= listening_ms)
         return 0;
     return listening_ms - elapsed_ms;
@@ -91,13 +90,13 @@ static int32_t look_for_loss(struct cluster *cluster)
     return MEMORIES_OK;
 }
 
-static int32_t done(const struct cluster *cluster)
+static int32_t done(const struct cluster *cluster, const struct server_findings *servers)
 {
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_bool(document, "done", true);
-    if (cluster->has_server)
+    if (servers->has_server)
         failed |= json_set_bool(document, "has_server", true);
-    if (cluster->has_stand_in)
+    if (servers->has_stand_in)
         failed |= json_set_bool(document, "degraded", true) ||
                   json_set_string(document, "degraded_reason", "a node has only the server's stand-in");
     json_object *result = json_set_new_object(document, "result");
@@ -110,71 +109,6 @@ static int32_t done(const struct cluster *cluster)
     for (size_t i = 0; i < cluster->count; i++)
         failed |= json_add_string(endpoints, cluster->members[i].url);
     return plugin_result(cluster->call, failed ? NULL : STEAL(document));
-}
-
-static int32_t fail_on_difference(const struct cluster *cluster, const char *difference)
-{
-    return plugin_fail(cluster->call, MEMORIES_UNSUPPORTED, "config.node_specs",
-                       "remove the other member with etcdctl, or deploy a second cluster",
-                       "the running cluster has other members than the configuration: %s", difference);
-}
-
-/* The member that was waited for too long; NULL: none. */
-static const struct member *find_hopeless(const struct cluster *cluster, json_object *list, const char **what)
-{
-    int64_t elapsed_ms = json_get_int(cluster->request, "elapsed_ms", 0);
-    if (json_get_int(cluster->request, "waiting_ms", 0) < NOTHING_NEW_MS)
-        return NULL;
-    bool boots = cluster_is_for(cluster, "start");
-    *what = "come back";
-    const struct member *member =
-        elapsed_ms >= (boots ? LATE_PATIENCE_MS : PATIENCE_MS) ? cluster_find_fallen(cluster, list) : NULL;
-    if (member || elapsed_ms < LATE_PATIENCE_MS)
-        return member;
-    *what = "join";
-    return cluster_find_late(cluster, list);
-}
-
-static int32_t fail_on_hopeless(const struct cluster *cluster, const struct member *member, const char *what)
-{
-    const char *id = cluster->deployment;
-    return plugin_fail(cluster->call, MEMORIES_FAILED, NULL,
-                       plugin_format(cluster->call,
-                                     "look why with: memories logs %s --node %s; if it can't do so by itself, replace "
-                                     "it with: memories heal %s --node %s",
-                                     id, member->name, id, member->name),
-                       "%s, a member of %s, does not %s: %s", member->name, id, what, member->problem);
-}
-
-/* Adds the nodes that are no members yet. *waiting: why the cluster does not work as a whole; NULL: it does. */
-static int32_t gather(struct cluster *cluster, const char **waiting)
-{
-    struct cluster_check check = { 0 };
-    const char *what = NULL;
-    int32_t code = cluster->spokesman ? cluster_check(cluster, &check) : MEMORIES_OK;
-    if (!code && !check.difference && !data_are_lost(cluster))
-        code = cluster_join(cluster, &check, waiting);
-    const struct member *hopeless = code ? NULL : find_hopeless(cluster, check.list, &what);
-    const struct member *sick = cluster_find_sick(cluster);
-    json_object_put(check.answer);
-    if (code)
-        return code;
-    if (check.difference)
-        return fail_on_difference(cluster, check.difference);
-    if (hopeless)
-        return fail_on_hopeless(cluster, hopeless, what);
-    if (*waiting)
-        return cluster->is_denied ? cluster_fail_denied(cluster) : MEMORIES_OK;
-    if (sick)
-        *waiting =
-            cluster_keep(cluster, plugin_format(cluster->call, "%zu of %zu members are healthy; waiting for %s: %s",
-                                                cluster->healthy, cluster->count, sick->name, sick->problem));
-    else if (!cluster->agreed)
-        *waiting = "waiting for the members to agree on a leader";
-    else if (!check.writable)
-        *waiting =
-            cluster_keep(cluster, plugin_format(cluster->call, "waiting for the first write: %s", check.problem));
-    return MEMORIES_OK;
 }
 
 /* ---- Alarms ---- */
@@ -219,7 +153,7 @@ static const char *describe_full(struct cluster *cluster)
 /* A full cluster is no failure of the command: it runs, and only a running one can be given room. It gets room at
  * once where nothing is lost by that: the old revisions of restored data can't be read anyway, and a new member that
  * has replayed the log is as large as the others were before their last defragmentation. */
-static int32_t finish(struct cluster *cluster)
+static int32_t finish(struct cluster *cluster, const struct server_findings *servers)
 {
     struct memories_call *call = cluster->call;
     struct defragmentation state = { 0 };
@@ -243,7 +177,7 @@ static int32_t finish(struct cluster *cluster)
         plugin_log(call, MEMORIES_LOG_WARNING, "%s; %s", describe_full(cluster), space_growth_hint(cluster));
     if (cluster->is_denied)
         plugin_log(call, MEMORIES_LOG_WARNING, "%s", cluster_denial_warning(cluster));
-    return cluster->out_of_memory ? plugin_no_memory(call) : done(cluster);
+    return cluster->out_of_memory ? plugin_no_memory(call) : done(cluster, servers);
 }
 
 /* ---- Lost data ---- */
@@ -262,7 +196,7 @@ static int32_t finish_without_data(struct cluster *cluster)
 {
     if (cluster_is_empty(cluster))
         warn_of_empty(cluster);
-    return done(cluster);
+    return done(cluster, &(struct server_findings){ 0 });
 }
 
 /* ---- memories defragment ---- */
@@ -325,14 +259,14 @@ int32_t consensus_converge(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
     const char *waiting = NULL;
-    int32_t code = cluster_read(&cluster, call, request);
+    int32_t code = consensus_read(&cluster, call, request);
     if (!code && json_get_bool(cluster.request, "check", false))
         return change_check(&cluster);
     int64_t too_early_ms = code ? 0 : too_early(&cluster);
     if (too_early_ms)
         return wait_on(&cluster, "waiting for the members to start", too_early_ms);
     if (!code)
-        code = cluster_ask(&cluster);
+        code = consensus_ask(&cluster);
     if (code)
         return code;
     if (data_find_outvoted(&cluster))
@@ -341,12 +275,14 @@ int32_t consensus_converge(struct memories_call *call, const char *request)
         return settle_corruption(&cluster);
     if (cluster_is_for(&cluster, "defragment"))
         return defragment(&cluster);
-    code = gather(&cluster, &waiting);
-    if (!code && !waiting && !data_are_lost(&cluster)) /* a server does not serve without its notes */
-        code = servers_await(&cluster, &waiting);
+    code = cluster_gather(&cluster, !data_are_lost(&cluster), &waiting);
+    struct server_findings servers = { 0 };
+    bool asks_servers = !code && !waiting && !data_are_lost(&cluster); /* a server does not serve without its notes */
+    if (asks_servers)
+        code = servers_await(&cluster, &servers, &waiting);
     if (code || cluster.out_of_memory)
         return code ? code : plugin_no_memory(call);
     if (waiting)
-        return wait_on(&cluster, waiting, poll_after_ms(&cluster));
-    return data_are_lost(&cluster) ? finish_without_data(&cluster) : finish(&cluster);
+        return answer_waiting(&cluster, waiting, poll_after_ms(&cluster), asks_servers);
+    return data_are_lost(&cluster) ? finish_without_data(&cluster) : finish(&cluster, &servers);
 }

@@ -25,11 +25,7 @@ bool data_are_given_up(const struct cluster *cluster)
 
 const struct member *data_find_best(const struct cluster *cluster)
 {
-    const char *name = json_get_string(data_record(cluster), "best");
-    for (size_t i = 0; name && i < cluster->count; i++)
-        if (!strcmp(cluster->members[i].name, name))
-            return &cluster->members[i];
-    return NULL;
+    return cluster_find_member(cluster, json_get_string(data_record(cluster), "best"));
 }
 
 bool data_are_damaged(const struct cluster *cluster, const struct member *member)

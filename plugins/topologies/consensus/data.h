@@ -13,7 +13,7 @@
 json_object *data_record(const struct cluster *cluster);
 bool data_are_given_up(const struct cluster *cluster);
 
-/* A step of cluster_ask. Members of a new cluster are not healthy while another member may have the data. */
+/* A step of consensus_ask. Members of a new cluster are not healthy while another member may have the data. */
 void data_find_strangers(struct cluster *cluster);
 /* Whether the cluster that works lacks the recorded data. Nothing may be written into it, and no member leave it. */
 bool data_are_lost(const struct cluster *cluster);

@@ -17,12 +17,11 @@ bool cluster_is_empty(const struct cluster *cluster)
  * quota, so that it works in a full cluster too. */
 int32_t cluster_write_mark(struct cluster *cluster, int64_t *revision)
 {
-    static const char put[] =
-        "{\"success\":[{\"request_txn\":{\"success\":[{\"request_put\":" CONSENSUS_OWN_KEY "}]}}]}";
+    static const char put[] = "{\"success\":[{\"request_txn\":{\"success\":[{\"request_put\":" ETCD_OWN_KEY "}]}}]}";
     const struct memories_http_response *response;
     int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/kv/txn", put, &response);
     if (!code)
-        code = cluster_post(cluster, cluster->spokesman, "/v3/kv/deleterange", CONSENSUS_OWN_KEY, &response);
+        code = cluster_post(cluster, cluster->spokesman, "/v3/kv/deleterange", ETCD_OWN_KEY, &response);
     AUTO_JSON json_object *answer = !code && response->status == 200 ? json_tokener_parse(response->body) : NULL;
     if (answer && revision)
         *revision = (int64_t)cluster_number(json_get_object(answer, "header"), "revision");

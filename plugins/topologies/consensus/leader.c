@@ -1,6 +1,4 @@
-/* leader.c - hands the leadership to another member: before the leader leaves, and as the action move-leader */
-#include <inttypes.h>
-
+/* leader.c - the action move-leader, which hands the leadership to another member */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -11,13 +9,6 @@
 #define POLL_MS 200
 /* Enough for several elections. */
 #define TIMEOUT_MS 30000
-
-int32_t leader_hand_over(struct cluster *cluster, const struct member *successor,
-                         const struct memories_http_response **response)
-{
-    return cluster_post(cluster, cluster->leader, "/v3/maintenance/transfer-leadership",
-                        plugin_format(cluster->call, "{\"targetID\":\"%" PRIu64 "\"}", successor->id), response);
-}
 
 /* The member of this name; without one, the healthy follower with the longest log. NULL: there is none. */
 static const struct member *find_successor(const struct cluster *cluster, const char *name)
@@ -64,7 +55,7 @@ static int32_t move_to(struct cluster *cluster, const struct member *successor)
 {
     struct memories_call *call = cluster->call;
     const struct memories_http_response *response;
-    int32_t code = leader_hand_over(cluster, successor, &response);
+    int32_t code = cluster_move_leader(cluster, successor, &response);
     if (code || cluster->is_denied)
         return code ? code : cluster_fail_denied(cluster);
     const char *message = response->status == 200
@@ -98,10 +89,10 @@ static int32_t move_leader(struct cluster *cluster)
 int32_t consensus_act(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster = { 0 };
-    int32_t code = cluster_read(&cluster, call, request);
+    int32_t code = consensus_read(&cluster, call, request);
     if (!code && !json_says(cluster.request, "action", "move-leader"))
         return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the only action of a consensus is move-leader");
     if (!code)
-        code = cluster_ask(&cluster);
+        code = consensus_ask(&cluster);
     return code ? code : cluster.out_of_memory ? plugin_no_memory(call) : move_leader(&cluster);
 }

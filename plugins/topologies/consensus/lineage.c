@@ -17,7 +17,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/grpc.h"
+#include "sdk/kit/etcd/grpc.h"
 #include "sdk/kit/plugin.h"
 
 #define ROLE_PREFIX "memories-lineage-"

@@ -1,4 +1,4 @@
-/* plan.c - turns a consensus configuration into a spec: checks that a schema can't express, and etcd's bootstrap */
+/* plan.c - turns a consensus configuration into a spec: checks that a schema can't express, and the nodes */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -9,27 +9,10 @@
 #include "plugins/common/worker.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/plan_balancer.h"
-#include "plugins/topologies/consensus/plan_guard.h"
 
 #define NODES_MAX 7
 #define NODES_DEFAULT 3
 #define NAME_BYTES_MAX 63
-#define HEARTBEAT_INTERVAL_MS 100
-#define ELECTION_TIMEOUT_MS 1000
-
-/* A leader that ends and starts again at once may win the election that its end has caused, or disturb it. The others
- * elect a leader within 2.6 s (etcd's default timers), so a member is started again after that. Two members can't elect
- * a leader when one has ended: there it is started at once. */
-#define RESTART_DELAY_MS 3000
-#define ELECTING_MEMBERS 3
-/* When all members are stopped, the last leader looks for a successor for seven seconds. It is killed earlier, which
- * does no harm to etcd's log. */
-#define STOP_TIMEOUT_MS 2000
-
-#define REVOCATIONS_PEM "%c/tls/revoked.crl"
-#define REVOCATIONS_DER "%d/revoked.der"
-#define NODE_KEY "%c/tls/node.key"
-#define ETCD_KEY "%c/tls/etcd.key"
 
 struct wish {
     struct spec *spec;
@@ -41,9 +24,6 @@ struct wish {
     int peer_port;
     int count;
     const char *names[NODES_MAX];
-    json_object *founders; /* names of the members that the cluster was formed of; NULL: all */
-    json_object *joined;   /* {name: names of the members at that time} of members that were added later; NULL: none */
-    bool revokes;          /* members have left, and the others are to refuse their certificates */
     bool is_guarded;
     bool has_server;
     struct server_plan server;
@@ -151,12 +131,12 @@ static int32_t check_ports(const struct wish *wish)
 
 static int heartbeat_interval_ms(const struct wish *wish)
 {
-    return (int)json_get_int(wish->consensus, "heartbeat_interval_ms", HEARTBEAT_INTERVAL_MS);
+    return (int)json_get_int(wish->consensus, "heartbeat_interval_ms", ETCD_HEARTBEAT_INTERVAL_MS);
 }
 
 static int election_timeout_ms(const struct wish *wish)
 {
-    return (int)json_get_int(wish->consensus, "election_timeout_ms", ELECTION_TIMEOUT_MS);
+    return (int)json_get_int(wish->consensus, "election_timeout_ms", ETCD_ELECTION_TIMEOUT_MS);
 }
 
 /* etcd's own rule: it refuses to start otherwise. */
@@ -243,9 +223,6 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         .node_specs = node_specs,
         .min_nodes = min_nodes,
         .max_nodes = max_nodes,
-        .founders = json_get_array(spec->request, "founders"),
-        .joined = json_get_object(spec->request, "joined"),
-        .revokes = json_get_bool(spec->request, "revokes", false),
         .is_guarded = spec_revision(spec, CONSENSUS_REVISION_GUARDED) >= CONSENSUS_REVISION_GUARDED,
         .has_server = json_get(spec->config, "server"),
         .client_port = (int)json_get_int(consensus, "client_port", CONSENSUS_CLIENT_PORT),
@@ -266,32 +243,6 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     return MEMORIES_OK;
 }
 
-/* "node1=https://%{node1}:2380,…", where the core replaces the specifiers by addresses. etcd reads this option only
- * when a member starts for the first time. So it names the members of that time: it does not change when others are
- * added, and no member has to be restarted. */
-static const char *make_initial_cluster(const struct wish *wish, int index)
-{
-    json_object *joined = json_get_array(wish->joined, wish->names[index]);
-    json_object *present = joined ? joined : wish->founders;
-    const char *cluster = "";
-    for (int i = 0; cluster && i < wish->count; i++) {
-        if (present && !json_has_string(present, wish->names[i]))
-            continue;
-        cluster = plugin_format(wish->spec->call, "%s%s%s=https://%%{%s}:%d", cluster, *cluster ? "," : "",
-                                wish->names[i], wish->names[i], wish->peer_port);
-    }
-    return cluster;
-}
-
-/* etcd knows debug, info, warn, error. */
-static const char *log_level(const struct wish *wish)
-{
-    const char *level = json_get_string(json_get_object(wish->spec->config, "logging"), "level");
-    if (!level)
-        return "info";
-    return !strcmp(level, "warning") ? "warn" : level;
-}
-
 /* A cluster keeps the default with which it was created. One that was created without any does not compact, because its
  * clients may rely on the old revisions. */
 static int64_t default_compact_after_s(const struct wish *wish)
@@ -307,24 +258,7 @@ static int64_t compact_after_s(const struct wish *wish)
 
 static int64_t quota_mib(const struct wish *wish)
 {
-    return json_get_int(wish->consensus, "quota_mib", CONSENSUS_QUOTA_MIB);
-}
-
-static void add_option(struct wish *wish, json_object *command, const char *name, const char *value)
-{
-    wish->spec->failed |= json_add_string(command, name);
-    wish->spec->failed |= json_add_string(command, value);
-}
-
-/* Files of a bootstrap are text, but etcd reads revocation lists only in DER from 3.6 on. So a shell converts the list
- * and then becomes etcd. */
-static void add_conversion(struct wish *wish, json_object *command)
-{
-    static const char script[] =
-        "grep -v ^- \"$1\" | base64 -d >\"$2.new\" && mv -f \"$2.new\" \"$2\" && shift 2 && exec \"$@\"";
-    static const char *const words[] = { "sh", "-c", script, "sh", REVOCATIONS_PEM, REVOCATIONS_DER };
-    for (size_t i = 0; i < ARRAY_COUNT(words); i++)
-        wish->spec->failed |= json_add_string(command, words[i]);
+    return json_get_int(wish->consensus, "quota_mib", ETCD_QUOTA_MIB);
 }
 
 /* Beside a worker, etcd and the server have a copy each of the node's key, which no other service can read. It is etcd
@@ -334,75 +268,6 @@ static bool has_own_keys(const struct wish *wish)
     return wish->has_server && worker_is_wanted(wish->spec);
 }
 
-static void add_command(struct wish *wish, json_object *service, int index)
-{
-    struct memories_call *call = wish->spec->call;
-    const char *client_url = plugin_format(call, "https://%%a:%d", wish->client_port);
-    const char *peer_url = plugin_format(call, "https://%%a:%d", wish->peer_port);
-    const struct {
-        const char *name, *value;
-    } options[] = {
-        { "--name", wish->names[index] },
-        { "--data-dir", "%d/etcd" },
-        { "--listen-client-urls", client_url },
-        { "--advertise-client-urls", plugin_format(call, "https://%%r:%d", wish->client_port) },
-        { "--listen-peer-urls", peer_url },
-        { "--initial-advertise-peer-urls", peer_url },
-        { "--initial-cluster", make_initial_cluster(wish, index) },
-        { "--initial-cluster-state", json_get(wish->joined, wish->names[index]) ? "existing" : "new" },
-        { "--initial-cluster-token", wish->spec->deployment },
-        { "--heartbeat-interval", plugin_format(call, "%d", heartbeat_interval_ms(wish)) },
-        { "--election-timeout", plugin_format(call, "%d", election_timeout_ms(wish)) },
-        { "--trusted-ca-file", "%c/tls/ca.crt" },
-        { "--cert-file", "%c/tls/node.crt" },
-        { "--key-file", has_own_keys(wish) ? ETCD_KEY : NODE_KEY },
-        { "--peer-trusted-ca-file", "%c/tls/ca.crt" },
-        { "--peer-cert-file", "%c/tls/node.crt" },
-        { "--peer-key-file", has_own_keys(wish) ? ETCD_KEY : NODE_KEY },
-        { "--logger", "zap" },
-        { "--log-outputs", "stderr" },
-        { "--log-level", log_level(wish) },
-    };
-    json_object *command = json_set_new_array(service, "command");
-    if (wish->is_guarded)
-        guard_add_check(wish->spec, command);
-    if (wish->revokes)
-        add_conversion(wish, command);
-    wish->spec->failed |= json_add_string(command, "etcd");
-    for (size_t i = 0; i < ARRAY_COUNT(options); i++)
-        add_option(wish, command, options[i].name, options[i].value);
-    if (compact_after_s(wish))
-        add_option(wish, command, "--auto-compaction-retention",
-                   plugin_format(call, "%" PRId64 "s", compact_after_s(wish)));
-    if (quota_mib(wish) != CONSENSUS_QUOTA_MIB)
-        add_option(wish, command, "--quota-backend-bytes", plugin_format(call, "%" PRId64, quota_mib(wish) << 20));
-    if (wish->is_guarded) /* the default from 3.5 on. A member without it answers pre-votes too. */
-        wish->spec->failed |= json_add_string(command, "--pre-vote");
-    wish->spec->failed |= json_add_string(command, "--client-cert-auth");
-    wish->spec->failed |= json_add_string(command, "--peer-client-cert-auth");
-    if (wish->revokes) {
-        add_option(wish, command, "--client-crl-file", REVOCATIONS_DER);
-        add_option(wish, command, "--peer-crl-file", REVOCATIONS_DER);
-    }
-}
-
-static json_object *add_file(struct wish *wish, json_object *files, const char *path, const char *secret)
-{
-    json_object *file = json_add_new_object(files);
-    wish->spec->failed |= json_set_string(file, "path", path);
-    wish->spec->failed |= secret ? json_set_string(file, "secret", secret) : MEMORIES_NO_MEMORY;
-    wish->spec->failed |= json_set_string(file, "mode", "0600");
-    return file;
-}
-
-/* service: that which alone may read it; or NULL. */
-static void add_key(struct wish *wish, json_object *files, const char *path, const char *node, const char *service)
-{
-    json_object *file = add_file(wish, files, path, plugin_format(wish->spec->call, "secret:node/%s/key", node));
-    if (service)
-        wish->spec->failed |= json_set_string(file, "service", service);
-}
-
 /* Its log of changes is in the member beside it, whose client it is with the node's certificate. */
 static void add_server(struct wish *wish, json_object *bootstrap)
 {
@@ -410,12 +275,12 @@ static void add_server(struct wish *wish, json_object *bootstrap)
     json_object *arguments = server_add_to_node(&wish->server, bootstrap, "member");
     if (server_is_balanced(wish->spec)) /* the gateways of other nodes may have sent it clients */
         server_stop_before(wish->spec, bootstrap, "etcd");
-    add_option(wish, arguments, "--etcd", plugin_format(call, "%%a:%d", wish->client_port));
-    add_option(wish, arguments, "--etcd-quota-mib", plugin_format(call, "%" PRId64, quota_mib(wish)));
-    add_option(wish, arguments, "--upstream-name", "%n");
-    add_option(wish, arguments, "--authority", "%c/tls/ca.crt");
-    add_option(wish, arguments, "--client-certificate", "%c/tls/node.crt");
-    add_option(wish, arguments, "--client-key", NODE_KEY);
+    SPEC_ADD_WORDS(wish->spec, arguments, "--etcd", plugin_format(call, "%%a:%d", wish->client_port));
+    SPEC_ADD_WORDS(wish->spec, arguments, "--etcd-quota-mib", plugin_format(call, "%" PRId64, quota_mib(wish)));
+    SPEC_ADD_WORDS(wish->spec, arguments, "--upstream-name", "%n");
+    SPEC_ADD_WORDS(wish->spec, arguments, "--authority", SPEC_ETCD_AUTHORITY);
+    SPEC_ADD_WORDS(wish->spec, arguments, "--client-certificate", SPEC_ETCD_CERTIFICATE);
+    SPEC_ADD_WORDS(wish->spec, arguments, "--client-key", SPEC_ETCD_KEY);
     wish->spec->failed |=
         json_add(json_get_array(bootstrap, "ports"), json_object_new_int(server_node_port(wish->spec)));
 }
@@ -423,45 +288,29 @@ static void add_server(struct wish *wish, json_object *bootstrap)
 static void add_node(struct wish *wish, int index)
 {
     struct spec *spec = wish->spec;
-    const char *name = wish->names[index];
-    json_object *bootstrap = spec_add_node(spec, name, "member", node_spec(wish, index));
-    spec_add_data(spec, "%d/etcd");
+    const struct spec_etcd etcd = {
+        .names = wish->names,
+        .count = (size_t)wish->count,
+        .client_port = wish->client_port,
+        .peer_port = wish->peer_port,
+        .heartbeat_interval_ms = heartbeat_interval_ms(wish),
+        .election_timeout_ms = election_timeout_ms(wish),
+        .compact_after_s = compact_after_s(wish),
+        .quota_mib = quota_mib(wish),
+        .account = wish->consensus,
+        .key_service = has_own_keys(wish) ? "memories-server" : NULL,
+        .is_unguarded = !wish->is_guarded,
+    };
+    json_object *bootstrap = spec_add_node(spec, wish->names[index], "member", node_spec(wish, index));
+    spec_add_etcd(spec, bootstrap, &etcd, (size_t)index);
     spec_expect_clients(spec);
-    json_object *package = json_add_new_object(json_set_new_array(bootstrap, "packages"));
-    spec->failed |= json_set_string(package, "name", "etcd-server");
-    spec->failed |= json_add_string(json_set_new_array(package, "commands"), "etcd");
-
-    json_object *files = json_set_new_array(bootstrap, "files");
-    add_file(wish, files, "%c/tls/ca.crt", "secret:ca/certificate");
-    add_file(wish, files, "%c/tls/node.crt", plugin_format(spec->call, "secret:node/%s/certificate", name));
-    add_key(wish, files, NODE_KEY, name, has_own_keys(wish) ? "memories-server" : NULL);
-    if (has_own_keys(wish))
-        add_key(wish, files, ETCD_KEY, name, "etcd");
-    if (wish->revokes)
-        add_file(wish, files, REVOCATIONS_PEM, "secret:ca/revocations");
-    if (wish->is_guarded)
-        guard_add_permit(spec, bootstrap);
-
-    json_object *service = json_add_new_object(json_set_new_array(bootstrap, "services"));
-    spec->failed |= json_set_string(service, "name", "etcd");
-    add_command(wish, service, index);
-    spec->failed |= json_set_string(service, "restart", "always");
-    spec_set_user(spec, service, json_get_object(spec->config, "consensus"));
-    spec->failed |= json_set_int(service, "start_delay_ms", CONSENSUS_START_GAP_MS * index);
-    if (wish->count >= ELECTING_MEMBERS)
-        spec->failed |= json_set_int(service, "restart_delay_ms", RESTART_DELAY_MS);
-    spec->failed |= json_set_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS);
-
-    json_object *ports = json_set_new_array(bootstrap, "ports");
-    spec->failed |= json_add(ports, json_object_new_int(wish->client_port));
-    spec->failed |= json_add(ports, json_object_new_int(wish->peer_port));
     if (wish->has_server)
         add_server(wish, bootstrap);
     if (balancer_is_wanted(spec))
         plan_gateway(&wish->balancer, spec, bootstrap, wish->names, wish->count, index);
 }
 
-/* All nodes of a spec have the same ports, in the order of add_node. */
+/* All nodes of a spec have the same ports, in the order of spec_add_etcd. */
 static int port_at(json_object *spec, size_t index, int otherwise)
 {
     json_object *bootstrap = json_get_object(json_at(json_get_array(spec, "nodes"), 0), "bootstrap");
@@ -523,13 +372,7 @@ int32_t consensus_plan(struct memories_call *call, const char *request)
         return code;
     for (int i = 0; i < wish.count; i++)
         add_node(&wish, i);
-    /* One member at a time is updated, so that a majority always runs. It keeps its data, without which it could not
-     * rejoin. */
-    json_object *rollout = json_set_new_object(spec.document, "rollout");
-    spec.failed |= json_set_int(rollout, "max_unavailable", 1);
-    /* While one new member replays the cluster's history, it may tell another one the identity of a removed member. */
-    spec.failed |= json_set_int(rollout, "max_joining", 1);
-    spec.failed |= json_set_bool(rollout, "replace", false);
+    spec_set_etcd_rollout(&spec);
     add_settings(&wish);
     warn_even(&wish);
     warn_zones(&wish);

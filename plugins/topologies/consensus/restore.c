@@ -124,7 +124,7 @@ static int32_t make_directory(struct cluster *cluster, const struct member *memb
 int32_t consensus_restore(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
-    int32_t code = cluster_read(&cluster, call, request);
+    int32_t code = consensus_read(&cluster, call, request);
     if (code)
         return code;
     const char *file = json_get_string(cluster.request, "file"), *token = json_get_string(cluster.request, "token");

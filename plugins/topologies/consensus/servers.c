@@ -81,7 +81,7 @@ static int32_t order_reloads(struct cluster *cluster, const struct servers *serv
     return code;
 }
 
-int32_t servers_await(struct cluster *cluster, const char **waiting)
+int32_t servers_await(struct cluster *cluster, struct server_findings *findings, const char **waiting)
 {
     struct servers servers;
     if (!server_is_planned(json_get(cluster->request, "spec")))
@@ -95,11 +95,10 @@ int32_t servers_await(struct cluster *cluster, const char **waiting)
             *waiting =
                 cluster_keep(cluster, plugin_format(cluster->call, "waiting for %s", describe(cluster, name, reason)));
     }
-    cluster->awaits_server = *waiting;
     for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
         server_log_lack(cluster->call, cluster->request, servers.names[i], &servers.health[i]);
-        cluster->has_server |= servers.health[i].state != SERVER_STAND_IN;
-        cluster->has_stand_in |= servers.health[i].state == SERVER_STAND_IN;
+        findings->has_server |= servers.health[i].state != SERVER_STAND_IN;
+        findings->has_stand_in |= servers.health[i].state == SERVER_STAND_IN;
     }
     return code;
 }

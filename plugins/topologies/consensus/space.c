@@ -5,8 +5,6 @@
  * until somebody disarms the alarm. Alarms are kept in the database, so they come back with a snapshot.
  */
 #include <inttypes.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
@@ -15,14 +13,12 @@
 /* etcd takes requests of 1.5 MiB. A database with less room than this may be full at the next write. */
 #define ROOM_BYTES (2u << 20)
 #define WARNING_PERCENT 80
-/* AlarmRequest.AlarmAction of rpc.proto */
-#define ALARM_DEACTIVATE 2
 
 /* ---- The quota ---- */
 
 uint64_t space_quota_bytes(json_object *spec)
 {
-    return (uint64_t)json_get_int(json_get_object(spec, "etcd"), "quota_mib", CONSENSUS_QUOTA_MIB) << 20;
+    return (uint64_t)json_get_int(json_get_object(spec, "etcd"), "quota_mib", ETCD_QUOTA_MIB) << 20;
 }
 
 const char *space_text(struct cluster *cluster, uint64_t bytes)
@@ -100,34 +96,6 @@ const char *space_warning(struct cluster *cluster)
 
 /* ---- Alarms ---- */
 
-static const char *const alarm_names[] = { [ALARM_NOSPACE] = "NOSPACE", [ALARM_CORRUPT] = "CORRUPT" };
-
-/* A member's errors have all alarms of the cluster, as "memberID:457698568038022572 alarm:NOSPACE ". */
-static bool is_alarm(json_object *error, enum alarm alarm, uint64_t *raised_by)
-{
-    char name[32];
-    const char *text = json_object_get_string(error);
-    return text && sscanf(text, "memberID:%" SCNu64 " alarm:%31s", raised_by, name) == 2 &&
-           !strcmp(name, alarm_names[alarm]);
-}
-
-bool alarm_is_known_to(const struct member *member, enum alarm alarm, uint64_t *raised_by)
-{
-    uint64_t unused;
-    for (size_t i = 0; i < json_count(member->errors); i++)
-        if (is_alarm(json_at(member->errors, i), alarm, raised_by ? raised_by : &unused))
-            return true;
-    return false;
-}
-
-bool alarm_find(const struct cluster *cluster, enum alarm alarm, uint64_t *raised_by)
-{
-    for (size_t i = 0; i < cluster->count; i++)
-        if (alarm_is_known_to(&cluster->members[i], alarm, raised_by))
-            return true;
-    return false;
-}
-
 const char *alarm_text(struct cluster *cluster, enum alarm alarm)
 {
     uint64_t id;
@@ -147,25 +115,6 @@ const char *alarm_text(struct cluster *cluster, enum alarm alarm)
                             "its data differ from those of the others, and nothing can be read or "
                             "written; go back to a backup with `memories restore %s FILE`",
                             cluster->deployment);
-    return cluster_keep(cluster, plugin_format(cluster->call, "alarm %s of %s: %s", alarm_names[alarm],
+    return cluster_keep(cluster, plugin_format(cluster->call, "alarm %s of %s: %s", alarm_name(alarm),
                                                cluster_keep(cluster, name), cluster_keep(cluster, meaning)));
-}
-
-int32_t alarm_disarm(struct cluster *cluster, enum alarm alarm, bool *is_disarmed)
-{
-    json_object *errors = cluster->spokesman->errors;
-    *is_disarmed = true;
-    for (size_t i = 0; i < json_count(errors); i++) {
-        const struct memories_http_response *response;
-        uint64_t id;
-        if (!is_alarm(json_at(errors, i), alarm, &id))
-            continue;
-        const char *body = plugin_format(cluster->call, "{\"action\":%d,\"memberID\":\"%" PRIu64 "\",\"alarm\":%d}",
-                                         ALARM_DEACTIVATE, id, alarm);
-        int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/maintenance/alarm", body, &response);
-        if (code)
-            return code;
-        *is_disarmed &= response->status == 200;
-    }
-    return MEMORIES_OK;
 }

@@ -37,9 +37,7 @@ static int add_member(json_object *list, const struct cluster *cluster, const st
     failed |= json_set_bool(entry, "bootstrapped", member->answered); /* with its key */
     failed |= json_set_string(entry, "address", member->url);
     failed |= json_set_string(entry, "message", member->problem);
-    failed |= member->learner ? 0 : json_set_bool(entry, "voting", member->healthy);
-    failed |= member->peers_have_told ? json_set_bool(entry, "seen_by_peers", member->is_seen_by_peers) : 0;
-    failed |= member->heard ? json_set_string(entry, "heard", member->heard) : 0;
+    failed |= cluster_report_member(member, entry);
     if (!member->answered)
         return failed;
     failed |= member->healthy ? 0 : json_set_bool(entry, "reached", true);
@@ -202,15 +200,15 @@ static int add_environment(struct cluster *cluster, json_object *document)
 int32_t consensus_status(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
-    int32_t code = cluster_read(&cluster, call, request);
+    int32_t code = consensus_read(&cluster, call, request);
     if (!code)
-        code = cluster_ask(&cluster);
+        code = consensus_ask(&cluster);
     if (!code && cluster_is_for(&cluster, "join"))
         return cluster_tell_listed(&cluster);
     if (!code)
         code = cluster_ask_role(&cluster);
     if (!code)
-        code = peers_ask(&cluster);
+        code = cluster_ask_peers(&cluster);
     if (code)
         return code;
     AUTO_JSON json_object *document = json_object_new_object();

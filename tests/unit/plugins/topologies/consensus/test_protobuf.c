@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/topologies/consensus/protobuf.h"
+#include "sdk/kit/etcd/protobuf.h"
 
 #define SEEDS 2000
 

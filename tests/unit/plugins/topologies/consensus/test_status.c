@@ -954,7 +954,7 @@ static const struct {
     { ALL_UP, "\"node1\",\"node2\",\"node3\"", ",\"check\":true", MEMORIES_CONFLICT,
       "no member would stay, and the data would be lost" },
     { NODE2_DOWN, "\"node2\"", ",\"check\":true,\"force_new_cluster\":\"node1\"", MEMORIES_UNSUPPORTED,
-      "a consensus cluster that has lost its majority can't be formed again: its members could not tell which of them knows "
+      "a cluster that has lost its majority can't be formed again: its members could not tell which of them knows "
       "the last writes" },
 };
 

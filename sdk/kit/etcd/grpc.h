@@ -5,10 +5,10 @@
  * on, and refuses every request then. gRPC is on the same port, and is HTTP/2 with short frames
  * (github.com/grpc/grpc, doc/PROTOCOL-HTTP2.md). So a request is translated, and its answer is translated back.
  */
-#ifndef PLUGINS_TOPOLOGIES_CONSENSUS_GRPC_H
-#define PLUGINS_TOPOLOGIES_CONSENSUS_GRPC_H
+#ifndef SDK_KIT_ETCD_GRPC_H
+#define SDK_KIT_ETCD_GRPC_H
 
-#include "plugins/topologies/consensus/protobuf.h"
+#include "sdk/kit/etcd/protobuf.h"
 #include "sdk/kit/plugin.h"
 
 /* Before each message: whether it is compressed, and its length. */

@@ -1,11 +1,11 @@
 /*
- * plan_guard.c - keeps a member that has lost its data from starting, see plan_guard.h
+ * guard.c - keeps a member that has lost its data from starting, see guard.h
  *
  * The permit lies in the directory of the write-ahead log. etcd makes its database, then its first log in wal.tmp, and
  * then puts that directory in the place of wal (wal.Create, the same in 3.4 to 3.6). So etcd itself uses the permit up
  * at the moment at which it has data, and a first start that is killed leaves either the permit or wal.tmp.
  */
-#include "plugins/topologies/consensus/plan_guard.h"
+#include "sdk/kit/etcd/guard.h"
 
 #include "common/base/json.h"
 
@@ -29,7 +29,7 @@ static const char check_script[] =
 void guard_add_permit(struct spec *spec, json_object *bootstrap)
 {
     json_object *command = json_object_new_array();
-    spec->failed |= json_add(json_set_new_array(bootstrap, "commands"), json_ref(command));
+    spec->failed |= json_add(json_ensure_array(bootstrap, "commands"), json_ref(command));
     SPEC_ADD_WORDS(spec, command, "sh", "-c", permit_script);
     json_object_put(command);
 }

@@ -4,8 +4,8 @@
  * The encoding: protobuf.dev/programming-guides/encoding. The JSON is that of etcd's gateway: numbers are strings of
  * digits, bytes are base64, and zeros are left out.
  */
-#ifndef PLUGINS_TOPOLOGIES_CONSENSUS_PROTOBUF_H
-#define PLUGINS_TOPOLOGIES_CONSENSUS_PROTOBUF_H
+#ifndef SDK_KIT_ETCD_PROTOBUF_H
+#define SDK_KIT_ETCD_PROTOBUF_H
 
 #include <json-c/json.h>
 #include <stdbool.h>

@@ -1,5 +1,5 @@
 /* grpc.c - requests to etcd's JSON gateway, said in gRPC, see grpc.h. The numbers are those of etcd's rpc.proto. */
-#include "plugins/topologies/consensus/grpc.h"
+#include "sdk/kit/etcd/grpc.h"
 
 #include <endian.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 
-/* ---- The messages, with the fields that this plugin uses ---- */
+/* ---- The messages, with the fields that are in use ---- */
 
 /* clang-format off */
 #define ONE(name, number, type) { name, number, PROTOBUF_##type, false, NULL }

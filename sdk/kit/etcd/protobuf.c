@@ -1,5 +1,5 @@
 /* protobuf.c - messages of Protocol Buffers to and from JSON, see protobuf.h */
-#include "plugins/topologies/consensus/protobuf.h"
+#include "sdk/kit/etcd/protobuf.h"
 
 #include <inttypes.h>
 #include <stdio.h>

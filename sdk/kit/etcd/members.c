@@ -4,9 +4,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/topologies/consensus/consensus.h"
-#include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/grpc.h"
+#include "sdk/kit/etcd/cluster.h"
+#include "sdk/kit/etcd/grpc.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
@@ -27,12 +26,11 @@ int64_t member_revision(const struct member *member)
     return (int64_t)cluster_number(json_get_object(member->status, "header"), "revision");
 }
 
-static int32_t read_member(struct cluster *cluster, struct member *member, json_object *node, json_object *spec)
+static int32_t read_member(struct cluster *cluster, struct member *member, json_object *node, int port, int peer_port)
 {
     struct memories_call *call = cluster->call;
     const char *address = json_get_string(json_get_object(node, "outputs"), "address");
     const char *inside = json_get_string(json_get_object(node, "outputs"), "private_address");
-    int port = consensus_client_port(spec);
     member->name = json_get_string(node, "name");
     member->state = json_get_string(node, "state");
     if (!member->name || !member->state)
@@ -43,17 +41,17 @@ static int32_t read_member(struct cluster *cluster, struct member *member, json_
     member->connect = http_authority(call, address, port);
     member->url = plugin_format(call, "https://%s", member->connect ? member->connect : "");
     member->base = plugin_format(call, "https://%s:%d", member->name, port);
-    const char *peer = http_authority(call, inside ? inside : address, consensus_peer_port(spec));
+    const char *peer = http_authority(call, inside ? inside : address, peer_port);
     member->peer_url = plugin_format(call, "https://%s", peer ? peer : "");
     bool complete = member->connect && member->url && member->base && peer && member->peer_url;
     return complete ? MEMORIES_OK : plugin_no_memory(call);
 }
 
-static int32_t read_cluster(struct cluster *cluster)
+int32_t cluster_read(struct cluster *cluster, struct memories_call *call, json_object *request, int client_port,
+                     int peer_port)
 {
-    json_object *nodes = json_get_array(cluster->request, "nodes");
-    json_object *spec = json_get_object(cluster->request, "spec");
-    cluster->quota_bytes = space_quota_bytes(spec);
+    json_object *nodes = json_get_array(request, "nodes");
+    *cluster = (struct cluster){ .call = call, .request = request };
     cluster->deployment = json_get_string(cluster->request, "deployment");
     if (!cluster->deployment || !json_count(nodes))
         return plugin_fail(cluster->call, MEMORIES_INTERNAL, NULL, NULL, "the request has no deployment or no nodes");
@@ -62,7 +60,7 @@ static int32_t read_cluster(struct cluster *cluster)
         return plugin_no_memory(cluster->call);
     cluster->count = json_count(nodes);
     for (size_t i = 0; i < cluster->count; i++) {
-        int32_t code = read_member(cluster, &cluster->members[i], json_at(nodes, i), spec);
+        int32_t code = read_member(cluster, &cluster->members[i], json_at(nodes, i), client_port, peer_port);
         if (code)
             return code;
     }
@@ -136,14 +134,6 @@ static bool has_alarm(const struct member *member)
     return alarm_is_known_to(member, ALARM_CORRUPT, NULL);
 }
 
-static void name_alarms(struct cluster *cluster)
-{
-    const char *text = alarm_text(cluster, ALARM_CORRUPT);
-    for (size_t i = 0; i < cluster->count; i++)
-        if (!cluster->members[i].healthy && has_alarm(&cluster->members[i]))
-            cluster->members[i].problem = text;
-}
-
 /*
  * After a leader has ended, the others name it for one more election timeout; and a leader that is cut off from the
  * others goes on naming itself. So the leader is the member that names itself, has just served a read that needs a
@@ -153,7 +143,7 @@ static void name_alarms(struct cluster *cluster)
  * This machine may not reach the leader while its peers do. Then the cluster works, because members forward requests
  * to it.
  */
-static void find_leader(struct cluster *cluster)
+void cluster_find_leader(struct cluster *cluster)
 {
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
@@ -176,7 +166,7 @@ static void find_leader(struct cluster *cluster)
 }
 
 /* A full cluster reads, deletes, elects and changes its members. So its members count as healthy. */
-static int32_t ask_all(struct cluster *cluster)
+int32_t cluster_ask(struct cluster *cluster)
 {
     size_t asked = 0;
     struct question *questions = plugin_host->allocate(cluster->call, 2 * cluster->count * sizeof *questions);
@@ -205,17 +195,13 @@ static int32_t ask_all(struct cluster *cluster)
         take_status(cluster, member, responses[asked++]);
         take_health(cluster, member, responses[asked++]);
     }
-    return MEMORIES_OK;
+    /* There are versions of etcd that tell their status to root alone. */
+    return cluster->is_denied ? cluster_fail_denied(cluster) : MEMORIES_OK;
 }
 
-/* A member may have told its status before the read of its health check made it catch up. Only an answer after that
- * shows that it lacks recorded writes. */
-static int32_t ask_again_if_behind(struct cluster *cluster, struct member *member)
+int32_t cluster_ask_again(struct cluster *cluster, struct member *member)
 {
     const struct memories_http_response *response;
-    if (!member->is_current || !lineage_has_recorded_id(cluster, member) ||
-        member_revision(member) >= json_get_int(data_record(cluster), "revision", 0))
-        return MEMORIES_OK;
     int32_t code = cluster_post(cluster, member, "/v3/maintenance/status", "{}", &response);
     if (code)
         return code;
@@ -223,28 +209,6 @@ static int32_t ask_again_if_behind(struct cluster *cluster, struct member *membe
         take_status(cluster, member, response);
     member->healthy = member->answered;
     member->is_current = member->answered && response->status == 200;
-    return MEMORIES_OK;
-}
-
-int32_t cluster_read(struct cluster *cluster, struct memories_call *call, const char *request)
-{
-    *cluster = (struct cluster){ .call = call };
-    cluster->request = plugin_parse(call, request, "request");
-    return cluster->request ? read_cluster(cluster) : MEMORIES_INTERNAL;
-}
-
-int32_t cluster_ask(struct cluster *cluster)
-{
-    int32_t code = ask_all(cluster);
-    for (size_t i = 0; !code && i < cluster->count; i++)
-        code = ask_again_if_behind(cluster, &cluster->members[i]);
-    if (code)
-        return code;
-    if (cluster->is_denied) /* there are versions of etcd that tell their status to root alone */
-        return cluster_fail_denied(cluster);
-    name_alarms(cluster);
-    data_find_strangers(cluster);
-    find_leader(cluster);
     return MEMORIES_OK;
 }
 
@@ -261,12 +225,12 @@ bool cluster_is_for(const struct cluster *cluster, const char *reason)
     return given && !strcmp(given, reason);
 }
 
-bool cluster_is_node(const struct cluster *cluster, const char *name)
+const struct member *cluster_find_member(const struct cluster *cluster, const char *name)
 {
-    for (size_t i = 0; i < cluster->count; i++)
+    for (size_t i = 0; name && i < cluster->count; i++)
         if (!strcmp(cluster->members[i].name, name))
-            return true;
-    return false;
+            return &cluster->members[i];
+    return NULL;
 }
 
 bool cluster_is_stopped(const struct cluster *cluster)
@@ -353,7 +317,7 @@ static void find_strangers(struct cluster *cluster, struct cluster_check *check)
         json_object *entry = json_at(check->list, i);
         const char *name = json_get_string(entry, "name");
         bool has_name = name && *name;
-        if (has_name ? cluster_is_node(cluster, name) : is_peer(cluster, entry))
+        if (has_name ? cluster_find_member(cluster, name) != NULL : is_peer(cluster, entry))
             continue;
         if (!has_name && json_get_bool(entry, "isLearner", false))
             check->unclaimed = entry;
@@ -392,8 +356,7 @@ const struct member *cluster_find_late(const struct cluster *cluster, json_objec
 {
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
-        if (!member->healthy && can_ask(member) &&
-            json_get_bool(cluster_find_listed(list, member), "isLearner", false))
+        if (!member->healthy && can_ask(member) && json_get_bool(cluster_find_listed(list, member), "isLearner", false))
             return member;
     }
     return NULL;
@@ -430,7 +393,7 @@ int32_t cluster_check(struct cluster *cluster, struct cluster_check *check)
     /* To delete a key that does not exist needs a majority like every write, and changes nothing. Even its refusal
      * for the client's role is decided by the majority. */
     const struct question questions[] = {
-        { .member = cluster->spokesman, .path = "/v3/kv/deleterange", .body = CONSENSUS_OWN_KEY },
+        { .member = cluster->spokesman, .path = "/v3/kv/deleterange", .body = ETCD_OWN_KEY },
         { .member = cluster->spokesman, .path = "/v3/cluster/member/list", .body = "{}" },
     };
     const struct memories_http_response *responses[ARRAY_COUNT(questions)];

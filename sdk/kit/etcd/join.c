@@ -8,9 +8,16 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/topologies/consensus/consensus.h"
+#include "sdk/kit/etcd/cluster.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
+
+/* A member that has served before comes back within seconds. When it has not done so after this time, and nothing new
+ * was seen of the cluster for NOTHING_NEW_MS, somebody has to look after it. */
+#define PATIENCE_MS 120000
+/* When the deployment was stopped, the machines have to boot first. The machine of a new member also installs etcd. */
+#define LATE_PATIENCE_MS 300000
+#define NOTHING_NEW_MS 8000
 
 static const char *said(struct cluster *cluster, const char *name, const char *doing,
                         const struct memories_http_response *response)
@@ -41,8 +48,8 @@ static int32_t announce(struct cluster *cluster, const struct member *member, js
         return code;
     *waiting = said(cluster, member->name, "joins", response);
     if (response->status != 200 && fallen)
-        *waiting = cluster_keep(cluster, plugin_format(cluster->call, "%s; %s: %s", *waiting, fallen->name,
-                                                       fallen->problem));
+        *waiting =
+            cluster_keep(cluster, plugin_format(cluster->call, "%s; %s: %s", *waiting, fallen->name, fallen->problem));
     return MEMORIES_OK;
 }
 
@@ -57,10 +64,9 @@ static int32_t withdraw(struct cluster *cluster, json_object *entry, const char 
     return code;
 }
 
-int32_t cluster_join(struct cluster *cluster, const struct cluster_check *check, const char **waiting)
+static int32_t join(struct cluster *cluster, const struct cluster_check *check, const char **waiting)
 {
     const struct member *missing = NULL;
-    *waiting = NULL;
     if (check->unclaimed)
         return withdraw(cluster, check->unclaimed, waiting);
     for (size_t i = 0; check->list && i < cluster->count; i++) {
@@ -72,6 +78,71 @@ int32_t cluster_join(struct cluster *cluster, const struct cluster_check *check,
             return promote(cluster, member, entry, waiting);
     }
     return missing ? announce(cluster, missing, check->list, waiting) : MEMORIES_OK;
+}
+
+static int32_t fail_on_difference(const struct cluster *cluster, const char *difference)
+{
+    return plugin_fail(cluster->call, MEMORIES_UNSUPPORTED, "config.node_specs",
+                       "remove the other member with etcdctl, or deploy a second cluster",
+                       "the running cluster has other members than the configuration: %s", difference);
+}
+
+/* The member that was waited for too long; NULL: none. */
+static const struct member *find_hopeless(const struct cluster *cluster, json_object *list, const char **what)
+{
+    int64_t elapsed_ms = json_get_int(cluster->request, "elapsed_ms", 0);
+    if (json_get_int(cluster->request, "waiting_ms", 0) < NOTHING_NEW_MS)
+        return NULL;
+    bool boots = cluster_is_for(cluster, "start");
+    *what = "come back";
+    const struct member *member =
+        elapsed_ms >= (boots ? LATE_PATIENCE_MS : PATIENCE_MS) ? cluster_find_fallen(cluster, list) : NULL;
+    if (member || elapsed_ms < LATE_PATIENCE_MS)
+        return member;
+    *what = "join";
+    return cluster_find_late(cluster, list);
+}
+
+static int32_t fail_on_hopeless(const struct cluster *cluster, const struct member *member, const char *what)
+{
+    const char *id = cluster->deployment;
+    return plugin_fail(cluster->call, MEMORIES_FAILED, NULL,
+                       plugin_format(cluster->call,
+                                     "look why with: memories logs %s --node %s; if it can't do so by itself, replace "
+                                     "it with: memories heal %s --node %s",
+                                     id, member->name, id, member->name),
+                       "%s, a member of %s, does not %s: %s", member->name, id, what, member->problem);
+}
+
+int32_t cluster_gather(struct cluster *cluster, bool may_join, const char **waiting)
+{
+    struct cluster_check check = { 0 };
+    const char *what = NULL;
+    *waiting = NULL;
+    int32_t code = cluster->spokesman ? cluster_check(cluster, &check) : MEMORIES_OK;
+    if (!code && !check.difference && may_join)
+        code = join(cluster, &check, waiting);
+    const struct member *hopeless = code ? NULL : find_hopeless(cluster, check.list, &what);
+    const struct member *sick = cluster_find_sick(cluster);
+    json_object_put(check.answer);
+    if (code)
+        return code;
+    if (check.difference)
+        return fail_on_difference(cluster, check.difference);
+    if (hopeless)
+        return fail_on_hopeless(cluster, hopeless, what);
+    if (*waiting)
+        return cluster->is_denied ? cluster_fail_denied(cluster) : MEMORIES_OK;
+    if (sick)
+        *waiting =
+            cluster_keep(cluster, plugin_format(cluster->call, "%zu of %zu members are healthy; waiting for %s: %s",
+                                                cluster->healthy, cluster->count, sick->name, sick->problem));
+    else if (!cluster->agreed)
+        *waiting = "waiting for the members to agree on a leader";
+    else if (!check.writable)
+        *waiting =
+            cluster_keep(cluster, plugin_format(cluster->call, "waiting for the first write: %s", check.problem));
+    return MEMORIES_OK;
 }
 
 int32_t cluster_tell_listed(struct cluster *cluster)

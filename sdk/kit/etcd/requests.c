@@ -1,8 +1,8 @@
 /* requests.c - sends requests to members: to their JSON gateway, or in gRPC if the cluster has users (grpc.h) */
 #include <string.h>
 
-#include "plugins/topologies/consensus/consensus.h"
-#include "plugins/topologies/consensus/grpc.h"
+#include "sdk/kit/etcd/cluster.h"
+#include "sdk/kit/etcd/grpc.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 

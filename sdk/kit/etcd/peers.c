@@ -17,7 +17,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/topologies/consensus/consensus.h"
+#include "sdk/kit/etcd/cluster.h"
 #include "sdk/kit/plugin.h"
 
 #define METRIC "\netcd_network_active_peers{"
@@ -81,7 +81,7 @@ static void take_metrics(struct cluster *cluster, json_object *list, const struc
     }
 }
 
-int32_t peers_ask(struct cluster *cluster)
+int32_t cluster_ask_peers(struct cluster *cluster)
 {
     if (!cluster->spokesman || !has_silent(cluster))
         return MEMORIES_OK;
@@ -105,4 +105,12 @@ int32_t peers_ask(struct cluster *cluster)
     for (size_t i = 1; list && i < count; i++)
         take_metrics(cluster, list, questions[i].member, responses[i]);
     return MEMORIES_OK;
+}
+
+int cluster_report_member(const struct member *member, json_object *entry)
+{
+    int failed = member->learner ? 0 : json_set_bool(entry, "voting", member->healthy);
+    failed |= member->peers_have_told ? json_set_bool(entry, "seen_by_peers", member->is_seen_by_peers) : 0;
+    failed |= member->heard ? json_set_string(entry, "heard", member->heard) : 0;
+    return failed;
 }

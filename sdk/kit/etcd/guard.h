@@ -1,11 +1,11 @@
 /*
- * plan_guard.h - keeps a member that has lost its data from starting
+ * guard.h - keeps a member that has lost its data from starting
  *
  * etcd takes an empty directory for a first start. A majority of such members would found a new cluster, and a single
  * one would vote without knowing what it has promised. So a start without data needs a permit, which a node gets once.
  */
-#ifndef PLUGINS_TOPOLOGIES_CONSENSUS_PLAN_GUARD_H
-#define PLUGINS_TOPOLOGIES_CONSENSUS_PLAN_GUARD_H
+#ifndef SDK_KIT_ETCD_GUARD_H
+#define SDK_KIT_ETCD_GUARD_H
 
 #include "sdk/kit/spec.h"
 

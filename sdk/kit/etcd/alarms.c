@@ -1,0 +1,60 @@
+/* alarms.c - finds and disarms etcd's alarms */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/json.h"
+#include "sdk/kit/etcd/cluster.h"
+
+/* AlarmRequest.AlarmAction of rpc.proto */
+#define ALARM_DEACTIVATE 2
+
+const char *alarm_name(enum alarm alarm)
+{
+    return alarm == ALARM_NOSPACE ? "NOSPACE" : "CORRUPT";
+}
+
+/* A member's errors have all alarms of the cluster, as "memberID:457698568038022572 alarm:NOSPACE ". */
+static bool is_alarm(json_object *error, enum alarm alarm, uint64_t *raised_by)
+{
+    char name[32];
+    const char *text = json_object_get_string(error);
+    return text && sscanf(text, "memberID:%" SCNu64 " alarm:%31s", raised_by, name) == 2 &&
+           !strcmp(name, alarm_name(alarm));
+}
+
+bool alarm_is_known_to(const struct member *member, enum alarm alarm, uint64_t *raised_by)
+{
+    uint64_t unused;
+    for (size_t i = 0; i < json_count(member->errors); i++)
+        if (is_alarm(json_at(member->errors, i), alarm, raised_by ? raised_by : &unused))
+            return true;
+    return false;
+}
+
+bool alarm_find(const struct cluster *cluster, enum alarm alarm, uint64_t *raised_by)
+{
+    for (size_t i = 0; i < cluster->count; i++)
+        if (alarm_is_known_to(&cluster->members[i], alarm, raised_by))
+            return true;
+    return false;
+}
+
+int32_t alarm_disarm(struct cluster *cluster, enum alarm alarm, bool *is_disarmed)
+{
+    json_object *errors = cluster->spokesman->errors;
+    *is_disarmed = true;
+    for (size_t i = 0; i < json_count(errors); i++) {
+        const struct memories_http_response *response;
+        uint64_t id;
+        if (!is_alarm(json_at(errors, i), alarm, &id))
+            continue;
+        const char *body = plugin_format(cluster->call, "{\"action\":%d,\"memberID\":\"%" PRIu64 "\",\"alarm\":%d}",
+                                         ALARM_DEACTIVATE, id, alarm);
+        int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/maintenance/alarm", body, &response);
+        if (code)
+            return code;
+        *is_disarmed &= response->status == 200;
+    }
+    return MEMORIES_OK;
+}
