@@ -210,13 +210,20 @@ static void write_http_rules(struct buffer *text, const struct ingress_route *ro
         buffer_printf(text, "    http-after-response set-header Strict-Transport-Security max-age=%u\n", route->hsts_s);
 }
 
-/* One connection that fails takes the server out, so that the next attempt goes elsewhere or waits. */
+/* One connection that fails takes a server out, so that the next attempt goes elsewhere or waits. A primary loses all
+ * its connections when it is taken out, so only its checks decide that. Standbys fail theirs all the time. */
+static const char *check_options(enum role role)
+{
+    if (role == ROLE_CANDIDATE)
+        return "downinter 500ms fall 3 on-error fastinter on-marked-down shutdown-sessions check-ssl verify none";
+    return "downinter 250ms fall 2 on-error mark-down";
+}
+
 void ingress_write_server(struct buffer *text, const struct server *server)
 {
     buffer_printf(text,
-                  " %s minconn %d maxconn %d check inter 1s fastinter 250ms downinter 250ms rise 1 fall 2"
-                  " observe layer4 error-limit 1 on-error mark-down%s%s",
-                  server->address, SERVER_REQUESTS_MAX, SERVER_REQUESTS_MAX,
+                  " %s minconn %d maxconn %d check inter 1s fastinter 250ms rise 1 observe layer4 error-limit 1 %s%s%s",
+                  server->address, SERVER_REQUESTS_MAX, SERVER_REQUESTS_MAX, check_options(server->role),
                   server->role & ROLE_FALLBACK ? " backup" : "",
                   server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "");
     if (server->role & ROLE_TLS)
@@ -231,7 +238,7 @@ static void write_spare_slots(struct buffer *text, const struct lineup *lineup)
     buffer_add(text, ".if version_before(2.6)\n"
                      "    server " FIXED_SLOTS_MARK " " UNUSED_ADDRESS " disabled\n");
     for (enum role role = 0; role < ROLE_COUNT; role++) {
-        if (role & ROLE_TLS && !servers_count_role(&lineup->wanted, role))
+        if (role & (ROLE_TLS | ROLE_CANDIDATE) && !servers_count_role(&lineup->wanted, role))
             continue;
         size_t count = SPARE_SLOTS_MIN + 2 * servers_count_role(&lineup->wanted, role) -
                        servers_count_role(&lineup->working, role);
@@ -254,6 +261,15 @@ static void write_servers(struct buffer *text, const struct lineup *lineup)
     write_spare_slots(text, lineup);
 }
 
+static void write_check(struct buffer *text, const struct ingress_route *route)
+{
+    buffer_add(text, "    option httpchk\n");
+    if (route->primary_check_port)
+        buffer_printf(text, "    http-check connect default port %u linger\n", route->primary_check_port);
+    buffer_printf(text, "    http-check send meth GET uri %s ver HTTP/1.1 hdr Host %s\n", route->check,
+                  route->check_host);
+}
+
 static void write_backend(struct buffer *text, const struct ingress_route *route, enum mode mode,
                           const struct lineup *lineup)
 {
@@ -262,8 +278,9 @@ static void write_backend(struct buffer *text, const struct ingress_route *route
         write_http_rules(text, route);
     placeholder_write_rules(text);
     if (route->check)
-        buffer_printf(text, "    option httpchk\n    http-check send meth GET uri %s ver HTTP/1.1 hdr Host %s\n",
-                      route->check, route->check_host);
+        write_check(text, route);
+    if (route->primary_check_port) /* a statement may be silent for hours; this is near HAProxy's limit */
+        buffer_add(text, "    timeout tunnel 24d\n");
     if (lineup)
         write_servers(text, lineup);
     placeholder_write_frontend(text, mode, route->id);

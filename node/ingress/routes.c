@@ -64,7 +64,8 @@ bool routes_check_alike(const struct ingress_route *one, const struct ingress_ro
 {
     if (!one->check || !other->check)
         return one->check == other->check;
-    return !strcmp(one->check, other->check) && !strcmp(one->check_host, other->check_host);
+    return !strcmp(one->check, other->check) && !strcmp(one->check_host, other->check_host) &&
+           one->primary_check_port == other->primary_check_port;
 }
 
 static bool copy_text(const char *text, struct arena *arena, const char **copy)
@@ -78,8 +79,11 @@ bool route_remember(const struct ingress_route *route, struct arena *arena, stru
     struct target *first = arena_take(arena, 1, sizeof *first);
     if (!names || !first)
         return false;
-    *copy =
-        (struct ingress_route){ .id = route->id, .names = names, .name_count = route->name_count, .targets = first };
+    *copy = (struct ingress_route){ .id = route->id,
+                                    .names = names,
+                                    .name_count = route->name_count,
+                                    .targets = first,
+                                    .primary_check_port = route->primary_check_port };
     if (route->target_count)
         first[copy->target_count++] = route->targets[0];
     for (size_t i = 0; i < route->name_count; i++)

@@ -19,8 +19,8 @@ bool route_has_mode(const struct ingress_route *route, enum mode mode)
 const char *role_name(enum role role)
 {
     static const char *const names[ROLE_COUNT] = {
-        "target",     "fallback",     "proxied_target",     "proxied_fallback",
-        "tls_target", "tls_fallback", "proxied_tls_target", "proxied_tls_fallback",
+        "target",       "fallback",           "proxied_target",       "proxied_fallback", "tls_target",
+        "tls_fallback", "proxied_tls_target", "proxied_tls_fallback", "candidate",
     };
     return names[role];
 }
@@ -77,7 +77,7 @@ bool servers_of_route(const struct ingress_route *route, const struct names *nam
     for (const struct target *target = route->targets; target < route->targets + route->target_count; target++) {
         enum role role = (target->is_fallback ? ROLE_FALLBACK : 0) |
                          (route->sends_proxy_protocol ? ROLE_PROXY_PROTOCOL : 0) | (route->sends_tls ? ROLE_TLS : 0);
-        add_target(servers, role, &target->endpoint, names);
+        add_target(servers, route->primary_check_port ? ROLE_CANDIDATE : role, &target->endpoint, names);
     }
     sort_and_drop_repeated(servers);
     return true;

@@ -18,8 +18,8 @@ enum mode { MODE_HTTP, MODE_TCP, MODE_COUNT };
 const char *mode_name(enum mode mode);
 bool route_has_mode(const struct ingress_route *route, enum mode mode);
 
-/* Bits. */
-enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_TLS = 4, ROLE_COUNT = 8 };
+/* Bits. A candidate serves while it is the primary, and has none of the others. */
+enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_TLS = 4, ROLE_CANDIDATE = 8, ROLE_COUNT };
 
 const char *role_name(enum role role);
 

@@ -155,14 +155,31 @@ static const char *default_check_host(const struct ingress_route *route)
     return "localhost";
 }
 
+static int read_primary_check(const struct json_member *member, size_t fallback_count, struct ingress_route *route,
+                              struct problem *problem)
+{
+    if (!member->value.length)
+        return 0;
+    if (!route->check || route->protocol != PROTOCOL_TCP)
+        return problem_invalid(problem, member->name, "it needs a check, and the protocol tcp");
+    if (fallback_count || route->sends_proxy_protocol || route->sends_tls)
+        return problem_invalid(problem, member->name, "it excludes fallbacks, proxy_protocol and tls");
+    return read_number(member, UINT16_MAX, &route->primary_check_port, problem);
+}
+
 /* The members that the routes of ports and of sites have alike. */
 static int read_destination(struct json_span object, struct settings *settings, struct ingress_route *route,
                             struct problem *problem)
 {
-    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, PROXY_PROTOCOL, TLS, END };
+    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, PROXY_PROTOCOL, TLS, PRIMARY, END };
     struct json_member members[END + 1] = {
-        [TARGETS].name = "targets",       [FALLBACKS].name = "fallbacks",           [CHECK].name = "check",
-        [CHECK_HOST].name = "check_host", [PROXY_PROTOCOL].name = "proxy_protocol", [TLS].name = "tls",
+        [TARGETS].name = "targets",
+        [FALLBACKS].name = "fallbacks",
+        [CHECK].name = "check",
+        [CHECK_HOST].name = "check_host",
+        [PROXY_PROTOCOL].name = "proxy_protocol",
+        [TLS].name = "tls",
+        [PRIMARY].name = "primary_check_port",
     };
     struct arena *arena = &settings->arena;
     route->check_host = default_check_host(route);
@@ -175,7 +192,7 @@ static int read_destination(struct json_span object, struct settings *settings, 
         return problem->status;
     if (route->sends_tls && count_items(&members[FALLBACKS]) && !settings->fallback_authority)
         return problem_invalid(problem, members[FALLBACKS].name, "with tls, the settings need a fallback_authority");
-    return 0;
+    return read_primary_check(&members[PRIMARY], count_items(&members[FALLBACKS]), route, problem);
 }
 
 static int read_port(const struct json_member *member, struct settings *settings, unsigned *port,

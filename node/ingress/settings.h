@@ -36,6 +36,7 @@ struct ingress_route {
     size_t target_count;
     const char *check; /* a path, or NULL */
     const char *check_host;
+    unsigned primary_check_port; /* where the check asks, by TLS, whether a target is the primary; or 0 */
     bool sends_proxy_protocol, sends_tls;
 };
 

@@ -134,15 +134,40 @@ int32_t balancer_refuse_port(struct memories_call *call, const struct balancer_o
     return plugin_fail(call, MEMORIES_INVALID, where, buffer_text(&hint), "nothing serves port %d", port);
 }
 
-static int32_t check_for_server(struct memories_call *call, json_object *asked, const char *where)
+/* The first key that says how to speak with the program; NULL: there is none. */
+static const char *find_protocol_key(json_object *asked)
 {
     static const char *const keys[] = { "certificate", "protocol", "check", "proxy_protocol" };
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (json_get(asked, keys[i]))
-            return plugin_fail(call, MEMORIES_INVALID, where,
-                               i ? "leave it out" : "give it as config.server.gateway.certificate",
-                               "the port of the Memories Server takes no `%s`", keys[i]);
-    return MEMORIES_OK;
+            return keys[i];
+    return NULL;
+}
+
+static int32_t check_for_server(struct memories_call *call, json_object *asked, const char *where)
+{
+    const char *key = find_protocol_key(asked);
+    if (!key)
+        return MEMORIES_OK;
+    return plugin_fail(call, MEMORIES_INVALID, where,
+                       json_get(asked, "certificate") ? "give it as config.server.gateway.certificate" : "leave it out",
+                       "the port of the Memories Server takes no `%s`", key);
+}
+
+/* If the replicas' port led to the gateways, these would send each other their clients. */
+static int32_t check_for_primary(const struct spec *spec, json_object *asked, const struct balancer_offer *offer,
+                                 const char *where)
+{
+    const char *key = find_protocol_key(asked);
+    if (key)
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "leave it out",
+                           "a port that follows the primary takes no `%s`", key);
+    if (!balancer_is_direct(spec) || outer_port(asked) != offer->port)
+        return MEMORIES_OK;
+    const char *hint =
+        plugin_format(spec->call, "choose another port: {port: %d, to: %d}", offer->primary->direct_port, offer->port);
+    return plugin_fail(spec->call, MEMORIES_INVALID, where, hint,
+                       "this provider's balancer listens on the nodes, where the replicas need port %d", offer->port);
 }
 
 static int32_t check_port(const struct planner *planner, json_object *asked, const char *where)
@@ -170,6 +195,8 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
     if (json_count(planner->ports) == GATEWAY_ROUTES_MAX)
         return plugin_fail(call, MEMORIES_INVALID, WHERE, "list those that need the balancer in " WHERE ".ports",
                            "a balancer takes at most %d ports", GATEWAY_ROUTES_MAX);
+    if (offer->primary)
+        return check_for_primary(planner->spec, asked, offer, where);
     return offer->is_server ? check_for_server(call, asked, where) : MEMORIES_OK;
 }
 
@@ -206,7 +233,7 @@ static const char *protocol_of(json_object *asked, const struct balancer_offer *
 {
     if (json_get(asked, "protocol"))
         return json_get_string(asked, "protocol");
-    if (offer->is_server)
+    if (offer->is_server || offer->primary)
         return "tcp";
     return offer->check || json_get(asked, "check") || json_get(asked, "certificate") ? "http" : "auto";
 }
@@ -218,6 +245,17 @@ static const char *scheme_of(json_object *asked, const struct balancer_offer *of
     return offer->is_server || json_get(asked, "certificate") ? "https" : "http";
 }
 
+static void add_targets(struct spec *spec, json_object *route, const struct balancer_offer *offer)
+{
+    json_object *targets = json_set_new_array(route, "targets");
+    if (!offer->primary) {
+        SPEC_ADD_WORDS(spec, targets, offer->target);
+        return;
+    }
+    spec_add_words(spec, targets, offer->primary->targets, offer->primary->target_count);
+    spec->failed |= json_set_int(route, "primary_check_port", offer->primary->check_port);
+}
+
 static void add_route(struct planner *planner, json_object *asked, const struct balancer_offer *offer, int node_port)
 {
     struct spec *spec = planner->spec;
@@ -227,7 +265,7 @@ static void add_route(struct planner *planner, json_object *asked, const struct 
     json_object *route = json_add_new_object(json_get(planner->settings, "routes"));
     spec->failed |= json_set_int(route, "port", node_port) | json_set_int(route, "public_port", outer_port(asked));
     spec->failed |= json_set_string(route, "protocol", protocol_of(asked, offer));
-    SPEC_ADD_WORDS(spec, json_set_new_array(route, "targets"), offer->target);
+    add_targets(spec, route, offer);
     if (check)
         spec->failed |= json_set_string(route, "check", check);
     if (check && host && !offer->is_server)
@@ -359,6 +397,13 @@ static int32_t add_site_port(struct planner *planner, int port)
 
 static int32_t add_sites(struct planner *planner)
 {
+    const struct spec *spec = planner->spec;
+    for (size_t i = 0; i < json_count(sites_of(spec->document)); i++) {
+        const struct balancer_offer *offer = balancer_find_offer(planner->options, target_of_site(spec, i));
+        if (offer && offer->primary)
+            return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "leave it out",
+                               "a site needs HTTP, which port %d does not speak", offer->port);
+    }
     int32_t code = add_site_port(planner, SITE_HTTP_PORT);
     if (code || (code = add_site_port(planner, SITE_HTTPS_PORT)))
         return code;
@@ -382,8 +427,11 @@ static int32_t add_unlisted_port(struct planner *planner, const struct balancer_
                   "beside its site, port %d is balanced as it is, without TLS: network.load_balancer.ports lists those "
                   "that should be, and may be []",
                   offer->port);
-    AUTO_JSON json_object *port = json_object_new_int(offer->port);
-    return port ? add_port(planner, port, WHERE) : plugin_no_memory(spec->call);
+    int port = offer->primary && balancer_is_direct(spec) ? offer->primary->direct_port : offer->port;
+    AUTO_JSON json_object *asked = json_object_new_object();
+    if (json_set_int(asked, "port", port) || json_set_int(asked, "to", offer->port))
+        return plugin_no_memory(spec->call);
+    return add_port(planner, asked, WHERE);
 }
 
 static int32_t add_ports(struct planner *planner)

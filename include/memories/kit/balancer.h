@@ -10,6 +10,15 @@ extern "C" {
 
 /* ---- Planning ---- */
 
+/* Replicas of which one serves at a time. Each gateway leads to it, and closes the connections to a former one. They
+ * keep their port on the nodes, and no site can lead to them. */
+struct balancer_primary {
+    const char *const *targets; /* each "host:port" */
+    size_t target_count;
+    int check_port;  /* where the primary alone answers the offer's check, by TLS */
+    int direct_port; /* the default for clients where they connect to the gateways themselves */
+};
+
 /* A TCP port of the topology that a balancer may take. */
 struct balancer_offer {
     int port;               /* as the configuration knows it */
@@ -17,6 +26,7 @@ struct balancer_offer {
     const char *check;      /* the path that the program answers if it works; or NULL */
     bool is_server;         /* private: it is the Memories Server, which has TLS itself */
     const char *check_host; /* the Host of that check; NULL: the name of the site that leads here, if one does */
+    const struct balancer_primary *primary; /* in place of `target`; or NULL */
 };
 
 /* What a topology asks of balancer_plan. */

@@ -1,4 +1,5 @@
 """memories-server --ingress with the real HAProxy, as docs/gateway.md describes it."""
+import contextlib
 import glob
 import http.client
 import os
@@ -14,7 +15,7 @@ import unittest
 import unittest.mock
 
 from gateway_parts import PATIENCE_S, PROGRAM, PROXY_SIGNATURE, Gateway, Load, Pending, Resolver, Target
-from gateway_parts import bind, kill_and_await, make_pair, wait_until
+from gateway_parts import TlsTarget, bind, kill_and_await, make_pair, wait_until
 
 REQUEST = b"POST / HTTP/1.1\r\nHost: shop\r\nContent-Length: 2\r\n\r\n{}"
 SHORTEST_BALANCER_MEMORY_S = 60  # Google's
@@ -108,6 +109,36 @@ class Case(unittest.TestCase):
     def assert_echoes(self, connection, data=b"ping\n"):
         connection.sendall(data)
         self.assertEqual(connection.recv(100), data)
+
+    def assert_follows_the_primary(self):
+        gateway, port = self.gateway, self.reserve_port()
+        pair = gateway.write("manager.pem", make_pair("manager"))
+        targets = [self.target("a", "127.0.0.2").start(), self.target("b", "127.0.0.3").start()]
+        first, second = managers = [TlsTarget(each.name, each.host, port, pair) for each in targets]
+        second.is_ready = False
+        for manager in managers:
+            self.addCleanup(manager.start().kill)
+        route = self.route(*targets, protocol="tcp", check="/ready", primary_check_port=port)
+        gateway.set(route)
+        gateway.await_route(targets=2, working=1)
+        self.assertEqual({self.ask()["name"] for _ in range(4)}, {"a"})
+        older = self.raw()
+        self.assert_echoes(older)
+        gateway.set({**route, "public_port": 81}, hold_s=100)  # starts a second HAProxy
+        gateway.await_route(port=81, working=1)
+        newer = self.raw()
+        self.assert_echoes(newer)
+        self.assert_echoes(older)
+
+        first.is_ready = False
+        for session in older, newer:
+            with contextlib.suppress(ConnectionResetError):
+                self.assertEqual(session.recv(1), b"")
+        pending = self.send("POST")
+        gateway.await_route(working=0, held=1)
+        second.is_ready = True
+        self.assertEqual(pending.answer()["name"], "b")
+        self.assertEqual([each.checks for each in targets], [0, 0])
 
 
 class Protocols(Case):
@@ -305,6 +336,10 @@ class Targets(Case):
         for wrong in "retire 0", "retire 65536", "await -1", "await ":
             self.assertRegex(gateway.tell(wrong), "^error")
 
+    def test_the_primary_is_followed(self):
+        self.start()
+        self.assert_follows_the_primary()
+
     def test_a_name_is_followed(self):
         resolver, port = Resolver(), self.reserve_port()
         targets = [self.target(str(i), f"127.0.0.{i}", port) for i in (2, 3, 4, 2)]
@@ -348,6 +383,9 @@ class FixedSlots(Case):
         os.chmod(wrapper.name, 0o700)
         with unittest.mock.patch.dict(os.environ, PATH=f"{self.directory}:{os.environ['PATH']}"):
             self.start()
+
+    def test_the_primary_is_followed(self):
+        self.assert_follows_the_primary()
 
     def test_only_targets_beyond_the_spare_slots_start_another_haproxy(self):
         gateway, targets = self.gateway, [self.target(str(i)).start() for i in range(11)]
@@ -450,6 +488,8 @@ class Settings(Case):
                               ("targets: expected a list", [{"port": self.port}]),
                               ("protocol: expected", [self.route(protocol="udp")]),
                               ("check: expected", [self.route(check="/a\n b")]),
+                              ("it needs a check", [self.route(protocol="tcp", primary_check_port=1)]),
+                              ("it excludes", [self.route(protocol="tcp", check="/", primary_check_port=1, tls=True)]),
                               ("certificate: can't read", [self.route(certificate=self.directory + "/none")]),
                               ("certificate: expected a file with", [self.route(certificate=gateway.file)]),
                               ("at most 16 routes", [self.route()] * 17),

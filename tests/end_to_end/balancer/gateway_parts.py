@@ -6,6 +6,7 @@ import re
 import select
 import signal
 import socket
+import ssl
 import struct
 import subprocess
 import threading
@@ -139,6 +140,20 @@ class Target:
         while data:
             connection.sendall(data)
             data = stream.read1()
+
+
+class TlsTarget(Target):
+    def __init__(self, name, host, port, pair_file):
+        super().__init__(name, host, port)
+        self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        self.context.load_cert_chain(pair_file)
+
+    def serve(self, connection):
+        self.connections.discard(connection)
+        try:
+            super().serve(self.context.wrap_socket(connection, server_side=True))
+        except OSError:
+            pass
 
 
 class Resolver:
