@@ -40,6 +40,7 @@ include sdk/logs/logs.mk
 include sdk/loops/loops.mk
 include sdk/run/run.mk
 include sdk/trial/trial.mk
+include sdk/uses/uses.mk
 
 noinst_LTLIBRARIES += core/libcore.la
 core_libcore_la_SOURCES = $(core_sources)

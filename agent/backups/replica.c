@@ -21,6 +21,7 @@ static const char *const left_out[] = {
     "network.operators",
     "network.security",
     "network.sites",
+    "uses",
 };
 
 static void cleanup_config(memories_config **config)

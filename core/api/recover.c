@@ -21,6 +21,7 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/blueprint/certificates.h"
+#include "core/blueprint/uses.h"
 #include "core/bootstrap/notes.h"
 #include "core/config/environments.h"
 #include "core/context/packing.h"
@@ -155,8 +156,9 @@ static int refuse_wrong(memories_context *context, const char *id, const memorie
     size_t length = strlen(prefix);
     if (!strncmp(id, prefix, length) && id[length] && !id[length + strspn(id + length, "0123456789-")])
         return 0;
-    error_set(error, MEMORIES_INVALID, "%s is not a deployment of topology %s on provider %s, as the configuration has it",
-              id, config->topology, config->provider);
+    error_set(error, MEMORIES_INVALID,
+              "%s is not a deployment of topology %s on provider %s, as the configuration has it", id, config->topology,
+              config->provider);
     config_name_file(config, error);
     error_hint(error, "give the whole id, and the configuration that it was deployed with");
     return MEMORIES_INVALID;
@@ -190,7 +192,7 @@ static int require_secrets(struct recovery *recovery)
         return 0;
     json_object_object_foreach(secrets, name, value) {
         (void)value;
-        if (!secret_is_name(name) || json_get(recovery->config->secrets, name))
+        if (!uses_is_own_secret(name) || json_get(recovery->config->secrets, name))
             continue;
         error_set(recovery->error, MEMORIES_INVALID, "the value of the secret %s is not on record any more", name);
         error_hint(recovery->error, "give the one that the programs have: --secret %s=FILE", name);
@@ -206,6 +208,7 @@ static int find(struct recovery *recovery)
     AUTO_JSON json_object *answer =
         provider_discover(session->provider, session->instance, &session->environment, NULL, recovery->error);
     int failed = answer ? require_found(recovery, answer) : MEMORIES_FAILED;
+    recovery->blueprint.others = session->context;
     if (!failed)
         failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment,
                                 recovery->config, NULL, &recovery->blueprint, recovery->error);
@@ -362,11 +365,12 @@ static int recover_secrets(struct recovery *recovery, json_object *found, const 
     *known = borrows ? "borrowed" : "whole";
     if (!borrows)
         return 0;
-    return note(recovery, "certificates",
-                text_format("were found on the nodes, and the key of their authority is lost: no node that needs one of "
-                            "its own can be added or replaced until you copy ca.key to %s from the machine that deployed "
-                            "it, or replace the authority, with a pause: memories rotate %s --ca",
-                            directory ? directory : "the secrets", session->id));
+    return note(
+        recovery, "certificates",
+        text_format("were found on the nodes, and the key of their authority is lost: no node that needs one of "
+                    "its own can be added or replaced until you copy ca.key to %s from the machine that deployed "
+                    "it, or replace the authority, with a pause: memories rotate %s --ca",
+                    directory ? directory : "the secrets", session->id));
 }
 
 static json_object *ask_about_adopted(struct recovery *recovery)
@@ -392,7 +396,8 @@ static int compare(struct recovery *recovery, const char **secrets_known)
 {
     bool dated = false;
     AUTO_JSON json_object *answer = ask_about_adopted(recovery);
-    int failed = answer ? recover_secrets(recovery, json_get_object(answer, "secrets"), secrets_known) : MEMORIES_FAILED;
+    int failed =
+        answer ? recover_secrets(recovery, json_get_object(answer, "secrets"), secrets_known) : MEMORIES_FAILED;
     if (!failed)
         failed = date_certificates(recovery, &dated);
     if (!failed && dated) {
@@ -479,7 +484,8 @@ memories_deployment *memories_recover(memories_context *context, const char *id,
     AUTO_CONFIG memories_config *config = config_copy(given, error);
     if (!config || environment_require_chosen(config, error))
         return NULL;
-    if (argument_given(id, "id", error) || config_settle_pair(config, error) || refuse_wrong(context, id, config, error) ||
+    if (argument_given(id, "id", error) || config_settle_pair(config, error) ||
+        refuse_wrong(context, id, config, error) ||
         context_settle_typed(context, config, config->topology, config->provider, error) ||
         export_fill(context, config, error) ||
         packing_replace_paths(context, config, config->topology, config->provider, error))

@@ -10,6 +10,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "core/blueprint/uses.h"
 #include "core/config/environments.h"
 
 /* ---- Writing ---- */
@@ -20,7 +21,7 @@ static json_object *names_of(json_object *secrets)
     if (!secrets)
         return STEAL(names);
     json_each_member(secrets, name, value) {
-        if (secret_is_name(name) && json_add_string(names, name))
+        if (uses_is_own_secret(name) && json_add_string(names, name))
             return NULL;
     }
     return STEAL(names);
@@ -224,7 +225,7 @@ void backup_secrets_compare(struct session *session, const struct backup_file *f
     AUTO_JSON json_object *whole = read_whole(session->context, file);
     json_each_member(values, name, value) {
         json_object *saved = json_get(json_get_object(whole, "secrets"), name);
-        if (!secret_is_name(name))
+        if (!uses_is_own_secret(name))
             continue;
         if (saved && !json_equal(saved, value))
             warn(session->context, session->id,

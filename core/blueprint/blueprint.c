@@ -17,6 +17,7 @@
 #include "core/blueprint/joins.h"
 #include "core/blueprint/secret_values.h"
 #include "core/blueprint/text_check.h"
+#include "core/blueprint/uses.h"
 #include "core/bootstrap/architecture.h"
 #include "core/bootstrap/bootstrap.h"
 #include "core/bootstrap/gateway.h"
@@ -185,6 +186,8 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
         failed = document_check(schema_spec, blueprint->spec, topology, "spec", error);
     if (!failed)
         failed = require_sites(topology, blueprint, error);
+    if (!failed && uses_note(blueprint))
+        failed = error_no_memory(error);
     if (!failed)
         failed = shipments_split(blueprint->spec, error);
     return failed ? failed : bootstrap_bring_programs(blueprint->spec, provider->description, error);
@@ -275,7 +278,8 @@ static json_object *topology_request(const char *deployment, json_object *config
     AUTO_JSON json_object *resolved = config ? config_resolve(config) : json_object_new_object();
     return !resolved || json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment) ||
                    json_set(request, "config", json_ref(resolved)) || add_membership(request, membership) ||
-                   add_defaults(request, earlier) || (revokes && json_set_bool(request, "revokes", true))
+                   add_defaults(request, earlier) || uses_recall(request, earlier) ||
+                   (revokes && json_set_bool(request, "revokes", true))
                ? NULL
                : STEAL(request);
 }
@@ -343,7 +347,9 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
     if (failed)
         return failed;
-    failed = ask_topology(topology, provider, environment, blueprint, error);
+    failed = blueprint->others ? uses_read(blueprint, provider, error) : 0;
+    if (!failed)
+        failed = ask_topology(topology, provider, environment, blueprint, error);
     if (failed) {
         config_locate(config, error ? *error : NULL);
         return failed;
@@ -362,7 +368,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
 /* A provider would make a balancer for gateways that need none, unless it knows such. New reference. */
 static json_object *spec_for(const struct plugin *provider, json_object *spec)
 {
-    AUTO_JSON json_object *stripped = shipments_strip(spec);
+    AUTO_JSON json_object *opened = uses_with_rule(spec), *stripped = shipments_strip(opened);
     if (!json_get_bool(json_get(stripped, "load_balancer"), "direct", false) ||
         json_get_bool(provider->description, "direct_gateways", false))
         return STEAL(stripped);
@@ -494,10 +500,15 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
                   : graph_check(blueprint->resources, json_get(provider->description, "resource_types"), error);
 }
 
+bool blueprint_is_on_this_machine(const struct plugin *provider)
+{
+    return json_get_bool(json_get(provider->description, "architecture"), "of_this_machine", false);
+}
+
 int blueprint_require_programs(const struct plugin *provider, void *instance,
                                const struct call_environment *environment, json_object *record, memories_error **error)
 {
-    if (!json_get_bool(json_get_object(provider->description, "architecture"), "of_this_machine", false))
+    if (!blueprint_is_on_this_machine(provider))
         return 0;
     struct blueprint blueprint = { .spec = json_ref(record_spec(record)),
                                    .notes = json_object_new_array(),
@@ -615,6 +626,7 @@ int blueprint_show(const struct plugin *topology, const struct plugin *provider,
         return 0;
     }
     shown->choices = json_ref(blueprint->choices);
+    shown->present = blueprint->spec;
     if (!ask_topology(topology, provider, environment, shown, &problem) &&
         !lower(provider, instance, environment, shown, blueprint->spec, &problem))
         return 0;

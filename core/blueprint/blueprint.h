@@ -32,6 +32,10 @@ struct blueprint {
     /* Borrowed. The caller sets the names of the nodes that get new machines, and of those among them whose former
      * machines are given up; or NULL. */
     json_object *replaced, *given_up;
+    /* Borrowed, for uses.h. The caller sets where other deployments are to be read now, or NULL; and the spec on
+     * record, if `earlier` may be a former one. */
+    memories_context *others;
+    json_object *present;
     /* What blueprint_plan was given, to plan again with other ports. */
     const memories_context *context;
     const struct plugin *topology;
@@ -54,6 +58,8 @@ int blueprint_prepare(const struct plugin *provider, void *instance, const struc
 int blueprint_lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
                     json_object *earlier_choices, struct blueprint *blueprint, memories_error **error);
 
+/* Whether the nodes of a provider run on the deploying machine. */
+bool blueprint_is_on_this_machine(const struct plugin *provider);
 /* Before nodes on this machine are restarted: asks `prepare` whether their programs are still there. */
 int blueprint_require_programs(const struct plugin *provider, void *instance,
                                const struct call_environment *environment, json_object *record, memories_error **error);

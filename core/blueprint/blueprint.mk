@@ -5,4 +5,5 @@ core_sources += \
 	core/blueprint/given_secrets.c core/blueprint/given_secrets.h \
 	core/blueprint/joins.c core/blueprint/joins.h \
 	core/blueprint/secret_values.c core/blueprint/secret_values.h \
-	core/blueprint/text_check.c core/blueprint/text_check.h
+	core/blueprint/text_check.c core/blueprint/text_check.h \
+	core/blueprint/uses.c core/blueprint/uses.h

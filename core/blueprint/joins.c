@@ -6,6 +6,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/blueprint/uses.h"
 
 static json_object *wanted_joins(json_object *config)
 {
@@ -28,6 +29,15 @@ static int add_one(json_object *joined, json_object *record, const char *name)
         return MEMORIES_NO_MEMORY;
     }
     return json_add(joined, one);
+}
+
+json_object *joins_complete(const struct plugin *topology, const struct plugin *provider, json_object *config)
+{
+    json_object *used = uses_names(topology, config);
+    if (!json_count(used) || !json_get_bool(provider->description, "joins", false))
+        return config ? json_ref(config) : json_object_new_object();
+    AUTO_JSON json_object *copy = json_copy(config);
+    return json_add_missing(json_ensure_array(json_ensure_object(copy, "network"), "join"), used) ? NULL : STEAL(copy);
 }
 
 int joins_add(json_object *request, memories_context *context, json_object *config, memories_error **error)

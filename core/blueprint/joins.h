@@ -10,6 +10,10 @@
 #include "core/config/config.h"
 #include "core/context/context.h"
 
+/* The configuration for a provider: if that joins networks, network.join also names those of `uses`. New reference;
+ * NULL without memory. */
+json_object *joins_complete(const struct plugin *topology, const struct plugin *provider, json_object *config);
+
 /* Adds "joined" to the request of `open`: [{"name": as the configuration has it, "id", "provider"}] of the named
  * deployments that are on record. If the configuration names none, nothing is added. */
 int joins_add(json_object *request, memories_context *context, json_object *config, memories_error **error);

@@ -186,7 +186,7 @@ static bool has_source(json_object *node)
 {
     json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
     for (size_t i = 0; i < json_count(files); i++)
-        if (json_get(json_object_array_get_idx(files, i), "source"))
+        if (json_get(json_at(files, i), "source") || json_get(json_at(files, i), "program"))
             return true;
     return false;
 }

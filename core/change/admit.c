@@ -208,6 +208,51 @@ int session_admit(struct session *session, const struct blueprint *blueprint, me
     return failed;
 }
 
+/* ---- Any change of the firewall alone ---- */
+
+/* The designed firewalls, and all else as it is on record: a later version may lower it in another way. New reference;
+ * NULL without memory. */
+static json_object *with_firewalls(json_object *resources, const struct admission_change *change)
+{
+    AUTO_JSON json_object *wanted = json_object_new_array(), *designed = json_index(change->designed, "key");
+    int failed = !wanted || !designed;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        if (is_firewall(change->types, json_at(resources, i)))
+            continue;
+        json_object *kept = json_copy(json_at(resources, i));
+        json_object *needed = json_get(json_get(designed, json_get_string(kept, "key")), "depends_on");
+        failed = json_add(wanted, kept) || (needed && json_set(kept, "depends_on", json_ref(needed)));
+    }
+    for (size_t i = 0; !failed && i < json_count(change->designed); i++)
+        if (is_firewall(change->types, json_at(change->designed, i)))
+            failed = json_add(wanted, json_ref(json_at(change->designed, i)));
+    return failed || renew_creation_inputs(wanted, change) ? NULL : STEAL(wanted);
+}
+
+/* The record comes last, so that whoever is interrupted here finds the change still to be made. */
+int session_change_firewall(struct session *session, json_object *spec, memories_error **error)
+{
+    json_object *record = session->record;
+    AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(spec),
+                                                  .secrets = json_ref(record_secrets(record)),
+                                                  .choices = json_ref(record_choices(record)) };
+    AUTO_JSON json_object *there = session_recorded(session, error);
+    if (!there || blueprint_lower_again(session->provider, session->instance, &session->environment, &blueprint, error))
+        return MEMORIES_FAILED;
+    const struct admission_change change = { .types = json_get_object(session->provider->description, "resource_types"),
+                                             .designed = blueprint.resources };
+    AUTO_JSON json_object *wanted = with_firewalls(record_resources(record), &change);
+    AUTO_JSON json_object *remaining = session_remaining(there, NULL), *now = with_firewalls(remaining, &change);
+    AUTO_JSON json_object *nodes = json_index(there, "node"), *changes = json_object_new_object();
+    if (!wanted || !remaining || !now || !nodes || record_set_spec(changes, json_ref(spec)) ||
+        record_set_resources(changes, json_ref(wanted)))
+        return error_no_memory(error);
+    const struct engine_exceptions exceptions = { .nodes = nodes };
+    bool runs = record_has_goal(record, "running");
+    int failed = runs ? session_run_engine_except(session, now, false, &exceptions, error) : 0;
+    return failed ? failed : session_update(session, STEAL(changes), error);
+}
+
 /* ---- The machines of a team ---- */
 
 /* The provider's choices with this machine among the operators. New reference; NULL: there is nothing to do. */

@@ -92,6 +92,8 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->reason = reasons[update->reason].word;
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
     blueprint->is_new_config = reasons[update->reason].has_new_config && !update->former_spec;
+    blueprint->others = blueprint->is_new_config ? session->context : NULL;
+    blueprint->present = record_spec(session->record);
     blueprint->revokes = redesign->revokes;
     blueprint->replaced = update->replaced;
     blueprint->given_up = update->forgets ? update->replaced : NULL;

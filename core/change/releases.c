@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/blueprint/secret_values.h"
+#include "core/blueprint/uses.h"
 #include "core/preview/config_changes.h"
 #include "core/preview/differences.h"
 
@@ -35,7 +36,8 @@ bool releases_are_same(json_object *release, json_object *design)
             return false;
     }
     return json_same_members(record_config(release), record_config(design)) &&
-           json_same_members(pins_of(release), pins_of(design));
+           json_same_members(pins_of(release), pins_of(design)) &&
+           json_same_members(uses_get(record_spec(release), "used"), uses_get(record_spec(design), "used"));
 }
 
 int64_t releases_number(json_object *release)

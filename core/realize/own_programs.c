@@ -14,10 +14,13 @@
 #include "core/bootstrap/shipment.h"
 #include "core/bundle/pack.h"
 
-/* The gateway is the server's program with other options. */
-static bool needs_server(json_object *shipment)
+/* Adds the file that a server or a gateway implies: the gateway is the server's program with other options. */
+static int add_implied(json_object *files, json_object *shipment)
 {
-    return shipment_is_server(shipment) || shipment_has_gateway(shipment);
+    if (!shipment_is_server(shipment) && !shipment_has_gateway(shipment))
+        return 0;
+    json_object *file = json_add_new_object(files);
+    return json_set_string(file, "path", SERVER_SHIPPED_PATH) || json_set_string(file, "program", SERVER_NAME);
 }
 
 static int pack_once(struct own_programs *programs, const char *path, memories_context *context, memories_error **error)
@@ -69,8 +72,13 @@ int own_programs_pack(struct own_programs *programs, memories_context *context, 
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
         const char *name = json_get_string(node, "name");
-        if (needs_server(shipment))
-            failed = pack_for_node(programs, context, choices, name, SERVER_NAME, error);
+        AUTO_JSON json_object *files = json_object_new_array();
+        if (json_add_all(files, json_get(shipment, "files")) || add_implied(files, shipment))
+            return error_no_memory(error);
+        for (size_t k = 0; !failed && k < json_count(files); k++) {
+            const char *program = json_get_string(json_at(files, k), "program");
+            failed = program ? pack_for_node(programs, context, choices, name, program, error) : 0;
+        }
         if (!failed && shipment_has_worker(shipment))
             failed = pack_for_node(programs, context, choices, name, WORKER_NAME, error);
     }
@@ -89,10 +97,14 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
     json_object *of_node = json_get(programs->of_nodes, node);
     if (shipment_has_worker(shipment) && json_set_string(shipment, "directory", json_get_string(of_node, WORKER_NAME)))
         return MEMORIES_NO_MEMORY;
-    if (!needs_server(shipment))
-        return 0;
-    json_object *file = json_object_new_object();
-    return json_add(json_ensure_array(shipment, "files"), file) || json_set_string(file, "path", SERVER_SHIPPED_PATH) ||
-           json_set_string(file, "source", json_get_string(of_node, SERVER_NAME)) ||
-           json_set_string(file, "mode", "0755");
+    json_object *files = json_ensure_array(shipment, "files");
+    int failed = add_implied(files, shipment);
+    for (size_t i = 0; !failed && i < json_count(files); i++) {
+        json_object *file = json_at(files, i);
+        const char *program = json_get_string(file, "program");
+        failed = program && (json_set_string(file, "source", json_get_string(of_node, program)) ||
+                             (!json_get(file, "mode") && json_set_string(file, "mode", "0755")));
+        json_object_object_del(file, "program");
+    }
+    return failed;
 }

@@ -1,4 +1,4 @@
-/* own_programs.h - the programs of this installation that shipments need: the server, its worker, and the gateway */
+/* own_programs.h - the programs of this installation that shipments need: files with a `program`, and the worker */
 #ifndef CORE_REALIZE_OWN_PROGRAMS_H
 #define CORE_REALIZE_OWN_PROGRAMS_H
 

@@ -9,6 +9,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/blueprint/uses.h"
 #include "core/context/shared.h"
 #include "core/converge/copies.h"
 #include "core/converge/run.h"
@@ -185,6 +186,7 @@ static const struct step to_running[] = {
     { reservation_make, ELSE_SWITCH_ON },
     { create_before_revoking, ELSE_SWITCH_ON },
     { create_all, ELSE_SWITCH_ON },
+    { uses_enter, ALWAYS },
     { session_revive, IF_WAITING | IF_HEAL },
     { session_revive_others, IF_WAITING },
     { restore_fill, ALWAYS },
@@ -200,6 +202,7 @@ static const struct step to_running[] = {
     { renew_finish_rotation, IF_WAITING },
     { server_secrets_drop_revoked, IF_WAITING },
     { note_working, IF_WAITING },
+    { uses_leave, IF_WAITING },
     { action_catch_up, IF_WAITING },
     { orphans_remove, ALWAYS },
     { orphans_stop_former, IF_WAITING },
@@ -221,6 +224,7 @@ static const struct step to_stopped[] = {
 static const struct step to_deleted[] = {
     { action_drop_if_moot, ALWAYS },
     { deletion_remove_resources, ALWAYS },
+    { uses_leave, ALWAYS },
     { deletion_remove_record, ALWAYS },
     { NULL, 0 },
 };

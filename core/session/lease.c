@@ -53,7 +53,8 @@ static bool claim_way(struct session *session, json_object *holder, bool is_firs
 
 static int take_lease(struct session *session, memories_error **error)
 {
-    struct lease_purpose *purpose = &session->context->purpose;
+    struct lease_purpose any_revision = { .remark = session->context->purpose.remark };
+    struct lease_purpose *purpose = session->is_on_behalf ? &any_revision : &session->context->purpose;
     int64_t began_ms = clock_monotonic_ms();
     for (bool has_claimed = false;;) {
         AUTO_ERROR memories_error *problem = NULL;

@@ -153,10 +153,11 @@ int64_t session_consistent_after_ms(const struct session *session)
     return session->context->consistent_after_ms ? session->context->consistent_after_ms : told_s * 1000;
 }
 
-static int open_instance(struct session *session, json_object *config, memories_error **error)
+static int open_instance(struct session *session, json_object *given, memories_error **error)
 {
     AUTO_JSON json_object *request = json_object_new_object();
-    int failed = joins_add(request, session->context, config, error);
+    AUTO_JSON json_object *config = joins_complete(session->topology, session->provider, given);
+    int failed = config ? joins_add(request, session->context, config, error) : error_no_memory(error);
     if (failed)
         return failed;
     if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", session->id) ||
@@ -164,7 +165,7 @@ static int open_instance(struct session *session, json_object *config, memories_
         json_set_string(request, "state_dir", session->context->state_dir) ||
         json_set_int(request, "consistent_after_s", session_consistent_after_ms(session) / 1000) ||
         (keeper_is_this_process() && json_set_bool(request, "may_keep_credentials", true)) ||
-        json_set(request, "config", config ? json_ref(config) : json_object_new_object()))
+        json_set(request, "config", json_ref(config)))
         return error_no_memory(error);
     return call_open(session->provider, &session->environment, request, &session->instance, error);
 }

@@ -10,6 +10,7 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/server_status.c \
 	plugins/common/tar.c \
 	plugins/common/tar.h \
+	plugins/common/used.h \
 	plugins/common/worker.h \
 	plugins/common/worker_node.c \
 	plugins/common/worker_plan.c

@@ -1,4 +1,6 @@
 /* environment.c - the environment variables that programs need to connect to a deployment */
+#include "sdk/inspect/environment.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -8,6 +10,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "core/blueprint/uses.h"
 #include "core/pki/client_links.h"
 #include "core/pki/tokens.h"
 #include "core/session/static_ips.h"
@@ -15,12 +18,13 @@
 
 struct environment {
     struct session *session;
-    json_object *document;  /* the answer of this call */
-    json_object *variables; /* "variables" of the answer */
-    json_object *addresses; /* {node: the address by which this machine reaches it} */
-    json_object *choices;   /* the provider's, with the static public addresses */
-    json_object *files;     /* as secrets_client_files returns it; NULL: there are none */
-    bool lacks_token;       /* the present variable needs one that is not on this machine */
+    json_object *document;               /* the answer of this call */
+    json_object *variables;              /* "variables" of the answer */
+    json_object *addresses;              /* {node: the address by which this machine reaches it} */
+    json_object *choices;                /* the provider's, with the static public addresses */
+    json_object *files;                  /* as secrets_client_files returns it; NULL: there are none */
+    const struct environment_user *user; /* NULL: the variables are for this machine */
+    bool lacks_token;                    /* the present variable needs one that is not on this machine */
 };
 
 /* ---- Addresses ---- */
@@ -102,10 +106,37 @@ static bool cut_suffix(char *text, const char *suffix)
     return has_it;
 }
 
+/* The client's key manages the deployment, so it stays on this machine. */
+static int add_for_user(struct environment *environment, struct buffer *text, const char *reference,
+                        memories_error **error)
+{
+    const struct environment_user *user = environment->user;
+    if (!strcmp(reference, "secret:ca/certificate")) {
+        buffer_add(text, user->authority);
+        return 0;
+    }
+    if (!text_begins_with(reference, SECRET_TOKEN)) {
+        error_set(error, MEMORIES_INVALID, "can't use %s: its clients need the key that manages it",
+                  environment->session->id);
+        error_hint(error, "to hand that over, pass the files that `memories env` names as secrets");
+        return MEMORIES_INVALID;
+    }
+    const char *token = secrets_get(environment->session->secrets, reference, NULL, error);
+    if (!token)
+        return MEMORIES_FAILED;
+    AUTO_FREE char *name = text_format(USES_SECRET "%d", json_object_object_length(user->secrets) + 1);
+    if (!name || json_set_string(user->secrets, name, token))
+        return error_no_memory(error);
+    buffer_printf(text, "%%{secret:%s}", name);
+    return 0;
+}
+
 /* Adds what a reference stands for: a token's value, or a file's path. */
 static bool add_secret(struct environment *environment, struct buffer *text, const char *reference, bool is_for_url,
                        memories_error **error)
 {
+    if (environment->user)
+        return !add_for_user(environment, text, reference, error);
     if (text_begins_with(reference, SECRET_TOKEN)) {
         const char *token = secrets_get(environment->session->secrets, reference, NULL, NULL);
         environment->lacks_token |= !token;
@@ -142,7 +173,7 @@ static char *resolve(struct environment *environment, const char *value, memorie
         const char *end = at[1] == '{' ? strchr(at, '}') : NULL;
         AUTO_FREE char *inner = end ? strndup(at + 2, (size_t)(end - at - 2)) : NULL;
         if (at[1] == '%')
-            buffer_add(&text, "%");
+            buffer_add(&text, environment->user && environment->user->has_specifiers ? "%%" : "%");
         else if (!inner || !add_specifier(environment, &text, inner, error))
             return NULL;
         value = end ? end + 1 : at + 2;
@@ -213,7 +244,7 @@ static int add_common(struct environment *environment, json_object *answer)
     return failed;
 }
 
-static json_object *describe(struct session *session, memories_error **error)
+static json_object *describe(struct session *session, const struct environment_user *user, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *answer = session_topology_status(session, resources, NULL, error);
@@ -225,19 +256,25 @@ static json_object *describe(struct session *session, memories_error **error)
     AUTO_JSON json_object *addresses = json_object_new_object();
     AUTO_JSON json_object *files = secrets_client_files(session->secrets);
     json_object *variables = json_object_new_object();
-    struct environment environment = { session, document, variables, addresses, choices, files, false };
+    struct environment environment = { session, document, variables, addresses, choices, files, user, false };
     if (json_set_string(document, "deployment_id", session->id) || json_set_string(document, "id", session->id) ||
         json_set_string(document, "status", json_get_string(answer, "status")) ||
         json_set(document, "variables", variables) || !addresses || read_addresses(&environment, resources) ||
-        add_common(&environment, answer))
+        (!user && add_common(&environment, answer)))
         return error_null(error);
     return add_variables(&environment, json_get_object(answer, "environment"), error) ? NULL : STEAL(document);
+}
+
+json_object *environment_for_user(struct session *session, const struct environment_user *user, memories_error **error)
+{
+    AUTO_JSON json_object *document = describe(session, user, error);
+    return json_ref(json_get(document, "variables"));
 }
 
 char *memories_environment(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
     AUTO_SESSION struct session *session = session_find(context, id, error);
-    AUTO_JSON json_object *document = session ? describe(session, error) : NULL;
+    AUTO_JSON json_object *document = session ? describe(session, NULL, error) : NULL;
     return json_result(document, error);
 }

@@ -87,10 +87,28 @@ static const struct joined_network *find_joined(const struct networks *networks,
 
 /* ---- Choosing ---- */
 
+/* The core adds those of config.uses to network.join. */
+static json_object *used_of(const struct preparation *preparation)
+{
+    return json_get_array(preparation->local->config, "uses");
+}
+
+bool joins_need_process(const struct preparation *preparation)
+{
+    json_object *used = used_of(preparation);
+    for (size_t i = 0; i < json_count(used); i++) {
+        const char *id = json_get_string(json_find(preparation->local->joined, "name", json_string_at(used, i)), "id");
+        AUTO_JSON json_object *record = id ? read_record(preparation->local, id) : NULL;
+        if (id && (!record || !local_has_namespaces(json_get_string(record, "isolation"))))
+            return true;
+    }
+    return false;
+}
+
 static int32_t refuse(struct preparation *preparation, const char *hint, const char *name, const char *reason)
 {
     problem_set(&preparation->problem, MEMORIES_INVALID, "can't join \"%s\": %s", name, reason);
-    problem_where(&preparation->problem, WHERE);
+    problem_where(&preparation->problem, "%s", json_has_string(used_of(preparation), name) ? "config.uses" : WHERE);
     problem_hint(&preparation->problem, "%s", hint);
     return preparation->problem.code;
 }
@@ -162,7 +180,7 @@ static int32_t choose_one(struct preparation *preparation, const char *name, jso
 int32_t joins_choose(struct preparation *preparation)
 {
     json_object *wanted = json_get_array(json_get_object(preparation->local->config, "network"), "join");
-    if (!json_count(wanted))
+    if (!json_count(wanted) || (!preparation->has_namespaces && json_equal(wanted, used_of(preparation))))
         return 0;
     if (!preparation->has_namespaces)
         return notes_add(preparation->notes, WHERE,

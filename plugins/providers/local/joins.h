@@ -11,6 +11,9 @@
 
 #include "plugins/providers/local/prepare.h"
 
+/* Whether config.uses names a deployment that nodes with namespaces would not reach. */
+bool joins_need_process(const struct preparation *preparation);
+
 /* Fills choices.joins after all addresses are chosen, and refuses deployments that can't be joined. */
 int32_t joins_choose(struct preparation *preparation);
 

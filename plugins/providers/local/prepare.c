@@ -83,6 +83,8 @@ static const char *needed_outside(const struct preparation *preparation)
 {
     if (needs_private_authority(preparation))
         return "the certificate authority";
+    if (joins_need_process(preparation))
+        return "the deployment that they use";
     return has_build(preparation) ? "the packages that the build downloads" : NULL;
 }
 

@@ -87,6 +87,10 @@ int32_t database_expand(struct spec *spec, json_object *workload)
                            SERVICE " is the service of workload.database");
     if (!json_get(workload, "database"))
         return MEMORIES_OK;
+    if (json_get(json_get(json_get(spec->request, "used"), "environment"), "DATABASE_URL"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
+                           "leave one out; docs/postgres/applications.md tells how to move the data",
+                           "both this key and config.uses give a DATABASE_URL");
     add_variables(spec, workload);
     add_packages(spec, workload);
     add_program(spec, workload);

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/server.h"
+#include "plugins/common/used.h"
 #include "plugins/topologies/standalone/balancing.h"
 #include "plugins/topologies/standalone/build.h"
 #include "plugins/topologies/standalone/database.h"
@@ -125,6 +126,10 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
 {
     *wish = (struct wish){ .spec = spec, .workload = json_get_object(spec->config, "workload") };
     spec_let_ports_move(spec);
+    bool uses = json_count(json_get(spec->config, "uses"));
+    if (uses && !wish->workload)
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.uses", "add a workload, or leave it out",
+                           "the Memories Server uses no other deployment");
     if (!wish->workload) {
         wish->health_path = "/healthz";
         wish->health_port = server_node_port(spec);
@@ -138,12 +143,13 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (json_get(spec->config, "server"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server", "leave one out, or make two deployments",
                            "expected either server or workload, found both");
-    wish->ships = shipment_is_wanted(wish->workload);
+    wish->ships = uses || shipment_is_wanted(wish->workload);
     int32_t code = forms_expand(spec, wish->workload);
     if (!code)
         code = check_workload(wish);
     if (!code)
         code = database_expand(spec, wish->workload);
+    used_add(spec, wish->workload, "environment");
     if (!code)
         code = read_ports(wish);
     if (!code)

@@ -4,6 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/used.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
 
@@ -247,6 +248,7 @@ static int32_t add_all_asked(struct services *services, json_object *asked)
         return plugin_no_memory(services->spec->call);
     for (size_t i = 0; i < json_count(asked); i++) {
         json_object *one = json_at(asked, i);
+        used_add(services->spec, one, json_get(one, "env") ? "env" : "environment");
         int32_t code = check_name(services, one, i, names);
         if (!code)
             code = check_mode(services, one, i);

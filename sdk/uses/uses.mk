@@ -1,0 +1,3 @@
+core_sources += \
+	sdk/uses/firewall.c \
+	sdk/uses/variables.c

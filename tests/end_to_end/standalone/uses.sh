@@ -1,0 +1,76 @@
+#!/bin/sh
+# uses.sh - `uses`: an application is the client of a Memories Server, while that stops, goes and comes again
+. "${srcdir:-.}/tests/env.sh"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v curl >/dev/null || skip "curl is not installed"
+
+cd "$test_dir" || exit 1
+echo '{name: notes, topology: standalone, config: {}}' >notes.yaml
+cat >app.yaml <<'END'
+name: app
+topology: standalone
+config:
+  uses: [notes]
+  update: {watch_s: 0}
+  workload:
+    command: [sh, -c, "echo data >data; exec sleep infinity"]
+    stop_timeout_ms: 100
+    environment: {CURL_CA_BUNDLE: "%c/uses/notes.crt"}
+END
+# shellcheck disable=SC2016 # for the node's shell
+reaches() { memories run "$1" -- sh -c 'curl -sSf -m 20 -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" "$MEMORIES_SERVER_URL/v1/memories"'; }
+token_of() { memories run "$1" -- printenv MEMORIES_SERVER_TOKEN; }
+
+echo "only validate does without the other"
+expect 0 memories validate app.yaml
+expect 4 memories deploy app.yaml
+contains "$err" "can't use notes: there is no deployment"
+contains "$err" "app.yaml:4: config.uses"
+
+echo "one key gives the address, the token and the authority, and opens the way"
+expect 0 memories deploy notes.yaml
+expect 0 memories deploy app.yaml
+reaches app
+first=$(token_of app)
+for verb in 'show --json' 'events --json' export; do
+    # shellcheck disable=SC2086 # words
+    memories $verb app | lacks "$first"
+done
+memories plan app.yaml --name other --json | lacks "$first"
+cat "$MEMORIES_STATE_DIR"/memories.db* | lacks -a "$first"
+expect 0 memories backup app app.backup
+
+echo "what can't be used"
+refused() {
+    reason=$1
+    shift
+    expect 3 memories plan "$@"
+    contains "$err" "$reason"
+}
+refused "it is this deployment" app --set 'uses=[app]'
+refused "it has no variables" app.yaml --name other --set 'uses=[app]'
+refused "uses no other deployment" notes.yaml --name other --set 'uses=[notes]'
+refused "only this machine reaches" app.yaml --name other --provider ssh --set 'hosts=[nowhere.invalid]'
+id=$(eval "$(memories env notes)" && echo "$MEMORIES_DEPLOYMENT")
+refused "gives MEMORIES_SERVER_URL too" app --set "uses=[notes, $id]"
+
+echo "the application can change while the other is away"
+expect 0 memories delete notes
+expect 0 memories update app --set workload.environment.A=b
+contains "$err" "the variables stay as they are"
+equal "$(token_of app)" "$first"
+
+echo "an update follows the name, and so does a copy from an older backup"
+expect 0 memories deploy notes.yaml
+expect 0 memories update app
+reaches app
+expect 0 memories deploy --from app.backup --name copy
+reaches copy
+
+echo "its own variables go first; without the key nothing is left; a rollback brings all back"
+expect 0 memories update copy --set workload.environment.MEMORIES_SERVER_TOKEN=own
+equal "$(token_of copy)" own
+expect 0 memories update app --set uses=null --set 'workload.release=["true"]'
+expect 1 token_of app
+expect 0 memories update app --rollback
+reaches app
