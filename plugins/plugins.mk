@@ -27,6 +27,7 @@ include plugins/providers/local/local.mk
 include plugins/providers/ssh/ssh.mk
 include plugins/topologies/standalone/standalone.mk
 include plugins/topologies/consensus/consensus.mk
+include plugins/topologies/postgres/postgres.mk
 include plugins/topologies/swarmed/swarmed.mk
 
 EXTRA_DIST += plugins/builtin.sh

@@ -58,8 +58,9 @@ upward_includes() {
     rule "node/ uses only common/" "$(foreign_includes node 'node|common')"
     rule "the core uses no program and no plugin" "$(foreign_includes core "core|$base|node/memories_server\.py\.c")"
     rule "remote/ uses only the core" "$(foreign_includes remote "remote|core|$base")"
-    rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|sdk/kit|$base" | grep -v '^plugins/providers/ssh/')"
+    rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|sdk/kit|$base" | grep -vE '^plugins/(providers/ssh|topologies/postgres)/')"
     rule "the provider ssh uses only installed headers and its own" "$(foreign_includes plugins/providers/ssh '[a-z_]*\.h')"
+    rule "the topology postgres uses only installed headers and its own" "$(foreign_includes plugins/topologies/postgres '[a-z_]*\.h')"
     rule "the kit uses no plugin" "$(foreign_includes sdk/kit "sdk/kit|$base")"
     rule "installed headers use only installed ones" "$(includes include)"
     rule "the command and the agent know the core by <memories/…> only" \

@@ -10,6 +10,7 @@ EXTRA_DIST += %D%/agent_backups.sh
 EXTRA_DIST += %D%/bucket.sh %D%/bucket_steps.sh %D%/seaweedfs.sh %D%/azurite.sh
 EXTRA_DIST += %D%/cloud_trial.sh
 EXTRA_DIST += %D%/hosts.sh %D%/with-hosts
+EXTRA_DIST += %D%/postgres.sh
 EXTRA_DIST += %D%/acme.sh %D%/acme_gateways.sh %D%/sites.sh
 EXTRA_DIST += %D%/django.sh %D%/router.sh
 EXTRA_DIST += %D%/acme.sh

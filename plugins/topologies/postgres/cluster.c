@@ -1,0 +1,212 @@
+/* cluster.c - asks the nodes' Patronis, and finds out who is the primary and who follows it */
+#include "postgres.h"
+
+#define POLL_MS 300
+#define ANSWER_BYTES_MAX (1 << 20)
+
+int32_t postgres_read(struct postgres *cluster, struct memories_call *call, const char *request)
+{
+    *cluster = (struct postgres){ .call = call, .request = plugin_parse(call, request, "request") };
+    if (!cluster->request)
+        return MEMORIES_INTERNAL;
+    json_object *spec = json_get_object(cluster->request, "spec");
+    json_object *nodes = json_get_array(cluster->request, "nodes");
+    cluster->settings = json_get_object(spec, "postgres");
+    cluster->deployment = json_get_string(cluster->request, "deployment");
+    if (!cluster->deployment || !nodes)
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request lacks its deployment or its nodes");
+    if (!(cluster->nodes = plugin_allocate(call, (json_count(nodes) + 1) * sizeof *cluster->nodes)))
+        return plugin_no_memory(call);
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *entry = json_at(nodes, i);
+        struct node *node = &cluster->nodes[cluster->count++];
+        node->name = json_get_string(entry, "name");
+        node->state = json_get_string(entry, "state");
+        node->address = json_get_string(json_get_object(entry, "outputs"), "address");
+        node->is_wanted = json_find(json_get_array(spec, "nodes"), "name", node->name);
+        if (!node->name || !node->state)
+            return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "a node of the request lacks its name or its state");
+    }
+    return MEMORIES_OK;
+}
+
+void postgres_close(struct postgres *cluster)
+{
+    plugin_etcd_close(&cluster->etcd);
+    for (size_t i = 0; i < cluster->count; i++)
+        json_object_put(cluster->nodes[i].patroni);
+    json_object_put(cluster->request);
+}
+
+int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result)
+{
+    AUTO_JSON json_object *answer = json_object_new_object();
+    int failed = json_set_bool(answer, "done", !waiting);
+    if (waiting)
+        failed |= json_set_string(answer, "message", waiting) | json_set_int(answer, "poll_after_ms", POLL_MS);
+    else if (result)
+        failed |= json_set(answer, "result", json_ref(result));
+    return plugin_result(cluster->call, failed ? NULL : json_ref(answer));
+}
+
+/* ---- Requests ---- */
+
+static struct memories_http_request make_request(const struct postgres *cluster, const struct node *node,
+                                                 const char *path, const char *body)
+{
+    int port = postgres_port(cluster->settings, PORT_PATRONI);
+    const char *url = plugin_format(cluster->call, "https://%s:%d%s", node->name, port, path);
+    struct memories_http_request request =
+        http_node_request(url, http_authority(cluster->call, node->address, port), body);
+    request.max_response_bytes = ANSWER_BYTES_MAX;
+    return request;
+}
+
+int32_t postgres_send(const struct postgres *cluster, const struct node *node, const char *method, const char *path,
+                      const char *body, const struct memories_http_response **response)
+{
+    struct memories_http_request request = make_request(cluster, node, path, body);
+    request.method = method;
+    return http_send_all(cluster->call, &request, 1, response);
+}
+
+static bool can_ask(const struct node *node)
+{
+    return node->address && text_equals(node->state, "ready");
+}
+
+/* Patroni calls a primary "master" before version 4. */
+static bool runs_as_primary(const struct node *node)
+{
+    return json_says(node->patroni, "role", "primary") || json_says(node->patroni, "role", "master");
+}
+
+static int64_t timeline(const struct node *node)
+{
+    return json_get_int(node->patroni, "timeline", 0);
+}
+
+/* GET /primary has the body of GET /patroni, and the status 200 only with the leader's lock. A primary that is cut off
+ * believes in its lock for some seconds, but its successor has a later timeline. */
+static void read_answer(struct postgres *cluster, struct node *node, const struct memories_http_response *response)
+{
+    AUTO_JSON json_object *body =
+        response->status == 200 || response->status == 503 ? json_tokener_parse(response->body) : NULL;
+    const char *state = json_get_string(body, "state");
+    if (!state) {
+        node->problem = plugin_format(cluster->call, "Patroni: %s", http_problem(cluster->call, response));
+        return;
+    }
+    node->patroni = json_ref(body);
+    if (!text_equals(state, "running"))
+        node->problem = plugin_format(cluster->call, "PostgreSQL: %.40s", state);
+    else if (response->status == 200 && runs_as_primary(node) &&
+             (!cluster->primary || timeline(node) > timeline(cluster->primary)))
+        cluster->primary = node;
+}
+
+static int32_t ask_patronis(struct postgres *cluster)
+{
+    struct memories_call *call = cluster->call;
+    struct memories_http_request *requests = plugin_allocate(call, (cluster->count + 1) * sizeof *requests);
+    const struct memories_http_response **responses = plugin_allocate(call, (cluster->count + 1) * sizeof *responses);
+    if (!requests || !responses)
+        return plugin_no_memory(call);
+    size_t asked = 0;
+    for (size_t i = 0; i < cluster->count; i++)
+        if (can_ask(&cluster->nodes[i]))
+            requests[asked++] = make_request(cluster, &cluster->nodes[i], "/primary", NULL);
+    int32_t code = asked ? http_send_all(call, requests, asked, responses) : MEMORIES_OK;
+    for (size_t i = 0; !code && i < cluster->count; i++) {
+        struct node *node = &cluster->nodes[i];
+        if (can_ask(node))
+            read_answer(cluster, node, *responses++);
+        else if (text_equals(node->state, "ready"))
+            node->problem = "the node has no address";
+        else
+            node->problem = plugin_format(call, "the node is %s", node->state);
+    }
+    return code;
+}
+
+/* A standby runs also without any connection, so the primary's pg_stat_replication decides. */
+static void judge_standby(const struct postgres *cluster, struct node *node)
+{
+    json_object *senders = cluster->primary ? json_get_array(cluster->primary->patroni, "replication") : NULL;
+    json_object *sender = json_find(senders, "application_name", node->name);
+    if (runs_as_primary(node))
+        node->problem = "it has lost the leader's lock, and is not a standby yet";
+    else if (!cluster->primary)
+        node->problem = "it has no primary";
+    else if (json_says(sender, "state", "catchup"))
+        node->problem = "it is catching up with the primary";
+    else if (!json_says(sender, "state", "streaming"))
+        node->problem = "it does not stream from the primary";
+    else
+        node->is_synchronous =
+            json_says(sender, "sync_state", "sync") && json_get_bool(node->patroni, "sync_standby", false);
+}
+
+int32_t postgres_probe(struct postgres *cluster)
+{
+    int32_t code = plugin_etcd_probe(&cluster->etcd, cluster->call, cluster->request,
+                                     postgres_port(cluster->settings, PORT_ETCD_CLIENT),
+                                     postgres_port(cluster->settings, PORT_ETCD_PEER));
+    if (code || (code = ask_patronis(cluster)))
+        return code;
+    for (size_t i = 0; i < cluster->count; i++)
+        if (!cluster->nodes[i].problem && &cluster->nodes[i] != cluster->primary)
+            judge_standby(cluster, &cluster->nodes[i]);
+    return MEMORIES_OK;
+}
+
+/* ---- What the answers mean ---- */
+
+const struct node *postgres_find(const struct postgres *cluster, const char *name)
+{
+    for (size_t i = 0; i < cluster->count; i++)
+        if (text_equals(cluster->nodes[i].name, name))
+            return &cluster->nodes[i];
+    return NULL;
+}
+
+/* Patroni depends on the etcd of its node, which therefore is the likelier cause. */
+const char *postgres_problem(const struct postgres *cluster, const struct node *node)
+{
+    const char *of_etcd = can_ask(node) ? plugin_etcd_problem(cluster->etcd, node->name) : NULL;
+    return of_etcd ? plugin_format(cluster->call, "etcd: %s", of_etcd) : node->problem;
+}
+
+const char *postgres_first_problem(const struct postgres *cluster)
+{
+    for (size_t i = 0; i < cluster->count; i++) {
+        const char *problem = postgres_problem(cluster, &cluster->nodes[i]);
+        if (problem)
+            return plugin_format(cluster->call, "%s: %s", cluster->nodes[i].name, problem);
+    }
+    return NULL;
+}
+
+size_t postgres_count_synchronous(const struct postgres *cluster)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < cluster->count; i++)
+        count += cluster->nodes[i].is_synchronous;
+    return count;
+}
+
+int64_t postgres_position(const struct node *node)
+{
+    json_object *log = json_get_object(node->patroni, "xlog");
+    return json_get_int(log, "location", json_get_int(log, "replayed_location", -1));
+}
+
+int postgres_major_version(const struct node *node)
+{
+    return (int)(json_get_int(node->patroni, "server_version", 0) / 10000);
+}
+
+const char *postgres_endpoint(const struct postgres *cluster, const struct node *node)
+{
+    return http_authority(cluster->call, node->address, postgres_port(cluster->settings, PORT_POSTGRES));
+}

@@ -1,0 +1,81 @@
+/* converge.c - waits until the cluster takes writes, and would survive the loss of any node */
+#include "postgres.h"
+
+static int32_t gather_etcd(const struct postgres *cluster, const char **waiting)
+{
+    return plugin_etcd_converge(cluster->etcd, waiting);
+}
+
+static int32_t await_primary(const struct postgres *cluster, const char **waiting)
+{
+    if (cluster->primary)
+        return postgres_share_settings(cluster, postgres_synchronous_standbys(cluster->settings), waiting);
+    *waiting = "waiting for a primary";
+    return MEMORIES_OK;
+}
+
+static int32_t await_standbys(const struct postgres *cluster, const char **waiting)
+{
+    *waiting = postgres_first_problem(cluster);
+    if (!*waiting && !postgres_count_synchronous(cluster))
+        *waiting = "waiting for a synchronous standby";
+    return MEMORIES_OK;
+}
+
+static bool needs_restart(const struct node *node)
+{
+    return json_get_bool(node->patroni, "pending_restart", false);
+}
+
+/* A standby can't start with lower limits, such as max_connections, than its primary has. So a rolling update leaves
+ * them as they were, until the primary has restarted in place. */
+static int32_t finish_restarts(const struct postgres *cluster, const char **waiting)
+{
+    json_object *unchanged = json_get_object(cluster->request, "unchanged");
+    const struct node *node = cluster->primary;
+    for (size_t i = 0; !needs_restart(node) && i < cluster->count; i++)
+        node = &cluster->nodes[i];
+    if (!needs_restart(node) || (unchanged && json_object_object_length(unchanged)))
+        return MEMORIES_OK;
+    const struct memories_http_response *response;
+    *waiting = plugin_format(cluster->call, "PostgreSQL restarts on %s for its new settings", node->name);
+    return postgres_send(cluster, node, "POST", "/restart", "{\"restart_pending\":true}", &response);
+}
+
+static int32_t answer_done(const struct postgres *cluster)
+{
+    AUTO_JSON json_object *result = json_object_new_object();
+    int failed = json_set_string(result, "leader_node", cluster->primary->name);
+    json_object *endpoints = json_set_new_array(result, "endpoints");
+    for (size_t i = 0; i < cluster->count; i++) {
+        const char *endpoint = postgres_endpoint(cluster, &cluster->nodes[i]);
+        failed |= !endpoint || json_add_string(endpoints, endpoint);
+    }
+    return failed ? plugin_no_memory(cluster->call) : postgres_answer(cluster, NULL, result);
+}
+
+int32_t postgres_converge(struct memories_call *call, const char *request)
+{
+    static int32_t (*const steps[])(const struct postgres *, const char **) = {
+        gather_etcd,
+        await_primary,
+        await_standbys,
+        finish_restarts,
+    };
+    AUTO_POSTGRES struct postgres cluster;
+    int32_t code = postgres_read(&cluster, call, request);
+    if (code || (code = postgres_probe(&cluster)))
+        return code;
+    if (json_get_bool(cluster.request, "check", false)) {
+        code = postgres_check_update(&cluster);
+        return code ? code : postgres_answer(&cluster, NULL, NULL);
+    }
+    for (size_t i = 0; i < COUNT_OF(steps); i++) {
+        const char *waiting = NULL;
+        if ((code = steps[i](&cluster, &waiting)))
+            return code;
+        if (waiting)
+            return postgres_answer(&cluster, waiting, NULL);
+    }
+    return answer_done(&cluster);
+}

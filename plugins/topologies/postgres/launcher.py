@@ -1,0 +1,183 @@
+"""Runs Patroni on a node.
+
+    launcher.py serve NAME ADDRESS   the service; it begins in the node's data directory
+    launcher.py roles                Patroni's callback: a primary gets its roles' passwords from the node's files
+"""
+import fcntl
+import http.client
+import json
+import os
+import pwd
+import shlex
+import shutil
+import signal
+import ssl
+import subprocess
+import sys
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+HERE = Path(__file__).parent
+SETTINGS = json.loads((HERE / "settings.json").read_text())
+AUTHORITY, CERTIFICATE, KEY = (str(HERE.parent / "tls" / name) for name in ("ca.crt", "node.crt", "node.key"))
+# postgres/run, where we work, by a name that is short enough for a socket.
+SOCKETS = f"/proc/{os.readlink('/proc/self')}/cwd"
+DATA = Path("../data")
+PYTHON = [sys.executable, "-I", "-S", __file__]
+
+
+class Failure(Exception):
+    pass
+
+
+def password(token: str) -> str:
+    return (HERE / f"{token}.password").read_text()
+
+
+def find_programs() -> str:
+    installed = [int(path.parts[4]) for path in Path("/usr/lib/postgresql").glob("[1-9][0-9]/bin/postgres")]
+    version = SETTINGS.get("version") or max(installed, default=0)
+    with suppress(FileNotFoundError, ValueError):
+        version = int((DATA / "PG_VERSION").read_text())
+    if version not in installed:
+        raise Failure(f"the node lacks the package postgresql{f'-{version}' if version else ''}; install it. "
+                      "Data get to another major version by `memories backup` and `memories deploy --from`")
+    return f"/usr/lib/postgresql/{version}/bin"
+
+
+def query(statements: str) -> str:
+    """It waits for no standby, which may need its password first, and is in no log."""
+    options = ("-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic "
+               "-c log_min_duration_statement=-1 -c pg_stat_statements.track=none -c default_transaction_read_only=off")
+    command = [f"{find_programs()}/psql", "-XAtq", "-vON_ERROR_STOP=1", "-vVERBOSITY=terse", "-h", SOCKETS,
+               "-p", str(SETTINGS["port"]), "postgres", "postgres"]
+    return subprocess.check_output(command, input=statements, text=True, env={"PGOPTIONS": options}).strip()
+
+
+def set_roles(*event: str) -> None:
+    """Patroni calls before a promotion has ended."""
+    if "replica" in event:
+        return
+    while query("SELECT pg_is_in_recovery()") == "t":
+        time.sleep(0.2)
+    for role, token in ("postgres", "superuser"), ("replicator", "replicator"), ("app", "app"):
+        query(f"ALTER ROLE {role} PASSWORD '{password(token)}'")
+
+
+def create_application(*_: str) -> None:
+    query(f"CREATE ROLE app LOGIN CREATEDB PASSWORD '{password('app')}';\nCREATE DATABASE app OWNER app;")
+
+
+def configure_server(address: str) -> dict[str, Any]:
+    tls = {"sslmode": "verify-ca", "sslrootcert": AUTHORITY}
+    endpoint = f"{address}:{SETTINGS['port']}"
+    return {
+        "listen": endpoint, "connect_address": endpoint,
+        "data_dir": os.path.abspath(DATA), "bin_dir": find_programs(), "pgpass": os.path.abspath("pgpass"),
+        "use_unix_socket": True, "use_unix_socket_repl": True,
+        "use_pg_rewind": True, "remove_data_directory_on_rewind_failure": True,
+        "basebackup": {"checkpoint": "fast"},
+        "authentication": {"superuser": {"username": "postgres", "password": password("superuser"), **tls},
+                           "replication": {"username": "replicator", "password": password("replicator"), **tls}},
+        "callbacks": dict.fromkeys(["on_start", "on_role_change"], shlex.join([*PYTHON, "roles"])),
+        "pg_hba": ["local all postgres peer map=node", "local replication replicator peer map=node",
+                   "hostssl replication replicator all scram-sha-256", "hostssl all all all scram-sha-256"],
+        "pg_ident": [f'node "{account}" {role}' for account in ("root", pwd.getpwuid(os.getuid()).pw_name)
+                     for role in ("postgres", "replicator")],
+        "parameters": {
+            # Commits wait for a silent standby until the primary gives it up.
+            "wal_sender_timeout": "15s", "wal_receiver_timeout": "15s", "wal_retrieve_retry_interval": "1s",
+            **SETTINGS["parameters"],
+            "unix_socket_directories": SOCKETS, "password_encryption": "scram-sha-256",
+            # PostgreSQL takes only a key that is its own.
+            "ssl": "on", "ssl_cert_file": CERTIFICATE, "ssl_key_file": os.path.abspath(shutil.copyfile(KEY, "key")),
+        },
+    }
+
+
+def configure(name: str, address: str) -> dict[str, Any]:
+    """Patroni asks only the etcd beside it, so it never waits for a dead one, and needs no list of the nodes."""
+    api = f"{address}:{SETTINGS['patroni_port']}"
+    return {
+        "scope": "postgres", "name": name,
+        "log": {"loggers": {"patroni.__main__": "WARNING"}},  # else it has a line for each second
+        "watchdog": {"mode": "off"},
+        "restapi": {"listen": api, "connect_address": api, "verify_client": "optional",
+                    "cafile": AUTHORITY, "certfile": CERTIFICATE, "keyfile": KEY},
+        "ctl": {"cacert": AUTHORITY, "certfile": CERTIFICATE, "keyfile": KEY},
+        "etcd3": {"hosts": [f"{address}:{SETTINGS['etcd_client_port']}"], "use_proxies": True, "protocol": "https",
+                  "cacert": AUTHORITY, "cert": CERTIFICATE, "key": KEY},
+        "bootstrap": {"dcs": SETTINGS["shared"], "post_bootstrap": shlex.join([*PYTHON, "create"]),
+                      "initdb": [{"encoding": "UTF8"}, {"locale": "C.UTF-8"}, "data-checksums"]},
+        "postgresql": configure_server(address),
+    }
+
+
+def await_etcd(address: str) -> None:
+    """Patroni would pause for seconds between its attempts."""
+    print("memories: waiting for a majority of etcd", flush=True)
+    context = ssl.create_default_context(cafile=AUTHORITY)
+    context.load_cert_chain(CERTIFICATE, KEY)
+    while True:
+        with suppress(OSError, http.client.HTTPException):
+            etcd = http.client.HTTPSConnection(address, SETTINGS["etcd_client_port"], timeout=5, context=context)
+            etcd.request("POST", "/v3/kv/range", '{"key": "AA=="}')
+            if etcd.getresponse().status == 200:
+                return
+        time.sleep(0.3)
+
+
+def fence() -> None:
+    """Without Patroni nothing would demote a primary. After a reboot, lock files may name any process."""
+    with suppress(OSError, ValueError):
+        pid = int((DATA / "postmaster.pid").read_text().partition("\n")[0])
+        while DATA.samefile(f"/proc/{pid}/cwd"):
+            os.kill(pid, signal.SIGQUIT)
+            os.kill(pid, signal.SIGCONT)
+            time.sleep(0.1)
+    for path in Path().glob(".s.PGSQL.*"):
+        path.unlink()
+
+
+def leave_root() -> None:
+    """In a rootless node, root is the user who has deployed it, and there are no other accounts."""
+    if Path("/proc/self/uid_map").read_text().split()[:2] == ["0", "0"]:
+        raise Failure("PostgreSQL does not run as root, and this machine lets memories give it no account; "
+                      "deploy as another user, or allow root to mount")
+    os.execvp("unshare", ["unshare", "--map-user=nobody", *PYTHON, *sys.argv[1:]])
+
+
+def serve(name: str, address: str) -> None:
+    if not os.getuid():
+        leave_root()
+    os.makedirs("postgres/run", exist_ok=True)
+    os.chdir("postgres/run")
+    lock = os.open(".", os.O_RDONLY)  # The Patroni of a killed launcher holds it while it shuts down.
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    fence()
+    for directory in ".", DATA:
+        with suppress(FileNotFoundError):
+            os.chmod(directory, 0o700)
+    Path("patroni.yml").write_text(json.dumps(configure(name, address), ensure_ascii=False))
+    await_etcd(address)
+    patroni = subprocess.Popen(["setpriv", "--pdeathsig=TERM", "patroni", "patroni.yml"], pass_fds=[lock])
+    signal.signal(signal.SIGTERM, lambda *_: patroni.terminate())
+    code = patroni.wait()
+    fence()
+    sys.exit(128 - code if code < 0 else code)
+
+
+def main(step: str, *arguments: str) -> None:
+    os.umask(0o77)
+    for name in [name for name in os.environ if name.startswith(("PG", "PATRONI"))]:
+        del os.environ[name]
+    steps: dict[str, Any] = {"serve": serve, "roles": set_roles, "create": create_application}
+    try:
+        steps[step](*arguments)
+    except (Failure, OSError, subprocess.CalledProcessError) as error:
+        sys.exit(f"memories: {error}")
+
+
+main(*sys.argv[1:])

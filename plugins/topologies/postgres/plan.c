@@ -1,0 +1,165 @@
+/* plan.c - turns a configuration into a spec: the network, and nodes that all run etcd and Patroni */
+#include "postgres.h"
+
+#define LAUNCHER "%c/postgres/launcher.py"
+/* A shutdown writes all dirty buffers. */
+#define STOP_TIMEOUT_MS 90000
+#define COMPACT_AFTER_S 3600
+
+/* launcher.py */
+extern const char postgres_launcher[];
+
+static const char *const node_names[NODES_MAX] = { "node1", "node2", "node3", "node4", "node5", "node6", "node7" };
+static const char *const tokens[] = { "superuser", "replicator", "app" };
+
+struct plan {
+    struct spec *spec;
+    json_object *config;   /* config.postgres */
+    json_object *settings; /* spec.postgres */
+    size_t count;
+};
+
+static int32_t add_network(const struct plan *plan)
+{
+    int ports[PORT_COUNT];
+    for (enum port port = 0; port < PORT_COUNT; port++)
+        ports[port] = postgres_port(plan->settings, port);
+    const int managing[] = { ports[PORT_PATRONI], ports[PORT_ETCD_CLIENT] };
+    const struct spec_opening openings[] = {
+        { "memories-members", "tcp", "network", ports, PORT_COUNT },
+        { "memories-clients", "tcp", SPEC_OPERATORS, &ports[PORT_POSTGRES], 1 },
+        { "memories-patroni", "tcp", SPEC_OPERATORS, managing, COUNT_OF(managing) },
+    };
+    plan->spec->failed |=
+        json_add(json_set_new_array(plan->spec->document, "client_ports"), json_object_new_int(ports[PORT_POSTGRES]));
+    return spec_network(plan->spec, openings, COUNT_OF(openings));
+}
+
+static void add_package(struct spec *spec, json_object *bootstrap, const char *name, const char *command)
+{
+    json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
+    spec->failed |= json_set_string(package, "name", name);
+    SPEC_ADD_WORDS(spec, json_set_new_array(package, "commands"), command);
+}
+
+/* A provider disables the units of the packages that are named, and postgresql-common has the one that starts the
+ * distribution's own cluster. */
+static void add_packages(const struct plan *plan, json_object *bootstrap)
+{
+    struct spec *spec = plan->spec;
+    int version = (int)json_get_int(plan->settings, "version", 0);
+    if (version)
+        add_package(spec, bootstrap, plugin_format(spec->call, "postgresql-%d", version),
+                    plugin_format(spec->call, "/usr/lib/postgresql/%d/bin/postgres", version));
+    else
+        add_package(spec, bootstrap, "postgresql", "pg_ctlcluster");
+    add_package(spec, bootstrap, "postgresql-common", "pg_ctlcluster");
+    add_package(spec, bootstrap, "patroni", "patroni");
+    add_package(spec, bootstrap, "python3-etcd", "patroni");
+}
+
+/* A file in which a per cent sign is no specifier. */
+static void add_text(struct spec *spec, json_object *files, const char *path, const char *text)
+{
+    struct buffer content = plugin_buffer(spec->call);
+    for (; text && *text; text++) {
+        buffer_add_bytes(&content, text, 1);
+        if (*text == '%')
+            buffer_add(&content, "%");
+    }
+    json_object *file = json_add_new_object(files);
+    spec->failed |= json_set_string(file, "path", path);
+    spec->failed |= json_set_string(file, "content", buffer_text(&content));
+}
+
+static void add_files(const struct plan *plan, json_object *bootstrap)
+{
+    struct spec *spec = plan->spec;
+    json_object *files = json_ensure_array(bootstrap, "files");
+    add_text(spec, files, LAUNCHER, postgres_launcher);
+    add_text(spec, files, "%c/postgres/settings.json", plugin_json_text(spec->call, plan->settings));
+    for (size_t i = 0; i < COUNT_OF(tokens); i++) {
+        json_object *file = json_add_new_object(files);
+        spec->failed |= json_set_string(file, "path", plugin_format(spec->call, "%%c/postgres/%s.password", tokens[i]));
+        spec->failed |= json_set_string(file, "secret", plugin_format(spec->call, "secret:token/%s", tokens[i]));
+        spec->failed |= json_set_string(file, "mode", "0600");
+        spec->failed |= json_set_string(file, "service", PATRONI_SERVICE);
+    }
+}
+
+/* PostgreSQL refuses to run as root, so it needs an account also where other services get none. */
+static void add_patroni(const struct plan *plan, json_object *bootstrap)
+{
+    struct spec *spec = plan->spec;
+    json_object *service = json_add_new_object(json_ensure_array(bootstrap, "services"));
+    spec->failed |= json_set_string(service, "name", PATRONI_SERVICE);
+    SPEC_ADD_WORDS(spec, json_set_new_array(service, "command"), "python3", "-I", "-S", LAUNCHER, "serve", "%n", "%a");
+    spec->failed |= json_set_string(service, "restart", "always");
+    spec->failed |= json_set_string(service, "user", "own");
+    spec->failed |= json_set_string(service, "default_user", "own");
+    spec->failed |= json_set_string(service, "stops_before", "etcd");
+    spec->failed |= json_set_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS);
+    spec->failed |= json_set_bool(service, "manages_children", true);
+    json_object *ports = json_ensure_array(bootstrap, "ports");
+    spec->failed |= json_add(ports, json_object_new_int(postgres_port(plan->settings, PORT_POSTGRES)));
+    spec->failed |= json_add(ports, json_object_new_int(postgres_port(plan->settings, PORT_PATRONI)));
+}
+
+static void add_node(const struct plan *plan, size_t index)
+{
+    struct spec *spec = plan->spec;
+    const struct spec_etcd etcd = {
+        .names = node_names,
+        .count = plan->count,
+        .client_port = postgres_port(plan->settings, PORT_ETCD_CLIENT),
+        .peer_port = postgres_port(plan->settings, PORT_ETCD_PEER),
+        .compact_after_s = COMPACT_AFTER_S,
+    };
+    json_object *zones = json_get_array(plan->config, "zones");
+    AUTO_JSON json_object *machine = json_object_new_object();
+    if (json_count(zones))
+        spec->failed |= json_set_string(machine, "zone", json_string_at(zones, index % json_count(zones)));
+    json_object *bootstrap = spec_add_node(spec, node_names[index], "member", machine);
+    spec_add_etcd(spec, bootstrap, &etcd, index);
+    spec_add_data(spec, "%d/postgres");
+    spec_expect_clients(spec);
+    add_packages(plan, bootstrap);
+    add_files(plan, bootstrap);
+    add_patroni(plan, bootstrap);
+}
+
+static void add_scaling(const struct plan *plan)
+{
+    struct spec *spec = plan->spec;
+    json_object *groups = json_set_new_object(json_set_new_object(spec->document, "scaling"), "groups");
+    json_object *group = json_set_new_object(groups, "member");
+    spec->failed |= json_set_string(group, "config", "postgres.nodes");
+    spec->failed |= json_set_int(group, "count", (int64_t)plan->count);
+    if (plan->count % 2 == 0)
+        spec_warn(spec, "%zu nodes survive the loss of no more than %zu do: failover needs a majority", plan->count,
+                  plan->count - 1);
+}
+
+int32_t postgres_plan(struct memories_call *call, const char *request)
+{
+    AUTO_SPEC struct spec spec;
+    int32_t code = spec_begin(&spec, call, request, "postgres");
+    if (code)
+        return code;
+    struct plan plan = { .spec = &spec, .config = json_get_object(spec.config, "postgres") };
+    plan.count = (size_t)json_get_int(plan.config, "nodes", NODES_MIN);
+    if (plan.count < NODES_MIN || plan.count > NODES_MAX)
+        return plugin_fail(call, MEMORIES_INVALID, "config.postgres.nodes", "3 or 5 are usual",
+                           "expected %d to %d nodes", NODES_MIN, NODES_MAX);
+    if ((code = postgres_plan_settings(&spec, plan.count)))
+        return code;
+    plan.settings = json_get_object(spec.document, "postgres");
+    if ((code = add_network(&plan)))
+        return code;
+    for (size_t i = 0; i < plan.count; i++)
+        add_node(&plan, i);
+    spec_add_words(&spec, json_set_new_array(spec.document, "tokens"), tokens, COUNT_OF(tokens));
+    spec_set_etcd_rollout(&spec);
+    add_scaling(&plan);
+    return spec_finish(&spec);
+}

@@ -1,0 +1,101 @@
+/*
+ * postgres.h - PostgreSQL, Patroni and etcd on each node
+ *
+ * Patroni elects the primary, fails over, and clones standbys, all without this plugin. The plugin sets it up, reads
+ * its REST API, and asks it to hand over before a node goes down.
+ *
+ * A step sets *waiting to what it waits for, and leaves it NULL when it is done.
+ */
+#ifndef POSTGRES_H
+#define POSTGRES_H
+
+#include <memories/kit/etcd.h>
+#include <memories/kit/http.h>
+#include <memories/kit/json.h>
+#include <memories/kit/text.h>
+
+#define COUNT_OF(array) (sizeof(array) / sizeof *(array))
+#define NODES_MIN 3
+#define NODES_MAX 7
+#define PATRONI_SERVICE "patroni"
+
+enum port { PORT_POSTGRES, PORT_PATRONI, PORT_ETCD_CLIENT, PORT_ETCD_PEER, PORT_COUNT };
+
+struct node {
+    const char *name;
+    const char *state;    /* of its machine */
+    const char *address;  /* as this machine reaches it; NULL if it has none */
+    bool is_wanted;       /* the spec has it */
+    json_object *patroni; /* its answer to GET /patroni; NULL without one */
+    const char *problem;  /* NULL if it is the primary, or a standby that streams from it */
+    bool is_synchronous;  /* commits wait for it, and Patroni may promote it */
+};
+
+struct postgres {
+    struct memories_call *call;
+    json_object *request;
+    json_object *settings; /* spec.postgres */
+    const char *deployment;
+    struct node *nodes;
+    size_t count;
+    /* After postgres_probe. */
+    struct plugin_etcd *etcd;
+    const struct node *primary; /* it runs, and holds the leader's lock; or NULL */
+};
+
+/* ---- The slots ---- */
+
+int32_t postgres_plan(struct memories_call *call, const char *request);
+int32_t postgres_converge(struct memories_call *call, const char *request);
+int32_t postgres_status(struct memories_call *call, const char *request);
+int32_t postgres_release(struct memories_call *call, const char *request);
+int32_t postgres_act(struct memories_call *call, const char *request);
+
+/* ---- cluster.c ---- */
+
+/* Parses a slot's request. Call postgres_close afterwards, also after a failure. */
+int32_t postgres_read(struct postgres *cluster, struct memories_call *call, const char *request);
+void postgres_close(struct postgres *cluster);
+#define AUTO_POSTGRES __attribute__((cleanup(postgres_close)))
+/* Asks etcd and Patroni on all nodes. Those that are down are no failure. */
+int32_t postgres_probe(struct postgres *cluster);
+/* A request to a node's Patroni. body: JSON, or NULL. */
+int32_t postgres_send(const struct postgres *cluster, const struct node *node, const char *method, const char *path,
+                      const char *body, const struct memories_http_response **response);
+/* The answer of a slot that is polled; it is done if `waiting` is NULL. result: borrowed, or NULL. */
+int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result);
+
+/* NULL if there is none. */
+const struct node *postgres_find(const struct postgres *cluster, const char *name);
+/* Why PostgreSQL or etcd is not healthy there; NULL if both are. */
+const char *postgres_problem(const struct postgres *cluster, const struct node *node);
+/* "node2: why", of the first such node; NULL if there is none. */
+const char *postgres_first_problem(const struct postgres *cluster);
+size_t postgres_count_synchronous(const struct postgres *cluster);
+/* How far its write-ahead log goes, in bytes; -1 if that is unknown. */
+int64_t postgres_position(const struct node *node);
+/* 0 if it is unknown. */
+int postgres_major_version(const struct node *node);
+/* "address:port" of its PostgreSQL, or NULL. */
+const char *postgres_endpoint(const struct postgres *cluster, const struct node *node);
+
+/* ---- settings.c ---- */
+
+/* settings: config.postgres or spec.postgres. */
+int postgres_port(json_object *settings, enum port port);
+int64_t postgres_synchronous_standbys(json_object *settings);
+/* Checks config.postgres, and sets spec.postgres. */
+int32_t postgres_plan_settings(struct spec *spec, size_t node_count);
+/* Refuses the request's `wanted` spec if the cluster can't get there node by node. */
+int32_t postgres_check_update(const struct postgres *cluster);
+/* A step, with a primary: brings the settings that Patroni keeps in etcd to those of the spec. */
+int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchronous_standbys, const char **waiting);
+
+/* ---- switchover.c ---- */
+
+/* The best healthy standby that is not among these names (may be NULL); NULL if there is none. */
+const struct node *postgres_choose_successor(const struct postgres *cluster, json_object *excluded);
+/* A step, with a primary, towards making this standby the primary. It always waits. */
+int32_t postgres_hand_over(const struct postgres *cluster, const struct node *successor, const char **waiting);
+
+#endif

@@ -1,0 +1,232 @@
+/*
+ * settings.c - the keys below `postgres`: their checks, and their way to Patroni
+ *
+ * spec.postgres has the ports, `version`, `parameters` for each node's own file, and `shared`: what all nodes must
+ * agree on, and Patroni therefore takes from etcd alone (its "dynamic configuration").
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "postgres.h"
+
+/* The leader's lock lasts for TTL_S, the least that today's Patroni accepts. A primary that can't renew it steps down
+ * in time if LOOP_WAIT_S + 2 * RETRY_TIMEOUT_S <= TTL_S. */
+#define TTL_S 20
+#define LOOP_WAIT_S 1
+#define RETRY_TIMEOUT_S 9
+/* A primary that has crashed may recover for so long before a standby takes over. */
+#define START_TIMEOUT_S 10
+
+static const struct {
+    const char *key;
+    int standard;
+} ports[PORT_COUNT] = {
+    [PORT_POSTGRES] = { "port", 5432 },
+    [PORT_PATRONI] = { "patroni_port", 8008 },
+    [PORT_ETCD_CLIENT] = { "etcd_client_port", 2379 },
+    [PORT_ETCD_PEER] = { "etcd_peer_port", 2380 },
+};
+
+/* Patroni silently ignores these in a node's file, and numbers below `least`. */
+static const struct shared_parameter {
+    const char *name;
+    int least;
+} shared_parameters[] = {
+    { "max_connections", 25 },
+    { "max_locks_per_transaction", 32 },
+    { "max_prepared_transactions", 0 },
+    { "max_replication_slots", NODES_MAX },
+    { "max_wal_senders", NODES_MAX },
+    { "max_worker_processes", 2 },
+    { "track_commit_timestamp", 0 },
+    { "wal_keep_size", 0 },
+    { "wal_level", 0 },
+};
+
+static const char *const reserved_parameters[] = {
+    "cluster_name",
+    "config_file",
+    "data_directory",
+    "fsync",
+    "full_page_writes",
+    "hba_file",
+    "hot_standby",
+    "ident_file",
+    "listen_addresses",
+    "password_encryption",
+    "port",
+    "primary_conninfo",
+    "primary_slot_name",
+    "ssl",
+    "ssl_cert_file",
+    "ssl_key_file",
+    "synchronous_commit",
+    "synchronous_standby_names",
+    "unix_socket_directories",
+    "wal_log_hints",
+};
+
+int postgres_port(json_object *settings, enum port port)
+{
+    return (int)json_get_int(settings, ports[port].key, ports[port].standard);
+}
+
+int64_t postgres_synchronous_standbys(json_object *settings)
+{
+    return json_get_int(settings, "synchronous_standbys", 1);
+}
+
+/* ---- Planning ---- */
+
+static int32_t plan_ports(struct spec *spec, json_object *config, json_object *settings)
+{
+    for (enum port port = 0; port < PORT_COUNT; port++) {
+        int number = postgres_port(config, port);
+        for (enum port other = 0; other < port; other++)
+            if (postgres_port(config, other) == number)
+                return plugin_fail(spec->call, MEMORIES_INVALID, "config.postgres",
+                                   "choose another port for one of them", "%s and %s are both %d", ports[other].key,
+                                   ports[port].key, number);
+        spec->failed |= json_set_int(settings, ports[port].key, number);
+    }
+    return MEMORIES_OK;
+}
+
+static const struct shared_parameter *find_shared(const char *name)
+{
+    for (size_t i = 0; i < COUNT_OF(shared_parameters); i++)
+        if (text_equals(shared_parameters[i].name, name))
+            return &shared_parameters[i];
+    return NULL;
+}
+
+static int32_t check_parameter(struct memories_call *call, json_object *parameters, const char *name)
+{
+    const char *where = plugin_format(call, "config.postgres.parameters.%s", name);
+    const char *value = json_get_string(parameters, name);
+    const struct shared_parameter *shared = find_shared(name);
+    if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_.")])
+        return plugin_fail(call, MEMORIES_INVALID, where, "write it in lower case, like work_mem",
+                           "\"%s\" is not a parameter's name", name);
+    for (size_t i = 0; i < COUNT_OF(reserved_parameters); i++)
+        if (text_equals(reserved_parameters[i], name))
+            return plugin_fail(call, MEMORIES_INVALID, where, "leave it out",
+                               "%s can't be set: access, replication or durability depend on it", name);
+    if (value && strpbrk(value, "\r\n"))
+        return plugin_fail(call, MEMORIES_INVALID, where, "write it in one line", "the value has a line break");
+    if (shared && shared->least && json_get_int(parameters, name, 0) < shared->least)
+        return plugin_fail(call, MEMORIES_INVALID, where, "raise it, or leave it out",
+                           "expected a number of at least %d", shared->least);
+    return MEMORIES_OK;
+}
+
+/* Returns its parameters. */
+static json_object *plan_shared(struct spec *spec, json_object *settings)
+{
+    json_object *shared = json_set_new_object(settings, "shared");
+    spec->failed |= json_set_int(shared, "ttl", TTL_S);
+    spec->failed |= json_set_int(shared, "loop_wait", LOOP_WAIT_S);
+    spec->failed |= json_set_int(shared, "retry_timeout", RETRY_TIMEOUT_S);
+    spec->failed |= json_set_int(shared, "primary_start_timeout", START_TIMEOUT_S);
+    spec->failed |= json_set_bool(shared, "synchronous_mode", true);
+    spec->failed |= json_set_bool(shared, "synchronous_mode_strict", true);
+    spec->failed |= json_set_int(shared, "synchronous_node_count", postgres_synchronous_standbys(settings));
+    /* A synchronous standby has all that was acknowledged, however far a bulk load has taken the primary ahead. */
+    spec->failed |= json_set_int(shared, "maximum_lag_on_failover", INT64_C(1) << 50);
+    json_object *parameters = json_set_new_object(json_set_new_object(shared, "postgresql"), "parameters");
+    /* Patroni drops the slot of a standby that is down. */
+    spec->failed |= json_set_string(parameters, "wal_keep_size", "1GB");
+    return parameters;
+}
+
+static int32_t plan_parameters(struct spec *spec, json_object *parameters, json_object *settings)
+{
+    json_object *own = json_set_new_object(settings, "parameters");
+    json_object *shared = plan_shared(spec, settings);
+    if (!parameters)
+        return MEMORIES_OK;
+    json_object_object_foreach(parameters, name, value) {
+        int32_t code = check_parameter(spec->call, parameters, name);
+        if (code)
+            return code;
+        spec->failed |= json_set(find_shared(name) ? shared : own, name, json_ref(value));
+    }
+    return MEMORIES_OK;
+}
+
+int32_t postgres_plan_settings(struct spec *spec, size_t node_count)
+{
+    json_object *config = json_get_object(spec->config, "postgres");
+    json_object *settings = json_set_new_object(spec->document, "postgres");
+    int64_t synchronous = postgres_synchronous_standbys(config);
+    if (synchronous >= (int64_t)node_count)
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.postgres.synchronous_standbys",
+                           "lower it, or raise postgres.nodes", "%zu nodes have %zu standbys, not %" PRId64, node_count,
+                           node_count - 1, synchronous);
+    spec->failed |= json_set_int(settings, "synchronous_standbys", synchronous);
+    spec->failed |= json_take_members(settings, config, (const char *const[]){ "version", NULL });
+    int32_t code = plan_ports(spec, config, settings);
+    return code ? code : plan_parameters(spec, json_get_object(config, "parameters"), settings);
+}
+
+/* ---- Changing ---- */
+
+static int32_t refuse_change(const struct postgres *cluster, const char *key, const char *why)
+{
+    struct memories_call *call = cluster->call;
+    const char *hint = plugin_format(
+        call,
+        "move the data to a new deployment: `memories backup %s FILE`, then `memories deploy NEW.yaml --from FILE`",
+        cluster->deployment);
+    if (!why)
+        return plugin_no_memory(call);
+    return plugin_fail(call, MEMORIES_INVALID, plugin_format(call, "config.postgres.%s", key), hint, "%s", why);
+}
+
+static int32_t check_version(const struct postgres *cluster, int wanted)
+{
+    int present = (int)json_get_int(cluster->settings, "version", 0);
+    for (size_t i = 0; i < cluster->count; i++)
+        if (postgres_major_version(&cluster->nodes[i]))
+            present = postgres_major_version(&cluster->nodes[i]);
+    if (!wanted || wanted == present)
+        return MEMORIES_OK;
+    if (!present)
+        return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.postgres.version", "start the deployment first",
+                           "no node tells whether the data are those of PostgreSQL %d", wanted);
+    return refuse_change(cluster, "version",
+                         plugin_format(cluster->call,
+                                       "PostgreSQL %d can neither read nor replicate the data of PostgreSQL %d", wanted,
+                                       present));
+}
+
+int32_t postgres_check_update(const struct postgres *cluster)
+{
+    json_object *wanted = json_get_object(json_get_object(cluster->request, "wanted"), "postgres");
+    if (!json_get(cluster->request, "proven"))
+        return MEMORIES_OK;
+    for (enum port port = 0; port < PORT_COUNT; port++)
+        if (postgres_port(wanted, port) != postgres_port(cluster->settings, port))
+            return refuse_change(cluster, ports[port].key, "a cluster's ports can't change");
+    return check_version(cluster, (int)json_get_int(wanted, "version", 0));
+}
+
+int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchronous_standbys, const char **waiting)
+{
+    struct memories_call *call = cluster->call;
+    AUTO_JSON json_object *wanted = json_copy(json_get_object(cluster->settings, "shared"));
+    if (json_set_int(wanted, "synchronous_node_count", synchronous_standbys))
+        return plugin_no_memory(call);
+    const struct memories_http_response *response;
+    int32_t code = postgres_send(cluster, cluster->primary, "GET", "/config", NULL, &response);
+    if (code)
+        return code;
+    AUTO_JSON json_object *present = response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    if (json_equal(present, wanted))
+        return MEMORIES_OK;
+    if ((code = postgres_send(cluster, cluster->primary, "PUT", "/config", plugin_json_text(call, wanted), &response)))
+        return code;
+    *waiting = response->status == 200 ? "Patroni takes its new settings"
+                                       : plugin_format(call, "Patroni's settings: %s", http_problem(call, response));
+    return MEMORIES_OK;
+}

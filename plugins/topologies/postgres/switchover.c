@@ -1,0 +1,157 @@
+/* switchover.c - makes a standby the primary, without the loss of a commit */
+#include <memories/kit/base64.h>
+#include <string.h>
+
+#include "postgres.h"
+
+/* In etcd: the token of the last action, a space, and its successor. So a resumed action does not switch once more. */
+#define CHOICE_KEY "/memories/switchover"
+#define STEP_TIMEOUT_MS 120000
+
+static bool is_better(const struct node *node, const struct node *other)
+{
+    return !other || (node->is_synchronous && !other->is_synchronous);
+}
+
+const struct node *postgres_choose_successor(const struct postgres *cluster, json_object *excluded)
+{
+    const struct node *best = NULL;
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct node *node = &cluster->nodes[i];
+        if (node != cluster->primary && !postgres_problem(cluster, node) && !json_has_string(excluded, node->name) &&
+            is_better(node, best))
+            best = node;
+    }
+    return best;
+}
+
+/* Patroni promotes only a synchronous standby, and can't be told which one to make so. So all become synchronous for
+ * the moment. The request names the present primary, and is therefore safe to repeat. */
+int32_t postgres_hand_over(const struct postgres *cluster, const struct node *successor, const char **waiting)
+{
+    struct memories_call *call = cluster->call;
+    if (!successor->is_synchronous) {
+        *waiting = plugin_format(call, "%s becomes a synchronous standby", successor->name);
+        return postgres_share_settings(cluster, (int64_t)cluster->count - 1, waiting);
+    }
+    const char *primary = cluster->primary->name;
+    const char *body = plugin_format(call, "{\"leader\":\"%s\",\"candidate\":\"%s\"}", primary, successor->name);
+    const struct memories_http_response *response;
+    int32_t code = postgres_send(cluster, cluster->primary, "POST", "/switchover", body, &response);
+    if (code)
+        return code;
+    /* Patroni answers when all is over, often after the request's time limit. */
+    if (response->status >= 400)
+        *waiting = plugin_format(call, "%s does not hand over: %s", primary, http_problem(call, response));
+    else
+        *waiting = plugin_format(call, "%s hands over to %s", primary, successor->name);
+    return MEMORIES_OK;
+}
+
+/* ---- The action ---- */
+
+/* After a failed allocation nothing is sent any more. */
+static const char *encode(struct memories_call *call, const char *text)
+{
+    const char *encoded = text ? plugin_base64(call, text, strlen(text), 0) : NULL;
+    return encoded ? encoded : "";
+}
+
+static int32_t ask_etcd(const struct postgres *cluster, const char *path, const char *body,
+                        const struct memories_http_response **response)
+{
+    int32_t code = plugin_etcd_post(cluster->etcd, path, body, response);
+    if (code || (*response)->status == 200)
+        return code;
+    return plugin_fail(cluster->call, MEMORIES_TRANSIENT, NULL, NULL, "etcd: %s",
+                       http_problem(cluster->call, *response));
+}
+
+/* *successor is NULL if this action has not chosen one yet. */
+static int32_t recall_choice(const struct postgres *cluster, const char *token, const struct node **successor)
+{
+    struct memories_call *call = cluster->call;
+    const struct memories_http_response *response;
+    int32_t code =
+        ask_etcd(cluster, "/v3/kv/range", plugin_format(call, "{\"key\":\"%s\"}", encode(call, CHOICE_KEY)), &response);
+    if (code)
+        return code;
+    AUTO_JSON json_object *answer = json_tokener_parse(response->body);
+    const char *value = json_get_string(json_at(json_get_array(answer, "kvs"), 0), "value");
+    size_t length;
+    const char *choice = value ? (const char *)plugin_base64_decode(call, value, strlen(value), 0, &length) : NULL;
+    const char *rest = choice ? text_after(choice, token) : NULL;
+    *successor = rest ? postgres_find(cluster, text_after(rest, " ")) : NULL;
+    return MEMORIES_OK;
+}
+
+static int32_t refuse(const struct postgres *cluster, const char *what, const char *why)
+{
+    const char *hint = plugin_format(cluster->call, "see the nodes with: memories status %s", cluster->deployment);
+    return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint, "%s %s", what, why);
+}
+
+static int32_t begin(const struct postgres *cluster, const char *token)
+{
+    struct memories_call *call = cluster->call;
+    const char *name = json_get_string(json_get_object(cluster->request, "arguments"), "to");
+    const struct node *successor = name ? postgres_find(cluster, name) : postgres_choose_successor(cluster, NULL);
+    if (name && !successor)
+        return plugin_fail(call, MEMORIES_INVALID, "to", "name a standby, or leave it out",
+                           "\"%s\" is not a node of %s", name, cluster->deployment);
+    if (!cluster->primary)
+        return refuse(cluster, cluster->deployment, "has no primary");
+    if (!successor)
+        return refuse(cluster, cluster->deployment, "has no healthy standby");
+    if (postgres_problem(cluster, successor))
+        return refuse(cluster, successor->name, "is not healthy");
+    const char *value = encode(call, plugin_format(call, "%s %s", token, successor->name));
+    const char *body = plugin_format(call, "{\"key\":\"%s\",\"value\":\"%s\"}", encode(call, CHOICE_KEY), value);
+    const struct memories_http_response *response;
+    int32_t code = ask_etcd(cluster, "/v3/kv/put", body, &response);
+    return code ? code
+                : postgres_answer(cluster, plugin_format(call, "%s is to be the primary", successor->name), NULL);
+}
+
+static int32_t take_step(const struct postgres *cluster, const struct node *successor, const char **waiting)
+{
+    if (!cluster->primary) {
+        *waiting = "waiting for a primary";
+        return MEMORIES_OK;
+    }
+    if (cluster->primary != successor && !successor->problem)
+        return postgres_hand_over(cluster, successor, waiting);
+    if (successor->problem)
+        *waiting = plugin_format(cluster->call, "%s: %s", successor->name, successor->problem);
+    else if (!postgres_count_synchronous(cluster))
+        *waiting = "waiting for a synchronous standby";
+    return postgres_share_settings(cluster, postgres_synchronous_standbys(cluster->settings), waiting);
+}
+
+int32_t postgres_act(struct memories_call *call, const char *request)
+{
+    AUTO_POSTGRES struct postgres cluster;
+    int32_t code = postgres_read(&cluster, call, request);
+    if (code)
+        return code;
+    const char *token = json_get_string(cluster.request, "token");
+    const char *waiting = NULL, *before = json_get_string(cluster.request, "waiting_for");
+    if (!token || !json_says(cluster.request, "action", "switchover"))
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request is not one for a switchover");
+    if (before && json_get_int(cluster.request, "waiting_ms", 0) > STEP_TIMEOUT_MS)
+        return refuse(&cluster, "the switchover has not ended:", before);
+    if ((code = postgres_probe(&cluster)))
+        return code;
+    if (!before && !plugin_etcd_has_quorum(cluster.etcd))
+        return refuse(&cluster, cluster.deployment, "has no majority of its nodes");
+    const struct node *successor = NULL;
+    if ((code = recall_choice(&cluster, token, &successor)))
+        return code;
+    if (!successor)
+        return begin(&cluster, token);
+    if ((code = take_step(&cluster, successor, &waiting)))
+        return code;
+    AUTO_JSON json_object *result = json_object_new_object();
+    return json_set_string(result, "primary", successor->name) ? plugin_no_memory(call)
+                                                               : postgres_answer(&cluster, waiting, result);
+}

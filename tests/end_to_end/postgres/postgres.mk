@@ -1,0 +1,2 @@
+# The topology postgres, with real PostgreSQL, Patroni and etcd.
+EXTRA_DIST += %D%/writers.py
