@@ -17,7 +17,8 @@ lint_packages='clang-format shellcheck shfmt flake8 mypy'
 quick_packages='check g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml'
 ci_packages='clang abigail-tools doxygen xz-utils systemd-container debootstrap chromium chromium-driver chromium-headless-shell
     golang-go wrk postgresql redis-server gdal-bin python3-owslib python3-gdal python3-numpy rclone openssh-client python3-pip
-    python3-wheel zsh fish debhelper pebble libnss3-tools python3-django python3-gunicorn python3-psycopg2 python3-venv'
+    python3-wheel zsh fish debhelper pebble libnss3-tools python3-django python3-gunicorn python3-psycopg2 python3-venv
+    patroni python3-etcd'
 all_packages='python3-azure python3-botocore awscli qemu-user'
 
 usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M]]"; }
@@ -98,7 +99,7 @@ begin_side_work() {
     esac
     [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
     beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
-        --package sudo --package nftables
+        --package sudo --package nftables --package postgresql --package patroni --package python3-etcd
     rooting=$!
 }
 

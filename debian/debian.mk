@@ -25,6 +25,7 @@ EXTRA_DIST += %D%/memories-server.postinst
 EXTRA_DIST += %D%/memories-server.postrm
 EXTRA_DIST += %D%/memories-server.triggers
 EXTRA_DIST += %D%/memories-topology-consensus.install
+EXTRA_DIST += %D%/memories-topology-postgres.install
 EXTRA_DIST += %D%/memories-topology-standalone.install
 EXTRA_DIST += %D%/memories-topology-swarmed.install
 EXTRA_DIST += %D%/memories-worker.dirs

@@ -105,6 +105,7 @@ dist_python_package_DATA = \
 	sdk/python/memories/deployments/caretaker.py \
 	sdk/python/memories/deployments/manager.py \
 	sdk/python/memories/deployments/py.typed \
+	sdk/python/memories/deployments/postgres.py \
 	sdk/python/memories/deployments/standalone.py \
 	sdk/python/memories/deployments/swarmed.py
 EXTRA_DIST += sdk/python/README.md sdk/python/pyproject.toml

@@ -11,7 +11,7 @@ for variable in plugindir abi_major abi_minor; do
     [ -n "$value" ] || fail "memories-core.pc has no $variable"
 done
 plugindir=$(pkg-config --variable=plugindir memories-core)
-for plugin in provider-local topology-standalone topology-consensus topology-swarmed; do
+for plugin in provider-local topology-standalone topology-consensus topology-postgres topology-swarmed; do
     [ -f "$plugindir/$plugin.so" ] || fail "$plugindir/$plugin.so is not installed"
 done
 [ -x "$pkglibexecdir/memories-plugin-host" ] || fail "$pkglibexecdir/memories-plugin-host is not installed"

@@ -1,4 +1,4 @@
-"""Deploy services in one of three topologies on any of four providers, and manage them afterwards.
+"""Deploy services in one of four topologies on any of four providers, and manage them afterwards.
 
 This package does what libmemories-core does, which has to be installed.
 """
@@ -9,6 +9,7 @@ from .consensus import ConsensusDeployment
 from .deployment import Deployment
 from .errors import Busy, Cancelled, Invalid, LibraryNotFound, MemoriesError, NotFound, TimedOut, Unsupported
 from .manager import DeploymentManager
+from .postgres import PostgresDeployment
 from .standalone import StandaloneDeployment
 from .swarmed import SwarmedDeployment
 
@@ -25,6 +26,7 @@ __all__ = [
     "LibraryNotFound",
     "MemoriesError",
     "NotFound",
+    "PostgresDeployment",
     "StandaloneDeployment",
     "SwarmedDeployment",
     "TimedOut",

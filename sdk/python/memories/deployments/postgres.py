@@ -1,0 +1,9 @@
+"""Topology postgres."""
+
+from .deployment import Deployment
+
+
+class PostgresDeployment(Deployment):
+    """PostgreSQL with automatic failover (Patroni)."""
+
+    topology = "postgres"
