@@ -52,6 +52,22 @@ for compiler in g++ clang++; do
     plain provider-cloudlet $compiler "-x c++ -std=gnu++20 -Wno-missing-field-initializers"
 done
 
+# The topology postgres needs nothing of the tree but its own folder.
+mkdir -m 700 postgres
+cp "$srcdir"/plugins/topologies/postgres/*.[ch] postgres
+rm -f postgres/*.*.c # what a build in the tree has generated
+# embed DECLARATOR FILE
+embed() { sed -e 's/[\\"]/\\&/g; s/.*/"&\\n"/' -e "1i const char $1 =" -e '$a ;' "$srcdir/plugins/topologies/postgres/$2"; }
+{
+    embed '*const postgres_description' postgres.json
+    embed 'postgres_launcher[]' launcher.py
+    embed 'postgres_data_script[]' data.sh
+} >postgres/texts.c
+# shellcheck disable=SC2046 # words on purpose
+${CC:-cc} -std=gnu17 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared -Wl,-z,defs postgres/*.c \
+    $(pkg-config --cflags --libs memories-kit) -o postgres/topology-postgres.so
+quietly memories-plugin check postgres/topology-postgres.so
+
 # Consensus on machines in memory. A path without memories' own plugins is told with them.
 cloudlet=$(dirname "$(find "$work" -name provider-cloudlet.so -path '*plain*' | sed -n 1p)")
 MEMORIES_PLUGIN_PATH=$cloudlet memories plan "$srcdir/examples/consensus.yaml" --provider cloudlet 2>"$work/out" || true

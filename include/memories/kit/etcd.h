@@ -19,6 +19,8 @@ extern "C" {
 #define SPEC_ETCD_AUTHORITY "%c/tls/ca.crt"
 #define SPEC_ETCD_CERTIFICATE "%c/tls/node.crt"
 #define SPEC_ETCD_KEY "%c/tls/node.key"
+/* A member without data starts only if %d/etcd has this directory, which that start uses up. */
+#define SPEC_ETCD_PERMIT "member/wal/first-start"
 
 /* The same for all members. */
 struct spec_etcd {

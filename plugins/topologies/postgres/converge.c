@@ -1,5 +1,5 @@
 /* converge.c - waits until the cluster takes writes, and would survive the loss of any node */
-#include "postgres.h"
+#include "data.h"
 
 static int32_t gather_etcd(const struct postgres *cluster, const char **waiting)
 {
@@ -54,10 +54,18 @@ static int32_t answer_done(const struct postgres *cluster)
     return failed ? plugin_no_memory(cluster->call) : postgres_answer(cluster, NULL, result);
 }
 
+/* The core learns of the loss from the status, and tells the way back. */
+static int32_t answer_lost(const struct postgres *cluster)
+{
+    return plugin_host->result(cluster->call, "{\"done\": true, \"result\": {}, \"degraded\": true, "
+                                              "\"degraded_reason\": \"too many nodes have lost their data\"}");
+}
+
 int32_t postgres_converge(struct memories_call *call, const char *request)
 {
     static int32_t (*const steps[])(const struct postgres *, const char **) = {
         gather_etcd,
+        postgres_begin_again,
         await_primary,
         await_standbys,
         finish_restarts,
@@ -70,12 +78,14 @@ int32_t postgres_converge(struct memories_call *call, const char *request)
         code = postgres_check_update(&cluster);
         return code ? code : postgres_answer(&cluster, NULL, NULL);
     }
+    if (postgres_lacks_data(&cluster))
+        return answer_lost(&cluster);
     for (size_t i = 0; i < COUNT_OF(steps); i++) {
         const char *waiting = NULL;
         if ((code = steps[i](&cluster, &waiting)))
             return code;
         if (waiting)
-            return postgres_answer(&cluster, waiting, NULL);
+            return postgres_await_data(&cluster, waiting);
     }
     return answer_done(&cluster);
 }

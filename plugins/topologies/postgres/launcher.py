@@ -4,6 +4,7 @@
     launcher.py roles                Patroni's callback: a primary gets its roles' passwords from the node's files
 """
 import fcntl
+import gzip
 import http.client
 import json
 import os
@@ -17,7 +18,7 @@ import sys
 import time
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, Iterator
 
 HERE = Path(__file__).parent
 SETTINGS = json.loads((HERE / "settings.json").read_text())
@@ -25,6 +26,7 @@ AUTHORITY, CERTIFICATE, KEY = (str(HERE.parent / "tls" / name) for name in ("ca.
 # postgres/run, where we work, by a name that is short enough for a socket.
 SOCKETS = f"/proc/{os.readlink('/proc/self')}/cwd"
 DATA = Path("../data")
+SEED, UNFINISHED, REFUSAL = Path("../seed"), Path("../new"), Path("../refusal")
 PYTHON = [sys.executable, "-I", "-S", __file__]
 
 
@@ -47,13 +49,21 @@ def find_programs() -> str:
     return f"/usr/lib/postgresql/{version}/bin"
 
 
-def query(statements: str) -> str:
+def psql(**streams: Any) -> Any:
     """It waits for no standby, which may need its password first, and is in no log."""
     options = ("-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic "
                "-c log_min_duration_statement=-1 -c pg_stat_statements.track=none -c default_transaction_read_only=off")
     command = [f"{find_programs()}/psql", "-XAtq", "-vON_ERROR_STOP=1", "-vVERBOSITY=terse", "-h", SOCKETS,
                "-p", str(SETTINGS["port"]), "postgres", "postgres"]
-    return subprocess.check_output(command, input=statements, text=True, env={"PGOPTIONS": options}).strip()
+    return subprocess.Popen(command, stdin=subprocess.PIPE, env={"PGOPTIONS": options}, **streams)
+
+
+def query(statements: str) -> str:
+    client = psql(stdout=subprocess.PIPE, text=True)
+    output: str = client.communicate(statements)[0]
+    if client.returncode:
+        raise Failure("a query has failed; the lines above say why")
+    return output.strip()
 
 
 def set_roles(*event: str) -> None:
@@ -66,8 +76,60 @@ def set_roles(*event: str) -> None:
         query(f"ALTER ROLE {role} PASSWORD '{password(token)}'")
 
 
-def create_application(*_: str) -> None:
-    query(f"CREATE ROLE app LOGIN CREATEDB PASSWORD '{password('app')}';\nCREATE DATABASE app OWNER app;")
+def read_seed() -> Iterator[bytes]:
+    """A dump would create the superuser again, and does not tell who owns an extension, which no ALTER changes."""
+    if not SEED.stat().st_size:
+        yield b"CREATE ROLE replicator LOGIN REPLICATION; CREATE ROLE app LOGIN CREATEDB; CREATE DATABASE app OWNER app"
+        return
+    with gzip.open(SEED) as file:
+        yield from iter(lambda: file.readline() or b"CREATE ROLE postgres;\n", b"CREATE ROLE postgres;\n")
+        yield from iter(lambda: file.read(1 << 18), b"")
+    yield b"""\\connect app
+        SET search_path = pg_catalog;
+        UPDATE pg_extension SET extowner = 'app'::regrole WHERE extname <> 'plpgsql'
+            AND extname IN (SELECT name FROM pg_available_extension_versions WHERE installed AND trusted);
+        ANALYZE"""
+
+
+def load_seed() -> None:
+    with open("load.log", "w") as log, psql(stdout=subprocess.DEVNULL, stderr=log) as client:
+        with suppress(BrokenPipeError), client.stdin:
+            client.stdin.writelines(read_seed())
+    if client.returncode:
+        os.rename("load.log", REFUSAL)
+        raise Failure(f"the data can't be loaded: {REFUSAL.read_text(errors='replace')[-1000:]}")
+
+
+def create_data() -> None:
+    """They get their name when they are complete and durable. Until then the work can begin again."""
+    programs = find_programs()
+    initdb = [f"{programs}/initdb", str(UNFINISHED)]
+    shutil.rmtree(UNFINISHED, ignore_errors=True)
+    subprocess.check_output([*initdb, "-Upostgres", "-Atrust", "-EUTF8", "--locale=C.UTF-8", "--data-checksums", "-N"])
+    port = f"--port={SETTINGS['port']}"
+    libraries = SETTINGS["parameters"].get("shared_preload_libraries", "")
+    with subprocess.Popen(["setpriv", "--pdeathsig=QUIT", f"{programs}/postgres", f"-D{UNFINISHED}", "-h", "", port,
+                           "-k", SOCKETS, "--fsync=off", f"--shared_preload_libraries={libraries}"]) as server:
+        try:
+            while server.poll() is None and subprocess.call([f"{programs}/pg_isready", "-qh", SOCKETS, port,
+                                                             "-Upostgres"]):
+                time.sleep(0.1)
+            load_seed()
+            set_roles()
+        finally:
+            server.send_signal(signal.SIGINT)
+    subprocess.check_output([*initdb, "--sync-only"])
+    UNFINISHED.rename(DATA)
+
+
+def use_seed() -> None:
+    """Data begin in no other way, so a node that has lost them begins no new ones."""
+    if SEED.exists():
+        if not (DATA / "PG_VERSION").exists():
+            create_data()
+        subprocess.check_call(["sync", ".."])
+        REFUSAL.unlink(missing_ok=True)
+        SEED.unlink()
 
 
 def configure_server(address: str) -> dict[str, Any]:
@@ -109,8 +171,9 @@ def configure(name: str, address: str) -> dict[str, Any]:
         "ctl": {"cacert": AUTHORITY, "certfile": CERTIFICATE, "keyfile": KEY},
         "etcd3": {"hosts": [f"{address}:{SETTINGS['etcd_client_port']}"], "use_proxies": True, "protocol": "https",
                   "cacert": AUTHORITY, "cert": CERTIFICATE, "key": KEY},
-        "bootstrap": {"dcs": SETTINGS["shared"], "post_bootstrap": shlex.join([*PYTHON, "create"]),
-                      "initdb": [{"encoding": "UTF8"}, {"locale": "C.UTF-8"}, "data-checksums"]},
+        # Without this section Patroni waits for a primary to clone. It must not run initdb if the data vanish later.
+        **({"bootstrap": {"dcs": SETTINGS["shared"], "method": "never", "never": {"command": "false"}}}
+           if (DATA / "PG_VERSION").exists() else {}),
         "postgresql": configure_server(address),
     }
 
@@ -160,9 +223,11 @@ def serve(name: str, address: str) -> None:
     for directory in ".", DATA:
         with suppress(FileNotFoundError):
             os.chmod(directory, 0o700)
+    use_seed()
     Path("patroni.yml").write_text(json.dumps(configure(name, address), ensure_ascii=False))
     await_etcd(address)
     patroni = subprocess.Popen(["setpriv", "--pdeathsig=TERM", "patroni", "patroni.yml"], pass_fds=[lock])
+    Path("patroni.pid").write_text(str(patroni.pid))
     signal.signal(signal.SIGTERM, lambda *_: patroni.terminate())
     code = patroni.wait()
     fence()
@@ -173,7 +238,7 @@ def main(step: str, *arguments: str) -> None:
     os.umask(0o77)
     for name in [name for name in os.environ if name.startswith(("PG", "PATRONI"))]:
         del os.environ[name]
-    steps: dict[str, Any] = {"serve": serve, "roles": set_roles, "create": create_application}
+    steps: dict[str, Any] = {"serve": serve, "roles": set_roles}
     try:
         steps[step](*arguments)
     except (Failure, OSError, subprocess.CalledProcessError) as error:

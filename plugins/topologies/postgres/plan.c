@@ -1,5 +1,5 @@
 /* plan.c - turns a configuration into a spec: the network, and nodes that all run etcd and Patroni */
-#include "postgres.h"
+#include "data.h"
 
 #define LAUNCHER "%c/postgres/launcher.py"
 /* A shutdown writes all dirty buffers. */
@@ -122,6 +122,7 @@ static void add_node(const struct plan *plan, size_t index)
     json_object *bootstrap = spec_add_node(spec, node_names[index], "member", machine);
     spec_add_etcd(spec, bootstrap, &etcd, index);
     spec_add_data(spec, "%d/postgres");
+    postgres_plan_data(spec, bootstrap, node_names[index], index == 0);
     spec_expect_clients(spec);
     add_packages(plan, bootstrap);
     add_files(plan, bootstrap);

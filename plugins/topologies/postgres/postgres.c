@@ -1,5 +1,5 @@
 /* postgres.c - the entry points of the postgres topology */
-#include "postgres.h"
+#include "data.h"
 
 #include <memories/version.h>
 
@@ -19,6 +19,8 @@ static const struct memories_topology_ops postgres_ops = {
     .converge = postgres_converge,
     .status = postgres_status,
     .release = postgres_release,
+    .backup = postgres_backup,
+    .restore = postgres_restore,
     .act = postgres_act,
 };
 

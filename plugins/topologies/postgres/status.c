@@ -1,7 +1,7 @@
 /* status.c - the nodes' roles and lag, whether commits succeed, and how clients connect */
 #include <inttypes.h>
 
-#include "postgres.h"
+#include "data.h"
 
 static const char *role_of(const struct postgres *cluster, const struct node *node)
 {
@@ -148,6 +148,7 @@ int32_t postgres_status(struct memories_call *call, const char *request)
     json_object *members = json_set_new_array(document, "members");
     for (size_t i = 0; i < cluster.count; i++)
         failed |= add_member(&cluster, &cluster.nodes[i], members);
+    failed |= postgres_tell_data(&cluster, document);
     failed |= add_environment(&cluster, document);
     if ((code = plugin_etcd_report(cluster.etcd, members)))
         return code;

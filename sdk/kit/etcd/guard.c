@@ -7,21 +7,21 @@
  */
 #include "sdk/kit/etcd/guard.h"
 
-#include "common/base/json.h"
+#include <memories/kit/etcd.h>
 
-#define PERMIT "member/wal/first-start"
+#include "common/base/json.h"
 
 /* Never change this text: a command that differs runs again. For the same reason its paths are relative to %d, whose
  * own path may depend on the service's account. Root runs it, and follows no link that this account may have laid. */
 static const char permit_script[] = "[ -e etcd ] || [ -L etcd ] || { umask 077 && rm -rf etcd.new && "
-                                    "mkdir -p etcd.new/" PERMIT " && mv -T etcd.new etcd; }";
+                                    "mkdir -p etcd.new/" SPEC_ETCD_PERMIT " && mv -T etcd.new etcd; }";
 
 /* What can't be read may be there, and is not reported as lost. */
 static const char check_script[] =
     "data=$1; shift; "
     "for log in \"$data\"/member/wal/*.wal; do :; done; "
     "if [ -s \"$log\" ]; then [ -s \"$data/member/snap/db\" ]; "
-    "else [ -d \"$data/" PERMIT "\" ] || [ -d \"$data/member/wal.tmp\" ]; fi && exec \"$@\"; "
+    "else [ -d \"$data/" SPEC_ETCD_PERMIT "\" ] || [ -d \"$data/member/wal.tmp\" ]; fi && exec \"$@\"; "
     "[ ! -e \"$data\" ] || ls -R \"$data/\" >/dev/null || exit 74; "
     "echo \"etcd is not started: this member has had data, and its log or database in $data is gone\" >&2; "
     "exit 66";
