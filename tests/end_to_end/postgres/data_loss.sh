@@ -7,10 +7,8 @@ deploy_here
 back_up_green
 
 echo "one copy is left, on a node whose PostgreSQL can't start without etcd"
-survivor=$(told .leader)
-# shellcheck disable=SC2046 # a word for each
-empty 'etcd postgres' $(told '[.members[].name] - [.leader] | .[]')
-expect 1 memories heal one --node "$survivor"
+empty 'etcd postgres' node2 node3
+expect 1 memories heal one --node node1
 expect 0 memories backup one "$test_dir/rescued.backup"
 expect 0 memories restore one "$test_dir/rescued.backup"
 has_colour red

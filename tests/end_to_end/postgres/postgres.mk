@@ -1,6 +1,5 @@
 # The topology postgres, with real PostgreSQL, Patroni and etcd.
 EXTRA_DIST += %D%/writers.py
-EXTRA_DIST += tests/end_to_end/lib/postgres_data.sh
 sanitized_tests += %D%/backup.sh %D%/data_loss.sh %D%/restore.sh
 plain_tests += %D%/user_data.sh
 system_tests += %D%/cloud_booted.sh %D%/hosts_booted.sh
