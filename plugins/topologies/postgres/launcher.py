@@ -179,15 +179,18 @@ def configure(name: str, address: str) -> dict[str, Any]:
 
 
 def await_etcd(address: str) -> None:
-    """Patroni would pause for seconds between its attempts."""
+    """Patroni would pause for seconds between its attempts. And it chooses its API once, by the cluster's version,
+    which is 3.0 until all founders have been seen."""
     print("memories: waiting for a majority of etcd", flush=True)
     context = ssl.create_default_context(cafile=AUTHORITY)
     context.load_cert_chain(CERTIFICATE, KEY)
     while True:
         with suppress(OSError, http.client.HTTPException):
             etcd = http.client.HTTPSConnection(address, SETTINGS["etcd_client_port"], timeout=5, context=context)
+            etcd.request("GET", "/version")
+            versions = etcd.getresponse().read()
             etcd.request("POST", "/v3/kv/range", '{"key": "AA=="}')
-            if etcd.getresponse().status == 200:
+            if etcd.getresponse().status == 200 and b'"3.0.0"' not in versions and b"not_decided" not in versions:
                 return
         time.sleep(0.3)
 
