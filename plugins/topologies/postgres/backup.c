@@ -34,28 +34,36 @@ static int32_t answer_probes(const struct postgres *cluster)
     return plugin_result(cluster->call, failed ? NULL : json_ref(answer));
 }
 
-/* How far a copy goes at least; 0 if it is not of the recorded data. identity: "7301…\n0/3000060\n", or NULL. */
-static uint64_t reach_of(const struct postgres *cluster, const struct node *node, const char *identity)
+struct copy {
+    uint64_t system, timeline, position;
+};
+
+/* identity: "7301…\n00000002 0/03000060\n", or NULL. What it lacks is 0. */
+static struct copy parse_copy(const char *identity)
 {
-    const char *lineage = json_get_string(postgres_data_record(cluster), "lineage");
-    char *rest = NULL;
-    uint64_t system = identity ? strtoull(identity, &rest, 10) : 0;
-    if (!system || (lineage && system != strtoull(lineage, NULL, 10)))
-        return 0;
-    if (postgres_position(node) > 0)
-        return (uint64_t)postgres_position(node);
+    char *rest;
+    struct copy copy = { .system = strtoull(identity ? identity : "", &rest, 10) };
+    copy.timeline = strtoull(rest, &rest, 16);
     uint64_t high = strtoull(rest, &rest, 16);
-    return *rest == '/' ? high << 32 | strtoull(rest + 1, NULL, 16) : 0;
+    copy.position = *rest == '/' ? high << 32 | strtoull(rest + 1, NULL, 16) : 0;
+    return copy;
 }
 
-static const struct node *find_furthest(const struct postgres *cluster, json_object *probed)
+/* A former primary's log may be longer than its successor's, but no commit in that part was acknowledged. */
+static bool goes_further(const struct copy *one, const struct copy *other)
 {
+    return one->timeline != other->timeline ? one->timeline > other->timeline : one->position > other->position;
+}
+
+const struct node *postgres_find_furthest(const struct postgres *cluster, json_object *probed)
+{
+    uint64_t recorded = parse_copy(json_get_string(postgres_data_record(cluster), "lineage")).system;
     const struct node *best = NULL;
-    uint64_t furthest = 0;
+    struct copy furthest = { 0 };
     for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++) {
-        uint64_t reach = reach_of(cluster, node, json_get_string(probed, node->name));
-        if (reach > furthest) {
-            furthest = reach;
+        struct copy copy = parse_copy(json_get_string(probed, node->name));
+        if (copy.system && (!recorded || copy.system == recorded) && (!best || goes_further(&copy, &furthest))) {
+            furthest = copy;
             best = node;
         }
     }
@@ -70,8 +78,10 @@ int32_t postgres_backup(struct memories_call *call, const char *request)
         return code;
     json_object *probed = json_get_object(cluster.request, "probed");
     const struct node *node = postgres_find(&cluster, json_get_string(postgres_data_record(&cluster), "best"));
-    if (!node)
-        node = cluster.primary ? cluster.primary : find_furthest(&cluster, probed);
+    if (!cluster.primary) /* the core knows only the copies whose servers run */
+        node = postgres_find_furthest(&cluster, probed);
+    else if (!node)
+        node = cluster.primary;
     if (node)
         return answer_read(&cluster, node);
     if (!probed)

@@ -22,6 +22,8 @@ void postgres_plan_data(struct spec *spec, json_object *bootstrap, const char *n
 int postgres_tell_data(const struct postgres *cluster, json_object *status);
 /* What the core has on record of the data; NULL if nothing. */
 json_object *postgres_data_record(const struct postgres *cluster);
+/* The node with the most of the recorded data; or NULL. probed: {node: what the step "identify" has printed}. */
+const struct node *postgres_find_furthest(const struct postgres *cluster, json_object *probed);
 /* Whether waiting for a primary is in vain, because too many nodes have lost their data. */
 bool postgres_lacks_data(const struct postgres *cluster);
 /* A step: if lost data are given up, lets the cluster go on with what it has, or with new data. */

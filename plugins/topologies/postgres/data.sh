@@ -3,7 +3,7 @@
 #
 #     bash -c "$(cat data.sh)" bash STEP PORT
 #
-#     identify   prints the system identifier and the place of the last checkpoint
+#     identify   prints the system identifier and the timeline and place of the log's last record
 #     dump       prints all roles and databases, compressed
 #     rescue     the same, also if the server does not run
 #     measure    prints the size of the data in MiB; ends with 65 if the seed can't be loaded
@@ -11,7 +11,7 @@
 set -euo pipefail
 step=$1 port=$2
 unset "${!PG@}"
-export LC_ALL=C PGOPTIONS='-c statement_timeout=0'
+export LC_ALL=C PGOPTIONS='-c statement_timeout=0 -c role=none'
 umask 077
 
 # Root must not write where a service can lay links. In a rootless node, that service's files seem to be root's.
@@ -25,6 +25,15 @@ cd postgres
 
 # The socket's own path may be too long for an address.
 server=(--host=/proc/self/cwd --port="$port" --username=postgres)
+
+# The last segments may be recycled ones, without a record. pg_waldump always ends with an error at the log's end.
+identify() {
+    pg_controldata data | sed -n 's/^Database system identifier: *//p'
+    for segment in $(find data/pg_wal/ -maxdepth 1 -name '0*' ! -name '*.*' -printf '%f\n' | sort -r); do
+        last=$(pg_waldump "data/pg_wal/$segment" 2>/dev/null | grep -o ' lsn: [0-9A-F/]*' | tail -n 1) || :
+        [ -z "$last" ] || { echo "${segment:0:8} ${last##* }" && break; }
+    done
+}
 
 # dump SOCKET_DIRECTORY
 dump() { env -C "$1" pg_dumpall "${server[@]}" --no-password --lock-wait-timeout=300000 | gzip -1; }
@@ -52,7 +61,7 @@ dump_copy() {
 }
 
 case $step in
-identify) pg_controldata data | sed -nE 's/^(Database system identifier|Latest checkpoint location): *//p' ;;
+identify) identify ;;
 dump) dump run ;;
 rescue) if env -C run pg_isready --quiet "${server[@]}"; then dump run; else dump_copy; fi ;;
 measure)

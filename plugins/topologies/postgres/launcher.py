@@ -55,6 +55,7 @@ def psql(**streams: Any) -> Any:
                "-c log_min_duration_statement=-1 -c pg_stat_statements.track=none -c default_transaction_read_only=off")
     command = [f"{find_programs()}/psql", "-XAtq", "-vON_ERROR_STOP=1", "-vVERBOSITY=terse", "-h", SOCKETS,
                "-p", str(SETTINGS["port"]), "postgres", "postgres"]
+    options += " -c statement_timeout=0 -c lock_timeout=0 -c role=none"  # whatever ALTER DATABASE has set
     return subprocess.Popen(command, stdin=subprocess.PIPE, env={"PGOPTIONS": options}, **streams)
 
 
@@ -84,11 +85,14 @@ def read_seed() -> Iterator[bytes]:
     with gzip.open(SEED) as file:
         yield from iter(lambda: file.readline() or b"CREATE ROLE postgres;\n", b"CREATE ROLE postgres;\n")
         yield from iter(lambda: file.read(1 << 18), b"")
-    yield b"""\\connect app
+    yield b"""SELECT count(*) AS has_app FROM pg_database WHERE datname = 'app' \\gset
+        \\if :has_app
+        \\connect app
         SET search_path = pg_catalog;
         UPDATE pg_extension SET extowner = 'app'::regrole WHERE extname <> 'plpgsql'
             AND extname IN (SELECT name FROM pg_available_extension_versions WHERE installed AND trusted);
-        ANALYZE"""
+        ANALYZE;
+        \\endif"""
 
 
 def load_seed() -> None:

@@ -4,7 +4,7 @@
 . "$srcdir/tests/end_to_end/lib/postgres_data.sh"
 
 deploy_here
-query 'CREATE EXTENSION citext'
+query 'CREATE EXTENSION citext; ALTER DATABASE app SET role = app'
 back_up_green
 tail -n +3 "$backup" | gzip -d | finds -x green
 

@@ -45,11 +45,30 @@ START_TEST(only_confirmed_writes_can_be_lost)
 }
 END_TEST
 
+static const struct {
+    const char *probed, *best;
+} rescues[] = {
+    { "{'node1': '7 00000002 0/FF000000', 'node2': '7 00000002 1/00000028'}", "node2" },
+    { "{'node1': '7 00000009 5/00000028', 'node2': '7 0000000A 1/00000028'}", "node2" },
+    { "{'node1': '7', 'node2': '8 00000002 1/00000028'}", "node1" },
+    { "{'node1': ''}", NULL },
+};
+
+START_TEST(the_copy_with_the_latest_log_is_rescued)
+{
+    struct node nodes[] = { { .name = "node1" }, { .name = "node2" } };
+    AUTO_POSTGRES struct postgres cluster = { .request = json_tokener_parse(RECORD), .nodes = nodes, .count = 2 };
+    AUTO_JSON json_object *probed = json_tokener_parse(rescues[_i].probed);
+    ck_assert_ptr_eq(postgres_find_furthest(&cluster, probed), postgres_find(&cluster, rescues[_i].best));
+}
+END_TEST
+
 int main(void)
 {
     TCase *test_case = tcase_create("data");
     tcase_set_timeout(test_case, 60);
     tcase_add_loop_test(test_case, only_confirmed_writes_can_be_lost, 0, (int)COUNT_OF(cases));
+    tcase_add_loop_test(test_case, the_copy_with_the_latest_log_is_rescued, 0, (int)COUNT_OF(rescues));
     Suite *suite = suite_create("postgres_data");
     suite_add_tcase(suite, test_case);
     SRunner *runner = srunner_create(suite);
