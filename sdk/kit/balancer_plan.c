@@ -301,6 +301,21 @@ static void open_port(struct spec *spec, json_object *entry, const int ports[2],
         swap_ports(spec, ports);
 }
 
+/* A balancer must not open a database to everybody. Returns false if the configuration says who may reach it. */
+static bool open_to_operators(struct spec *spec, json_object *entry, const int ports[2], int to)
+{
+    AUTO_JSON json_object *sources = json_object_new_array();
+    if (spec_add_sources(spec, sources, ports[0]) || spec_add_sources(spec, sources, to) ||
+        json_get_bool(asked_of(spec), "internal", false))
+        return false;
+    json_object *operators = json_get_array(json_get(spec->config, "network"), "operators");
+    SPEC_ADD_WORDS(spec, sources, SPEC_ANYWHERE); /* as in a rule for SPEC_OPERATORS */
+    spec->failed |= json_set_new(entry, "source_ranges", json_ref(operators ? operators : sources));
+    const char *name = plugin_format(spec->call, GATEWAY_RULE_PREFIX "%d", ports[0]);
+    spec_open(spec, &(struct spec_opening){ name, "tcp", SPEC_OPERATORS, ports, ports[0] == ports[1] ? 1 : 2 });
+    return true;
+}
+
 static int32_t add_port(struct planner *planner, json_object *asked, const char *where)
 {
     int32_t code = check_port(planner, asked, where);
@@ -313,7 +328,8 @@ static int32_t add_port(struct planner *planner, json_object *asked, const char 
     json_object *entry = json_add_new_object(planner->ports);
     spec->failed |= json_set_int(entry, "port", ports[0]) | json_set_int(entry, "node_port", ports[1]);
     spec->failed |= json_set_int(entry, "to", offer->port) | json_set_string(entry, "scheme", scheme_of(asked, offer));
-    open_port(spec, entry, ports, sources, false);
+    if (!offer->primary || !open_to_operators(spec, entry, ports, offer->port))
+        open_port(spec, entry, ports, sources, false);
     add_route(planner, asked, offer, ports[1]);
     return MEMORIES_OK;
 }

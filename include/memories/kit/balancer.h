@@ -11,7 +11,7 @@ extern "C" {
 /* ---- Planning ---- */
 
 /* Replicas of which one serves at a time. Each gateway leads to it, and closes the connections to a former one. They
- * keep their port on the nodes, and no site can lead to them. */
+ * keep their port on the nodes, and no site can lead to them. By default only SPEC_OPERATORS may connect. */
 struct balancer_primary {
     const char *const *targets; /* each "host:port" */
     size_t target_count;

@@ -2,6 +2,7 @@
 #include "plugins/providers/local/balancer/plan.h"
 
 #include <netinet/in.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -100,8 +101,9 @@ int32_t balancer_choose(struct preparation *preparation)
 /* ---- Lowering ---- */
 
 struct lowering {
-    json_object *wanted;  /* spec.load_balancer */
-    json_object *choices; /* all of them */
+    json_object *wanted;         /* spec.load_balancer */
+    json_object *choices;        /* all of them */
+    json_object *operator_rules; /* their names */
     const char *isolation, *address, *private_address;
 };
 
@@ -122,13 +124,21 @@ static int add_sources(const struct lowering *lowering, json_object *sources, js
     return failed;
 }
 
+/* Whatever network.operators says, this machine is the operator. */
+static bool is_for_operators(const struct lowering *lowering, json_object *wanted)
+{
+    char rule[sizeof GATEWAY_RULE_PREFIX "65535"];
+    snprintf(rule, sizeof rule, GATEWAY_RULE_PREFIX "%u", (uint16_t)json_get_int(wanted, "port", 0));
+    return json_has_string(lowering->operator_rules, rule);
+}
+
 /* Rules have no effect without namespaces. */
 static int add_port(const struct lowering *lowering, json_object *ports, json_object *wanted)
 {
     json_object *port = json_add_new_object(ports);
     int failed = json_set_int(port, "port", json_get_int(wanted, "port", 0));
     failed |= json_set_int(port, "node_port", json_get_int(wanted, "node_port", 0));
-    if (local_has_namespaces(lowering->isolation))
+    if (local_has_namespaces(lowering->isolation) && !is_for_operators(lowering, wanted))
         failed |= add_sources(lowering, json_set_new_array(port, "source_ranges"), json_get(wanted, "source_ranges"));
     return failed;
 }
@@ -196,6 +206,7 @@ int balancer_lower(json_object *spec, json_object *choices, json_object *resourc
     json_object *choice = json_get_object(choices, "load_balancer");
     const struct lowering lowering = { .wanted = json_get_object(spec, "load_balancer"),
                                        .choices = choices,
+                                       .operator_rules = json_get(json_get(spec, "operators"), "rules"),
                                        .isolation = json_get_string(choices, "isolation"),
                                        .address = json_get_string(choice, "address"),
                                        .private_address = json_get_string(choice, "proxy_from") };
