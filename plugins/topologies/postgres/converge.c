@@ -47,6 +47,7 @@ static int32_t answer_done(const struct postgres *cluster)
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "leader_node", cluster->primary->name);
     json_object *endpoints = json_set_new_array(result, "endpoints");
+    failed |= balancer_add_endpoints(cluster->call, cluster->request, endpoints);
     for (size_t i = 0; i < cluster->count; i++) {
         const char *endpoint = postgres_endpoint(cluster, &cluster->nodes[i]);
         failed |= !endpoint || json_add_string(endpoints, endpoint);

@@ -162,5 +162,7 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
     spec_add_words(&spec, json_set_new_array(spec.document, "tokens"), tokens, COUNT_OF(tokens));
     spec_set_etcd_rollout(&spec);
     add_scaling(&plan);
+    if (balancer_is_wanted(&spec) && (code = postgres_plan_balancer(&spec)))
+        return code;
     return spec_finish(&spec);
 }

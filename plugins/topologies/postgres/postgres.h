@@ -9,6 +9,7 @@
 #ifndef POSTGRES_H
 #define POSTGRES_H
 
+#include <memories/kit/balancer.h>
 #include <memories/kit/etcd.h>
 #include <memories/kit/http.h>
 #include <memories/kit/json.h>
@@ -78,6 +79,13 @@ int64_t postgres_position(const struct node *node);
 int postgres_major_version(const struct node *node);
 /* "address:port" of its PostgreSQL, or NULL. */
 const char *postgres_endpoint(const struct postgres *cluster, const struct node *node);
+
+/* ---- balancer.c ---- */
+
+/* Adds the balancer, and a gateway to each of the spec's nodes. */
+int32_t postgres_plan_balancer(struct spec *spec);
+/* Sets *port too. NULL if the provider runs no balancer for the cluster. */
+const char *postgres_balancer_address(const struct postgres *cluster, int *port);
 
 /* ---- settings.c ---- */
 

@@ -4,6 +4,7 @@ postgres_data_script = plugins/topologies/postgres/data.sh
 noinst_LTLIBRARIES += plugins/topologies/postgres/libpostgres.la
 plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/backup.c \
+	plugins/topologies/postgres/balancer.c \
 	plugins/topologies/postgres/cluster.c \
 	plugins/topologies/postgres/converge.c \
 	plugins/topologies/postgres/data.c \

@@ -103,7 +103,13 @@ static int add_environment(const struct postgres *cluster, json_object *document
     int port = postgres_port(cluster->settings, PORT_POSTGRES);
     struct buffer hosts = plugin_buffer(call), url = plugin_buffer(call);
     buffer_add(&url, "postgresql://app:%{secret:token/app}@");
-    for (size_t i = 0; i < cluster->count; i++) {
+    const char *balancer = postgres_balancer_address(cluster, &port);
+    const char *timeout_s = balancer ? "60" : "3"; /* a gateway holds a connection through a failover */
+    if (balancer) {
+        buffer_add(&hosts, balancer);
+        buffer_printf(&url, "%s:%d", balancer, port);
+    }
+    for (size_t i = 0; !balancer && i < cluster->count; i++) {
         const struct node *node = &cluster->nodes[i];
         if (!node->is_wanted || !node->address)
             continue;
@@ -114,7 +120,8 @@ static int add_environment(const struct postgres *cluster, json_object *document
     if (!hosts.length)
         return 0;
     buffer_add(&url, "/app?sslmode=verify-ca&sslrootcert=%{secret:ca/certificate:url}"
-                     "&target_session_attrs=read-write&connect_timeout=3");
+                     "&target_session_attrs=read-write&connect_timeout=");
+    buffer_add(&url, timeout_s);
     const char *const variables[][2] = {
         { "DATABASE_URL", buffer_text(&url) },
         { "PGHOST", buffer_text(&hosts) },
@@ -125,7 +132,7 @@ static int add_environment(const struct postgres *cluster, json_object *document
         { "PGSSLMODE", "verify-ca" },
         { "PGSSLROOTCERT", "secret:ca/certificate" },
         { "PGTARGETSESSIONATTRS", "read-write" },
-        { "PGCONNECT_TIMEOUT", "3" },
+        { "PGCONNECT_TIMEOUT", timeout_s },
     };
     json_object *environment = json_set_new_object(document, "environment");
     int failed = 0;

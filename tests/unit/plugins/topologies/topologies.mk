@@ -6,6 +6,8 @@ topology_test_libs = %D%/libtopology.la $(fake_host_libs)
 
 check_PROGRAMS += %D%/test_plan
 %C%_test_plan_LDADD = $(topology_test_libs) $(unit_libs)
+check_PROGRAMS += %D%/postgres/test_balancer
+%C%_postgres_test_balancer_LDADD = $(topology_test_libs) $(unit_libs)
 check_PROGRAMS += %D%/test_sites
 %C%_test_sites_LDADD = $(topology_test_libs) $(unit_libs)
 EXTRA_DIST += %D%/wrong_topology_configs.h

@@ -1,0 +1,38 @@
+#!/bin/sh
+# balancer.sh - one address leads to the primary, after a switchover, on a new node, and when the primary's node is dead
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/postgres.sh"
+PATH=$PATH:/usr/sbin:/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+
+echo '{topology: postgres, provider: local, config: {network: {load_balancer: true, operators: [192.0.2.0/24]}}}' \
+    >"$test_dir/db.yaml"
+expect 0 memories deploy "$test_dir/db.yaml" --name db
+address=$(postgres_status db 's["load_balancer"]["address"]')
+contains "$out" "$address:5432"
+url=$(postgres_url db)
+contains "$url" "@$address:5432/app?"
+
+# As a driver that knows nothing of standbys.
+sql() { psql -XAtq -v ON_ERROR_STOP=1 -c "$1" "$url&target_session_attrs=any"; }
+# write VALUE - six connections, so that each gateway has its turn
+write() { for _ in 1 2 3 4 5 6; do sql "INSERT INTO notes VALUES ('$1')" || return; done; }
+
+sql 'CREATE TABLE notes (step text)'
+write deployed
+equal "$(eval "$(memories env db)" && psql -XAtc 'SELECT count(*) FROM notes')" 6
+
+former=$(postgres_node db primary)
+expect 0 memories action db switchover
+different "$(postgres_node db primary)" "$former" "the primary has stayed"
+write switched
+
+expect 0 memories update db --set postgres.nodes=4
+expect 0 memories action db switchover to=node4
+write scaled
+equal "$(postgres_url db)" "$url"
+
+kill -9 "$(cut -d ' ' -f 1 "$MEMORIES_STATE_DIR"/local/*/nodes/node4/lock)"
+has_failed_over() { postgres_node db primary | finds 'node[123]'; }
+wait_until 90 has_failed_over
+write failed-over
+equal "$(sql 'SELECT count(*) FROM notes')" 24
