@@ -260,6 +260,12 @@ static int await_turn(struct session *session, json_object *nodes, size_t index,
     return session_converge_except(session, unchanged, error);
 }
 
+/* Such a shipment restarts none of the topology's programs. */
+static bool is_only_gateway(json_object *shipment)
+{
+    return shipment_has_gateway(shipment) && json_count(json_get_array(shipment, "services")) == 1;
+}
+
 static int hand_over(struct session *session, const char *node, memories_error **error)
 {
     AUTO_JSON json_object *nodes = json_object_new_object();
@@ -316,7 +322,7 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
         json_object *shipment = shipment_of(json_get(wanted, name));
         memories_error *problem = NULL;
         delivery.turn = i;
-        bool rests = shipment && shipping->hands_over;
+        bool rests = shipment && shipping->hands_over && !is_only_gateway(shipment);
         if (rests && (failed = hand_over(session, name, error)))
             break;
         if (shipment && deliver(&delivery, node, shipment, &problem)) {

@@ -27,6 +27,7 @@ different "$(postgres_node db primary)" "$former" "the primary has stayed"
 write switched
 
 expect 0 memories update db --set postgres.nodes=4
+echo "$err" | lacks "hands over" || fail "new routes have moved the primary: $err"
 expect 0 memories action db switchover to=node4
 write scaled
 equal "$(postgres_url db)" "$url"
@@ -36,3 +37,10 @@ has_failed_over() { postgres_node db primary | finds 'node[123]'; }
 wait_until 90 has_failed_over
 write failed-over
 equal "$(sql 'SELECT count(*) FROM notes')" 24
+
+echo '{topology: standalone, provider: local, config: {uses: [db], update: {watch_s: 0},
+    workload: {command: [sleep, infinity]}}}' >"$test_dir/app.yaml"
+expect 0 memories deploy "$test_dir/app.yaml" --name app
+expect 0 memories run app -- psql -XAtc 'SELECT count(*) FROM notes'
+equal "$out" 24
+expect 0 memories delete app
