@@ -14,10 +14,11 @@ contains "$url" "@$address:5432/app?"
 
 # As a driver that knows nothing of standbys.
 sql() { psql -XAtq -v ON_ERROR_STOP=1 -c "$1" "$url&target_session_attrs=any"; }
-# write VALUE - six connections, so that each gateway has its turn
-write() { for _ in 1 2 3 4 5 6; do sql "INSERT INTO notes VALUES ('$1')" || return; done; }
+# write STEP - six connections in a row, so that each gateway has its turn. Right after a change some may fail.
+write() { wait_until 20 write_six "$1"; }
+write_six() { for n in 1 2 3 4 5 6; do sql "INSERT INTO notes VALUES ('$1 $n') ON CONFLICT DO NOTHING" || return; done; }
 
-sql 'CREATE TABLE notes (step text)'
+sql 'CREATE TABLE notes (step text PRIMARY KEY)'
 write deployed
 equal "$(eval "$(memories env db)" && psql -XAtc 'SELECT count(*) FROM notes')" 6
 
