@@ -10,7 +10,7 @@ bench_plan_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 bench_plan_LDADD = core/libcore.la $(core_libs)
 bench_scripts += bench/clouds.sh bench/formation.sh bench/nodes.sh bench/plan.sh bench/shipping.sh bench/startup.sh
 bench_scripts += bench/agent.sh bench/gateway.sh bench/maps.sh bench/server.sh bench/window.sh
-bench_scripts += bench/overlap.sh bench/ssh.sh bench/team.sh
+bench_scripts += bench/overlap.sh bench/postgres.sh bench/ssh.sh bench/team.sh
 EXTRA_DIST += bench/delay.py bench/gateway.py bench/maps.py bench/window.py
 EXTRA_DIST += $(bench_scripts) bench/server/compare.py bench/server/contender.py bench/server/memories_server.py \
 	bench/server/postgres.py bench/server/workload.py
