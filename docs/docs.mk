@@ -30,6 +30,7 @@ dist_application_doc_DATA += docs/application/updates.md docs/application/uses.m
 postgres_docdir = $(docdir)/postgres
 dist_postgres_doc_DATA = docs/postgres/backup.md
 dist_postgres_doc_DATA += docs/postgres/balancer.md
+dist_postgres_doc_DATA += docs/postgres/applications.md
 team_docdir = $(docdir)/team
 dist_team_doc_DATA = docs/team/places.md
 dist_team_doc_DATA += docs/team/locking.md docs/team/machines.md

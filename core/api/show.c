@@ -13,6 +13,7 @@
 #include "core/blueprint/certificates.h"
 #include "core/blueprint/given_secrets.h"
 #include "core/blueprint/secret_values.h"
+#include "core/blueprint/uses.h"
 #include "core/change/admit.h"
 #include "core/context/keeper.h"
 #include "core/logs/service_tail.h"
@@ -190,7 +191,7 @@ static json_object *gather_status(struct session *session, unsigned flags, memor
     AUTO_JSON json_object *status = resources ? ask_members(session, resources, INSPECT_UNITS | flags, error) : NULL;
     int failed = !status || service_tail_report(session, status, error) ||
                  given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
-                 jobs_report(session, resources, status, error) ||
+                 uses_report(session, status, error) || jobs_report(session, resources, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
                     outcome_put_work(status, session->record) ||

@@ -40,5 +40,7 @@ int uses_read(struct blueprint *blueprint, const struct plugin *provider, memori
 /* Steps of the main path: the firewalls of those that are used let the nodes in; those of all others cease to. */
 int uses_enter(struct session *session, memories_error **error);
 int uses_leave(struct session *session, memories_error **error);
+/* Adds to the warnings of a status those that have changed since they were read. */
+int uses_report(struct session *session, json_object *status, memories_error **error);
 
 #endif

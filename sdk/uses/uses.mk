@@ -1,3 +1,4 @@
 core_sources += \
 	sdk/uses/firewall.c \
+	sdk/uses/report.c \
 	sdk/uses/variables.c

@@ -4,3 +4,8 @@ sanitized_tests += %D%/backup.sh %D%/data_loss.sh %D%/restore.sh
 plain_tests += %D%/user_data.sh
 system_tests += %D%/cloud_booted.sh %D%/hosts_booted.sh
 plain_tests += %D%/balancer.sh
+
+# Applications that use it
+EXTRA_DIST += tests/end_to_end/lib/uses.sh
+plain_tests += %D%/applications.sh
+system_tests += %D%/uses_ssh.sh

@@ -62,10 +62,18 @@ equal "$(token_of app)" "$first"
 
 echo "an update follows the name, and so does a copy from an older backup"
 expect 0 memories deploy notes.yaml
+memories status app 2>&1 | finds "uses as notes is not on record any more"
 expect 0 memories update app
+memories status app 2>&1 | lacks "uses as"
 reaches app
 expect 0 memories deploy --from app.backup --name copy
 reaches copy
+
+echo "a new authority is noticed"
+expect 0 memories rotate notes --ca
+memories status app 2>&1 | finds "has a new certificate authority"
+expect 0 memories update app
+reaches app
 
 echo "its own variables go first; without the key nothing is left; a rollback brings all back"
 expect 0 memories update copy --set workload.environment.MEMORIES_SERVER_TOKEN=own
