@@ -1,7 +1,7 @@
 /*
  * restore.c - makes the nodes' directories out of a backup
  *
- * The first node gets the dump as its seed, and the others will clone what it makes of that. etcd begins anew too,
+ * The first node gets the dump as its seed, and the others will clone what it makes of that. etcd starts empty,
  * since all that Patroni keeps there is about the former data.
  *
  * A target may lie in a directory of a service's account, which can put a symbolic link in its place at any time. So it

@@ -16,7 +16,7 @@ echo "a new deployment has other passwords"
 expect 0 memories deploy --from "$(file_of 1)" --name one
 has_colour red
 
-echo "etcd begins anew also with a member that has joined later"
+echo "a new etcd forms also with a member that has joined later"
 expect 0 memories heal one --node node1
 restore_green
 
