@@ -227,7 +227,7 @@ def serve(name: str, address: str) -> None:
     lock = os.open(".", os.O_RDONLY)  # The Patroni of a killed launcher holds it while it shuts down.
     fcntl.flock(lock, fcntl.LOCK_EX)
     fence()
-    for directory in ".", DATA:
+    for directory in Path(), DATA:
         with suppress(FileNotFoundError):
             os.chmod(directory, 0o700)
     use_seed()
