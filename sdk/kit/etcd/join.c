@@ -93,6 +93,9 @@ static const struct member *find_hopeless(const struct cluster *cluster, json_ob
     int64_t elapsed_ms = json_get_int(cluster->request, "elapsed_ms", 0);
     if (json_get_int(cluster->request, "waiting_ms", 0) < NOTHING_NEW_MS)
         return NULL;
+    /* Founders may install packages for minutes. One that comes up between the probe and the list seems fallen. */
+    if (json_get_bool(cluster->request, "never_worked", false) && cluster_is_for(cluster, "deploy"))
+        return NULL;
     bool boots = cluster_is_for(cluster, "start");
     *what = "come back";
     const struct member *member =
