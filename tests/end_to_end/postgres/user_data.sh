@@ -10,6 +10,6 @@ fi
 cloud_alone "$@"
 "start_$1"
 
-echo "{topology: postgres, provider: $1, config: {region: $cloud_region, postgres: {nodes: 7}}}" >"$test_dir/one.yaml"
+echo "{topology: postgres, provider: $1, config: {region: $cloud_region, postgres: {nodes: 7}, network: {load_balancer: true}}}" >"$test_dir/one.yaml"
 cloud_deploy 0 one
 cloud_gone one

@@ -528,6 +528,7 @@ static const struct {
     { "resume", SERVED_LIST, 120000, 7999, false, NULL }, /* something moves */
     { "start", SERVED_LIST, 299999, 8000, false, NULL }, /* machines boot */
     { "start", SERVED_LIST, 300000, 8000, false, "come back" },
+    { "deploy", SERVED_LIST, 500000, 500000, false, NULL }, /* a founder has come up just after its probe */
     { "resume", FULL_LIST, 500000, 500000, false, NULL }, /* its machine may be slow to come */
     { "start", LIST(SERVED(ID1, "node1") "," SERVED(ID2, "node2") "," ANNOUNCED(ID3, "127.9.0.3")), 300000, 8000, false,
       "join" },
@@ -538,7 +539,8 @@ static const struct {
 static char *request_after(const char *reason, const char *states, int elapsed_ms, int waiting_ms)
 {
     char *request = request_for(states, reason, elapsed_ms);
-    sprintf(request + strlen(request) - 1, ",\"waiting_ms\":%d}", waiting_ms);
+    sprintf(request + strlen(request) - 1, ",\"waiting_ms\":%d,\"never_worked\":%s}", waiting_ms,
+            strcmp(reason, "deploy") ? "false" : "true");
     return request;
 }
 
