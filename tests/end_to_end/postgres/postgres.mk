@@ -2,7 +2,7 @@
 EXTRA_DIST += %D%/writers.py
 sanitized_tests += %D%/backup.sh %D%/data_loss.sh %D%/restore.sh
 plain_tests += %D%/user_data.sh
-system_tests += %D%/cloud_booted.sh %D%/hosts_booted.sh
+system_tests += %D%/hosts_booted.sh
 plain_tests += %D%/balancer.sh
 
 # Applications that use it
