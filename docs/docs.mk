@@ -35,7 +35,7 @@ team_docdir = $(docdir)/team
 dist_team_doc_DATA = docs/team/places.md
 dist_team_doc_DATA += docs/team/locking.md docs/team/machines.md
 topologies_docdir = $(docdir)/topologies
-dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md
+dist_topologies_doc_DATA = docs/topologies/standalone.md docs/topologies/consensus.md docs/topologies/swarmed.md docs/topologies/postgres.md
 providers_docdir = $(docdir)/providers
 dist_providers_doc_DATA = docs/providers/clouds.md docs/providers/local.md docs/providers/local-node.md \
 	docs/providers/aws.md docs/providers/aws-policy.json docs/providers/aws-bucket-policy.json \

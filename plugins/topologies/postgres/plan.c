@@ -35,11 +35,25 @@ static int32_t add_network(const struct plan *plan)
     return spec_network(plan->spec, openings, COUNT_OF(openings));
 }
 
-static void add_package(struct spec *spec, json_object *bootstrap, const char *name, const char *command)
+static json_object *add_package(struct spec *spec, json_object *bootstrap, const char *name, const char *command)
 {
     json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
     spec->failed |= json_set_string(package, "name", name);
     SPEC_ADD_WORDS(spec, json_set_new_array(package, "commands"), command);
+    return package;
+}
+
+/* A provider misses the package before the check of an update can refuse the version. */
+static void add_version(struct spec *spec, json_object *bootstrap, int version)
+{
+    struct memories_call *call = spec->call;
+    json_object *package = add_package(spec, bootstrap, plugin_format(call, "postgresql-%d", version),
+                                       plugin_format(call, "/usr/lib/postgresql/%d/bin/postgres", version));
+    const char *hint = plugin_format(call,
+                                     "apt-get install postgresql-%d; data get to another major version only by "
+                                     "`memories backup` and `memories deploy NEW.yaml --from FILE`",
+                                     version);
+    spec->failed |= json_set_string(package, "hint", hint);
 }
 
 /* A provider disables the units of the packages that are named, and postgresql-common has the one that starts the
@@ -49,8 +63,7 @@ static void add_packages(const struct plan *plan, json_object *bootstrap)
     struct spec *spec = plan->spec;
     int version = (int)json_get_int(plan->settings, "version", 0);
     if (version)
-        add_package(spec, bootstrap, plugin_format(spec->call, "postgresql-%d", version),
-                    plugin_format(spec->call, "/usr/lib/postgresql/%d/bin/postgres", version));
+        add_version(spec, bootstrap, version);
     else
         add_package(spec, bootstrap, "postgresql", "pg_ctlcluster");
     add_package(spec, bootstrap, "postgresql-common", "pg_ctlcluster");

@@ -44,7 +44,7 @@ int32_t postgres_hand_over(const struct postgres *cluster, const struct node *su
     if (response->status >= 400)
         *waiting = plugin_format(call, "%s does not hand over: %s", primary, http_problem(call, response));
     else
-        *waiting = plugin_format(call, "%s hands over to %s", primary, successor->name);
+        *waiting = plugin_format(call, "%s switches over to %s", primary, successor->name);
     return MEMORIES_OK;
 }
 

@@ -1,4 +1,6 @@
 # The topology postgres, with real PostgreSQL, Patroni and etcd.
+sanitized_tests += %D%/life.sh %D%/changes.sh
+system_tests += %D%/faults.sh
 EXTRA_DIST += %D%/writers.py
 sanitized_tests += %D%/backup.sh %D%/data_loss.sh %D%/restore.sh
 plain_tests += %D%/user_data.sh

@@ -20,6 +20,9 @@ check_PROGRAMS += %D%/consensus/test_etcd %D%/consensus/test_protobuf %D%/consen
 %C%_consensus_test_revision_LDADD = $(consensus_parts_libs)
 %C%_consensus_test_status_LDADD = $(topology_test_libs)
 
+check_PROGRAMS += %D%/postgres/test_slots
+%C%_postgres_test_slots_LDADD = $(topology_test_libs)
+
 check_PROGRAMS += %D%/standalone/test_status
 %C%_standalone_test_status_LDADD = $(topology_test_libs)
 

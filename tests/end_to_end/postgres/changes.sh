@@ -1,0 +1,32 @@
+#!/bin/sh
+# changes.sh - updates, heal, scale and rotate under load: the primary hands over, and no commit is lost
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/postgres.sh"
+
+# under_load ARGUMENT… - of memories
+under_load() {
+    writers_start db
+    expect 0 memories "$@" --events
+    writers_check "$*"
+    wait_until 60 postgres_is_settled db
+}
+
+echo '{topology: postgres, provider: local}' >"$test_dir/db.yaml"
+expect 0 memories deploy "$test_dir/db.yaml" --name db
+
+under_load update db --set postgres.parameters.work_mem=9MB --set postgres.parameters.max_connections=120
+contains "$err" "switches over to"
+equal "$(postgres_sql db 'SHOW work_mem') $(postgres_sql db 'SHOW max_connections')" "9MB 120"
+
+under_load heal db --node "$(postgres_node db primary)"
+contains "$err" "switches over to"
+
+under_load scale db --group member=4
+under_load action db switchover to=node4
+under_load scale db --group member=3
+contains "$err" "node4 switches over to"
+
+under_load update db --set postgres.parameters.max_connections=50
+equal "$(postgres_sql db 'SHOW max_connections')" 50
+
+under_load rotate db

@@ -1,0 +1,72 @@
+#!/bin/sh
+# faults.sh [FAULT:ROLE]… - kills, power cuts and partitions under load lose no commit, and make no second primary
+#
+# No command runs between a fault and the commits that follow it. The lines `commits:` have the counts and pauses.
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/machine.sh"
+. "$srcdir/tests/end_to_end/lib/postgres.sh"
+can_isolate || skip "$why_not"
+
+# signal SIGNAL PROGRAM - on the node
+signal() {
+    pids=$(ps -o pid=,comm= -p "$(ip netns pids "$network" | paste -sd,)" | awk -v name="$2" '$2 == name { print $1 }')
+    [ -n "$pids" ]
+    for pid in $pids; do kill -s "$1" "$pid" 2>/dev/null || :; done
+}
+
+# drop ADDRESSES - the node's packets from and to these
+drop() {
+    ip netns exec "$network" nft -f - <<EOF
+table ip fault {
+    chain in { type filter hook input priority -10; ip saddr { $1 } drop; }
+    chain out { type filter hook output priority -10; ip daddr { $1 } drop; }
+}
+EOF
+}
+
+begin() {
+    case $1 in
+    kill-*) signal KILL "${1#kill-}" ;;
+    freeze-patroni) signal STOP patroni ;;
+    partition) # clients still reach it
+        drop "$(for other in node1 node2 node3; do
+            [ $other = "$node" ] || postgres_output db $other private_address
+        done | paste -sd,)"
+        ;;
+    power-cut) # nobody hears its connections end
+        drop 0.0.0.0/0
+        postgres_kill_node db "$node"
+        ;;
+    *) fail "there is no fault $1" ;;
+    esac
+}
+
+end() {
+    case $1 in
+    freeze-patroni)
+        wait_until 60 has_other_primary
+        writers_await node
+        signal CONT patroni
+        ;;
+    partition | power-cut) ip netns exec "$network" nft delete table ip fault ;;
+    esac
+    [ "$1" != power-cut ] || expect 0 memories start db
+}
+has_other_primary() { postgres_node db primary | finds -vx -e "$node" -e ''; }
+
+[ $# != 0 ] || set -- power-cut:primary partition:primary kill-postgres:primary kill-patroni:primary kill-etcd:primary \
+    freeze-patroni:primary power-cut:sync-standby partition:sync-standby
+
+echo '{topology: postgres, provider: local, config: {isolation: namespace}}' >"$test_dir/db.yaml"
+expect 0 memories deploy "$test_dir/db.yaml" --name db
+for fault in "$@"; do
+    writers_start db
+    wait_until 60 postgres_is_settled db
+    node=$(postgres_node db "${fault#*:}")
+    network=$(postgres_output db "$node" instance_id)
+    begin "${fault%:*}"
+    writers_await url
+    end "${fault%:*}"
+    wait_until 60 postgres_is_settled db
+    writers_check "$fault"
+done

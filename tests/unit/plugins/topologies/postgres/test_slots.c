@@ -1,0 +1,254 @@
+/* test_slots.c - the slots of postgres against scripted Patronis, beside a healthy etcd that node2 leads */
+#include <check.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "tests/unit/plugins/topologies/topology.h"
+#include "tests/unit/support/fake_host.h"
+
+/* json-c reads single quotes too. */
+#define RUNS "{'state':'running','server_version':150018,'database_system_identifier':'7',"
+#define SENDER(node, sync) "{'application_name':'" node "','state':'streaming','sync_state':'" sync "'}"
+#define LEADS(timeline, senders) \
+    RUNS "'role':'master','timeline':" #timeline ",'xlog':{'location':900},'replication':[" senders "]}"
+#define PRIMARY LEADS(1, SENDER("node2", "async") "," SENDER("node3", "sync"))
+#define STANDBY RUNS "'role':'replica','xlog':{'replayed_location':700}}"
+#define SYNCHRONOUS RUNS "'role':'replica','sync_standby':true,'xlog':{'replayed_location':950}}"
+#define WHOLE PRIMARY, STANDBY, SYNCHRONOUS
+#define SHARED "{'synchronous_node_count':1}"
+#define NODE(n) "{'name':'node" #n "','state':'ready','outputs':{'address':'127.9.0." #n "'}}"
+#define NODES "'nodes':[" NODE(1) "," NODE(2) "," NODE(3) "]"
+#define SWITCH_TO_NODE3 "POST /switchover {\"leader\":\"node1\",\"candidate\":\"node3\"}"
+
+static const char *const whole[] = { WHOLE };
+static const struct memories_topology_ops *ops;
+static struct memories_call *call;
+static const char *const *patronis; /* NULL for one that is down */
+static char change[256];            /* what a Patroni was last asked to do */
+
+static const char *play_etcd(unsigned node, const char *path)
+{
+    static char status[128];
+    snprintf(status, sizeof status, "{'header':{'cluster_id':'9','member_id':'%u'},'leader':'2','raftTerm':'2'}", node);
+    if (!strcmp(path, "/v3/maintenance/status"))
+        return status;
+    if (!strcmp(path, "/v3/cluster/member/list"))
+        return "{'members':[{'ID':'1','name':'node1'},{'ID':'2','name':'node2'},{'ID':'3','name':'node3'}]}";
+    if (!strcmp(path, "/v3/kv/range"))
+        return "{'kvs':[{'value':'b2xkIG5vZGUz'}]}"; /* "old node3" */
+    return "{'health':'true'}";
+}
+
+static struct fake_response play(const struct memories_http_request *request, void *user_data)
+{
+    unsigned node, port;
+    char path[64];
+    ck_assert_int_eq(sscanf(request->url, "https://node%u:%u%63s", &node, &port, path), 3);
+    if (port != 8008)
+        return (struct fake_response){ 200, play_etcd(node, path), 0, NULL };
+    const char *body = patronis[node - 1];
+    if (!body)
+        return (struct fake_response){ 0, NULL, MEMORIES_TRANSIENT, "refused" };
+    if (!strcmp(path, "/primary"))
+        return (struct fake_response){ strstr(body, "replication") ? 200 : 503, body, 0, NULL };
+    if (request->body)
+        snprintf(change, sizeof change, "%s %s %s", request->method, path, request->body);
+    return (struct fake_response){ 200, SHARED, 0, NULL };
+}
+
+static void setup(void)
+{
+    fake_host_reset();
+    fake_host_set_http(play, NULL);
+    patronis = whole;
+    *change = '\0';
+    ops = open_topology("postgres");
+    call = fake_call_new();
+}
+
+static void teardown(void)
+{
+    fake_call_free(call);
+}
+
+static const char *request_with(const char *members)
+{
+    static char text[2048];
+    snprintf(text, sizeof text,
+             "{'version':1,'deployment':'db','spec':{'postgres':{'shared':" SHARED "}," NODES "}," NODES ",%s}",
+             members);
+    for (char *quote = text; (quote = strchr(quote, '\''));)
+        *quote = '"';
+    return text;
+}
+
+/* The error, the message, or "done". */
+static const char *outcome(int32_t code)
+{
+    if (code)
+        return fake_call_error(call)->message;
+    const char *message = json_get_string(fake_call_result(call), "message");
+    return message ? message : "done";
+}
+
+/* ---- plan ---- */
+
+#define CONFIG(keys) "'config':{'postgres':{" keys "}}"
+
+static const char *const wrong_configs[][2] = {
+    { CONFIG("'nodes':2"), "expected 3 to 7 nodes" },
+    { CONFIG("'port':8008"), "port and patroni_port are both 8008" },
+    { CONFIG("'synchronous_standbys':3"), "3 nodes have 2 standbys, not 3" },
+    { CONFIG("'parameters':{'fsync':false}"), "fsync can't be set: access, replication or durability depend on it" },
+    { CONFIG("'parameters':{'FSYNC':false}"), "\"FSYNC\" is not a parameter's name" },
+    { CONFIG("'parameters':{'work_mem':'1\\n2'}"), "the value has a line break" },
+    { CONFIG("'parameters':{'max_connections':5}"), "expected a number of at least 25" },
+};
+
+START_TEST(wrong_settings_are_refused)
+{
+    ck_assert_str_eq(outcome(ops->plan(call, request_with(wrong_configs[_i][0]))), wrong_configs[_i][1]);
+}
+END_TEST
+
+START_TEST(a_node_gets_its_settings_and_its_zone)
+{
+    const char *config = CONFIG("'zones':['a','b'],'parameters':{'log_line_prefix':'%d','max_connections':30}");
+    ck_assert_int_eq(ops->plan(call, request_with(config)), 0);
+    json_object *node = json_at(json_get(fake_call_result(call), "nodes"), 2);
+    ck_assert_str_eq(json_get_string(json_get(node, "machine"), "zone"), "a");
+    json_object *file = json_find(json_get(json_get(node, "bootstrap"), "files"), "path", "%c/postgres/settings.json");
+    const char *content = json_get_string(file, "content");
+    ck_assert_ptr_nonnull(strstr(content, "\"parameters\":{\"log_line_prefix\":\"%%d\"}"));
+    ck_assert_ptr_nonnull(strstr(content, "\"synchronous_mode\":true,\"synchronous_mode_strict\":true"));
+    ck_assert_ptr_nonnull(strstr(content, "\"parameters\":{\"wal_keep_size\":\"1GB\",\"max_connections\":30}"));
+}
+END_TEST
+
+/* ---- status and converge ---- */
+
+static const struct {
+    const char *patronis[3];
+    const char *status, *leader, *converge;
+} states[] = {
+    { { WHOLE }, "running", "node1", "done" },
+    { { PRIMARY, NULL, SYNCHRONOUS }, "degraded", "node1", "node2: Patroni: refused" },
+    { { PRIMARY, STANDBY, STANDBY }, "degraded", "node1", "waiting for a synchronous standby" },
+    { { LEADS(1, ""), STANDBY, SYNCHRONOUS }, "unavailable", "node1", "node2: it does not stream from the primary" },
+    { { NULL, STANDBY, SYNCHRONOUS }, "unavailable", NULL, "waiting for a primary" },
+    { { RUNS "'role':'primary'}", "[", "{'state':7}" }, "unavailable", NULL, "waiting for a primary" },
+    { { PRIMARY, SYNCHRONOUS, LEADS(2, SENDER("node2", "sync")) },
+      "degraded",
+      "node3",
+      "node1: it has lost the leader's lock, and is not a standby yet" },
+};
+
+START_TEST(status_tells_whether_commits_succeed)
+{
+    patronis = states[_i].patronis;
+    ck_assert_int_eq(ops->status(call, request_with("'reason':'status'")), 0);
+    ck_assert_str_eq(json_get_string(fake_call_result(call), "status"), states[_i].status);
+    ck_assert_pstr_eq(json_get_string(fake_call_result(call), "leader"), states[_i].leader);
+}
+END_TEST
+
+START_TEST(converge_waits_until_any_node_may_fail)
+{
+    patronis = states[_i].patronis;
+    ck_assert_str_eq(outcome(ops->converge(call, request_with("'reason':'start'"))), states[_i].converge);
+}
+END_TEST
+
+START_TEST(lag_is_never_negative)
+{
+    ck_assert_int_eq(ops->status(call, request_with("'reason':'status'")), 0);
+    json_object *members = json_get(fake_call_result(call), "members");
+    ck_assert_int_eq(json_get_int(json_at(members, 1), "lag_bytes", -1), 200);
+    ck_assert_int_eq(json_get_int(json_at(members, 2), "lag_bytes", -1), 0);
+}
+END_TEST
+
+#define UPDATE(keys) "'check':true,'proven':{},'wanted':{'postgres':{" keys "}}"
+
+static const char *const updates[][2] = {
+    { UPDATE("'version':15"), "done" },
+    { UPDATE("'version':17"), "PostgreSQL 17 can neither read nor replicate the data of PostgreSQL 15" },
+    { UPDATE("'etcd_peer_port':2390"), "a cluster's ports can't change" },
+};
+
+START_TEST(what_cannot_roll_is_refused)
+{
+    ck_assert_str_eq(outcome(ops->converge(call, request_with(updates[_i][0]))), updates[_i][1]);
+}
+END_TEST
+
+/* ---- release and act ---- */
+
+#define ACTION(token, arguments) "'action':'switchover','token':'" token "','arguments':{" arguments "}"
+
+static const struct {
+    const char *patronis[3];
+    const char *request, *outcome, *change;
+} moves[] = {
+    { { WHOLE }, "'leaving':['node1']", "node1 switches over to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, "'leaving':['node1'],'resting':true", "node1 switches over to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, "'leaving':['node1'],'check':true", "done", "" },
+    { { WHOLE },
+      "'leaving':['node1','node3']",
+      "Patroni takes its new settings",
+      "PUT /config {\"synchronous_node_count\":2}" },
+    { { NULL, STANDBY, SYNCHRONOUS }, "'leaving':['node1']", "waiting for a primary", "" },
+    { { NULL, STANDBY, NULL }, "'leaving':['node1'],'resting':true", "done", "" },
+    { { NULL, STANDBY, NULL },
+      "'leaving':['node1'],'check':true",
+      "none of the nodes that would stay is known to have every commit",
+      "" },
+    { { WHOLE }, ACTION("new", ""), "node3 is to be the primary", "" },
+    { { WHOLE }, ACTION("new", "'to':'node9'"), "\"node9\" is not a node of db", "" },
+    { { PRIMARY, NULL, SYNCHRONOUS }, ACTION("new", "'to':'node2'"), "node2 is not healthy", "" },
+    { { WHOLE }, ACTION("old", ""), "node1 switches over to node3", SWITCH_TO_NODE3 },
+    { { SYNCHRONOUS, NULL, LEADS(2, SENDER("node1", "sync")) }, ACTION("old", ""), "done", "" },
+};
+
+START_TEST(the_primary_switches_over_once_and_only_if_that_is_safe)
+{
+    patronis = moves[_i].patronis;
+    const char *request = request_with(moves[_i].request);
+    ck_assert_str_eq(outcome((strstr(request, "leaving") ? ops->release : ops->act)(call, request)), moves[_i].outcome);
+    ck_assert_str_eq(change, moves[_i].change);
+}
+END_TEST
+
+START_TEST(memory_that_runs_out_is_reported)
+{
+    check_out_of_memory(ops->plan, request_with(CONFIG("'version':15")));
+    check_out_of_memory(ops->status, request_with("'reason':'status'"));
+    check_out_of_memory(ops->converge, request_with("'reason':'start'"));
+    check_out_of_memory(ops->release, request_with("'leaving':['node1']"));
+    check_out_of_memory(ops->act, request_with(ACTION("new", "")));
+}
+END_TEST
+
+int main(void)
+{
+    TCase *test_case = tcase_create("slots");
+    tcase_add_checked_fixture(test_case, setup, teardown);
+    tcase_set_timeout(test_case, 60);
+    tcase_add_loop_test(test_case, wrong_settings_are_refused, 0, (int)ARRAY_COUNT(wrong_configs));
+    tcase_add_test(test_case, a_node_gets_its_settings_and_its_zone);
+    tcase_add_loop_test(test_case, status_tells_whether_commits_succeed, 0, (int)ARRAY_COUNT(states));
+    tcase_add_loop_test(test_case, converge_waits_until_any_node_may_fail, 0, (int)ARRAY_COUNT(states));
+    tcase_add_test(test_case, lag_is_never_negative);
+    tcase_add_loop_test(test_case, what_cannot_roll_is_refused, 0, (int)ARRAY_COUNT(updates));
+    tcase_add_loop_test(test_case, the_primary_switches_over_once_and_only_if_that_is_safe, 0, (int)ARRAY_COUNT(moves));
+    tcase_add_test(test_case, memory_that_runs_out_is_reported);
+    Suite *suite = suite_create("postgres_slots");
+    suite_add_tcase(suite, test_case);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed != 0;
+}
