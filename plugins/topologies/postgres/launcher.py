@@ -182,21 +182,34 @@ def configure(name: str, address: str) -> dict[str, Any]:
     }
 
 
-def await_etcd(address: str) -> None:
-    """Patroni would pause for seconds between its attempts. And it chooses its API once, by the cluster's version,
-    which is 3.0 until all founders have been seen."""
-    print("memories: waiting for a majority of etcd", flush=True)
+def has_majority(address: str) -> bool:
     context = ssl.create_default_context(cafile=AUTHORITY)
     context.load_cert_chain(CERTIFICATE, KEY)
-    while True:
-        with suppress(OSError, http.client.HTTPException):
-            etcd = http.client.HTTPSConnection(address, SETTINGS["etcd_client_port"], timeout=5, context=context)
-            etcd.request("GET", "/version")
-            versions = etcd.getresponse().read()
-            etcd.request("POST", "/v3/kv/range", '{"key": "AA=="}')
-            if etcd.getresponse().status == 200 and b'"3.0.0"' not in versions and b"not_decided" not in versions:
-                return
+    with suppress(OSError, http.client.HTTPException):
+        etcd = http.client.HTTPSConnection(address, SETTINGS["etcd_client_port"], timeout=3, context=context)
+        etcd.request("POST", "/v3/kv/range", '{"key": "AA=="}')
+        return etcd.getresponse().status == 200
+    return False
+
+
+def await_etcd(address: str) -> None:
+    print("memories: waiting for a majority of etcd", flush=True)
+    while not has_majority(address):
         time.sleep(0.3)
+
+
+def supervise(patroni: Any, address: str) -> int:
+    """After a partition, Patroni 3.0 trusts its cache and overwrites its successor's lock. So it must not outlive
+    its own."""
+    seen = time.monotonic()
+    while time.monotonic() - seen < SETTINGS["shared"]["ttl"] * 0.6:
+        if has_majority(address):
+            seen = time.monotonic()
+        with suppress(subprocess.TimeoutExpired):
+            return int(patroni.wait(1))
+    print("memories: ending Patroni, which is cut off from the majority", flush=True)
+    patroni.kill()
+    return int(patroni.wait())
 
 
 def fence() -> None:
@@ -236,7 +249,7 @@ def serve(name: str, address: str) -> None:
     patroni = subprocess.Popen(["setpriv", "--pdeathsig=TERM", "patroni", "patroni.yml"], pass_fds=[lock])
     Path("patroni.pid").write_text(str(patroni.pid))
     signal.signal(signal.SIGTERM, lambda *_: patroni.terminate())
-    code = patroni.wait()
+    code = supervise(patroni, address)
     fence()
     sys.exit(128 - code if code < 0 else code)
 
