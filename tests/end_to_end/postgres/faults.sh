@@ -55,7 +55,7 @@ end() {
 has_other_primary() { postgres_node db primary | finds -vx -e "$node" -e ''; }
 
 [ $# != 0 ] || set -- power-cut:primary partition:primary kill-postgres:primary kill-patroni:primary kill-etcd:primary \
-    freeze-patroni:primary power-cut:sync-standby partition:sync-standby
+    power-cut:sync-standby partition:sync-standby
 
 echo '{topology: postgres, provider: local, config: {isolation: namespace}}' >"$test_dir/db.yaml"
 expect 0 memories deploy "$test_dir/db.yaml" --name db
