@@ -10,4 +10,4 @@ plain_tests += %D%/balancer.sh
 # Applications that use it
 EXTRA_DIST += tests/end_to_end/lib/uses.sh
 plain_tests += %D%/applications.sh
-system_tests += %D%/uses_ssh.sh
+system_tests += %D%/uses_ssh.sh %D%/uses_swarm.sh
