@@ -1,6 +1,7 @@
 """Runs Patroni on a node.
 
     launcher.py serve NAME ADDRESS   the service; it begins in the node's data directory
+    launcher.py patroni              its child
     launcher.py roles                Patroni's callback: a primary gets its roles' passwords from the node's files
 """
 import fcntl
@@ -17,6 +18,7 @@ import subprocess
 import sys
 import time
 from contextlib import suppress
+from importlib import import_module
 from pathlib import Path
 from typing import Any, Iterator
 
@@ -55,6 +57,7 @@ def psql(**streams: Any) -> Any:
                "-c log_min_duration_statement=-1 -c pg_stat_statements.track=none -c default_transaction_read_only=off")
     command = [f"{find_programs()}/psql", "-XAtq", "-vON_ERROR_STOP=1", "-vVERBOSITY=terse", "-h", SOCKETS,
                "-p", str(SETTINGS["port"]), "postgres", "postgres"]
+    options += " -c log_min_duration_sample=-1 -c log_transaction_sample_rate=0"
     options += " -c statement_timeout=0 -c lock_timeout=0 -c role=none"  # whatever ALTER DATABASE has set
     return subprocess.Popen(command, stdin=subprocess.PIPE, env={"PGOPTIONS": options}, **streams)
 
@@ -143,7 +146,7 @@ def configure_server(address: str) -> dict[str, Any]:
         "listen": endpoint, "connect_address": endpoint,
         "data_dir": os.path.abspath(DATA), "bin_dir": find_programs(), "pgpass": os.path.abspath("pgpass"),
         "use_unix_socket": True, "use_unix_socket_repl": True,
-        "use_pg_rewind": True, "remove_data_directory_on_rewind_failure": True,
+        "use_pg_rewind": True,
         "basebackup": {"checkpoint": "fast"},
         "authentication": {"superuser": {"username": "postgres", "password": password("superuser"), **tls},
                            "replication": {"username": "replicator", "password": password("replicator"), **tls}},
@@ -182,14 +185,18 @@ def configure(name: str, address: str) -> dict[str, Any]:
     }
 
 
-def has_majority(address: str) -> bool:
+def answers(address: str, port: str, *request: Any) -> bool:
     context = ssl.create_default_context(cafile=AUTHORITY)
     context.load_cert_chain(CERTIFICATE, KEY)
     with suppress(OSError, http.client.HTTPException):
-        etcd = http.client.HTTPSConnection(address, SETTINGS["etcd_client_port"], timeout=3, context=context)
-        etcd.request("POST", "/v3/kv/range", '{"key": "AA=="}')
-        return etcd.getresponse().status == 200
+        server = http.client.HTTPSConnection(address, SETTINGS[port], timeout=3, context=context)
+        server.request(*request)
+        return server.getresponse().status == 200
     return False
+
+
+def has_majority(address: str) -> bool:
+    return answers(address, "etcd_client_port", "POST", "/v3/kv/range", '{"key": "AA=="}')
 
 
 def await_etcd(address: str) -> None:
@@ -198,16 +205,46 @@ def await_etcd(address: str) -> None:
         time.sleep(0.3)
 
 
+def run_patroni() -> None:
+    """Before 3.0.3, a primary that wakes up trusts its cache, and overwrites its successor's lock."""
+    etcd = import_module("patroni.dcs.etcd3")
+    put = etcd.Etcd3Client.put
+
+    def put_unless_deposed(client: Any, key: str, value: str, lease: Any = None, *conditions: Any, **more: Any) -> Any:
+        if conditions or not key.endswith("/leader"):
+            return put(client, key, value, lease, *conditions, **more)
+        lock = {"key": etcd.base64_encode(key), "value": etcd.base64_encode(value)}
+        if not client.txn({**lock, "target": "VALUE"}, {"request_put": {**lock, "lease": lease}}, **more):
+            print("memories: ending Patroni, which has lost its lock", flush=True)
+            os._exit(1)
+        return True
+
+    if import_module("patroni.version").__version__ in ("3.0.0", "3.0.1", "3.0.2"):
+        etcd.Etcd3Client.put = put_unless_deposed
+    Path("/proc/self/comm").write_text("patroni")
+    sys.argv[1:] = ["patroni.yml"]
+    import_module("patroni.__main__").main()
+
+
 def supervise(patroni: Any, address: str) -> int:
-    """After a partition, Patroni 3.0 trusts its cache and overwrites its successor's lock. So it must not outlive
-    its own."""
+    """A Patroni that hangs or is cut off must not outlive its lock. It is silent while it starts and stops."""
+    is_stopping = has_answered = False
+
+    def stop(*_: Any) -> None:
+        nonlocal is_stopping
+        is_stopping = True
+        patroni.terminate()
+
+    signal.signal(signal.SIGTERM, stop)
     seen = time.monotonic()
     while time.monotonic() - seen < SETTINGS["shared"]["ttl"] * 0.6:
-        if has_majority(address):
+        is_alive = is_stopping or answers(address, "patroni_port", "GET", "/liveness")
+        has_answered |= is_alive
+        if (is_alive or not has_answered) and has_majority(address):
             seen = time.monotonic()
         with suppress(subprocess.TimeoutExpired):
             return int(patroni.wait(1))
-    print("memories: ending Patroni, which is cut off from the majority", flush=True)
+    print("memories: ending Patroni, which hangs or is cut off from the majority", flush=True)
     patroni.kill()
     return int(patroni.wait())
 
@@ -246,9 +283,9 @@ def serve(name: str, address: str) -> None:
     use_seed()
     Path("patroni.yml").write_text(json.dumps(configure(name, address), ensure_ascii=False))
     await_etcd(address)
-    patroni = subprocess.Popen(["setpriv", "--pdeathsig=TERM", "patroni", "patroni.yml"], pass_fds=[lock])
+    patroni = subprocess.Popen(["setpriv", "--pdeathsig=TERM", "/usr/bin/python3", "-I", __file__, "patroni"],
+                               pass_fds=[lock])
     Path("patroni.pid").write_text(str(patroni.pid))
-    signal.signal(signal.SIGTERM, lambda *_: patroni.terminate())
     code = supervise(patroni, address)
     fence()
     sys.exit(128 - code if code < 0 else code)
@@ -258,11 +295,12 @@ def main(step: str, *arguments: str) -> None:
     os.umask(0o77)
     for name in [name for name in os.environ if name.startswith(("PG", "PATRONI"))]:
         del os.environ[name]
-    steps: dict[str, Any] = {"serve": serve, "roles": set_roles}
+    steps: dict[str, Any] = {"serve": serve, "patroni": run_patroni, "roles": set_roles}
     try:
         steps[step](*arguments)
     except (Failure, OSError, subprocess.CalledProcessError) as error:
         sys.exit(f"memories: {error}")
 
 
-main(*sys.argv[1:])
+if __name__ == "__main__":  # Patroni starts PostgreSQL by multiprocessing, which imports this file again.
+    main(*sys.argv[1:])

@@ -28,6 +28,7 @@ begin() {
     case $1 in
     kill-*) signal KILL "${1#kill-}" ;;
     freeze-patroni) signal STOP patroni ;;
+    freeze-node) for program in python3 patroni postgres etcd; do signal STOP $program; done && drop 0.0.0.0/0 ;;
     partition) # clients still reach it
         drop "$(for other in node1 node2 node3; do
             [ $other = "$node" ] || postgres_output db $other private_address
@@ -43,19 +44,20 @@ begin() {
 
 end() {
     case $1 in
-    freeze-patroni)
-        wait_until 60 has_other_primary
-        writers_await node
-        signal CONT patroni
+    freeze-node) # the launcher wakes last, so that Patroni alone has to find out
+        for program in postgres patroni etcd; do signal CONT $program; done
+        ip netns exec "$network" nft delete table ip fault
+        wait_until 60 has_given_way
+        signal CONT python3
         ;;
     partition | power-cut) ip netns exec "$network" nft delete table ip fault ;;
     esac
     [ "$1" != power-cut ] || expect 0 memories start db
 }
-has_other_primary() { postgres_node db primary | finds -vx -e "$node" -e ''; }
+has_given_way() { memories logs db --node "$node" --lines 200 | finds -iE 'has lost its lock|demot'; }
 
 [ $# != 0 ] || set -- power-cut:primary partition:primary kill-postgres:primary kill-patroni:primary kill-etcd:primary \
-    power-cut:sync-standby partition:sync-standby
+    freeze-patroni:primary freeze-node:primary power-cut:sync-standby partition:sync-standby
 
 echo '{topology: postgres, provider: local, config: {isolation: namespace}}' >"$test_dir/db.yaml"
 expect 0 memories deploy "$test_dir/db.yaml" --name db
