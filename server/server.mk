@@ -4,6 +4,7 @@ include server/api/api.mk
 include server/client/client.mk
 include server/embedding/embedding.mk
 include server/log/log.mk
+include server/mcp/mcp.mk
 include server/notes/notes.mk
 include server/page/page.mk
 include server/relay/relay.mk

@@ -37,7 +37,7 @@ extern const struct route changes_routes[];  /* changes.c: /v1/changes */
 extern const struct route sources_routes[];  /* sources.c: /v1/sources */
 extern const struct route features_routes[]; /* features.c: OGC API Features, below /ogc */
 extern const struct route models_routes[];   /* models.c: the routes of OpenAI's API */
-extern const struct route mcp_routes[];      /* mcp.c */
+extern const struct route mcp_routes[];      /* server/mcp/mcp.c */
 extern const struct route openapi_routes[];  /* openapi.c */
 extern const struct route page_routes[];     /* server/page/page.c: /ui */
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "server/api/look_arguments.h"
+#include "server/mcp/look_arguments.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,6 +1,6 @@
 /* look_arguments.h - the arguments of the tool `look`, as tools/look.json describes them */
-#ifndef SERVER_API_LOOK_ARGUMENTS_H
-#define SERVER_API_LOOK_ARGUMENTS_H
+#ifndef SERVER_MCP_LOOK_ARGUMENTS_H
+#define SERVER_MCP_LOOK_ARGUMENTS_H
 
 #include "server/notes/filter.h"
 

@@ -11,7 +11,7 @@
 
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
-#include "server/api/tools.h"
+#include "server/mcp/tools.h"
 
 #define MODERN_REVISION "2026-07-28"
 #define LEGACY_REVISION "2025-11-25"

@@ -1,5 +1,5 @@
 /* look.c - the tool `look`: chooses the sources, and asks them side by side, see look.h */
-#include "server/api/look.h"
+#include "server/mcp/look.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -7,7 +7,7 @@
 
 #include "common/base/clock.h"
 #include "common/service/json/json_members.h"
-#include "server/api/look_finding.h"
+#include "server/mcp/look_finding.h"
 
 #define RESULT_BYTES ((size_t)48 << 10) /* of features and values: all of it goes into a model's context */
 #define HELPER_THREADS_MAX 3

@@ -1,8 +1,8 @@
 /* look_finding.h - what one source says to the tool `look`, cut to a size that fits a model's context */
-#ifndef SERVER_API_LOOK_FINDING_H
-#define SERVER_API_LOOK_FINDING_H
+#ifndef SERVER_MCP_LOOK_FINDING_H
+#define SERVER_MCP_LOOK_FINDING_H
 
-#include "server/api/look_arguments.h"
+#include "server/mcp/look_arguments.h"
 #include "server/api/worker_sources.h"
 
 /* What the findings of one call share. None changes it, so each may have a thread. */

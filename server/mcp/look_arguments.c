@@ -1,5 +1,5 @@
 /* look_arguments.c - the arguments of the tool `look`, see look_arguments.h */
-#include "server/api/look_arguments.h"
+#include "server/mcp/look_arguments.h"
 
 #include <math.h>
 

@@ -1,18 +1,18 @@
 /* tools.c - the table of tools, and those for notes: remember, recall and forget, see tools.h */
-#include "server/api/tools.h"
+#include "server/mcp/tools.h"
 
 #include <inttypes.h>
 
 #include "common/base/embedded.h"
-#include "server/api/look.h"
+#include "server/mcp/look.h"
 #include "server/notes/members.h"
 
 #define RECALL_LIMIT_MAX 100 /* as in tools/recall.json: all of it goes into a model's context */
 
-EMBED_FILE(remember_description, "server/api/tools/remember.json");
-EMBED_FILE(recall_description, "server/api/tools/recall.json");
-EMBED_FILE(forget_description, "server/api/tools/forget.json");
-EMBED_FILE(look_description, "server/api/tools/look.json");
+EMBED_FILE(remember_description, "server/mcp/tools/remember.json");
+EMBED_FILE(recall_description, "server/mcp/tools/recall.json");
+EMBED_FILE(forget_description, "server/mcp/tools/forget.json");
+EMBED_FILE(look_description, "server/mcp/tools/look.json");
 
 const char tool_instructions[] =
     "A lasting memory of short notes, each with an optional place, time and tags. Recall before you answer about the "

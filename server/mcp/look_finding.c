@@ -1,5 +1,5 @@
 /* look_finding.c - what one source says to the tool `look`, see look_finding.h */
-#include "server/api/look_finding.h"
+#include "server/mcp/look_finding.h"
 
 #include <stdio.h>
 #include <string.h>

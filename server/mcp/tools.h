@@ -1,6 +1,6 @@
 /* tools.h - the tools that /mcp offers to agents */
-#ifndef SERVER_API_TOOLS_H
-#define SERVER_API_TOOLS_H
+#ifndef SERVER_MCP_TOOLS_H
+#define SERVER_MCP_TOOLS_H
 
 #include "server/api/api.h"
 

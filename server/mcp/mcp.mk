@@ -1,0 +1,12 @@
+server_sources += %D%/look.c
+server_sources += %D%/look.h
+server_sources += %D%/look_arguments.c
+server_sources += %D%/look_arguments.h
+server_sources += %D%/look_finding.c
+server_sources += %D%/look_finding.h
+server_sources += %D%/mcp.c
+server_sources += %D%/tools.c
+server_sources += %D%/tools.h
+tool_descriptions = %D%/tools/forget.json %D%/tools/look.json %D%/tools/recall.json %D%/tools/remember.json
+EXTRA_DIST += $(tool_descriptions)
+%D%/libserver_a-tools.$(OBJEXT): $(tool_descriptions)
