@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "server/notes/filter.h"
 #include "server/notes/geometry.h"
 #include "server/notes/members.h"
 #include "server/notes/vector.h"
@@ -13,10 +14,9 @@
 /* In OpenAPI's way: GDAL knows no list of types. */
 #define STRING_OR_NULL "\"type\":\"string\",\"nullable\":true"
 
-enum { ID, TEXT, TIME, TAGS, VECTOR, MODEL, REVISION, PROPERTY_COUNT };
-static const char *const property_names[PROPERTY_COUNT] = {
-    "id", "text", "time", "tags", "vector", "model", "revision"
-};
+enum { ID, TEXT, TIME, TAGS, VECTOR, MODEL, REVISION, CREATED, UPDATED, PROPERTY_COUNT };
+static const char *const property_names[PROPERTY_COUNT] = { "id",    "text",     "time",    "tags",   "vector",
+                                                            "model", "revision", "created", "updated" };
 
 enum { TYPE, FEATURE_ID, GEOMETRY, PROPERTIES, CRS, MEMBER_COUNT };
 static const char *const member_names[MEMBER_COUNT] = { "type", "id", "geometry", "properties", "crs" };
@@ -47,7 +47,7 @@ static bool take_empty_string(struct json_reader *reader)
 static int read_tag(struct reading *reading, struct json_span name)
 {
     enum json_kind kind = json_reader_peek(reading->reader);
-    if (kind == JSON_KIND_ARRAY || kind == JSON_KIND_OBJECT)
+    if (kind == JSON_KIND_OBJECT)
         return problem_invalid(reading->problem, NULL,
                                "%s can't become a tag; leave the property out, as ogr2ogr does with -select",
                                json_kind_name(kind));
@@ -55,6 +55,16 @@ static int read_tag(struct reading *reading, struct json_span name)
     if (name.length > prefix && !memcmp(name.bytes, TAG_PREFIX, prefix))
         name = (struct json_span){ name.bytes + prefix, name.length - prefix };
     return tag_list_read_one(&reading->tags, name, reading->reader, reading->arena, reading->problem);
+}
+
+/* Other people's tables have columns of these names too, with a year or a person in them. */
+static int read_writing_time(struct reading *reading, struct json_span name, int64_t *instant_us)
+{
+    struct json_reader ahead = *reading->reader;
+    if (member_read_writing_time(&ahead, reading->arena, instant_us, &(struct problem){ 0 }))
+        return read_tag(reading, name);
+    *reading->reader = ahead;
+    return 0;
 }
 
 static int read_property(struct reading *reading, size_t property, struct json_span name)
@@ -78,6 +88,10 @@ static int read_property(struct reading *reading, size_t property, struct json_s
         return vector_read(reader, reading->arena, &note->vector, &note->dimensions, reading->problem);
     case MODEL:
         return member_read_scalar(reader, reading->arena, &note->model, reading->problem);
+    case CREATED:
+        return read_writing_time(reading, name, &note->created_us);
+    case UPDATED:
+        return read_writing_time(reading, name, &note->updated_us);
     case REVISION:
         json_reader_skip(reader, NULL);
         return 0;
@@ -202,6 +216,13 @@ static void write_field_name(struct buffer *buffer, const char *name)
     buffer_add(buffer, ":");
 }
 
+static void write_time_field(struct buffer *buffer, size_t property, int64_t instant_us)
+{
+    char text[INSTANT_BYTES];
+    buffer_printf(buffer, ",\"%s\":", property_names[property]);
+    buffer_add_string(buffer, instant_us && instant_write(instant_us, text) ? text : NULL);
+}
+
 void feature_write_flat_members(struct buffer *buffer, const struct note *note, const char *const *tag_names,
                                 size_t tag_name_count)
 {
@@ -210,12 +231,17 @@ void feature_write_flat_members(struct buffer *buffer, const struct note *note, 
     buffer_add(buffer, ",\"time\":");
     buffer_add_string(buffer, note->time);
     buffer_printf(buffer, ",\"revision\":%" PRId64, note->revision);
+    write_time_field(buffer, CREATED, note->created_us);
+    write_time_field(buffer, UPDATED, note->updated_us);
     for (size_t i = 0, own = 0; i < tag_name_count; i++) {
         while (own < note->tag_count && strcmp(note->tags[own].name, tag_names[i]) < 0)
             own++;
         bool has_it = own < note->tag_count && !strcmp(note->tags[own].name, tag_names[i]);
         write_field_name(buffer, tag_names[i]);
-        buffer_add_string(buffer, has_it ? note->tags[own].value : NULL);
+        if (has_it)
+            tags_write_value(buffer, note->tags + own, note->tag_count - own);
+        else
+            buffer_add(buffer, "null");
     }
     buffer_add(buffer, "}");
 }
@@ -228,6 +254,8 @@ void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_nam
     buffer_printf(buffer, "\"text\":{\"type\":\"string\"},\"time\":{" STRING_OR_NULL "%s},",
                   has_only_instants ? ",\"format\":\"date-time\"" : "");
     buffer_add(buffer, "\"revision\":{\"type\":\"integer\"}");
+    for (size_t property = CREATED; property <= UPDATED; property++)
+        buffer_printf(buffer, ",\"%s\":{" STRING_OR_NULL ",\"format\":\"date-time\"}", property_names[property]);
     for (size_t i = 0; i < tag_name_count; i++) {
         if (strchr(tag_names[i], '/'))
             continue;

@@ -82,10 +82,9 @@ int box_read(struct json_reader *reader, struct arena *arena, struct box *box, s
 
 /* ---- Searches ---- */
 
-enum { QUERY, VECTOR, MODEL, BBOX, DATETIME, TAGS, LIMIT, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = {
-    "query", "vector", "model", "bbox", "datetime", "tags", "limit"
-};
+enum { QUERY, VECTOR, MODEL, BBOX, DATETIME, CREATED, UPDATED, TAGS, LIMIT, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "query",   "vector",  "model", "bbox", "datetime",
+                                                        "created", "updated", "tags",  "limit" };
 
 static int read_any_text(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem)
 {
@@ -112,23 +111,21 @@ static int read_condition(size_t member, struct json_reader *reader, struct aren
         filter->box = box;
         return box ? box_read(reader, arena, box, problem) : problem_no_memory(problem);
     }
-    if (member == DATETIME) {
-        struct period *period = arena_take(arena, 1, sizeof *period);
-        const char *text;
-        filter->period = period;
-        return period ? member_read_time(reader, arena, &text, period, problem) : problem_no_memory(problem);
-    }
-    struct tag_list list = { 0 };
-    int status = tag_list_read(&list, reader, arena, problem);
-    return status ? status : tag_list_keep(&list, arena, &filter->tags, &filter->tag_count, problem);
+    if (member == TAGS)
+        return member_read_tags(reader, arena, &filter->tags, &filter->tag_count, problem);
+    struct period *period = arena_take(arena, 1, sizeof *period);
+    const char *text;
+    *(member == CREATED ? &filter->created : member == UPDATED ? &filter->updated : &filter->period) = period;
+    return period ? member_read_time(reader, arena, &text, period, problem) : problem_no_memory(problem);
 }
 
 static int read_member(size_t member, struct json_reader *reader, struct arena *arena, struct query *query,
                        struct problem *problem)
 {
     if (member == MEMBER_COUNT)
-        return problem_invalid(
-            problem, NULL, "a search has no such member; it has query, vector, model, bbox, datetime, tags and limit");
+        return problem_invalid(problem, NULL,
+                               "a search has no such member; it has query, vector, model, bbox, datetime, created, "
+                               "updated, tags and limit");
     if (json_reader_null(reader))
         return 0;
     switch (member) {

@@ -13,9 +13,15 @@ struct filter {
     const char *space;
     const struct box *box;       /* the place meets it; a note without a place does not pass */
     const struct period *period; /* the time overlaps it; a note without a time does not pass */
-    const struct tag *tags;
+    const struct tag *tags;      /* each is the value of the note's tag, or among its values */
     size_t tag_count;
+    const struct period *created, *updated; /* that time of writing is known, and lies in it; days are those of UTC */
 };
+
+static inline size_t filter_conditions(const struct filter *filter)
+{
+    return filter->tag_count + !!filter->box + !!filter->period + !!filter->created + !!filter->updated;
+}
 
 /* A search: the best notes of those that pass the filter. */
 struct query {
@@ -34,15 +40,51 @@ int box_read(struct json_reader *reader, struct arena *arena, struct box *box, s
 /* Also takes "longitude,latitude". */
 int box_or_point_parse(const char *text, struct box *box, struct problem *problem);
 
-/* An instant of RFC 3339, a day, or "begin/end" of these with ".." or nothing for an open end. */
+/* An instant of RFC 3339, whose seconds may be left out, "now", a day, a month or a year; or "begin/end" of these with
+ * ".." or nothing for an open end. */
 int period_parse(const char *text, struct period *period, struct problem *problem);
+/* The same for the time of a note. *time, in the arena, has only whole instants and days: it does not change its
+ * meaning as "now" does, and every release reads it. */
+int time_parse(const char *text, struct arena *arena, const char **time, struct period *period,
+               struct problem *problem);
+/* A time of writing, which is an instant. */
+int writing_time_parse(const char *text, int64_t *instant_us, struct problem *problem);
+
+/* What the clocks and calendars of its writer showed, as if that were UTC. */
+struct period period_as_written(const struct period *period);
+/* Whether they overlap. Two instants compare as points in time; a day compares with the date that was written. */
+bool period_meets(const struct period *a, const struct period *b);
+
+#define OFFSET_MINUTES_MAX (24 * 60 - 1)
+
+/* For indexes that know no zones. Of the periods whose offsets are at most `offset_minutes` from UTC, those that meet
+ * `period` overlap `outer`, and those that overlap `inner` meet it. The latter may begin behind its end. */
+struct period_bounds {
+    struct period outer, inner;
+};
+
+struct period_bounds period_bounds(const struct period *period, int offset_minutes);
+
+/* Without regard to zones. */
+static inline bool period_overlaps(const struct period *period, int64_t begins_us, int64_t ends_us)
+{
+    return (begins_us <= period->ends_us) & (ends_us >= period->begins_us);
+}
+
+static inline bool period_has_writing(const struct period *period, int64_t instant_us)
+{
+    return (instant_us != 0) & period_overlaps(period, instant_us, instant_us);
+}
+
+int64_t instant_now_us(void);
 
 #define INSTANT_BYTES sizeof "2026-05-03T14:00:00.000001Z"
 
 /* RFC 3339, in UTC. False for an open end, and beyond the years of four digits. */
 bool instant_write(int64_t instant_us, char text[INSTANT_BYTES]);
 
-/* Reads one JSON object with query, vector, model, bbox, datetime, tags and limit. The space stays NULL. */
+/* Reads one JSON object with query, vector, model, bbox, datetime, created, updated, tags and limit. The space stays
+ * NULL. */
 int query_parse(const char *json, size_t length, struct arena *arena, struct query *query, struct problem *problem);
 
 #endif

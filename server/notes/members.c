@@ -104,25 +104,98 @@ int member_read_time(struct json_reader *reader, struct arena *arena, const char
     if (json_reader_peek(reader) != JSON_KIND_STRING)
         return member_mismatch(reader, "a string such as \"2026-05-03T14:00:00Z\"", problem);
     int status = member_read_text(reader, arena, time, problem);
-    return status ? status : period_parse(*time, period, problem);
+    return status ? status : time_parse(*time, arena, time, period, problem);
+}
+
+int member_read_writing_time(struct json_reader *reader, struct arena *arena, int64_t *instant_us,
+                             struct problem *problem)
+{
+    const char *text = NULL;
+    int status = member_read_text(reader, arena, &text, problem);
+    return status ? status : writing_time_parse(text, instant_us, problem);
+}
+
+int member_read_tags(struct json_reader *reader, struct arena *arena, const struct tag **tags, size_t *count,
+                     struct problem *problem)
+{
+    struct tag_list list;
+    list.count = 0;
+    int status = tag_list_read(&list, reader, arena, problem);
+    return status ? status : tag_list_keep(&list, arena, tags, count, problem);
 }
 
 /* ---- Tags ---- */
 
-int tag_list_add(struct tag_list *list, const char *name, const char *value, struct problem *problem)
+/* Whether the name is there. *end is where its next value belongs. */
+static bool find_name(const struct tag_list *list, const char *name, size_t *end)
 {
-    int status = name_check(name, "a tag's name", NOTE_NAME_BYTES_MAX, problem);
+    for (*end = list->count; *end; --*end) {
+        int order = strcmp(list->tags[*end - 1].name, name);
+        if (order <= 0)
+            return !order;
+    }
+    return false;
+}
+
+static size_t count_names(const struct tag_list *list)
+{
+    size_t names = 0;
+    for (size_t i = 0; i < list->count; i += tags_run(list->tags + i, list->count - i))
+        names++;
+    return names;
+}
+
+static int insert_tag(struct tag_list *list, size_t at, struct tag tag, struct problem *problem)
+{
+    if (list->count == NOTE_TAGS_MAX)
+        return problem_invalid(problem, NULL, "the tags have more than %d values together; leave some out",
+                               NOTE_TAGS_MAX);
+    memmove(&list->tags[at + 1], &list->tags[at], (list->count++ - at) * sizeof *list->tags);
+    list->tags[at] = tag;
+    return 0;
+}
+
+static int add_name(struct tag_list *list, struct tag tag, struct problem *problem)
+{
+    size_t end;
+    int status = name_check(tag.name, "a tag's name", NOTE_NAME_BYTES_MAX, problem);
     if (status)
         return status;
-    if (list->count == NOTE_TAGS_MAX)
-        return problem_invalid(problem, NULL, "there are more than %d tags; leave some out", NOTE_TAGS_MAX);
-    size_t at = list->count;
-    while (at && strcmp(list->tags[at - 1].name, name) >= 0)
-        at--;
-    if (at < list->count && !strcmp(list->tags[at].name, name))
-        return problem_invalid(problem, NULL, "this tag comes twice; a tag has one value");
-    memmove(&list->tags[at + 1], &list->tags[at], (list->count++ - at) * sizeof *list->tags);
-    list->tags[at] = (struct tag){ name, value };
+    if (list->count >= NOTE_TAG_NAMES_MAX && count_names(list) >= NOTE_TAG_NAMES_MAX)
+        return problem_invalid(problem, NULL, "there are more than %d tags; leave some out", NOTE_TAG_NAMES_MAX);
+    if (find_name(list, tag.name, &end))
+        return problem_invalid(problem, NULL, "this tag comes twice; give it once, with an array of its values");
+    return insert_tag(list, end, tag, problem);
+}
+
+int tag_list_add(struct tag_list *list, const char *name, const char *value, struct problem *problem)
+{
+    return add_name(list, (struct tag){ .name = name, .value = value }, problem);
+}
+
+int tag_list_add_item(struct tag_list *list, const char *name, const char *value, struct problem *problem)
+{
+    struct tag tag = { name, value, .is_listed = true };
+    size_t end;
+    if (!find_name(list, name, &end))
+        return add_name(list, tag, problem);
+    list->tags[end - 1].is_listed = true;
+    for (size_t at = end; at-- && !strcmp(list->tags[at].name, name);)
+        if (!strcmp(list->tags[at].value, value))
+            return 0;
+    return insert_tag(list, end, tag, problem);
+}
+
+static int read_items(struct tag_list *list, const char *name, struct json_reader *reader, struct arena *arena,
+                      struct problem *problem)
+{
+    struct tag tag = { .name = name, .is_listed = true };
+    for (size_t i = 0; json_reader_item(reader); i++) {
+        if (member_read_scalar(reader, arena, &tag.value, problem))
+            return problem_within(problem, "[%zu]", i);
+        if (i ? tag_list_add_item(list, name, tag.value, problem) : add_name(list, tag, problem))
+            return problem->status;
+    }
     return 0;
 }
 
@@ -133,9 +206,12 @@ int tag_list_read_one(struct tag_list *list, struct json_span name, struct json_
         return 0;
     struct tag tag = { 0 };
     int status = keep_string(name, arena, &tag.name, problem);
-    if (!status)
-        status = member_read_scalar(reader, arena, &tag.value, problem);
-    return status ? status : tag_list_add(list, tag.name, tag.value, problem);
+    if (status)
+        return status;
+    if (json_reader_enter(reader, JSON_KIND_ARRAY))
+        return read_items(list, tag.name, reader, arena, problem);
+    status = member_read_scalar(reader, arena, &tag.value, problem);
+    return status ? status : add_name(list, tag, problem);
 }
 
 int tag_list_read(struct tag_list *list, struct json_reader *reader, struct arena *arena, struct problem *problem)

@@ -27,6 +27,10 @@ int member_read_id(struct json_reader *reader, struct arena *arena, const char *
 int member_read_model(struct json_reader *reader, struct arena *arena, const char **model, struct problem *problem);
 int member_read_time(struct json_reader *reader, struct arena *arena, const char **time, struct period *period,
                      struct problem *problem);
+int member_read_writing_time(struct json_reader *reader, struct arena *arena, int64_t *instant_us,
+                             struct problem *problem);
+int member_read_tags(struct json_reader *reader, struct arena *arena, const struct tag **tags, size_t *count,
+                     struct problem *problem);
 
 /* Checks an id or the name of a tag or model, which messages call `what`. */
 int name_check(const char *name, const char *what, size_t bytes_max, struct problem *problem);
@@ -37,8 +41,11 @@ struct tag_list {
     struct tag tags[NOTE_TAGS_MAX];
 };
 
+/* Adds a tag with one value. Refuses a name that is there. */
 int tag_list_add(struct tag_list *list, const char *name, const char *value, struct problem *problem);
-/* Adds the next value under this name, unless it is null. */
+/* Appends to the values of this name, which are a list from then on. One that is there already is passed over. */
+int tag_list_add_item(struct tag_list *list, const char *name, const char *value, struct problem *problem);
+/* Adds the next value, which may be an array, under this name. Null and an empty array add nothing. */
 int tag_list_read_one(struct tag_list *list, struct json_span name, struct json_reader *reader, struct arena *arena,
                       struct problem *problem);
 /* Adds the members of an object. */

@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "common/base/hex.h"
+#include "server/notes/filter.h"
 #include "server/notes/geometry.h"
 #include "server/notes/members.h"
 #include "server/notes/vector.h"
@@ -17,16 +18,10 @@
 /* ---- Reading ---- */
 
 /* Those from REVISION on are what the server adds to a note. They are ignored, so that an answer can be sent again. */
-enum { ID, TEXT, PLACE, TIME, TAGS, VECTOR, MODEL, REVISION, SCORE, FOUND_BY, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = { "id",     "text",  "place",    "time",  "tags",
-                                                        "vector", "model", "revision", "score", "found_by" };
-
-static int read_tags(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem)
-{
-    struct tag_list list = { 0 };
-    int status = tag_list_read(&list, reader, arena, problem);
-    return status ? status : tag_list_keep(&list, arena, &note->tags, &note->tag_count, problem);
-}
+enum { ID, TEXT, PLACE, TIME, TAGS, VECTOR, MODEL, CREATED, UPDATED, REVISION, SCORE, FOUND_BY, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = {
+    "id", "text", "place", "time", "tags", "vector", "model", "created", "updated", "revision", "score", "found_by"
+};
 
 static int read_member(size_t member, struct json_reader *reader, struct arena *arena, struct note *note,
                        struct problem *problem)
@@ -43,11 +38,15 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
     case TIME:
         return member_read_time(reader, arena, &note->time, &note->period, problem);
     case TAGS:
-        return read_tags(reader, arena, note, problem);
+        return member_read_tags(reader, arena, &note->tags, &note->tag_count, problem);
     case VECTOR:
         return vector_read(reader, arena, &note->vector, &note->dimensions, problem);
     case MODEL:
         return member_read_model(reader, arena, &note->model, problem);
+    case CREATED:
+        return member_read_writing_time(reader, arena, &note->created_us, problem);
+    case UPDATED:
+        return member_read_writing_time(reader, arena, &note->updated_us, problem);
     default:
         json_reader_skip(reader, NULL);
         return 0;
@@ -133,20 +132,84 @@ int note_ensure_id(struct note *note, struct arena *arena, struct problem *probl
     return 0;
 }
 
+/* ---- Tags ---- */
+
+size_t tags_run(const struct tag *tags, size_t count)
+{
+    size_t run = 1;
+    while (run < count && tags[run].is_listed && !strcmp(tags[run].name, tags->name))
+        run++;
+    return run;
+}
+
+void tags_write_value(struct buffer *buffer, const struct tag *tags, size_t count)
+{
+    if (!tags->is_listed) {
+        buffer_add_string(buffer, tags->value);
+        return;
+    }
+    for (size_t i = 0, run = tags_run(tags, count); i < run; i++) {
+        buffer_add(buffer, i ? "," : "[");
+        buffer_add_string(buffer, tags[i].value);
+    }
+    buffer_add(buffer, "]");
+}
+
+void tags_write(struct buffer *buffer, const struct tag *tags, size_t count)
+{
+    for (size_t i = 0; i < count; i += tags_run(tags + i, count - i)) {
+        buffer_add(buffer, i ? "," : "{");
+        buffer_add_string(buffer, tags[i].name);
+        buffer_add(buffer, ":");
+        tags_write_value(buffer, tags + i, count - i);
+    }
+    buffer_add(buffer, count ? "}" : "{}");
+}
+
+bool note_has_lists(const struct note *note)
+{
+    for (size_t i = 0; i < note->tag_count; i++)
+        if (note->tags[i].is_listed)
+            return true;
+    return false;
+}
+
+struct note note_without_lists(const struct note *note, struct tag firsts[NOTE_TAG_NAMES_MAX])
+{
+    struct note plain = *note;
+    plain.tags = firsts;
+    plain.tag_count = 0;
+    for (size_t i = 0; i < note->tag_count && plain.tag_count < NOTE_TAG_NAMES_MAX;
+         i += tags_run(note->tags + i, note->tag_count - i))
+        firsts[plain.tag_count++] = (struct tag){ .name = note->tags[i].name, .value = note->tags[i].value };
+    return plain;
+}
+
 /* ---- Writing ---- */
 
 static const char vector_label[] = ",\"vector\":";
 
 static void write_tags(struct buffer *buffer, const struct note *note)
 {
-    for (size_t i = 0; i < note->tag_count; i++) {
-        buffer_add(buffer, i ? "," : ",\"tags\":{");
-        buffer_add_string(buffer, note->tags[i].name);
-        buffer_add(buffer, ":");
-        buffer_add_string(buffer, note->tags[i].value);
+    if (note->tag_count) {
+        buffer_add(buffer, ",\"tags\":");
+        tags_write(buffer, note->tags, note->tag_count);
     }
-    if (note->tag_count)
-        buffer_add(buffer, "}");
+}
+
+static void write_time(struct buffer *buffer, const char *label, int64_t instant_us)
+{
+    char text[INSTANT_BYTES];
+    if (instant_us && instant_write(instant_us, text)) {
+        buffer_add(buffer, label);
+        buffer_add_string(buffer, text);
+    }
+}
+
+void note_write_times(struct buffer *buffer, const struct note *note)
+{
+    write_time(buffer, ",\"created\":", note->created_us);
+    write_time(buffer, ",\"updated\":", note->updated_us);
 }
 
 static void write_model(struct buffer *buffer, const struct note *note)
@@ -175,6 +238,7 @@ void note_write_members(struct buffer *buffer, const struct note *note, enum not
         buffer_add_string(buffer, note->time);
     }
     write_tags(buffer, note);
+    note_write_times(buffer, note);
     if (!note->vector || vector == VECTOR_LEFT_OUT)
         return;
     write_model(buffer, note);
@@ -189,6 +253,11 @@ size_t note_written_bytes(const struct note *note, struct buffer *scratch)
 {
     scratch->length = 0;
     note_write_members(scratch, note, VECTOR_LEFT_OUT);
+    if (note_has_lists(note)) {
+        struct tag firsts[NOTE_TAG_NAMES_MAX];
+        struct note plain = note_without_lists(note, firsts);
+        write_tags(scratch, &plain);
+    }
     if (!note->vector)
         return scratch->length;
     write_model(scratch, note);

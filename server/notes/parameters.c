@@ -9,16 +9,21 @@
 
 #define TAG_PREFIX "tag."
 
+static bool is_tag(const char *name)
+{
+    return !strncmp(name, TAG_PREFIX, strlen(TAG_PREFIX));
+}
+
 static bool is_of_filter(const char *name)
 {
-    return !strcmp(name, "bbox") || !strcmp(name, "datetime") || !strcmp(name, "revision") ||
-           !strncmp(name, TAG_PREFIX, strlen(TAG_PREFIX));
+    return is_tag(name) ||
+           text_is_listed(name, (const char *[]){ "bbox", "datetime", "created", "updated", "revision", NULL });
 }
 
 static int unknown_parameter(struct request *request, const char *name, bool with_filter, const char *const *others)
 {
     AUTO_BUFFER struct buffer known = { 0 };
-    buffer_add(&known, with_filter ? "bbox, datetime, " TAG_PREFIX "NAME, revision, " : "");
+    buffer_add(&known, with_filter ? "bbox, datetime, created, updated, " TAG_PREFIX "NAME, revision, " : "");
     for (; others && *others; others++)
         buffer_printf(&known, "%s, ", *others);
     if (known.failed)
@@ -33,7 +38,7 @@ static int check_parameters(struct request *request, bool with_filter, const cha
         const char *name = request->parameters[i].name;
         if (!text_is_listed(name, others) && !(with_filter && is_of_filter(name)))
             return unknown_parameter(request, name, with_filter, others);
-        for (size_t earlier = 0; earlier < i; earlier++)
+        for (size_t earlier = 0; earlier < i && !is_tag(name); earlier++)
             if (!strcmp(name, request->parameters[earlier].name))
                 return problem_invalid(&request->problem, name, "this parameter comes twice; give it once");
     }
@@ -68,6 +73,13 @@ int api_read_limit(struct request *request, size_t otherwise, size_t *limit)
 
 /* ---- The filter ---- */
 
+static int read_period(struct request *request, const char *text, const struct period **condition)
+{
+    struct period *period = arena_take(&request->arena, 1, sizeof *period);
+    *condition = period;
+    return period ? period_parse(text, period, &request->problem) : problem_no_memory(&request->problem);
+}
+
 static int read_condition(struct request *request, const struct parameter *parameter, struct filter *filter,
                           struct tag_list *tags)
 {
@@ -77,13 +89,14 @@ static int read_condition(struct request *request, const struct parameter *param
         filter->box = box;
         return box ? box_parse(parameter->value, box, problem) : problem_no_memory(problem);
     }
-    if (!strcmp(parameter->name, "datetime")) {
-        struct period *period = arena_take(&request->arena, 1, sizeof *period);
-        filter->period = period;
-        return period ? period_parse(parameter->value, period, problem) : problem_no_memory(problem);
-    }
-    if (!strncmp(parameter->name, TAG_PREFIX, strlen(TAG_PREFIX)))
-        return tag_list_add(tags, parameter->name + strlen(TAG_PREFIX), parameter->value, problem);
+    if (!strcmp(parameter->name, "datetime"))
+        return read_period(request, parameter->value, &filter->period);
+    if (!strcmp(parameter->name, "created"))
+        return read_period(request, parameter->value, &filter->created);
+    if (!strcmp(parameter->name, "updated"))
+        return read_period(request, parameter->value, &filter->updated);
+    if (is_tag(parameter->name))
+        return tag_list_add_item(tags, parameter->name + strlen(TAG_PREFIX), parameter->value, problem);
     return 0;
 }
 

@@ -11,8 +11,8 @@ int api_check_parameters(struct request *request, const char *const *known);
 /* A parameter that is a whole number; one that is too large is INT64_MAX. Without it the number stays as it is. */
 int api_read_number(struct request *request, const char *name, int64_t least, int64_t *number);
 
-/* Reads bbox, datetime and tag.NAME of the query, and the request's space. Refuses parameters that are neither these,
- * nor `revision`, nor among `others`, whose last one is NULL. */
+/* Reads bbox, datetime, created, updated and tag.NAME of the query, and the request's space. Refuses parameters that
+ * are neither these, nor `revision`, nor among `others`, whose last one is NULL. */
 int api_read_filter(struct request *request, const char *const *others, struct filter *filter);
 
 /* The parameter `limit`; one that is too large is cut to LIMIT_MAX. */

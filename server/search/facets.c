@@ -15,13 +15,15 @@ struct bounds {
 };
 
 /* Each begins behind its end. */
-static const struct period no_period = { INT64_MAX, INT64_MIN };
+static const struct period no_period = { .begins_us = INT64_MAX, .ends_us = INT64_MIN };
 static const struct bounds no_bounds = { INFINITY, INFINITY, -INFINITY, -INFINITY };
 
 void facets_clear(struct facets *facets)
 {
     postings_clear(&facets->tags);
     free(facets->periods);
+    free(facets->zones);
+    free(facets->writings);
     free(facets->bounds);
     *facets = (struct facets){ 0 };
 }
@@ -56,13 +58,26 @@ static struct key key_of(const struct tag *tag, struct buffer *buffer)
     return (struct key){ buffer->failed ? NULL : buffer->data, buffer->length };
 }
 
+static void admit_zone(struct facets *facets, struct zone zone)
+{
+    if (abs(zone.offset_minutes) > facets->offset_minutes)
+        facets->offset_minutes = abs(zone.offset_minutes);
+}
+
 bool facets_add(struct facets *facets, const struct note *note)
 {
     size_t slot = facets->count++;
     if (!ARRAY_RESERVE(facets->periods, facets->periods_capacity, facets->count) ||
+        !ARRAY_RESERVE(facets->zones, facets->zones_capacity, facets->count) ||
+        !ARRAY_RESERVE(facets->writings, facets->writings_capacity, facets->count) ||
         !ARRAY_RESERVE(facets->bounds, facets->bounds_capacity, facets->count))
         return false;
-    facets->periods[slot] = note->time ? note->period : no_period;
+    const struct period *period = note->time ? &note->period : &no_period;
+    facets->periods[slot] = (struct interval){ period->begins_us, period->ends_us };
+    facets->zones[slot] = period->zones;
+    admit_zone(facets, period->zones.begin);
+    admit_zone(facets, period->zones.end);
+    facets->writings[slot] = (struct interval){ note->created_us, note->updated_us };
     facets->bounds[slot] = bounds_of(note->place);
     for (size_t i = 0; i < note->tag_count; i++) {
         AUTO_BUFFER struct buffer buffer = { 0 };
@@ -80,6 +95,8 @@ bool facets_renumber(struct facets *facets, const uint32_t *new_slots)
         if (new_slots[slot] == NO_SLOT)
             continue;
         facets->periods[kept] = facets->periods[slot];
+        facets->zones[kept] = facets->zones[slot];
+        facets->writings[kept] = facets->writings[slot];
         facets->bounds[kept++] = facets->bounds[slot];
     }
     facets->count = kept;
@@ -108,7 +125,7 @@ bool facets_keep_tag(const struct facets *facets, const struct tag *tag, struct 
     return true;
 }
 
-void facets_keep_period(const struct facets *facets, const struct period *period, struct slots *slots)
+static void keep_overlapping(const struct facets *facets, const struct period *period, struct slots *slots)
 {
     /* Even a period with two open ends must not meet no_period. */
     int64_t begins_us = period->begins_us + (period->begins_us == INT64_MIN), ends_us = period->ends_us;
@@ -117,6 +134,33 @@ void facets_keep_period(const struct facets *facets, const struct period *period
         uint32_t slot = slots->items[at];
         slots->items[kept] = slot;
         kept += (facets->periods[slot].begins_us <= ends_us) & (facets->periods[slot].ends_us >= begins_us);
+    }
+    slots->count = kept;
+}
+
+void facets_keep_period(const struct facets *facets, const struct period *period, struct slots *slots)
+{
+    struct period_bounds bounds = period_bounds(period, facets->offset_minutes);
+    keep_overlapping(facets, &bounds.outer, slots);
+    if (bounds.outer.begins_us == bounds.inner.begins_us && bounds.outer.ends_us == bounds.inner.ends_us)
+        return;
+    size_t kept = 0;
+    for (size_t at = 0; at < slots->count; at++) {
+        struct period own = facets_period(facets, slots->items[at]);
+        slots->items[kept] = slots->items[at];
+        kept += period_overlaps(&bounds.inner, own.begins_us, own.ends_us) || period_meets(&own, period);
+    }
+    slots->count = kept;
+}
+
+void facets_keep_written(const struct facets *facets, const struct filter *filter, struct slots *slots)
+{
+    size_t kept = 0;
+    for (size_t at = 0; at < slots->count; at++) {
+        const struct interval *writings = &facets->writings[slots->items[at]];
+        slots->items[kept] = slots->items[at];
+        kept += (!filter->created || period_has_writing(filter->created, writings->begins_us)) &
+                (!filter->updated || period_has_writing(filter->updated, writings->ends_us));
     }
     slots->count = kept;
 }

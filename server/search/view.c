@@ -34,11 +34,18 @@ static bool take_few(struct view *view, struct reader *reader, const struct filt
     return true;
 }
 
+/* The store would have to read notes for their zones, which the facets have at hand. */
+static bool take_few_around(struct view *view, struct reader *reader, const struct filter *filter)
+{
+    struct period outer = period_bounds(filter->period, view->index->facets.offset_minutes).outer;
+    return take_few(view, reader, &(struct filter){ filter->space, .period = &outer });
+}
+
 static void take_first_slots(struct view *view, struct reader *reader, const struct filter *filter)
 {
     size_t count = view->index->count;
     if (count >= NOTES_PER_ROW &&
-        ((filter->period && take_few(view, reader, &(struct filter){ filter->space, .period = filter->period })) ||
+        ((filter->period && take_few_around(view, reader, filter)) ||
          (filter->box && take_few(view, reader, &(struct filter){ filter->space, .box = filter->box }))))
         return;
     for (uint32_t slot = 0; slot < count; slot++)
@@ -95,6 +102,8 @@ int view_init(struct view *view, const struct index *index, struct reader *reade
             return problem_no_memory(problem);
     if (filter->period)
         facets_keep_period(&index->facets, filter->period, &view->slots);
+    if (filter->created || filter->updated)
+        facets_keep_written(&index->facets, filter, &view->slots);
     keep_seen(view, &reader->state);
     return filter->box ? keep_in_box(view, reader, filter->box, problem) : 0;
 }

@@ -177,7 +177,8 @@ static void extend_by_space(struct database *database, int64_t space, struct sum
                          space);
     if (!database_step(database, row) || sqlite3_column_type(row, 0) == SQLITE_NULL)
         return;
-    extend_period(summary, (struct period){ sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1) });
+    extend_period(
+        summary, (struct period){ .begins_us = sqlite3_column_int64(row, 0), .ends_us = sqlite3_column_int64(row, 1) });
     summary->has_spans = sqlite3_column_int(row, 2);
 }
 

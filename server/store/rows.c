@@ -103,7 +103,7 @@ static void read_tags(struct database *database, sqlite3_stmt *row, int column, 
     }
     for (note->tags = tags; note->tag_count < ends / 2; note->tag_count++) {
         const char *value = strchr(texts, '\0') + 1;
-        tags[note->tag_count] = (struct tag){ texts, value };
+        tags[note->tag_count] = (struct tag){ .name = texts, .value = value };
         texts = strchr(value, '\0') + 1;
     }
 }
@@ -136,7 +136,7 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
         .model = rows_copy_column(database, row, 3, arena),
         .place = rows_copy_column(database, row, 4, arena),
         .time = rows_copy_column(database, row, 5, arena),
-        .period = { sqlite3_column_int64(row, 6), sqlite3_column_int64(row, 7) },
+        .period = { .begins_us = sqlite3_column_int64(row, 6), .ends_us = sqlite3_column_int64(row, 7) },
         .revision = sqlite3_column_int64(row, 8),
         .position = (uint32_t)sqlite3_column_int64(row, 9),
     };

@@ -40,6 +40,7 @@ struct change {
     bool is_deletion;
     bool is_embedding; /* with `is_deletion`, which only a replica takes: the note stays, and loses its embedding */
     int64_t expected;  /* the revision that the note must have before, or one of EXPECT_… */
+    bool keeps_times;  /* the note's times of writing count, if it has any, as in an import */
     bool existed;      /* a result: there was a note with this id before */
 };
 

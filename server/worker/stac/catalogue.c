@@ -162,9 +162,10 @@ int paging_continue(struct paging *paging, struct problem *problem)
 /* For catalogues that have a search, but no pages for their collections. */
 static bool has_any_item(struct paging *paging, const char *collection)
 {
-    struct item_query query = {
-        .collection = collection, .period = { INT64_MIN, INT64_MAX }, .cloud_cover_max = NAN, .page_items = 1
-    };
+    struct item_query query = { .collection = collection,
+                                .period = { .begins_us = INT64_MIN, .ends_us = INT64_MAX },
+                                .cloud_cover_max = NAN,
+                                .page_items = 1 };
     struct problem ignored;
     if (paging_begin(paging, &query, &ignored))
         return false;

@@ -225,7 +225,7 @@ static struct item_query query_for(const struct question *question, const struct
 {
     struct item_query query = {
         .collection = recipe->collection,
-        .period = { INT64_MIN, INT64_MAX },
+        .period = { .begins_us = INT64_MIN, .ends_us = INT64_MAX },
         .id = question->id,
         .cloud_cover_max = NAN,
         .page_items = PAGE_ITEMS_MAX,

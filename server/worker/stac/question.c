@@ -35,7 +35,7 @@ int question_read(struct request *request, const char *const *known, int64_t tim
     int64_t now_ms = clock_monotonic_ms();
     *question = (struct question){
         .has_box = box != NULL,
-        .period = { INT64_MIN, INT64_MAX },
+        .period = { .begins_us = INT64_MIN, .ends_us = INT64_MAX },
         .id = request_parameter(request, "item"),
         .after = { INT64_MAX, NULL },
         .client_fd = request_socket(request),

@@ -69,7 +69,7 @@ END_TEST
 START_TEST(errors_name_line_and_feature)
 {
     static const struct refusal lines[] = {
-        { "{'text':'a'}\r\n\r\n{'text':'b','time':'now'}", "time", "line 3, time: \"now\" is not a time" },
+        { "{'text':'a'}\r\n\r\n{'text':'b','time':'soon'}", "time", "line 3, time: \"soon\" is not a time" },
         { "{'text':'a'}\n{'text':'b'\n{'text':'c'}", "", "line 2: the JSON is not valid at line 3, column 1" },
         { "{'text':'a'}\n {'text':'\xE4'}", "", "line 2, column 11: a string is not UTF-8" },
         { "[{'text':'a'}]", "", "no array" },

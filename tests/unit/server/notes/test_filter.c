@@ -14,7 +14,7 @@ START_TEST(times_are_periods)
 {
     static const struct {
         const char *text;
-        struct period period;
+        int64_t ends_us[2];
     } cases[] = {
         { "1970-01-01t00:00:00.5z", { 500000, 500000 } },
         { "1970-01-01 01:30:00.123456789+01:30", { 123456, 123456 } },
@@ -27,7 +27,8 @@ START_TEST(times_are_periods)
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct period period;
         ck_assert_msg(!period_parse(cases[i].text, &period, &problem), "%s", problem.message);
-        ck_assert_msg(!memcmp(&period, &cases[i].period, sizeof period), "%s", cases[i].text);
+        ck_assert_msg(period.begins_us == cases[i].ends_us[0] && period.ends_us == cases[i].ends_us[1], "%s",
+                      cases[i].text);
     }
 }
 END_TEST
@@ -65,7 +66,11 @@ START_TEST(wrong_times_are_refused)
         { "2026-05-03/../..", "", "write it as" },
         { "1900-02-29", "", "no such day" },
         { "2026-05-03T14:00:00", "", "its zone" },
-        { "2026-05-03T14:00Z", "", "with its seconds" },
+        { "2026-05-03T14:00.5Z", "", "its zone" },
+        { "2026-05T14:00Z", "", "write it as" },
+        { "2026-13", "", "no such day" },
+        { "20260503", "", "write it as" },
+        { "nowhere", "", "write it as" },
         { "2026-05-03T24:00:00Z", "", "23:59:59" },
         { "2026-05-03T14:00:00.Z", "", "write it as" },
         { "2026-05-03T14:00:00 02:00", "", "%2B" },

@@ -70,7 +70,7 @@ START_TEST(wrong_notes_are_refused)
         { "{'id':1.5}", "id", "whole number" },
         { "{'time':1777816800}", "time", "2026-05-03T14:00:00Z" },
         { "{'tags':['a']}", "tags", "an object" },
-        { "{'tags':{'a':[]}}", "tags.a", "not an array" },
+        { "{'tags':{'a':{}}}", "tags.a", "not an object" },
         { "{'tags':{'a':1,'b':2,'a':3}}", "tags.a", "twice" },
         { "{'vector':[]}", "vector", "empty or all zero" },
         { "{'vector':[0,-0.0]}", "vector", "empty or all zero" },
@@ -117,8 +117,8 @@ START_TEST(limits_are_exact)
 {
     ck_assert_int_eq(parse_sized(NOTE_BYTES_MAX, 0, NOTE_DIMENSIONS_MAX), 0);
     ck_assert_int_eq(parse_sized(NOTE_BYTES_MAX - 1, 1, 1), 413);
-    ck_assert_int_eq(parse_sized(0, NOTE_TAGS_MAX, 1), 0);
-    ck_assert_int_eq(parse_sized(0, NOTE_TAGS_MAX + 1, 1), 400);
+    ck_assert_int_eq(parse_sized(0, NOTE_TAG_NAMES_MAX, 1), 0);
+    ck_assert_int_eq(parse_sized(0, NOTE_TAG_NAMES_MAX + 1, 1), 400);
     ck_assert_int_eq(parse_sized(0, 0, NOTE_DIMENSIONS_MAX + 1), 400);
 }
 END_TEST
@@ -161,8 +161,8 @@ START_TEST(properties_become_tags)
     ck_assert(!parse_feature("{'type':'Feature','properties':{'id':'b','text':7,'tags':{'a':1},'vector':[1],"
                              "'model':'m','b':2},'id':3}"));
     assert_members("'id':'b','text':'7','tags':{'a':'1','b':'2'},'model':'m','vector':[1.0]");
-    assert_refused(parse_feature("{'type':'Feature','properties':{'a':[1]}}"), &problem,
-                   &(struct refusal){ "an array", "properties.a", "-select" });
+    assert_refused(parse_feature("{'type':'Feature','properties':{'a':{}}}"), &problem,
+                   &(struct refusal){ "an object", "properties.a", "-select" });
 }
 END_TEST
 
@@ -177,9 +177,11 @@ START_TEST(a_flat_feature_has_all_fields_and_loses_no_tag)
     buffer_add(&json, "{");
     feature_write_flat_members(&json, &note, names, ARRAY_COUNT(names));
     buffer_add(&json, "}");
-    ck_assert_str_eq(json.data, quoted("{'type':'Feature','id':'a','geometry':null,'properties':{'id':'a','text':'b',"
-                                       "'time':null,'revision':0,'tag.Time':'1','b':null,'c':'2','tag.tag.c':'3',"
-                                       "'z':null}}"));
+    ck_assert_str_eq(
+        json.data,
+        quoted("{'type':'Feature','id':'a','geometry':null,'properties':{'id':'a','text':'b',"
+               "'time':null,'revision':0,'created':null,'updated':null,'tag.Time':'1','b':null,'c':'2','tag.tag.c':'3',"
+               "'z':null}}"));
     ck_assert(!parse_feature(json.data));
     assert_members(members);
 }

@@ -136,7 +136,7 @@ static struct note invent_note(int id)
         .text = record->text,
         .place = record->place,
         .time = "1970-01-01",
-        .period = { record->hour * HOUR_US, record->hour * HOUR_US },
+        .period = { .begins_us = record->hour * HOUR_US, .ends_us = record->hour * HOUR_US },
         .tags = &record->tag,
         .tag_count = 1,
         .vector = record->model ? record->vector : NULL,
@@ -210,10 +210,11 @@ static struct answer ask(struct query query)
 static struct filter invent_filter(void)
 {
     static const struct box box = { 10, -1, 40, 1 };
-    static const struct period period = { HOUR_US, 2 * HOUR_US };
-    static const struct tag tag = { "kind", "a" };
+    static const struct period period = { .begins_us = HOUR_US, .ends_us = 2 * HOUR_US };
+    static const struct tag tag = { .name = "kind", .value = "a" };
     size_t conditions = random_below(&seed, 2) ? random_below(&seed, 8) : 0;
-    return (struct filter){ "s", conditions & 1 ? &box : NULL, conditions & 2 ? &period : NULL, &tag, conditions / 4 };
+    return (struct filter){ "s", conditions & 1 ? &box : NULL, conditions & 2 ? &period : NULL, &tag,
+                            .tag_count = conditions / 4 };
 }
 
 /* ---- Brute force ---- */
@@ -442,7 +443,7 @@ START_TEST(a_large_space_is_searched_to_its_end)
         query.vector = vectors[id];
         ck_assert_int_eq(ask(query).hits[0].id, id);
     }
-    struct period always = { INT64_MIN, INT64_MAX };
+    struct period always = { .begins_us = INT64_MIN, .ends_us = INT64_MAX };
     struct box across_180 = { 179, 0, -179, 2 };
     query.filter.box = &across_180;
     ck_assert_uint_eq(ask(query).count, 2);

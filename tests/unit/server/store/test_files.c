@@ -131,7 +131,7 @@ START_TEST(what_is_deleted_or_replaced_leaves_the_files)
     for (size_t i = 0; i < sizeof text - 1; i++)
         text[i] = "secret "[i % 7];
     struct change tagged = writing("b", "secret");
-    tagged.note.tags = &(struct tag){ "who", "secret" };
+    tagged.note.tags = &(struct tag){ .name = "who", .value = "secret" };
     tagged.note.tag_count = 1;
     OK(change_one(store, writing("a", text)));
     OK(change_one(store, tagged));
@@ -162,9 +162,13 @@ static void expect_filters(struct store *store, int64_t count)
 {
     expect_count(store, (struct filter){ .box = &(struct box){ 15.0999, 48.6599, 15.1001, 48.6601 } }, count);
     expect_count(store, (struct filter){ .box = &(struct box){ -179.6, -17.1, -179.4, -16.9 } }, count);
-    expect_count(store, (struct filter){ .period = &(struct period){ 1777816800000000, 1777816800000000 } }, count);
-    expect_count(store, (struct filter){ .period = &(struct period){ -5, 5 } }, count);
-    expect_count(store, (struct filter){ .tags = &(struct tag){ "parcel", "17" }, .tag_count = 1 }, count);
+    expect_count(
+        store,
+        (struct filter){ .period = &(struct period){ .begins_us = 1777816800000000, .ends_us = 1777816800000000 } },
+        count);
+    expect_count(store, (struct filter){ .period = &(struct period){ .begins_us = -5, .ends_us = 5 } }, count);
+    expect_count(store, (struct filter){ .tags = &(struct tag){ .name = "parcel", .value = "17" }, .tag_count = 1 },
+                 count);
 }
 
 static void create_format_1(void)

@@ -86,7 +86,7 @@ static int64_t random_time(void)
 static struct period random_period(void)
 {
     int64_t a = random_time(), b = below(3) ? random_time() : a;
-    struct period period = { a < b ? a : b, a < b ? b : a };
+    struct period period = { .begins_us = a < b ? a : b, .ends_us = a < b ? b : a };
     period.begins_us = below(10) ? period.begins_us : INT64_MIN;
     period.ends_us = below(10) ? period.ends_us : INT64_MAX;
     return period;
@@ -98,9 +98,9 @@ static size_t random_tags(const struct tag **result)
     struct tag *tags = arena_take(&arena, 2, sizeof *tags);
     size_t count = 0;
     if (below(5))
-        tags[count++] = (struct tag){ "kind", below(10) ? "usual" : "" };
+        tags[count++] = (struct tag){ .name = "kind", .value = below(10) ? "usual" : "" };
     if (below(3) == 0)
-        tags[count++] = (struct tag){ "number", print("%u", below(12)) };
+        tags[count++] = (struct tag){ .name = "number", .value = print("%u", below(12)) };
     *result = tags;
     return count;
 }
@@ -221,7 +221,8 @@ static void add_to_summary(struct summary *summary, const struct note *note)
 static void expect_filter(struct store *store, size_t space, const struct filter *filter)
 {
     AUTO_BUFFER struct buffer lines = { 0 };
-    struct summary found, expected = { .box = { 180, 90, -180, -90 }, .period = { INT64_MAX, INT64_MIN } };
+    struct summary found,
+        expected = { .box = { 180, 90, -180, -90 }, .period = { .begins_us = INT64_MAX, .ends_us = INT64_MIN } };
     for (size_t id = 0; id < IDS; id++) {
         if (passes(filter, &model[space][id])) {
             describe_change(&model[space][id], &lines, NULL);
