@@ -33,6 +33,7 @@ struct api {
 extern const struct route health_routes[];   /* health.c: /healthz, /readyz, /v1/info */
 extern const struct route metrics_routes[];  /* metrics.c */
 extern const struct route memories_routes[]; /* memories.c: /v1/memories, /v1/search */
+extern const struct route spaces_routes[];   /* spaces.c: /v1/spaces */
 extern const struct route changes_routes[];  /* changes.c: /v1/changes */
 extern const struct route sources_routes[];  /* sources.c: /v1/sources */
 extern const struct route features_routes[]; /* features.c: OGC API Features, below /ogc */

@@ -2,11 +2,14 @@ server_sources += %D%/api.h
 
 # The notes
 server_sources += %D%/bulk.h
+server_sources += %D%/editing.c
+server_sources += %D%/editing.h
 server_sources += %D%/export.c
 server_sources += %D%/import.c
 server_sources += %D%/memories.c
 server_sources += %D%/revision.c
 server_sources += %D%/searching.c
+server_sources += %D%/spaces.c
 
 # The log
 server_sources += %D%/changes.c

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "server/api/bulk.h"
+#include "server/api/editing.h"
 #include "server/notes/members.h"
 
 #define PAGE_NOTES_DEFAULT 100
@@ -50,25 +51,33 @@ static int read_expectation(struct request *request, int64_t *expected)
     return 0;
 }
 
-/* Makes the change to the note that the path names, and begins the answer. */
+static int read_head(struct request *request, int64_t *expected)
+{
+    if (api_check_parameters(request, NULL) || note_check_id(request->argument, &request->problem))
+        return request->problem.status;
+    return read_expectation(request, expected);
+}
+
+static int answer_receipt(struct request *request, int64_t revision, bool is_deletion)
+{
+    if (!is_deletion)
+        request_add_header(request, "ETag", "\"%" PRId64 "\"", revision);
+    buffer_add(&request->answer, "{");
+    add_receipt_members(&request->answer, request->argument, revision);
+    buffer_add(&request->answer, is_deletion ? ",\"deleted\":true}" : "}");
+    return 0;
+}
+
+/* Makes the change to the note that the path names, and answers. */
 static int change_one(struct request *request, struct change *change)
 {
     const struct api *api = request->context;
     int64_t revision;
-    int status;
     change->note.space = request->space;
     change->note.id = request->argument;
-    if ((status = api_check_parameters(request, NULL)) ||
-        (status = note_check_id(request->argument, &request->problem)) ||
-        (status = read_expectation(request, &change->expected)) ||
-        (status = log_change(api->log, change, 1, &revision, &request->problem)))
-        return status;
-    if (!change->is_deletion)
-        request_add_header(request, "ETag", "\"%" PRId64 "\"", revision);
-    buffer_add(&request->answer, "{");
-    add_receipt_members(&request->answer, request->argument, revision);
-    buffer_add(&request->answer, change->is_deletion ? ",\"deleted\":true}" : "}");
-    return 0;
+    if (read_head(request, &change->expected) || log_change(api->log, change, 1, &revision, &request->problem))
+        return request->problem.status;
+    return answer_receipt(request, revision, change->is_deletion);
 }
 
 static int put_note(struct request *request)
@@ -83,6 +92,22 @@ static int put_note(struct request *request)
     if (!status && !change.existed)
         request->status = 201;
     return status;
+}
+
+static int patch_note(struct request *request)
+{
+    const struct json_span patch = { request->body, request->body_bytes };
+    const char *type = request_header(request, "Content-Type");
+    struct edit edit = { .id = request->argument, .patches = &patch, .patch_count = 1 };
+    struct receipt receipt;
+    request_add_header(request, "Accept-Patch", "application/merge-patch+json");
+    if (type && strcasestr(type, "json-patch"))
+        return problem_set(
+            &request->problem, 415, "unsupported_media_type",
+            "send the members that change, such as {\"text\": \"Hail\"}, as application/merge-patch+json");
+    if (read_head(request, &edit.expected) || api_edit_note(request, &edit, &receipt))
+        return request->problem.status;
+    return answer_receipt(request, receipt.revision, false);
 }
 
 static int delete_note(struct request *request)
@@ -277,6 +302,34 @@ static int post_notes(struct request *request)
                                                                               : post_transaction(request);
 }
 
+/* A condition that was ignored would delete more than the client means. */
+static int check_deletion(struct request *request)
+{
+    const char *all = request_parameter(request, "all");
+    size_t conditions = request->parameter_count - !!all - !!request_parameter(request, "revision");
+    if (request->body_bytes || request_header(request, "If-Match") || request_header(request, "If-None-Match"))
+        return problem_invalid(&request->problem, NULL,
+                               "this route takes no body, If-Match or If-None-Match; give the filter in the URL");
+    if (all && (conditions || strcmp(all, "true")))
+        return problem_invalid(&request->problem, "all", "give either all=true or a filter");
+    if (!all && !conditions)
+        return problem_invalid(
+            &request->problem, NULL,
+            "nothing is deleted without a filter, such as ?tag.user=ann; ?all=true empties the space");
+    return 0;
+}
+
+static int delete_notes(struct request *request)
+{
+    struct filter filter;
+    int64_t count, revision;
+    if (api_read_filter(request, (const char *[]){ "all", NULL }, &filter) || check_deletion(request) ||
+        api_catch_up(request) || api_delete_notes(request, &filter, &count, &revision))
+        return request->problem.status;
+    buffer_printf(&request->answer, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 "}", count, revision);
+    return 0;
+}
+
 /* ---- Searching ---- */
 
 static int add_hit(const struct hit *hit, void *context, struct problem *problem)
@@ -309,8 +362,10 @@ static int search_notes(struct request *request)
 const struct route memories_routes[] = {
     { .method = "GET", .path = "/v1/memories", .right = RIGHT_READ, .answer = list_notes },
     { .method = "POST", .path = "/v1/memories", .right = RIGHT_WRITE, .answer = post_notes, .is_bulk = true },
+    { .method = "DELETE", .path = "/v1/memories", .right = RIGHT_WRITE, .answer = delete_notes },
     { .method = "GET", .path = "/v1/memories/*", .right = RIGHT_READ, .answer = get_note },
     { .method = "PUT", .path = "/v1/memories/*", .right = RIGHT_WRITE, .answer = put_note },
+    { .method = "PATCH", .path = "/v1/memories/*", .right = RIGHT_WRITE, .answer = patch_note },
     { .method = "DELETE", .path = "/v1/memories/*", .right = RIGHT_WRITE, .answer = delete_note },
     { .method = "POST", .path = "/v1/search", .right = RIGHT_READ, .answer = search_notes },
     { 0 },

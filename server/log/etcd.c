@@ -17,6 +17,8 @@ static int catch_up(struct log *log, int64_t revision, struct problem *problem)
     struct goal goal;
     int status;
     do {
+        if (revision == REVISION_LATEST && follower_check_attached(follower, problem))
+            return problem->status;
         if (follower_figures(log).is_detached) /* no newer notes will come */
             return follower_await(follower, &(struct goal){ .checkpoint.revision = revision }, deadline_ms, problem);
         status = follower_await(follower, &(struct goal){ 0 }, deadline_ms, problem);

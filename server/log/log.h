@@ -37,6 +37,9 @@ int log_change(struct log *log, struct change *changes, size_t count, int64_t *r
 int log_change_each(struct log *log, const struct change_list *lists, size_t count, size_t *done, int64_t *revision,
                     struct problem *problem);
 
+/* In place of a revision: all that any server has acknowledged by now. Only a primary's replica has to ask for that. */
+#define REVISION_LATEST ((int64_t)-1)
+
 /* Comes before each read: waits until the store is as new as this log promises, and has at least this revision. 503 if
  * it does not get there in time. */
 int log_catch_up(struct log *log, int64_t revision, struct problem *problem);

@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/service/json/json_value.h"
 #include "server/log/follower.h"
 #include "server/log/wire.h"
 
@@ -172,20 +173,40 @@ static int pass_on(struct follower *follower, struct change *changes, size_t cou
     return status == 504 ? log_outcome_is_unknown(problem) : status;
 }
 
+/* The primary's newest revision, if this checkpoint is in its past. */
+static int ask_for_latest(struct follower *follower, const struct checkpoint *known, int64_t *latest,
+                          struct problem *problem)
+{
+    char path[128 + HISTORY_BYTES];
+    snprintf(path, sizeof path, "/v1/changes?after=%" PRId64 "&limit=1&wait=0&history=%s", known->revision,
+             known->history);
+    AUTO_CALL struct call call = { path, .deadline_ms = clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS,
+                                   .reply_bytes_max = WIRE_BYTES_MAX, .is_repeatable = true };
+    if (call_primary(follower, &call, problem))
+        return problem_set(problem, 503, "unavailable", "%s", problem->message);
+    struct json_reader reader = json_value_reader(json_value_member(json_value_in(&call.reply.body), "latest"));
+    if (!json_reader_integer(&reader, latest))
+        return problem_set(problem, 503, "unavailable", "can't read the primary's answer");
+    return 0;
+}
+
 static int catch_up(struct log *log, int64_t revision, struct problem *problem)
 {
-    struct goal goal = { .checkpoint.revision = revision };
-    return follower_await((struct follower *)log, &goal, clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS, problem);
+    struct follower *follower = (struct follower *)log;
+    int64_t deadline_ms = clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS;
+    if (revision == REVISION_LATEST) {
+        if (follower_await(follower, &(struct goal){ .needs_touch = true }, deadline_ms, problem))
+            return problem->status;
+        struct checkpoint reached = follower_reached(follower);
+        if (ask_for_latest(follower, &reached, &revision, problem))
+            return problem->status;
+    }
+    return follower_await(follower, &(struct goal){ .checkpoint.revision = revision }, deadline_ms, problem);
 }
 
 static bool is_in_past(struct follower *follower, const struct checkpoint *checkpoint)
 {
-    char path[128 + HISTORY_BYTES];
-    snprintf(path, sizeof path, "/v1/changes?after=%" PRId64 "&limit=1&wait=0&history=%s", checkpoint->revision,
-             checkpoint->history);
-    AUTO_CALL struct call call = { path, .deadline_ms = clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS,
-                                   .reply_bytes_max = WIRE_BYTES_MAX, .is_repeatable = true };
-    return !call_primary(follower, &call, &(struct problem){ 0 });
+    return !ask_for_latest(follower, checkpoint, &(int64_t){ 0 }, &(struct problem){ 0 });
 }
 
 /* A primary that has restarted begins another history, and its last writes before may come back as a part of that. */

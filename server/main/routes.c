@@ -4,6 +4,6 @@
 #include "server/api/api.h"
 
 const struct route *const route_tables[] = {
-    memories_routes, changes_routes, sources_routes, models_routes, features_routes,
-    mcp_routes,      metrics_routes, openapi_routes, page_routes,   NULL,
+    memories_routes, spaces_routes,  changes_routes, sources_routes, models_routes, features_routes,
+    mcp_routes,      metrics_routes, openapi_routes, page_routes,    NULL,
 };

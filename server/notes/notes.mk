@@ -1,5 +1,7 @@
 server_sources += %D%/bulk.c
 server_sources += %D%/bulk.h
+server_sources += %D%/duplicate.c
+server_sources += %D%/duplicate.h
 server_sources += %D%/feature.c
 server_sources += %D%/feature.h
 server_sources += %D%/filter.c
@@ -10,6 +12,8 @@ server_sources += %D%/members.c
 server_sources += %D%/members.h
 server_sources += %D%/note.c
 server_sources += %D%/note.h
+server_sources += %D%/patch.c
+server_sources += %D%/patch.h
 server_sources += %D%/period.c
 server_sources += %D%/place.c
 server_sources += %D%/place.h

@@ -2,6 +2,7 @@
 #include "server/search/index.h"
 
 #include "common/base/cleanup.h"
+#include "server/notes/duplicate.h"
 #include "server/search/array.h"
 
 #define MINUTE_US ((int64_t)60 * 1000 * 1000)
@@ -11,6 +12,7 @@ void index_clear(struct index *index)
 {
     free(index->entries);
     free(index->by_number);
+    free(index->fingerprints);
     postings_clear(&index->postings);
     vectors_clear(&index->vectors);
     facets_clear(&index->facets);
@@ -40,11 +42,13 @@ bool index_is_before(const struct index *index, const struct note *note)
 bool index_add(struct index *index, struct splitter *splitter, int64_t number, const struct note *note)
 {
     if (index->count >= NO_SLOT || !ARRAY_RESERVE(index->entries, index->entries_capacity, index->count + 1) ||
+        !ARRAY_RESERVE(index->fingerprints, index->fingerprints_capacity, index->count + 1) ||
         !ARRAY_RESERVE(index->by_number, index->by_number_capacity, index->count + 1))
         return false;
     uint32_t slot = (uint32_t)index->count++;
     index->entries[slot] = (struct entry){ .number = number, .removed = NOT_REMOVED, .minute = minute_of(note) };
     index->by_number[slot] = slot;
+    index->fingerprints[slot] = note_fingerprint(note);
     index->last_revision = note->revision;
     index->last_position = note->position;
     return facets_add(&index->facets, note) &&
@@ -120,8 +124,10 @@ bool index_compact(struct index *index)
     for (size_t slot = 0; slot < index->count; slot++) {
         bool is_kept = index->entries[slot].removed == NOT_REMOVED;
         new_slots[slot] = is_kept ? kept : NO_SLOT;
-        if (is_kept)
-            index->entries[kept++] = index->entries[slot];
+        if (!is_kept)
+            continue;
+        index->fingerprints[kept] = index->fingerprints[slot];
+        index->entries[kept++] = index->entries[slot];
     }
     for (size_t from = 0, to = 0; from < index->count; from++)
         if (new_slots[index->by_number[from]] != NO_SLOT)

@@ -24,9 +24,10 @@ struct entry {
 
 /* All zero is an empty one. */
 struct index {
-    struct entry *entries; /* by slot */
-    uint32_t *by_number;   /* the slots, by ascending number */
-    size_t count, entries_capacity, by_number_capacity;
+    struct entry *entries;  /* by slot */
+    uint32_t *by_number;    /* the slots, by ascending number */
+    uint32_t *fingerprints; /* by slot: note_fingerprint */
+    size_t count, entries_capacity, by_number_capacity, fingerprints_capacity;
     int64_t last_revision; /* of the last note that was added */
     uint32_t last_position;
     size_t removals, dropped_vectors; /* since the last compaction */

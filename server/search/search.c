@@ -2,6 +2,7 @@
 #include "server/search/search.h"
 
 #include "common/base/cleanup.h"
+#include "server/notes/duplicate.h"
 #include "server/search/by_both.h"
 #include "server/search/by_text.h"
 #include "server/search/spaces.h"
@@ -138,4 +139,27 @@ int search_run(struct search *search, const struct query *query, hit_taker *take
     for (size_t i = 0; !status && i < best.count; i++)
         status = give_hit(visit.reader, &view, &best.notes[i], take, context, problem);
     return status;
+}
+
+int search_duplicate(struct search *search, const struct note *note, struct arena *arena, struct note *first,
+                     struct problem *problem)
+{
+    AUTO_VISIT struct visit visit = { 0 };
+    if (visit_begin(search->spaces, note->space, &visit, problem))
+        return problem->status;
+    const struct index *index = visit.index;
+    uint32_t fingerprint = note_fingerprint(note);
+    for (size_t slot = 0; slot < index->count; slot++) {
+        if (index->fingerprints[slot] != fingerprint || !entry_is_seen(&index->entries[slot], &visit.reader->state))
+            continue;
+        AUTO_ARENA struct arena scratch = { 0 };
+        struct note candidate;
+        int64_t number = index->entries[slot].number;
+        if (reader_note(visit.reader, number, false, &scratch, &candidate, problem))
+            return problem->status;
+        if (note_is_duplicate(note, &candidate))
+            return reader_note(visit.reader, number, false, arena, first, problem);
+    }
+    *first = (struct note){ 0 };
+    return 0;
 }

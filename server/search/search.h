@@ -23,4 +23,9 @@ typedef int hit_taker(const struct hit *hit, void *context, struct problem *prob
 int search_run(struct search *search, const struct query *query, hit_taker *take, void *context, int64_t *revision,
                struct problem *problem);
 
+/* Of the duplicates of this note in its space, the one that was written first; its id is NULL if there is none. It lies
+ * in the arena. */
+int search_duplicate(struct search *search, const struct note *note, struct arena *arena, struct note *first,
+                     struct problem *problem);
+
 #endif

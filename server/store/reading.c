@@ -236,3 +236,22 @@ int store_tag_names(struct store *store, const char *space, size_t limit, struct
     }
     return database_problem(database, problem);
 }
+
+int store_spaces(struct store *store, struct space_listing *listing, struct arena *arena, struct problem *problem)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(store, &reader, problem))
+        return problem->status;
+    if (!(listing->spaces = arena_take(arena, listing->limit, sizeof *listing->spaces)))
+        return problem_no_memory(problem);
+    struct database *database = &reader->database;
+    sqlite3_stmt *rows = database_query(
+        database, "SELECT name, notes FROM space WHERE name > ? AND name = ifnull(?, name) AND notes ORDER BY name",
+        "tt", listing->after ? listing->after : "", listing->only);
+    listing->revision = reader->state.checkpoint.revision;
+    listing->count = 0;
+    while ((listing->has_more = database_step(database, rows)) && listing->count < listing->limit)
+        listing->spaces[listing->count++] =
+            (struct listed_space){ rows_copy_column(database, rows, 0, arena), sqlite3_column_int64(rows, 1) };
+    return database_problem(database, problem);
+}

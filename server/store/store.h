@@ -155,6 +155,25 @@ int store_summarize(struct store *store, const struct filter *filter, bool with_
 int store_tag_names(struct store *store, const char *space, size_t limit, struct arena *arena, const char ***names,
                     size_t *count, struct problem *problem);
 
+struct listed_space {
+    const char *name;
+    int64_t notes;
+};
+
+struct space_listing {
+    const char *only;  /* the one name that may be listed; or NULL */
+    const char *after; /* the last name of the page before; or NULL */
+    size_t limit;
+    /* The results */
+    struct listed_space *spaces;
+    size_t count;
+    bool has_more;
+    int64_t revision;
+};
+
+/* The spaces that have notes, sorted by name. They lie in the arena. */
+int store_spaces(struct store *store, struct space_listing *listing, struct arena *arena, struct problem *problem);
+
 struct store_figures {
     int64_t notes, bytes;
 };

@@ -45,9 +45,9 @@ class Direct(unittest.TestCase):
                              (405, "GET, HEAD", b'{"error":"method not allowed"}'))
 
     def test_other_methods_are_named(self):
-        answer = self.ask("PATCH", "/v1/memories/a", NOTE)
+        answer = self.ask("POST", "/v1/memories/a", NOTE)
         self.assertEqual(refusal(answer), (405, "method_not_allowed"))
-        self.assertEqual(answer.headers["Allow"], "GET, HEAD, PUT, DELETE")
+        self.assertEqual(answer.headers["Allow"], "GET, HEAD, PUT, PATCH, DELETE")
 
     def test_tokens(self):
         for path in "/v1/memories", "/%761/memorie%73", "/metrics", "/ogc":

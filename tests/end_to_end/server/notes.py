@@ -73,6 +73,67 @@ class Case(unittest.TestCase):
         return self.export("bbox=" + ",".join(map(str, box)))
 
 
+class Edits(Case):
+    PATH = "/v1/memories/hail"
+
+    def patched(self, patch):
+        receipt = self.ask(200, "PATCH", self.PATH, patch)
+        got = self.ask(200, "GET", self.PATH)
+        self.assertEqual(receipt.headers["ETag"], got.headers["ETag"])
+        return {name: value for name, value in got.json.items() if name not in ("id", "revision", "created", "updated")}
+
+    def test_a_patch_keeps_the_rest(self):
+        note = {**HAIL, "vector": [0.5, 2], "model": "m"}
+        self.ask(201, "PUT", self.PATH, note)
+        for patch, change in (
+                ({"tags": {"größe": 3}}, {"tags": {"größe": "3", "parcel": "17"}}),
+                ({"tags": {"größe": None, "other": None}, "text": HAIL["text"]}, {"tags": {"parcel": "17"}}),
+                ({"place": {"coordinates": [1, 2]}}, {"place": {"type": "Point", "coordinates": [1, 2]}}),
+                ({"text": "Sleet", "vector": [1, 1]}, {"text": "Sleet", "vector": [1, 1]}),
+                ({"text": "Rain"}, {"text": "Rain", "vector": None, "model": None}),
+                ({"id": "hail", "place": None, "tags": None}, {"place": None, "tags": None})):
+            note = {name: value for name, value in {**note, **change}.items() if value is not None}
+            self.assertEqual(self.patched(patch), note)
+
+    def test_patches_that_change_nothing(self):
+        self.ask(404, "PATCH", self.PATH, HAIL)
+        self.ask(412, "PATCH", self.PATH, HAIL, {"If-Match": "*"})
+        revision = self.ask(201, "PUT", self.PATH, HAIL).json["revision"]
+        before = self.ask(200, "GET", self.PATH).json
+        for patch in {}, HAIL, before:
+            self.ask(200, "PATCH", self.PATH, patch, {"If-Match": f'"{revision}"'})
+        self.ask(412, "PATCH", self.PATH, {"text": "x"}, {"If-Match": f'"{revision + 1}"'})
+        self.ask(413, "PATCH", self.PATH, {"tags": {"long": "x" * 65500}})
+        self.ask(415, "PATCH", self.PATH, b"[]", {"Content-Type": "application/json-patch+json"})
+        for param, words, patch in (("text", "needs a text", {"text": None}), ("id", "can't be changed", {"id": "b"}),
+                                    ("tag", "no member", {"tag": None}), (None, "an object", []), (None, "JSON", b""),
+                                    ("text", "twice", b'{"text": "a", "text": "b"}')):
+            self.assert_refused(param, words, "PATCH", self.PATH, patch)
+        self.assertEqual(self.ask(200, "GET", self.PATH).json, before)
+
+    def test_deleting_needs_a_filter(self):
+        self.load(as_lines([{"id": "a", **HAIL}, {"id": "b", "text": "x", "tags": {"parcel": "17"}}]))
+        for query in "", "revision=1", "limit=1&tag.parcel=17", "parcel=17", "datetime=", "all=false", "all=true&tag.a=b":
+            self.ask(400, "DELETE", "/v1/memories?" + query)
+        self.ask(400, "DELETE", "/v1/memories?all=true", {"tags": {"parcel": "4"}})
+        for query, count, left in ("tag.parcel=", 0, "ab"), ("tag.parcel=17&bbox=15,48,16,49", 1, "b"), ("all=true", 1, ""):
+            self.assertEqual(self.ask(200, "DELETE", "/v1/memories?" + query).json["count"], count)
+            self.assertEqual(self.ids(), list(left))
+
+    def test_spaces_are_listed_as_far_as_the_token_reaches(self):
+        with Server(tokens={"bob": ("read", "bob")}) as server:
+            for path in "a?space=cy", "a?space=bob", "b?space=bob", "a?space=ann", "a?space=emptied":
+                server.ask("PUT", "/v1/memories/" + path, HAIL)
+            server.ask("DELETE", "/v1/memories?all=true&space=emptied")
+            self.assertEqual(server.ask("DELETE", "/v1/memories?all=true", token="bob").status, 403)
+            self.assertEqual(server.ask("PATCH", "/v1/memories/a", {}, "bob").status, 403)
+            first = server.ask("GET", "/v1/spaces?limit=2").json
+            self.assertEqual(first["spaces"], [{"name": "ann", "count": 1}, {"name": "bob", "count": 2}])
+            last = server.ask("GET", first["links"][0]["href"]).json
+            self.assertEqual((last["spaces"], last["links"]), ([{"name": "cy", "count": 1}], []))
+            self.assertEqual(server.ask("GET", "/v1/spaces", token="bob").json["spaces"], first["spaces"][1:])
+
+
 class Routes(Case):
     def test_life_of_a_note(self):
         path = "/v1/memories/hail"

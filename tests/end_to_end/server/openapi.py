@@ -13,7 +13,7 @@ import urllib.parse
 import harness
 from client_tools import Gateway, mismatches
 
-METHODS = ("get", "put", "post", "delete")
+METHODS = ("get", "put", "patch", "post", "delete")
 EXAMPLE_URL = "https://memories.example:8000"
 # Members whose values depend on the server's past, or are for people.
 VARYING = {"revision", "latest", "history", "score", "message", "uptime_s", "version"}

@@ -1,0 +1,51 @@
+/* json_value.h - looks into whole values whose syntax has been checked. An empty span is a value that is not there. */
+#ifndef COMMON_SERVICE_JSON_JSON_VALUE_H
+#define COMMON_SERVICE_JSON_JSON_VALUE_H
+
+#include "common/base/buffer.h"
+#include "common/service/json/json_reader.h"
+
+/* The arguments for "%.*s". */
+#define SPAN_WHOLE(span) (int)(span).length, (span).bytes
+
+static inline struct json_span json_value_in(const struct buffer *buffer)
+{
+    return (struct json_span){ buffer->data, buffer->length };
+}
+
+static inline struct json_reader json_value_reader(struct json_span value)
+{
+    return json_reader_of(value.length ? value.bytes : "", value.length);
+}
+
+static inline enum json_kind json_value_kind(struct json_span value)
+{
+    struct json_reader reader = json_value_reader(value);
+    return json_reader_peek(&reader);
+}
+
+/* The first member of this name, which is ASCII. */
+static inline struct json_span json_value_member(struct json_span object, const char *wanted)
+{
+    struct json_reader reader = json_value_reader(object);
+    if (json_reader_enter(&reader, JSON_KIND_OBJECT))
+        for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);)
+            if (json_span_is(name, wanted))
+                return value;
+    return (struct json_span){ 0 };
+}
+
+/* How many items an array has, or members an object; otherwise 0. */
+static inline size_t json_value_count(struct json_span value)
+{
+    struct json_reader reader = json_value_reader(value);
+    struct json_span name;
+    size_t count = 0;
+    bool is_array = json_reader_enter(&reader, JSON_KIND_ARRAY);
+    if (is_array || json_reader_enter(&reader, JSON_KIND_OBJECT))
+        while (is_array ? json_reader_item(&reader) : json_reader_member(&reader, &name))
+            count += json_reader_skip(&reader, NULL);
+    return count;
+}
+
+#endif

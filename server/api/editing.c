@@ -1,0 +1,227 @@
+/* editing.c - changes that depend on what the space holds, see editing.h */
+#include "server/api/editing.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "server/notes/patch.h"
+
+#define CONFLICT_TIMEOUT_MS 20000
+
+static int catch_up(struct request *request)
+{
+    const struct api *api = request->context;
+    return log_catch_up(api->log, REVISION_LATEST, &request->problem);
+}
+
+static int too_many_conflicts(struct problem *problem)
+{
+    return problem_set(problem, 409, "conflict", "other clients have kept changing the same memory for %d s; try again",
+                       CONFLICT_TIMEOUT_MS / 1000);
+}
+
+/* ---- A part of one note ---- */
+
+struct draft {
+    const struct edit *edit;
+    struct arena *arena;
+    struct change change;
+    bool is_unchanged;
+};
+
+static void write_content(struct buffer *text, struct note note)
+{
+    note.id = NULL;
+    note_write_members(text, &note, VECTOR_AS_BASE64);
+}
+
+static bool is_equal(const struct note *one, const struct note *other)
+{
+    AUTO_BUFFER struct buffer left = { 0 };
+    AUTO_BUFFER struct buffer right = { 0 };
+    write_content(&left, *one);
+    write_content(&right, *other);
+    return !left.failed && !right.failed && !strcmp(left.data, right.data);
+}
+
+static int check_expectation(const struct edit *edit, int64_t revision, struct problem *problem)
+{
+    const struct change change = { .note.id = edit->id, .expected = edit->expected };
+    return store_check_expectation(&change, revision, problem);
+}
+
+static int draft_from_note(const struct note *note, void *context, struct problem *problem)
+{
+    struct draft *draft = context;
+    const struct edit *edit = draft->edit;
+    struct note *patched = &draft->change.note;
+    if (check_expectation(edit, note->revision, problem))
+        return problem->status;
+    for (size_t i = 0; i < edit->patch_count; i++) {
+        if (note_patch(i ? patched : note, edit->patches[i], draft->arena, patched, problem))
+            return problem->status;
+        patched->id = edit->id;
+    }
+    draft->change.expected = note->revision;
+    draft->is_unchanged = is_equal(note, patched);
+    return 0;
+}
+
+static int make_draft(struct request *request, struct draft *draft)
+{
+    const struct api *api = request->context;
+    const struct edit *edit = draft->edit;
+    struct problem *problem = &request->problem;
+    int status = store_get(api->store, request->space, edit->id, draft_from_note, draft, problem);
+    if (status != 404)
+        return status;
+    if (check_expectation(edit, 0, problem) || !edit->may_create)
+        return problem->status;
+    struct json_span whole = edit->patches[edit->patch_count - 1];
+    draft->change.expected = EXPECT_ABSENT;
+    return note_parse(whole.bytes, whole.length, draft->arena, &draft->change.note, problem);
+}
+
+int api_edit_note(struct request *request, const struct edit *edit, struct receipt *receipt)
+{
+    const struct api *api = request->context;
+    for (int64_t began_ms = clock_monotonic_ms(); clock_monotonic_ms() - began_ms < CONFLICT_TIMEOUT_MS;) {
+        AUTO_ARENA struct arena arena = { 0 };
+        struct draft draft = { .edit = edit, .arena = &arena };
+        struct change *change = &draft.change;
+        if (catch_up(request) || make_draft(request, &draft))
+            return request->problem.status;
+        change->note.space = request->space;
+        change->note.id = edit->id;
+        *receipt =
+            (struct receipt){ edit->id, change->expected, change->expected != EXPECT_ABSENT, draft.is_unchanged };
+        int status = draft.is_unchanged ? 0 : log_change(api->log, change, 1, &receipt->revision, &request->problem);
+        if (status != 412)
+            return status;
+    }
+    return too_many_conflicts(&request->problem);
+}
+
+/* ---- A note that may be there already ---- */
+
+/* The id stays NULL if there is none. */
+static int find_original(struct request *request, const struct note *note, int64_t revision, struct receipt *receipt)
+{
+    const struct api *api = request->context;
+    struct note original;
+    if (log_catch_up(api->log, revision, &request->problem) ||
+        search_duplicate(api->search, note, &request->arena, &original, &request->problem))
+        return request->problem.status;
+    *receipt = (struct receipt){ original.id, original.revision, .existed = true, .is_unchanged = true };
+    return 0;
+}
+
+/* Several clients may have written the same at once, and no condition of the log can prevent that. Each sees those that
+ * came before it, so all but the first withdraw. If that fails, the note stays, and its receipt is true. */
+static void withdraw_if_second(struct request *request, const struct note *note, struct receipt *receipt)
+{
+    const struct api *api = request->context;
+    struct change deletion = { { .space = note->space, .id = note->id }, true, .expected = receipt->revision };
+    struct receipt first = { 0 };
+    if (!find_original(request, note, receipt->revision, &first) && first.id && first.revision < receipt->revision &&
+        !log_change(api->log, &deletion, 1, &(int64_t){ 0 }, &request->problem))
+        *receipt = first;
+}
+
+int api_add_note_once(struct request *request, const struct note *note, struct receipt *receipt)
+{
+    const struct api *api = request->context;
+    struct change change = { *note, .expected = EXPECT_ANYTHING };
+    int64_t revision;
+    change.note.space = request->space;
+    int status = find_original(request, &change.note, REVISION_LATEST, receipt);
+    if (status || receipt->id || (status = note_ensure_id(&change.note, &request->arena, &request->problem)) ||
+        (status = log_change(api->log, &change, 1, &revision, &request->problem)))
+        return status;
+    *receipt = (struct receipt){ .id = change.note.id, .revision = revision };
+    withdraw_if_second(request, &change.note, receipt);
+    return 0;
+}
+
+/* ---- All notes that pass a filter ---- */
+
+struct deletions {
+    struct change changes[CHANGES_MAX];
+    size_t count;
+    const char *space;
+    struct arena *arena;
+};
+
+/* A note that changes meanwhile may pass no longer. */
+static int add_deletion(const struct note *note, void *context, struct problem *problem)
+{
+    struct deletions *deletions = context;
+    const char *id = arena_copy(deletions->arena, note->id, strlen(note->id));
+    deletions->changes[deletions->count++] =
+        (struct change){ { .space = deletions->space, .id = id }, .is_deletion = true, .expected = note->revision };
+    return id ? 0 : problem_no_memory(problem);
+}
+
+struct purge {
+    struct listing listing;
+    char last_id[NOTE_ID_BYTES_MAX + 1];
+    int64_t count, revision;
+};
+
+static int delete_page(struct request *request, struct purge *purge)
+{
+    const struct api *api = request->context;
+    AUTO_ARENA struct arena arena = { 0 };
+    struct deletions deletions = { .space = request->space, .arena = &arena };
+    if (store_list(api->store, &purge->listing, add_deletion, &deletions, &request->problem))
+        return request->problem.status;
+    if (purge->revision < purge->listing.revision)
+        purge->revision = purge->listing.revision;
+    if (!deletions.count)
+        return 0;
+    if (log_change(api->log, deletions.changes, deletions.count, &purge->revision, &request->problem))
+        return request->problem.status;
+    purge->count += (int64_t)deletions.count;
+    snprintf(purge->last_id, sizeof purge->last_id, "%s", deletions.changes[deletions.count - 1].note.id);
+    purge->listing.after = purge->last_id;
+    return 0;
+}
+
+/* Pages shrink after a failure: fewer notes meet fewer writers, and a full log takes only single deletions. */
+static int delete_pages(struct request *request, struct purge *purge)
+{
+    size_t *limit = &purge->listing.limit;
+    for (int64_t advanced_ms = clock_monotonic_ms(); clock_monotonic_ms() - advanced_ms < CONFLICT_TIMEOUT_MS;) {
+        int status = delete_page(request, purge);
+        if (!status && !purge->listing.has_more)
+            return 0;
+        if (!status) {
+            advanced_ms = clock_monotonic_ms();
+            *limit = 2 * *limit < CHANGES_MAX ? 2 * *limit : CHANGES_MAX;
+            continue;
+        }
+        bool may_succeed = status == 412 || (status == 507 && *limit > 1);
+        if (!may_succeed || catch_up(request))
+            return request->problem.status;
+        *limit = (*limit + 1) / 2;
+    }
+    return too_many_conflicts(&request->problem);
+}
+
+int api_delete_notes(struct request *request, const struct filter *filter, int64_t *count, int64_t *revision)
+{
+    struct problem *problem = &request->problem;
+    struct purge purge = { .listing = { .filter = *filter, .limit = CHANGES_MAX } };
+    purge.listing.filter.space = request->space;
+    int status = catch_up(request) ? problem->status : delete_pages(request, &purge);
+    *count = purge.count;
+    *revision = purge.revision;
+    if (!status || !purge.count)
+        return status;
+    /* 503 would promise that nothing has changed. */
+    return problem_set(problem, status == 503 ? 504 : status, problem->code,
+                       "%" PRId64 " memories are deleted, and more may be left; repeat the request: %s", purge.count,
+                       problem->message);
+}

@@ -1,0 +1,68 @@
+/* duplicate.c - notes that say the same, see duplicate.h */
+#include "server/notes/duplicate.h"
+
+#include <string.h>
+
+#include "common/base/fnv.h"
+#include "common/service/json/decimal.h"
+
+static bool has_tag(const struct note *note, const struct tag *tag)
+{
+    for (size_t i = 0; i < note->tag_count; i++)
+        if (!strcmp(note->tags[i].name, tag->name) && !strcmp(note->tags[i].value, tag->value))
+            return true;
+    return false;
+}
+
+static bool has_same_tags(const struct note *one, const struct note *other)
+{
+    for (size_t i = 0; i < one->tag_count; i++)
+        if (!has_tag(other, &one->tags[i]))
+            return false;
+    return one->tag_count == other->tag_count;
+}
+
+static bool has_same_time(const struct note *one, const struct note *other)
+{
+    if (!one->time || !other->time)
+        return one->time == other->time;
+    return one->period.begins_us == other->period.begins_us && one->period.ends_us == other->period.ends_us;
+}
+
+/* The next character of a place, or the next number: 15.10 is 15.1. */
+static double next_token(const char **place)
+{
+    struct decimal number;
+    if (!strchr("-0123456789", **place) || !decimal_scan(*place, *place + strcspn(*place, ",]"), &number))
+        return *(*place)++;
+    *place += number.length;
+    return decimal_to_double(&number);
+}
+
+static bool is_same_place(const char *one, const char *other)
+{
+    if (!one || !other)
+        return one == other;
+    while (*one && *other)
+        if (next_token(&one) != next_token(&other))
+            return false;
+    return !*one && !*other;
+}
+
+bool note_is_duplicate(const struct note *one, const struct note *other)
+{
+    return !strcmp(one->text, other->text) && has_same_time(one, other) && has_same_tags(one, other) &&
+           is_same_place(one->place, other->place);
+}
+
+/* Of a place only the first number counts, which tells most of them apart. */
+uint32_t note_fingerprint(const struct note *note)
+{
+    uint32_t hash = fnv1a_32(note->text);
+    for (size_t i = 0; i < note->tag_count; i++)
+        hash += fnv1a_32(note->tags[i].value);
+    if (note->time)
+        hash += (uint32_t)note->period.begins_us;
+    const char *longitude = note->place ? strpbrk(note->place, "-0123456789") : NULL;
+    return longitude ? hash + (uint32_t)(int32_t)(next_token(&longitude) * 1e6) : hash;
+}
