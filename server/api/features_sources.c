@@ -64,7 +64,11 @@ static int await_fields(struct request *request, const char *name, struct json_s
 {
     const struct parameter parameters[] = { { "limit", "1" }, { "skipGeometry", "true" } };
     const struct source_question question = {
-        name, "items", NULL, parameters, ARRAY_COUNT(parameters), SOURCE_PATIENCE_MS
+        .source = name,
+        .route = "items",
+        .parameters = parameters,
+        .parameter_count = ARRAY_COUNT(parameters),
+        .timeout_ms = SOURCE_PATIENCE_MS,
     };
     AUTO_BUFFER struct buffer unused = { 0 };
     struct worker_source *sources;

@@ -1,14 +1,31 @@
 /* sources.c - /v1/sources: maps and satellite data, which the worker has */
+#include <string.h>
+
 #include "server/api/worker_sources.h"
+
+/* NULL unless a value is asked for a note. A map may have a field of the same name. */
+static const char *note_asked_for(const struct request *request)
+{
+    const char *route = request->argument ? strchr(request->argument, '/') : NULL;
+    return route && !strcmp(route, "/value") ? request_parameter(request, "memory") : NULL;
+}
 
 static int pass_on(struct request *request)
 {
     const struct api *api = request->context;
-    AUTO_BUFFER struct buffer path = { 0 };
+    AUTO_BUFFER struct buffer path = { 0 }, place = { 0 };
+    const char *id = note_asked_for(request);
+    if (id && worker_sources_find_place(request, id, &place))
+        return request->problem.status;
     relay_add_target(&path, request);
+    if (id && request->is_space_parameter) /* the link to the next page has to lead to the same note */
+        buffer_printf(&path, "&space=%s", request->space);
     if (path.failed)
         return problem_no_memory(&request->problem);
-    return relay_pass(api->relay, &(struct errand){ .path = path.data, .timeout_ms = SOURCE_PATIENCE_MS }, request);
+    const struct errand errand = {
+        .path = path.data, .body = id ? &place : NULL, .timeout_ms = SOURCE_PATIENCE_MS, .changes_nothing = true
+    };
+    return relay_pass(api->relay, &errand, request);
 }
 
 static int answer_list(struct request *request)

@@ -102,6 +102,32 @@ int worker_sources_ask(const struct request *request, const struct source_questi
     relay_add_target(&target, &asked);
     if (target.failed)
         return problem_no_memory(problem);
-    const struct errand errand = { .path = target.data, .timeout_ms = question->timeout_ms, .request = request };
+    const struct errand errand = {
+        .path = target.data,
+        .body = question->place,
+        .timeout_ms = question->timeout_ms,
+        .request = request,
+        .changes_nothing = true,
+    };
     return relay_ask(api->relay, &errand, answer, problem);
+}
+
+static int take_place(const struct note *note, void *context, struct problem *problem)
+{
+    struct buffer *place = context;
+    if (!note->place)
+        return problem_set(problem, 400, "no_place", "this note has no place; add one to it, or give a bbox instead");
+    buffer_add(place, note->place);
+    return place->failed ? problem_no_memory(problem) : 0;
+}
+
+int worker_sources_find_place(struct request *request, const char *id, struct buffer *place)
+{
+    const struct api *api = request->context;
+    struct problem *problem = &request->problem;
+    if (api_catch_up(request))
+        return problem->status;
+    if (note_check_id(id, problem) || store_get(api->store, request->space, id, take_place, place, problem))
+        return problem_within(problem, "memory");
+    return 0;
 }

@@ -25,12 +25,16 @@ struct source_question {
     const char *id;    /* after the route; or NULL */
     const struct parameter *parameters;
     size_t parameter_count;
+    const struct buffer *place; /* of the note that the parameter `memory` names; or NULL */
     int64_t timeout_ms;
 };
 
 /* It changes nothing in the request, so several threads may ask for the same one. */
 int worker_sources_ask(const struct request *request, const struct source_question *question, struct buffer *answer,
                        struct problem *problem);
+
+/* Adds the place of a note of the request's space, for the worker, which has no notes. */
+int worker_sources_find_place(struct request *request, const char *id, struct buffer *place);
 
 /* For an answer of the worker that is not as this server knows it: 502. */
 int worker_sources_misread(struct problem *problem);

@@ -23,6 +23,7 @@ static void clear_survey(struct survey *survey)
 {
     for (size_t i = 0; i < survey->count; i++)
         finding_clear(&survey->findings[i]);
+    buffer_clear(&survey->look.outline);
 }
 
 static void add_measure_names(struct buffer *text, const struct worker_source *source, struct arena *arena)
@@ -76,6 +77,46 @@ static int choose_sources(struct request *request, struct survey *survey)
     return survey->count ? 0 : refuse_choice(request, sources, count);
 }
 
+static int fetch_geometry(struct request *request, struct look *look)
+{
+    const char *name = look->arguments.feature, *slash = strchr(name, '/');
+    const struct source_question question = {
+        .source = arena_copy(&request->arena, name, (size_t)(slash - name)),
+        .route = "items/",
+        .id = slash + 1,
+        .timeout_ms = SOURCE_PATIENCE_MS,
+    };
+    struct problem *problem = &request->problem;
+    struct json_member members[] = { { .name = "geometry" }, { 0 } };
+    AUTO_BUFFER struct buffer feature = { 0 };
+    if (!question.source)
+        return problem_no_memory(problem);
+    if (worker_sources_ask(request, &question, &feature, problem))
+        return problem_within(problem, "feature");
+    if (json_members_take((struct json_span){ feature.data, feature.length }, members, NULL, problem))
+        return worker_sources_misread(problem);
+    if (members[0].value.length)
+        buffer_add_bytes(&look->outline, members[0].value.bytes, members[0].value.length);
+    return look->outline.failed ? problem_no_memory(problem) : 0;
+}
+
+/* Of a feature or a memory. One that is a point counts as the argument `point`, so that a radius gives it an area. */
+static int find_place(struct request *request, struct look *look)
+{
+    const char *memory = look->arguments.memory;
+    struct box box;
+    if (!memory && !look->arguments.feature)
+        return 0;
+    if (memory ? worker_sources_find_place(request, memory, &look->outline) : fetch_geometry(request, look))
+        return request->problem.status;
+    if (!look->outline.length || !place_box(look->outline.data, &box))
+        return problem_invalid(&request->problem, "feature", "it has no geometry; give a point or a bbox instead");
+    look_arguments_set_box(&look->arguments, box);
+    if (box.west == box.east && box.south == box.north)
+        buffer_clear(&look->outline);
+    return 0;
+}
+
 static void *gather(void *context)
 {
     struct survey *survey = context;
@@ -104,7 +145,7 @@ int look_call(struct request *request, struct json_span arguments, struct buffer
     };
     struct look *look = &survey.look;
     if (look_arguments_parse(arguments, &request->arena, &look->arguments, &request->problem) ||
-        choose_sources(request, &survey))
+        choose_sources(request, &survey) || find_place(request, look))
         return request->problem.status;
     look->share_bytes = RESULT_BYTES / survey.count;
     gather_all(&survey);

@@ -2,6 +2,7 @@
 #include "server/mcp/look_arguments.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "server/notes/geometry.h"
 #include "server/notes/members.h"
@@ -12,16 +13,15 @@
 #define RADIUS_MAX_M 100000
 #define METRES_PER_DEGREE 111195.0
 
-enum { POINT, BBOX, RADIUS, DATETIME, SOURCE, MEASURE, PICTURE, LIMIT, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = { "point",  "bbox",    "radius_m", "datetime",
-                                                        "source", "measure", "picture",  "limit" };
+enum { POINT, BBOX, FEATURE, MEMORY, RADIUS, DATETIME, SOURCE, MEASURE, PICTURE, LIMIT, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "point",    "bbox",   "feature", "memory",  "radius_m",
+                                                        "datetime", "source", "measure", "picture", "limit" };
 
 struct reading {
     struct json_reader reader;
     struct arena *arena;
     struct look_arguments *arguments;
     int place_count;
-    double radius_m;
 };
 
 struct box look_widen(struct box box, double by_m)
@@ -36,6 +36,11 @@ struct box look_widen(struct box box, double by_m)
         .east = is_around ? 180 : remainder(box.east + sideways, 360),
         .north = fmin(box.north + by_degrees, 90),
     };
+}
+
+void look_arguments_set_box(struct look_arguments *arguments, struct box of_place)
+{
+    arguments->box = arguments->radius_m > 0 ? look_widen(of_place, arguments->radius_m) : of_place;
 }
 
 static int read_point(struct json_reader *reader, struct box *box, struct problem *problem)
@@ -66,6 +71,15 @@ static int read_datetime(struct reading *reading, const char **text, struct prob
     return *text ? period_parse(*text, &(struct period){ 0 }, problem) : 0;
 }
 
+static int read_feature(struct reading *reading, const char **text, struct problem *problem)
+{
+    if (read_text(reading, text, problem))
+        return problem->status;
+    if (*text && !strchr(*text, '/'))
+        return problem_invalid(problem, NULL, "a source's name and a feature's id are expected, such as parcels/17");
+    return 0;
+}
+
 static int read_limit(struct json_reader *reader, int *limit, struct problem *problem)
 {
     double value;
@@ -88,8 +102,8 @@ static int read_member(struct reading *reading, size_t member, struct problem *p
     struct look_arguments *arguments = reading->arguments;
     if (member == MEMBER_COUNT)
         return problem_invalid(problem, NULL,
-                               "look has no such argument; it has point, bbox, radius_m, datetime, source, measure, "
-                               "picture and limit");
+                               "look has no such argument; it has point, bbox, feature, memory, radius_m, datetime, "
+                               "source, measure, picture and limit");
     if (json_reader_null(reader))
         return 0;
     reading->place_count += member == POINT || member == BBOX;
@@ -98,8 +112,12 @@ static int read_member(struct reading *reading, size_t member, struct problem *p
         return read_point(reader, &arguments->box, problem);
     case BBOX:
         return box_read(reader, reading->arena, &arguments->box, problem);
+    case FEATURE:
+        return read_feature(reading, &arguments->feature, problem);
+    case MEMORY:
+        return read_text(reading, &arguments->memory, problem);
     case RADIUS:
-        return read_radius(reader, &reading->radius_m, problem);
+        return read_radius(reader, &arguments->radius_m, problem);
     case DATETIME:
         return read_datetime(reading, &arguments->datetime, problem);
     case SOURCE:
@@ -126,10 +144,10 @@ int look_arguments_parse(struct json_span object, struct arena *arena, struct lo
         if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) ||
             read_member(&reading, member, problem))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
-    if (reading.place_count != 1)
+    if (reading.place_count + !!arguments->feature + !!arguments->memory != 1)
         return problem_invalid(problem, NULL,
-                               "give either a point, [longitude, latitude], or a bbox, [west, south, east, north]");
-    if (reading.radius_m > 0)
-        arguments->box = look_widen(arguments->box, reading.radius_m);
+                               "give either a point, [longitude, latitude], or a bbox, [west, south, east, north], "
+                               "or a feature, SOURCE/ID, or the id of a memory");
+    look_arguments_set_box(arguments, arguments->box);
     return 0;
 }

@@ -20,6 +20,7 @@ struct query_parameters {
     struct parameter items[PARAMETERS_MAX];
     size_t count;
     char box[BOX_BYTES], limit[16];
+    const struct buffer *note_place;
 };
 
 static void put(struct query_parameters *parameters, const char *name, const char *value)
@@ -28,11 +29,26 @@ static void put(struct query_parameters *parameters, const char *name, const cha
         parameters->items[parameters->count++] = (struct parameter){ name, value };
 }
 
-static void put_box(struct query_parameters *parameters, struct box box)
+static void write_box(struct query_parameters *parameters, struct box box)
 {
     snprintf(parameters->box, sizeof parameters->box, "%.15g,%.15g,%.15g,%.15g", box.west, box.south, box.east,
              box.north);
+}
+
+static void put_box(struct query_parameters *parameters, struct box box)
+{
+    write_box(parameters, box);
     put(parameters, "bbox", parameters->box);
+}
+
+static void put_outline(struct query_parameters *parameters, const struct look *look)
+{
+    struct box box;
+    place_box(look->outline.data, &box);
+    write_box(parameters, box);
+    put(parameters, "feature", look->arguments.feature);
+    put(parameters, "memory", look->arguments.memory);
+    parameters->note_place = look->arguments.memory ? &look->outline : NULL;
 }
 
 static int ask(struct finding *finding, const struct look *look, const char *route,
@@ -43,6 +59,7 @@ static int ask(struct finding *finding, const struct look *look, const char *rou
         .route = route,
         .parameters = parameters->items,
         .parameter_count = parameters->count,
+        .place = parameters->note_place,
         .timeout_ms = look->deadline_ms - clock_monotonic_ms(),
     };
     if (question.timeout_ms <= 0)
@@ -172,7 +189,10 @@ void finding_gather(struct finding *finding, const struct look *look)
     if (!is_vector && !finding->measure && finding->picture_measure)
         return;
     struct query_parameters parameters = { 0 };
-    put_box(&parameters, look->arguments.box);
+    if (look->outline.length && !is_vector)
+        put_outline(&parameters, look);
+    else
+        put_box(&parameters, look->arguments.box);
     snprintf(parameters.limit, sizeof parameters.limit, "%d", look->arguments.limit);
     put(&parameters, "limit", parameters.limit);
     put(&parameters, "datetime", look->arguments.datetime);
@@ -195,7 +215,10 @@ void finding_draw(struct finding *finding, const struct look *look, struct buffe
     if (!finding->picture_measure || finding->problem.status || (finding->measure && !finding->clearest_item))
         return;
     struct query_parameters parameters = { 0 };
-    put_box(&parameters, box_of_picture(look->arguments.box));
+    if (look->outline.length && place_is_area(look->outline.data))
+        put_outline(&parameters, look);
+    else
+        put_box(&parameters, box_of_picture(look->arguments.box));
     put(&parameters, "f", "png");
     put(&parameters, "size", PICTURE_SIZE);
     put(&parameters, "measure", finding->picture_measure);

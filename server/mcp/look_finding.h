@@ -2,15 +2,16 @@
 #ifndef SERVER_MCP_LOOK_FINDING_H
 #define SERVER_MCP_LOOK_FINDING_H
 
-#include "server/mcp/look_arguments.h"
 #include "server/api/worker_sources.h"
+#include "server/mcp/look_arguments.h"
 
 /* What the findings of one call share. None changes it, so each may have a thread. */
 struct look {
     const struct request *request;
     struct look_arguments arguments;
-    int64_t deadline_ms; /* of the monotonic clock */
-    size_t share_bytes;  /* for the features or values of one source */
+    struct buffer outline; /* of the feature or the memory, if values are over that and not over the box */
+    int64_t deadline_ms;   /* of the monotonic clock */
+    size_t share_bytes;    /* for the features or values of one source */
 };
 
 struct finding {

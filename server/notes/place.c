@@ -1,7 +1,7 @@
 /*
  * place.c - where a shape lies, see place.h
  *
- * Both questions are answered in one walk over the stored text, without memory of their own.
+ * Each question is answered in one walk over the stored text, without memory of its own.
  */
 #include "server/notes/place.h"
 
@@ -17,8 +17,9 @@ struct point {
     double x, y; /* longitude and latitude */
 };
 
-/* What is done with the parts of a shape. */
+/* What is done with the parts of a shape. Each function may be NULL. */
 struct visitor {
+    void (*position)(struct visitor *visitor, struct point point, enum geometry_path path, bool begins_path);
     /* A point is an edge without length. An edge across 180° comes twice: once beyond each side of the map. */
     void (*edge)(struct visitor *visitor, struct point from, struct point to, bool is_of_ring);
     /* After all rings of a polygon. `pole` is the latitude of the pole that it holds, or 0. */
@@ -45,6 +46,8 @@ static bool crosses_180(struct point from, struct point to)
 
 static void walk_edge(struct walk *walk, struct point from, struct point to, bool is_of_ring)
 {
+    if (!walk->visitor->edge)
+        return;
     if (crosses_180(from, to)) {
         double shift = copysign(360, from.x);
         walk->visitor->edge(walk->visitor, (struct point){ from.x - shift, from.y }, to, is_of_ring);
@@ -54,6 +57,14 @@ static void walk_edge(struct walk *walk, struct point from, struct point to, boo
     walk->visitor->edge(walk->visitor, from, to, is_of_ring);
     walk->turn += to.x - from.x;
     walk->area += (to.x - from.x) * (from.y + to.y) / 2;
+}
+
+/* `before` is NULL at the beginning of a path. */
+static void walk_position(struct walk *walk, const struct point *before, struct point point, enum geometry_path path)
+{
+    if (walk->visitor->position)
+        walk->visitor->position(walk->visitor, point, path, !before);
+    walk_edge(walk, before ? *before : point, point, path == PATH_RING);
 }
 
 /* False for the coordinates of an empty point. */
@@ -76,7 +87,7 @@ static void walk_path(struct walk *walk, enum geometry_path path)
 {
     struct point from = { 0 }, to;
     for (bool is_first = true; has_more(walk) && read_point(&walk->reader, &to); is_first = false, from = to)
-        walk_edge(walk, is_first || path == PATH_OF_POINTS ? to : from, to, path == PATH_RING);
+        walk_position(walk, is_first || path == PATH_OF_POINTS ? NULL : &from, to, path);
 }
 
 static void walk_coordinates(struct walk *walk, enum geometry_path path, int depth)
@@ -84,7 +95,7 @@ static void walk_coordinates(struct walk *walk, enum geometry_path path, int dep
     struct point point;
     if (!depth) {
         if (read_point(&walk->reader, &point))
-            walk_edge(walk, point, point, false);
+            walk_position(walk, NULL, point, path);
         return;
     }
     if (!json_reader_enter(&walk->reader, JSON_KIND_ARRAY)) {
@@ -98,7 +109,7 @@ static void walk_coordinates(struct walk *walk, enum geometry_path path, int dep
     *walk = (struct walk){ .reader = walk->reader, .visitor = walk->visitor };
     while (has_more(walk))
         walk_coordinates(walk, path, depth - 1);
-    if (path == PATH_RING && depth == 2 && !walk->visitor->is_done)
+    if (path == PATH_RING && depth == 2 && walk->visitor->polygon && !walk->visitor->is_done)
         walk->visitor->polygon(walk->visitor, walk->is_around_pole ? copysign(90, walk->area * walk->turn) : 0);
 }
 
@@ -192,6 +203,17 @@ size_t place_bounds(const char *place, struct box bounds[2])
     return !is_empty(&bounds[0]);
 }
 
+bool place_box(const char *place, struct box *box)
+{
+    struct box bounds[2];
+    size_t count = place_bounds(place, bounds);
+    *box = bounds[0];
+    if (count == 2)
+        *box = (struct box){ bounds[1].west, lesser(box->south, bounds[1].south), box->east,
+                             greater(box->north, bounds[1].north) };
+    return count;
+}
+
 size_t box_split(const struct box *box, struct box parts[2])
 {
     parts[0] = parts[1] = *box;
@@ -204,6 +226,84 @@ size_t box_split(const struct box *box, struct box parts[2])
         return 1;
     parts[1].west = parts[1].east = box->east == 180 ? -180 : 180;
     return 2;
+}
+
+/* ---- Vertices ---- */
+
+static void stop_unless_ring(struct visitor *visitor, struct point point, enum geometry_path path, bool begins_path)
+{
+    visitor->is_done = path != PATH_RING;
+}
+
+bool place_is_area(const char *place)
+{
+    struct visitor visitor = { .position = stop_unless_ring };
+    visit(place, &visitor);
+    return !visitor.is_done;
+}
+
+struct listing {
+    struct visitor visitor;
+    struct vertex *vertices;
+    size_t count;
+    bool is_in_polygon;
+    double pole;              /* by which all rings of this polygon are closed; 0 until one needs it */
+    struct point first, last; /* of this path, as they are written */
+    double shift, area;       /* what is added to its longitudes by now; between it and the equator */
+};
+
+static void list_vertex(struct listing *listing, struct vertex vertex)
+{
+    if (listing->vertices)
+        listing->vertices[listing->count] = vertex;
+    listing->count++;
+}
+
+static void close_ring(struct listing *listing)
+{
+    struct point first = listing->first;
+    if (!listing->is_in_polygon || listing->shift == 0)
+        return;
+    if (listing->pole == 0)
+        listing->pole = copysign(90, listing->area * listing->shift);
+    list_vertex(listing, (struct vertex){ .x = first.x + listing->shift, .y = listing->pole, .part = PART_POLYGON });
+    list_vertex(listing, (struct vertex){ .x = first.x, .y = listing->pole, .part = PART_POLYGON });
+    list_vertex(listing, (struct vertex){ .x = first.x, .y = first.y, .part = PART_POLYGON });
+}
+
+static void list_position(struct visitor *visitor, struct point point, enum geometry_path path, bool begins_path)
+{
+    struct listing *listing = (struct listing *)visitor;
+    if (begins_path) {
+        close_ring(listing);
+        listing->first = listing->last = point;
+        listing->shift = listing->area = 0;
+    }
+    struct point last = listing->last;
+    double jump = crosses_180(last, point) ? copysign(360, last.x) : 0;
+    listing->shift += jump;
+    listing->area += (point.x + jump - last.x) * (last.y + point.y) / 2;
+    listing->last = point;
+    enum place_part part = path == PATH_RING ? PART_POLYGON : path == PATH_LINE ? PART_LINE : PART_POINT;
+    bool begins_part = begins_path && !listing->is_in_polygon;
+    list_vertex(listing, (struct vertex){ point.x + listing->shift, point.y, part, begins_part, begins_path });
+    listing->is_in_polygon = part == PART_POLYGON;
+}
+
+static void list_polygon(struct visitor *visitor, double pole)
+{
+    struct listing *listing = (struct listing *)visitor;
+    close_ring(listing);
+    listing->is_in_polygon = false;
+    listing->pole = 0;
+}
+
+size_t place_vertices(const char *place, struct vertex *vertices)
+{
+    struct listing listing = { .visitor = { .position = list_position, .polygon = list_polygon },
+                               .vertices = vertices };
+    visit(place, &listing.visitor);
+    return listing.count;
 }
 
 /* ---- Meeting a box ---- */

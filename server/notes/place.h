@@ -22,6 +22,25 @@ size_t place_bounds(const char *place, struct box bounds[2]);
 /* The same for a box. One that only touches 180° has the other side of that meridian as its second part. */
 size_t box_split(const struct box *box, struct box parts[2]);
 
+/* One box around it, which may cross 180°. False if it has no position. */
+bool place_box(const char *place, struct box *box);
+
+/* Whether it has polygons alone. */
+bool place_is_area(const char *place);
+
+enum place_part { PART_POINT, PART_LINE, PART_POLYGON };
+
+/* Along a path, longitudes go on beyond ±180. A ring around the Earth is closed by way of its pole. */
+struct vertex {
+    double x, y;
+    enum place_part part;
+    bool begins_part;
+    bool begins_path; /* a point, a line, or a ring of a polygon */
+};
+
+/* Returns how many it has, and writes them unless `vertices` is NULL. */
+size_t place_vertices(const char *place, struct vertex *vertices);
+
 /* Whether the shape itself has a point in common with the box, which may cross 180°. */
 bool place_meets(const char *place, const struct box *box);
 

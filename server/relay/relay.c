@@ -155,7 +155,7 @@ static int begin_trip(struct relay *relay, const struct errand *errand, const ch
         .watched_fd = &trip->client_fd,
         .deadline_ms = clock_monotonic_ms() + errand->timeout_ms,
         .reply_bytes_max = RELAY_ANSWER_BYTES_MAX,
-        .is_repeatable = !errand->body,
+        .is_repeatable = !errand->body || errand->changes_nothing,
         /* HAProxy 2.6.12 and 2.8.0 notice a client that has gone only during its connection's first request. */
         .is_alone = relay->has_tunnel && errand->request && errand->body,
     };

@@ -27,6 +27,7 @@ struct errand {
     int64_t timeout_ms;            /* for the whole answer; in relay_pass for its head, and for each further piece */
     const struct request *request; /* for relay_ask: it ends when this one's client goes away; or NULL */
     int64_t *retry_after_s;        /* for relay_ask: gets the seconds of a refusal's Retry-After, or 0; or NULL */
+    bool changes_nothing;          /* despite its body, so it may be sent again */
     bool is_background;            /* no request waits for it: it needs no place, and is not among the figures */
 };
 

@@ -30,6 +30,7 @@ static void check_place(const char *place)
     require(count && place_meets(place, &(struct box){ -180, -90, 180, 90 }));
     while (count--)
         require(bounds[count].west >= -180 && bounds[count].west <= bounds[count].east && bounds[count].east <= 180);
+    require(place_vertices(place, NULL) > 0);
     place_meets(place, &(struct box){ 179, 1, -179, 2 });
 }
 

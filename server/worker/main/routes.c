@@ -53,6 +53,8 @@ static const struct route own_routes[] = {
     { .method = "GET", .path = WORKER_READY_PATH, .right = RIGHT_READ, .answer = answer_health },
     { .method = "GET", .path = "/v1/sources", .right = RIGHT_READ, .answer = answer_sources },
     { .method = "GET", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source, .is_abortable = true },
+    /* The same with a note's place, which is too long for a URL. */
+    { .method = "POST", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source, .is_abortable = true },
     { 0 },
 };
 

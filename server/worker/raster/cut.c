@@ -1,24 +1,29 @@
-/* cut.c - finds windows that surely hold a box, and then tests each of their pixels, see cut.h */
+/* cut.c - finds windows that surely hold a place, and then tests each of their pixels, see cut.h */
 #include "server/worker/raster/cut.h"
 
 #include <math.h>
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "server/worker/gdal/dataset.h"
+#include "server/worker/raster/stencil.h"
 
 #define STEPS 16 /* along each side of a lattice */
 #define LATTICE_POINTS ((STEPS + 1) * (STEPS + 1))
 /* For what an outline bulges between two points of a lattice. That of a circle around a pole is the worst: 1 %. */
 #define MARGIN_SHARE 0.015
 #define MARGIN_PIXELS 1
+#define CUT_PIXELS_MAX (2 * WINDOW_PIXELS_MAX) /* with those that are not wanted */
 
-struct extent {
-    double left, top, right, bottom;
-};
+/* An outline is rasterized sheet by sheet. Only the tiles that have some of it are kept, so its parts may lie far
+ * apart. */
+#define SHEET_SIDE 1024
+#define TILE_SIDE 32
 
 void cut_clear(struct cut *cut)
 {
+    free(cut->parts);
     free(cut->is_wanted);
     *cut = (struct cut){ 0 };
 }
@@ -61,11 +66,10 @@ static struct image convert_extent(const struct conversion *conversion, struct e
         y[i] = extent.top + (extent.bottom - extent.top) * (i / (STEPS + 1)) / STEPS;
     }
     conversion_apply(conversion, LATTICE_POINTS, x, y);
-    struct extent around = { INFINITY, INFINITY, -INFINITY, -INFINITY };
+    struct extent around = EXTENT_EMPTY;
     int count = 0;
     for (int i = 0; i < LATTICE_POINTS; i++) {
-        around = (struct extent){ fmin(around.left, x[i]), fmin(around.top, y[i]), fmax(around.right, x[i]),
-                                  fmax(around.bottom, y[i]) };
+        extent_widen(&around, x[i], y[i]);
         count += !isnan(x[i]);
         if (i % (STEPS + 1))
             longest_step = fmax(longest_step, fabs(x[i] - x[i - 1]));
@@ -179,10 +183,11 @@ static int want_centres(struct cut *cut, const struct grid *box, struct problem 
     return 0;
 }
 
-static struct window shrink(struct window part, const bool *is_wanted)
+/* The rows of the flags lie `stride` apart. */
+static struct window shrink(struct window part, const bool *is_wanted, int stride)
 {
     struct window window = { 0 };
-    for (int row = 0; row < part.height; row++, is_wanted += part.width) {
+    for (int row = 0; row < part.height; row++, is_wanted += stride) {
         const bool *first = memchr(is_wanted, true, (size_t)part.width);
         const bool *last = memrchr(is_wanted, true, (size_t)part.width);
         if (first)
@@ -204,13 +209,13 @@ static int refuse_size(int64_t count, struct problem *problem)
 static int test_parts(struct cut *cut, const struct grid *box, struct window *window, struct problem *problem)
 {
     int64_t count = area_of(cut->parts[0]) + area_of(cut->parts[1]);
-    if (count > 2 * WINDOW_PIXELS_MAX) /* with the margins */
+    if (count > CUT_PIXELS_MAX)
         return refuse_size(count, problem);
     cut->count = (size_t)count;
     if (want_centres(cut, box, problem))
         return problem->status;
-    struct window first = shrink(cut->parts[0], cut->is_wanted);
-    struct window second = shrink(cut->parts[1], cut->is_wanted + area_of(cut->parts[0]));
+    struct window first = shrink(cut->parts[0], cut->is_wanted, cut->parts[0].width);
+    struct window second = shrink(cut->parts[1], cut->is_wanted + area_of(cut->parts[0]), cut->parts[1].width);
     *window = window_around(first, second);
     count = area_of(first) + area_of(second);
     return count > WINDOW_PIXELS_MAX ? refuse_size(count, problem) : 0;
@@ -221,18 +226,26 @@ static void cut_middle(struct cut *cut, const struct box *box, const struct conv
     const struct grid *grid = cut->grid;
     double x = box->west + box_width_degrees(box) / 2, y = (box->south + box->north) / 2;
     conversion_apply(from_degrees, 1, &x, &y);
-    cut_clear(cut);
-    if (x >= 0 && x < grid->width && y >= 0 && y < grid->height)
-        *cut = (struct cut){ .grid = grid, .parts = { { (int)x, (int)y, 1, 1 } }, .part_count = 1, .count = 1 };
+    bool is_inside = x >= 0 && x < grid->width && y >= 0 && y < grid->height;
+    cut->parts[0] = is_inside ? (struct window){ (int)x, (int)y, 1, 1 } : (struct window){ 0 };
+    cut->count = cut->part_count = is_inside;
+    cut->is_wanted[0] = true;
+}
+
+static struct grid grid_of_degrees(OGRSpatialReferenceH wgs84)
+{
+    return (struct grid){ .to_map = { 0, 1, 0, 0, 0, 1 }, .system = wgs84 };
 }
 
 int cut_box(const struct grid *grid, const struct box *box, OGRSpatialReferenceH wgs84, struct cut *cut,
             struct window *window, struct problem *problem)
 {
-    const struct grid degrees = { .to_map = { 0, 1, 0, 0, 0, 1 }, .system = wgs84 };
+    const struct grid degrees = grid_of_degrees(wgs84);
     const struct grid one_pixel = grid_of_box(box, wgs84, 1, 1);
-    *cut = (struct cut){ .grid = grid };
+    *cut = (struct cut){ .grid = grid, .parts = calloc(2, sizeof *cut->parts) };
     *window = (struct window){ 0 };
+    if (!cut->parts)
+        return problem_no_memory(problem);
     AUTO_CONVERSION struct conversion to_degrees = { 0 }, from_degrees = { 0 };
     if (open_conversion(&to_degrees, grid, &degrees, problem) ||
         open_conversion(&from_degrees, &degrees, grid, problem))
@@ -247,4 +260,104 @@ int cut_box(const struct grid *grid, const struct box *box, OGRSpatialReferenceH
         *window = cut->parts[0];
     }
     return 0;
+}
+
+/* ---- Outlines ---- */
+
+static int open_stencil(struct stencil *stencil, const struct grid *grid, const struct outline *outline,
+                        OGRSpatialReferenceH wgs84, struct problem *problem)
+{
+    const struct grid degrees = grid_of_degrees(wgs84);
+    AUTO_CONVERSION struct conversion to_degrees = { 0 }, from_degrees = { 0 };
+    if (open_conversion(&to_degrees, grid, &degrees, problem) ||
+        open_conversion(&from_degrees, &degrees, grid, problem))
+        return problem->status;
+    return stencil_open(stencil, outline, &from_degrees, degrees_around(&to_degrees), problem);
+}
+
+/* Steps through the squares of a window, row by row. The square is empty at first. */
+static bool next_square(struct window whole, int side, struct window *square)
+{
+    int right = whole.column + whole.width, bottom = whole.row + whole.height;
+    if (!area_of(*square))
+        *square = whole;
+    else if ((square->column += square->width) == right)
+        *square = (struct window){ .column = whole.column, .row = square->row + square->height };
+    square->width = MIN(side, right - square->column);
+    square->height = MIN(side, bottom - square->row);
+    return area_of(*square);
+}
+
+struct sheet {
+    struct window window;
+    bool is_inside[SHEET_SIDE * SHEET_SIDE];
+};
+
+static const bool *flags_at(const struct sheet *sheet, int column, int row)
+{
+    return &sheet->is_inside[(row - sheet->window.row) * sheet->window.width + (column - sheet->window.column)];
+}
+
+static int add_tiles(struct cut *cut, const struct sheet *sheet, struct problem *problem)
+{
+    size_t most_parts = cut->part_count + (SHEET_SIDE / TILE_SIDE) * (SHEET_SIDE / TILE_SIDE);
+    struct window *parts = reallocarray(cut->parts, most_parts, sizeof *parts);
+    if (!parts)
+        return problem_no_memory(problem);
+    cut->parts = parts;
+    for (struct window tile = { 0 }; next_square(sheet->window, TILE_SIDE, &tile);) {
+        struct window part = shrink(tile, flags_at(sheet, tile.column, tile.row), sheet->window.width);
+        if ((int64_t)cut->count + area_of(part) > CUT_PIXELS_MAX)
+            return problem_set(problem, 400, "window_too_large",
+                               "the outline spreads over more than 2 million pixels of the scene; ask for a smaller "
+                               "place, or for a picture");
+        if (area_of(part))
+            cut->parts[cut->part_count++] = part;
+        for (int row = part.row; row < part.row + part.height; row++, cut->count += (size_t)part.width)
+            memcpy(cut->is_wanted + cut->count, flags_at(sheet, part.column, row), (size_t)part.width);
+    }
+    return 0;
+}
+
+static int add_sheets(struct cut *cut, const struct stencil *stencil, int64_t deadline_ms, struct problem *problem)
+{
+    AUTO_FREE struct sheet *sheet = malloc(sizeof *sheet);
+    if (!sheet)
+        return problem_no_memory(problem);
+    for (sheet->window = (struct window){ 0 }; next_square(stencil->window, SHEET_SIDE, &sheet->window);) {
+        if (clock_monotonic_ms() > deadline_ms)
+            return problem_set(problem, 504, "timeout",
+                               "the outline was not rasterized in time; ask for a smaller place");
+        if (stencil_rasterize(stencil, sheet->window, sheet->is_inside, problem) || add_tiles(cut, sheet, problem))
+            return problem->status;
+    }
+    return 0;
+}
+
+int cut_outline(const struct grid *grid, const struct reading *reading, OGRSpatialReferenceH wgs84, struct cut *cut,
+                struct statistics *statistics, struct problem *problem)
+{
+    AUTO_STENCIL struct stencil stencil = { 0 };
+    *cut = (struct cut){ .grid = grid, .is_wanted = malloc(CUT_PIXELS_MAX) };
+    if (!cut->is_wanted)
+        return problem_no_memory(problem);
+    if (open_stencil(&stencil, grid, reading->outline, wgs84, problem) ||
+        add_sheets(cut, &stencil, reading->deadline_ms, problem))
+        return problem->status;
+    stencil.takes_touched = !cut->count;
+    if (stencil.takes_touched && add_sheets(cut, &stencil, reading->deadline_ms, problem))
+        return problem->status;
+    statistics->is_of_touched = stencil.takes_touched && cut->count;
+    statistics->window = (struct window){ 0 };
+    for (size_t i = 0; i < cut->part_count; i++)
+        statistics->window = window_around(statistics->window, cut->parts[i]);
+    return 0;
+}
+
+int cut_flag_outline(const struct grid *grid, const struct outline *outline, bool *is_inside, struct problem *problem)
+{
+    AUTO_STENCIL struct stencil stencil = { 0 };
+    if (open_stencil(&stencil, grid, outline, grid->system, problem))
+        return problem->status;
+    return stencil_rasterize(&stencil, (struct window){ 0, 0, grid->width, grid->height }, is_inside, problem);
 }

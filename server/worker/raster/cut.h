@@ -1,4 +1,4 @@
-/* cut.h - the pixels of a grid that count for a box */
+/* cut.h - the pixels of a grid that count for a box or an outline */
 #ifndef SERVER_WORKER_RASTER_CUT_H
 #define SERVER_WORKER_RASTER_CUT_H
 
@@ -7,7 +7,7 @@
 /* Arrays that belong to it have an item for each pixel of its parts, row by row. */
 struct cut {
     const struct grid *grid;
-    struct window parts[2]; /* two if the box lies on both ends of a grid that goes around the Earth */
+    struct window *parts; /* a box has two if it lies on both ends of a grid that goes around the Earth */
     size_t part_count, count;
     bool *is_wanted; /* NULL: all are */
 };
@@ -19,6 +19,14 @@ void cut_clear(struct cut *cut);
  * it is empty, like the cut, if there are none. */
 int cut_box(const struct grid *grid, const struct box *box, OGRSpatialReferenceH wgs84, struct cut *cut,
             struct window *window, struct problem *problem);
+
+/* The same for the reading's outline: the pixels whose centre a polygon holds and those of lines and points, or else
+ * those that it touches. Sets `window` and `is_of_touched` of the statistics. */
+int cut_outline(const struct grid *grid, const struct reading *reading, OGRSpatialReferenceH wgs84, struct cut *cut,
+                struct statistics *statistics, struct problem *problem);
+
+/* A flag for each pixel of a grid in WGS 84, row by row. */
+int cut_flag_outline(const struct grid *grid, const struct outline *outline, bool *is_inside, struct problem *problem);
 
 /* For each pixel: the one of the other grid that holds its centre. None for those that are not wanted. */
 int cut_locate(const struct cut *cut, const struct grid *other, struct pixel *pixels, struct problem *problem);

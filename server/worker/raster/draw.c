@@ -1,4 +1,4 @@
-/* draw.c - the picture of a measure over a box, see raster.h */
+/* draw.c - the picture of a measure over a place, see raster.h */
 #include <cpl_vsi.h>
 #include <math.h>
 #include <sys/param.h>
@@ -92,6 +92,23 @@ static int encode(void *colors, int width, int height, struct buffer *png, struc
     return png->failed ? problem_no_memory(problem) : status;
 }
 
+/* Of a line or a point, nothing would be left to see. */
+static int hide_surroundings(struct scene *scene, const struct cut *cut, struct problem *problem)
+{
+    const struct outline *outline = scene->reading->outline;
+    if (!outline || !outline->is_area)
+        return 0;
+    AUTO_FREE bool *is_inside = malloc(cut->count);
+    if (!is_inside)
+        return problem_no_memory(problem);
+    if (cut_flag_outline(cut->grid, outline, is_inside, problem))
+        return problem->status;
+    for (size_t i = 0; i < cut->count; i++)
+        if (!is_inside[i])
+            scene->values[0][i] = NAN;
+    return 0;
+}
+
 static int side_of(double degrees, double other_degrees, int size)
 {
     return degrees >= other_degrees ? size : MAX((int)lround(size * degrees / other_degrees), 1);
@@ -107,10 +124,9 @@ int raster_draw(const struct reading *reading, int size, struct buffer *png, str
     double across = box_width_degrees(&reading->box), down = reading->box.north - reading->box.south;
     int width = side_of(across, down, size), height = side_of(down, across, size);
     const struct grid grid = grid_of_box(&reading->box, scene.wgs84, width, height);
-    const struct cut cut = {
-        .grid = &grid, .parts = { { 0, 0, width, height } }, .part_count = 1, .count = (size_t)(width * height)
-    };
-    if (scene_read(&scene, &cut, problem))
+    struct window whole = { 0, 0, width, height };
+    const struct cut cut = { .grid = &grid, .parts = &whole, .part_count = 1, .count = (size_t)(width * height) };
+    if (scene_read(&scene, &cut, problem) || hide_surroundings(&scene, &cut, problem))
         return problem->status;
     AUTO_FREE uint8_t(*colors)[CHANNELS] = calloc(cut.count, sizeof *colors);
     if (!colors)

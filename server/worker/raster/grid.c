@@ -56,6 +56,12 @@ struct grid grid_of_box(const struct box *box, OGRSpatialReferenceH wgs84, int w
     };
 }
 
+void extent_widen(struct extent *extent, double x, double y)
+{
+    *extent =
+        (struct extent){ fmin(extent->left, x), fmin(extent->top, y), fmax(extent->right, x), fmax(extent->bottom, y) };
+}
+
 double longitude_near(double longitude, double middle, double full_turn)
 {
     if (fabs(longitude - middle) <= full_turn / 2)

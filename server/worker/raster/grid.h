@@ -2,6 +2,7 @@
 #ifndef SERVER_WORKER_RASTER_GRID_H
 #define SERVER_WORKER_RASTER_GRID_H
 
+#include <math.h>
 #include <ogr_srs_api.h>
 
 #include "server/worker/gdal/geotiff.h"
@@ -20,6 +21,15 @@ bool grid_of_dataset(GDALDatasetH dataset, struct grid *grid);
 /* The box with its edges, north up. */
 struct grid grid_of_box(const struct box *box, OGRSpatialReferenceH wgs84, int width, int height);
 double box_width_degrees(const struct box *box);
+
+/* In pixels or in degrees; `top` is the lesser number. */
+struct extent {
+    double left, top, right, bottom;
+};
+
+#define EXTENT_EMPTY ((struct extent){ INFINITY, INFINITY, -INFINITY, -INFINITY })
+/* NaN changes nothing. */
+void extent_widen(struct extent *extent, double x, double y);
 
 /* The longitude of the same meridian that is nearest to `middle`. */
 double longitude_near(double longitude, double middle, double full_turn);

@@ -1,4 +1,4 @@
-/* measure.c - the statistics of a measure over a box, see raster.h */
+/* measure.c - the statistics of a measure over a place, see raster.h */
 #include <math.h>
 #include <sys/param.h>
 
@@ -41,8 +41,10 @@ int raster_measure(const struct reading *reading, struct statistics *statistics,
     AUTO_SCENE struct scene scene;
     AUTO_CUT struct cut cut = { 0 };
     const struct grid *grid;
-    if (scene_open(&scene, reading, false, problem) || scene_first_grid(&scene, &grid, problem) ||
-        cut_box(grid, &reading->box, scene.wgs84, &cut, &statistics->window, problem))
+    if (scene_open(&scene, reading, false, problem) || scene_first_grid(&scene, &grid, problem))
+        return problem->status;
+    if (reading->outline ? cut_outline(grid, reading, scene.wgs84, &cut, statistics, problem)
+                         : cut_box(grid, &reading->box, scene.wgs84, &cut, &statistics->window, problem))
         return problem->status;
     if (!cut.count)
         return 0;

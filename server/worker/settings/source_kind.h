@@ -24,7 +24,11 @@ struct source_kind {
     /* The routes below /v1/sources/NAME. Each may be NULL. */
     int (*answer_items)(void *source, struct request *request);
     int (*answer_item)(void *source, struct request *request, const char *id);
-    int (*answer_value)(void *source, struct request *request);
+    /* `place` is that of the parameter `feature` or `memory`, in the form of place.h; or NULL. */
+    int (*answer_value)(void *source, struct request *request, const char *place);
+
+    /* The geometry of a feature, in the request's arena; "" if it has none. It may be NULL. */
+    int (*find_place)(void *source, struct request *request, const char *id, const char **place);
 };
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/notes/geometry.h"
 #include "server/notes/parameters.h"
 #include "server/worker/sources/kinds.h"
 
@@ -131,6 +132,43 @@ static const struct source *find_source(const struct sources *sources, const cha
     return NULL;
 }
 
+static int find_feature(const struct sources *sources, struct request *request, const char *name, const char **place)
+{
+    const char *slash = strchr(name, '/');
+    if (!slash)
+        return problem_invalid(&request->problem, NULL, "\"%.60s\" is not SOURCE/ID, such as parcels/17", name);
+    const struct source *source = find_source(sources, name, (size_t)(slash - name));
+    if (!source || !source->kind->find_place)
+        return problem_set(&request->problem, 404, "not_found",
+                           "\"%.100s\" does not begin with a source of the kind vector; /v1/sources lists them", name);
+    return source->kind->find_place(source->state, request, slash + 1, place);
+}
+
+/* The worker has no notes, so the server sends the place of one as the body. */
+static int read_note_place(struct request *request, const char **place)
+{
+    if (!request->body_bytes)
+        return problem_invalid(
+            &request->problem, NULL,
+            "the server has not sent the note's place; server and worker have to be of the same release");
+    struct json_reader reader = json_reader_of(request->body, request->body_bytes);
+    return geometry_read(&reader, &request->arena, place, &request->problem);
+}
+
+static int answer_value(const struct sources *sources, const struct source *source, struct request *request)
+{
+    const char *feature = request_parameter(request, "feature"), *memory = request_parameter(request, "memory");
+    const char *place = NULL;
+    if (!!feature + !!memory + !!request_parameter(request, "bbox") > 1)
+        return problem_invalid(&request->problem, feature ? "feature" : "memory",
+                               "a value has one place; give only one of bbox, feature and memory");
+    if (feature && find_feature(sources, request, feature, &place))
+        return problem_within(&request->problem, "feature");
+    if (memory && read_note_place(request, &place))
+        return problem_within(&request->problem, "memory");
+    return source->kind->answer_value(source->state, request, place);
+}
+
 /* The request's argument becomes an item's id, or nothing, so that links escape only the slashes in an id. */
 int sources_answer(struct sources *sources, struct request *request)
 {
@@ -147,7 +185,7 @@ int sources_answer(struct sources *sources, struct request *request)
     if (!strcmp(rest, "/items") && kind->answer_items)
         return kind->answer_items(source->state, request);
     if (!strcmp(rest, "/value") && kind->answer_value)
-        return kind->answer_value(source->state, request);
+        return answer_value(sources, source, request);
     return problem_set(&request->problem, 404, "not_found", "below /v1/sources/%s there is only:%s%s%s",
                        source->settings->name, kind->answer_items ? " items" : "", kind->answer_item ? " items/ID" : "",
                        kind->answer_value ? " value" : "");

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/service/http/error.h"
+#include "server/worker/stac/findings.h"
 #include "server/worker/stac/links.h"
 #include "server/worker/stac/numbers.h"
 
@@ -127,10 +128,14 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
 {
     const struct statistics *statistics = &sample->statistics;
     AUTO_BUFFER struct buffer list = { 0 }; /* each after a comma */
+    const char *place = sample->reading.outline ? "outline" : "box";
     if (!statistics->pixels)
-        buffer_add(&list, ",\"the box lies outside of this scene\"");
-    else if (item_coverage(sample->scene, &sample->reading.box) < 1)
-        buffer_add(&list, ",\"the scene covers only a part of the box\"");
+        buffer_printf(&list, ",\"the %s lies outside of this scene\"", place);
+    else if (scene_coverage(sample->scene, sample->question) < 1)
+        buffer_printf(&list, ",\"the scene covers only a part of the %s\"", place);
+    if (statistics->is_of_touched)
+        buffer_add(&list, ",\"no pixel has its centre in the outline, so the value is of the pixels that it touches, "
+                          "which show its surroundings too\"");
     if (has_negative_offset(sample) && statistics->negative * 100 > statistics->clear * NEGATIVE_PERCENT_MAX)
         buffer_printf(&list,
                       ",\"%" PRId64 "%% of the clear pixels are negative in a band. Unless this is dark water, the "

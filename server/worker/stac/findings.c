@@ -66,12 +66,23 @@ static bool is_processed_later(const struct item *one, const struct item *other)
                                                          : one->processed_us > other->processed_us;
 }
 
-const struct item *overpass_choose(const struct item *scenes, size_t count, const struct box *box)
+double scene_coverage(const struct item *scene, const struct question *question)
+{
+    const struct outline *outline = question->outline;
+    if (!outline)
+        return item_coverage(scene, &question->box);
+    size_t covered = 0;
+    for (size_t i = 0; i < outline->probe_count; i++)
+        covered += item_meets(scene, &outline->probes[i]);
+    return (double)covered / (double)outline->probe_count;
+}
+
+const struct item *overpass_choose(const struct item *scenes, size_t count, const struct question *question)
 {
     const struct item *best = scenes;
-    double best_coverage = count > 1 ? item_coverage(best, box) : 1;
+    double best_coverage = count > 1 ? scene_coverage(best, question) : 1;
     for (size_t i = 1; i < count; i++) {
-        double coverage = item_coverage(&scenes[i], box);
+        double coverage = scene_coverage(&scenes[i], question);
         if (coverage > best_coverage || (coverage == best_coverage && is_processed_later(&scenes[i], best))) {
             best = &scenes[i];
             best_coverage = coverage;

@@ -30,7 +30,10 @@ int findings_gather(struct stac_source *source, const struct question *question,
 /* How many scenes, from this one on, are tiles or versions of one overpass. At least 1. */
 size_t findings_overpass(const struct findings *findings, size_t first);
 
-/* Of these scenes, the one that covers most of the box; of such, the last that was processed. */
-const struct item *overpass_choose(const struct item *scenes, size_t count, const struct box *box);
+/* About how much of the question's outline, or else of its box, the scene covers: from 0 to 1. */
+double scene_coverage(const struct item *scene, const struct question *question);
+
+/* Of these scenes, the one that covers most of the place; of such, the last that was processed. */
+const struct item *overpass_choose(const struct item *scenes, size_t count, const struct question *question);
 
 #endif

@@ -14,6 +14,7 @@ struct bookmark {
 struct question {
     bool has_box;
     struct box box;
+    const struct outline *outline; /* that the box lies around; or NULL */
     struct period period;
     const char *id; /* this scene, wherever and whenever it is; or NULL */
     struct bookmark after;

@@ -49,6 +49,7 @@ void sample_prepare(struct sample *sample)
     *reading = (struct reading){
         .formula = measure->formula,
         .box = sample->question->box,
+        .outline = sample->question->outline,
         .reach = &sample->source->settings->reach,
         .deadline_ms = sample->question->deadline_ms,
         .watched_fd = &sample->question->client_fd,
@@ -72,6 +73,7 @@ static void write_key(const struct sample *sample, int size, struct buffer *key)
     buffer_printf(key, "%d %d %a %a %a %a %" PRId64 " %" PRId64 " %" PRIu64 " %" PRIu32, size, (int)reading->formula,
                   box->west, box->south, box->east, box->north, sample->scene->processed_us, sample->scene->updated_us,
                   reading->mask.clear_classes, reading->mask.bad_bits);
+    buffer_add(key, reading->outline ? reading->outline->place : "");
     buffer_add_string(key, reading->mask.url);
     for (size_t i = 0; i < sample->measure->band_count; i++) {
         const struct band *band = &reading->bands[i];

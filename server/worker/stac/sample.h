@@ -1,4 +1,4 @@
-/* sample.h - a measure over a box of one scene: its statistics or its picture, from the cache or from the files */
+/* sample.h - a measure over a place in one scene: its statistics or its picture, from the cache or from the files */
 #ifndef SERVER_WORKER_STAC_SAMPLE_H
 #define SERVER_WORKER_STAC_SAMPLE_H
 

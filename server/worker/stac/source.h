@@ -22,6 +22,6 @@ struct stac_source {
 int stac_answer_items(struct stac_source *source, struct request *request);
 int stac_answer_item(struct stac_source *source, struct request *request, const char *id);
 /* value.c */
-int stac_answer_value(struct stac_source *source, struct request *request);
+int stac_answer_value(struct stac_source *source, struct request *request, const char *place);
 
 #endif

@@ -95,9 +95,9 @@ static int answer_item(void *source, struct request *request, const char *id)
     return note_outcome(source, request, stac_answer_item(source, request, id));
 }
 
-static int answer_value(void *source, struct request *request)
+static int answer_value(void *source, struct request *request, const char *place)
 {
-    return note_outcome(source, request, stac_answer_value(source, request));
+    return note_outcome(source, request, stac_answer_value(source, request, place));
 }
 
 const struct source_kind stac_kind = {

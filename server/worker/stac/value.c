@@ -1,4 +1,4 @@
-/* value.c - the route value: a measure over a box for each overpass, or its picture for one */
+/* value.c - the route value: a measure over a place for each overpass, or its picture for one */
 #include <string.h>
 
 #include "server/notes/parameters.h"
@@ -16,6 +16,7 @@ struct order {
     const struct measure *measure;
     bool is_picture;
     int64_t size;
+    const char *outline_from; /* the parameter that names the outline; or NULL */
 };
 
 /* ---- Parameters ---- */
@@ -63,16 +64,32 @@ static int read_measure(struct request *request, const struct recipe *recipe, st
     return 0;
 }
 
-static int read_order(struct request *request, const struct recipe *recipe, struct order *order)
+static int read_place(struct request *request, const char *place, struct order *order)
 {
-    static const char *const known[] = { "measure", "bbox", "datetime", "item", "limit", "after", "f", "size", NULL };
+    struct question *question = &order->question;
+    order->outline_from = !place ? NULL : request_parameter(request, "feature") ? "feature" : "memory";
+    if (!place && !question->has_box)
+        return problem_invalid(&request->problem, "bbox",
+                               "a value needs a place: bbox=west,south,east,north, bbox=longitude,latitude, "
+                               "feature=SOURCE/ID or memory=ID");
+    if (!place)
+        return 0;
+    if (outline_read(place, &request->arena, &question->outline, &request->problem))
+        return problem_within(&request->problem, "%s", order->outline_from);
+    question->has_box = true;
+    question->box = question->outline->box;
+    return 0;
+}
+
+static int read_order(struct request *request, const struct recipe *recipe, const char *place, struct order *order)
+{
+    /* The server has waited for `revision`; here it is only repeated in links. */
+    static const char *const known[] = { "measure", "bbox",  "feature", "memory", "revision", "datetime",
+                                         "item",    "limit", "after",   "f",      "size",     NULL };
     struct question *question = &order->question;
     if (question_read(request, known, recipe->timeout_ms, question) || read_format(request, order) ||
-        read_measure(request, recipe, order))
+        read_measure(request, recipe, order) || read_place(request, place, order))
         return request->problem.status;
-    if (!question->has_box)
-        return problem_invalid(&request->problem, "bbox",
-                               "a value needs a place: bbox=west,south,east,north or bbox=longitude,latitude");
     question->counts_overpasses = true;
     question->limit = order->is_picture ? 1 : question->limit < VALUES_MAX ? question->limit : VALUES_MAX;
     return 0;
@@ -94,7 +111,7 @@ static size_t prepare_samples(struct stac_source *source, const struct order *or
             .overpass = &findings->scenes[first],
             .overpass_count = findings_overpass(findings, first),
         };
-        sample->scene = overpass_choose(sample->overpass, sample->overpass_count, &order->question.box);
+        sample->scene = overpass_choose(sample->overpass, sample->overpass_count, &order->question);
         sample_prepare(sample);
     }
     return count;
@@ -152,6 +169,10 @@ static int answer_series(struct request *request, const struct stac_source *sour
     buffer_add_string(answer, source->settings->name);
     buffer_add(answer, ",\"measure\":");
     buffer_add_string(answer, order->measure->name);
+    if (order->outline_from) {
+        buffer_printf(answer, ",\"%s\":", order->outline_from);
+        buffer_add_string(answer, request_parameter(request, order->outline_from));
+    }
     box_add_member(answer, &order->question.box);
     buffer_add(answer, ",\"values\":[");
     for (size_t i = 0; i < done_count; i++) {
@@ -164,11 +185,11 @@ static int answer_series(struct request *request, const struct stac_source *sour
     return 0;
 }
 
-int stac_answer_value(struct stac_source *source, struct request *request)
+int stac_answer_value(struct stac_source *source, struct request *request, const char *place)
 {
     struct order order;
     AUTO_FINDINGS struct findings findings = { 0 };
-    if (read_order(request, &source->recipe, &order) ||
+    if (read_order(request, &source->recipe, place, &order) ||
         findings_gather(source, &order.question, &findings, &request->problem))
         return request->problem.status;
     struct sample *samples = arena_take(&request->arena, order.question.limit, sizeof *samples);

@@ -25,6 +25,7 @@ struct page {
     size_t count;
     int64_t last_id;
     bool has_more;
+    const char *place; /* for items_find_place */
 };
 
 /* ---- Parameters ---- */
@@ -186,20 +187,49 @@ int items_answer_page(struct map *map, int64_t deadline_ms, struct request *requ
     return 0;
 }
 
-int items_answer_one(struct map *map, int64_t deadline_ms, struct request *request, const char *id)
+/* ---- One feature ---- */
+
+static int visit_one(struct map *map, int64_t deadline_ms, struct page *page, const char *id,
+                     bool (*take)(const struct row *row, void *page))
 {
-    struct page page = { .request = request, .contents = map_contents(map), .limit = 1 };
+    struct problem *problem = &page->request->problem;
     int64_t number = 0;
     bool is_id = parse_id(id, &number);
-    struct walk walk = walk_for(&page, number, number, deadline_ms);
-    if (api_check_parameters(request, NULL) || (is_id && map_walk(map, &walk, &request->problem)))
-        return request->problem.status;
-    if (!page.count)
-        return problem_set(&request->problem, 404, "not_found",
+    struct walk walk = walk_for(page, number, number, deadline_ms);
+    walk.take = take;
+    if (is_id && map_walk(map, &walk, problem))
+        return problem->status;
+    if (!page->count)
+        return problem_set(problem, 404, "not_found",
                            "this source has no feature with the id \"%.60s\"; to find one by a field, ask for "
                            "items?FIELD=VALUE",
                            id);
+    return 0;
+}
+
+int items_answer_one(struct map *map, int64_t deadline_ms, struct request *request, const char *id)
+{
+    struct page page = { .request = request, .contents = map_contents(map), .limit = 1 };
+    if (api_check_parameters(request, NULL) || visit_one(map, deadline_ms, &page, id, take_row))
+        return request->problem.status;
     buffer_add(&request->answer, "\n");
     request->content_type = GEOJSON_MEDIA_TYPE;
     return 0;
+}
+
+static bool take_place(const struct row *row, void *context)
+{
+    struct page *page = context;
+    page->place = arena_copy(&page->request->arena, row->shape, strlen(row->shape));
+    page->count++;
+    return false;
+}
+
+int items_find_place(struct map *map, int64_t deadline_ms, struct request *request, const char *id, const char **place)
+{
+    struct page page = { .request = request };
+    if (visit_one(map, deadline_ms, &page, id, take_place))
+        return request->problem.status;
+    *place = page.place;
+    return *place ? 0 : problem_no_memory(&request->problem);
 }

@@ -9,4 +9,7 @@
 int items_answer_page(struct map *map, int64_t deadline_ms, struct request *request);
 int items_answer_one(struct map *map, int64_t deadline_ms, struct request *request, const char *id);
 
+/* As find_place of a source_kind. */
+int items_find_place(struct map *map, int64_t deadline_ms, struct request *request, const char *id, const char **place);
+
 #endif

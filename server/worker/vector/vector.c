@@ -106,6 +106,14 @@ static int answer_item(void *source, struct request *request, const char *id)
     return status ? status : items_answer_one(map, deadline_ms, request, id);
 }
 
+static int find_place(void *source, struct request *request, const char *id, const char **place)
+{
+    int64_t deadline_ms = clock_monotonic_ms() + REQUEST_PATIENCE_MS; /* the value takes its own time after this */
+    AUTO_MAP struct map *map = NULL;
+    int status = get_map(source, REQUEST_PATIENCE_MS / 2, &map, &request->problem);
+    return status ? status : items_find_place(map, deadline_ms, request, id, place);
+}
+
 const struct source_kind vector_kind = {
     .name = "vector",
     .open = open_source,
@@ -113,4 +121,5 @@ const struct source_kind vector_kind = {
     .describe = describe,
     .answer_items = answer_items,
     .answer_item = answer_item,
+    .find_place = find_place,
 };

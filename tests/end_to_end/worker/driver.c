@@ -86,7 +86,10 @@ static int call_measure(struct call *call)
 {
     struct reading reading = reading_of(call);
     struct statistics is;
-    if (raster_measure(&reading, &is, &call->problem))
+    AUTO_ARENA struct arena arena = { 0 };
+    const char *place = text_of(call->asked, "place");
+    if ((place && outline_read(place, &arena, &reading.outline, &call->problem)) ||
+        raster_measure(&reading, &is, &call->problem))
         return call->problem.status;
     json_set_int(call->result, "pixels", is.pixels);
     json_set_int(call->result, "clear", is.clear);

@@ -8,7 +8,7 @@ from stage import shared
 
 try:
     import numpy
-    from osgeo import gdal, gdal_array, osr
+    from osgeo import gdal, gdal_array, ogr, osr
 except ImportError as error:
     print(f"skipped: {error} (apt-get install python3-gdal python3-numpy)")
     raise SystemExit(77)
@@ -111,6 +111,93 @@ class Case(DrivenCase):
 
     def measure(self, bands, box=WORLD, mask=None, **more):
         return self.read("measure", bands, box, mask, **more)
+
+
+def shape(kind, coordinates):
+    return {"type": kind, "coordinates": coordinates}
+
+
+def rectangle(left, top, right, bottom):
+    return [(left, top), (right, top), (right, bottom), (left, bottom), (left, top)]
+
+
+def star(column, row, least, most, corners=11):
+    angles = numpy.sort(RANDOM.uniform(0, 2 * numpy.pi, corners))
+    ring = [(column + z.real, row + z.imag) for z in RANDOM.uniform(least, most, corners) * numpy.exp(1j * angles)]
+    return ring + ring[:1]
+
+
+class Outlines(Case):
+    """Shapes are given in columns and rows. The reference is GDAL's own way from a layer in WGS 84 to pixels."""
+
+    def on(self, band, kind, coordinates):
+        def to_degrees(part):
+            if isinstance(part, list):
+                return [to_degrees(inner) for inner in part]
+            longitude, latitude = band.degrees(*part)
+            return [(float(longitude) + 180) % 360 - 180, float(latitude)]
+        return shape(kind, to_degrees(coordinates))
+
+    def assert_pixels(self, band, place, inside):
+        found, numbers = self.measure([band], place=json.dumps(place)), band.numbers[inside]
+        rows, columns = inside.nonzero()
+        window = [columns.min(), rows.min(), numpy.ptp(columns) + 1, numpy.ptp(rows) + 1]
+        self.assertEqual([found.get(name) for name in ("error", "pixels", "window")], [None, numbers.size, window])
+        numpy.testing.assert_allclose([found["mean"], found["deviation"]], [numbers.mean(), numbers.std()], 1e-9)
+
+    def assert_as_gdal(self, band, place, *options):
+        flags = gdal.GetDriverByName("MEM").Create("", *band.numbers.shape[::-1])
+        flags.SetSpatialRef(system(band.code))
+        flags.SetGeoTransform(band.to_map)
+        features = ogr.Open(json.dumps(place))
+        gdal.RasterizeLayer(flags, [1], features.GetLayer(), burn_values=[1], options=list(options))
+        with self.subTest(code=band.code, place=place):
+            self.assert_pixels(band, place, flags.ReadAsArray() > 0)
+
+    def test_each_type_on_many_grids(self):
+        for code, to_map in (UTM, (32760, (814000, 100, 0, 8150000, 0, -100)),  # across 180°
+                             (32633, (400000, 8, 3, 5300000, 3, -8)), (3035, (4000000, 30, 0, 3500000, 0, -30)),
+                             (4326, (10, 0.001, 0, 50, 0, 0.001))):
+            band = self.raster(noise(), code, to_map)
+            holed = [rectangle(5.2, 6.3, 90.1, 80.7), star(50, 45, 15, 30)]
+            places = [self.on(band, *one) for one in (
+                ("Polygon", holed), ("MultiPolygon", [holed, [star(50, 45, 3, 9)]]),
+                ("MultiPolygon", [[star(40, 40, 10, 30)], [star(50, 45, 10, 30)]]),  # they overlap
+                ("Polygon", [[(9.1, 9.2), (80.3, 70.1), (80.2, 9.4), (9.3, 70.2), (9.1, 9.2)]]),  # it crosses itself
+                ("Polygon", [star(90, 10, 30, 90)]), ("Polygon", [rectangle(-50, -50, 150, 150), star(9, 9, 9, 50)]),
+                ("Point", (7.7, 8.2)), ("MultiPoint", star(60, 40, 5, 90)), ("LineString", star(50, 45, 5, 50)[1:]))]
+            for place in *places, {"type": "GeometryCollection", "geometries": [places[-1], *places[2:4], places[-2]]}:
+                self.assert_as_gdal(band, place)
+
+    def test_an_outline_without_a_centre_has_the_pixels_that_it_touches(self):
+        band = self.raster(noise())
+        self.assert_as_gdal(band, self.on(band, "Polygon", [rectangle(7.6, 8.6, 20.3, 8.9)]), "ALL_TOUCHED=TRUE")
+        for rings in [rectangle(102, 5, 150, 9)], [rectangle(-90, -90, 190, 190), rectangle(-9, -9, 110, 110)]:
+            self.assertEqual(self.measure([band], place=json.dumps(self.on(band, "Polygon", rings)))["pixels"], 0)
+
+    def test_only_the_outlines_own_pixels_are_limited(self):
+        band = self.raster(numpy.tile(noise(kind="uint8", high=255), (20, 22)), options="BLOCKSIZE=128 OVERVIEWS=NONE")
+        parts = [[star(*middle, 9, 40)] for middle in ((50, 50), (1050, 1050), (2150, 1750))]
+        self.assert_as_gdal(band, self.on(band, "MultiPolygon", parts))
+        self.assertLess(self.site.sent_bytes, band.numbers.size / 10)
+        self.assert_as_gdal(band, self.on(band, "LineString", [(5.3 + 430 * i, 7.2 + 350 * i) for i in range(6)]))
+        self.assert_fails(self.measure([band], place=json.dumps(shape("Polygon", [rectangle(*WORLD)]))),
+                          "400 window_too_large.*outline")
+
+    def test_long_edges_around_the_earth_or_a_pole(self):
+        def circle(latitude):
+            return [(longitude, latitude) for longitude in (10, 130, -110, 10)]
+        for code, to_map in ((4326, (-180, 3.6, 0, 90, 0, -2)), (4326, (0, 3.6, 0, 90, 0, -2)),
+                             (3413, (-2010000, 40000, 0, 1900000, 0, -40000))):
+            band = self.raster(noise(), code, to_map)
+            for rings, box in (([rectangle(150.1, 70.2, -140.3, 88.1)], [150.1, 70.2, -140.3, 88.1]),
+                               ([rectangle(-20.3, 70.1, 30.2, 90)], [-20.3, 70.1, 30.2, 90]),
+                               ([circle(76.1)], [-180, 76.1, 180, 90]),
+                               ([circle(76.1)[::-1], circle(84.2)], [-180, 76.1, 180, 84.2])):
+                found = self.measure([band], place=json.dumps(shape("Polygon", rings)))
+                wanted = self.measure([band], box)
+                for name in "pixels", "mean":  # a curve is followed to half a pixel
+                    numpy.testing.assert_allclose(found[name], wanted[name], 1e-9 if code == 4326 else 0.02)
 
 
 class Values(Case):

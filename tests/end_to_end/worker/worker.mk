@@ -16,8 +16,8 @@ CLEANFILES += %D%/driver$(EXEEXT)
 endif
 
 # Catalogues
-sanitized_tests += %D%/satellites.sh %D%/searching.sh
-EXTRA_DIST += %D%/catalogue.py %D%/satellites.py %D%/searching.py
+sanitized_tests += %D%/outlines.sh %D%/satellites.sh %D%/searching.sh
+EXTRA_DIST += %D%/catalogue.py %D%/outlines.py %D%/satellites.py %D%/searching.py
 
 # Vector sources
 EXTRA_DIST += %D%/collections_of_maps.py %D%/look.py %D%/map_files.py %D%/vector.py
