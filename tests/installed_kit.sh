@@ -61,6 +61,7 @@ embed() { sed -e 's/[\\"]/\\&/g; s/.*/"&\\n"/' -e "1i const char $1 =" -e '$a ;'
 {
     embed '*const postgres_description' postgres.json
     embed 'postgres_launcher[]' launcher.py
+    embed 'postgres_loader[]' loader.py
     embed 'postgres_data_script[]' data.sh
 } >postgres/texts.c
 # shellcheck disable=SC2046 # words on purpose

@@ -5,7 +5,6 @@
     launcher.py roles                Patroni's callback: a primary gets its roles' passwords from the node's files
 """
 import fcntl
-import gzip
 import http.client
 import json
 import os
@@ -20,7 +19,7 @@ import time
 from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
-from typing import Any, Iterator
+from typing import Any
 
 HERE = Path(__file__).parent
 SETTINGS = json.loads((HERE / "settings.json").read_text())
@@ -28,7 +27,7 @@ AUTHORITY, CERTIFICATE, KEY = (str(HERE.parent / "tls" / name) for name in ("ca.
 # postgres/run, where we work, by a name that is short enough for a socket.
 SOCKETS = f"/proc/{os.readlink('/proc/self')}/cwd"
 DATA = Path("../data")
-SEED, UNFINISHED, REFUSAL = Path("../seed"), Path("../new"), Path("../refusal")
+SEED, LOADER, UNFINISHED, REFUSAL = Path("../seed"), Path("../loader.py"), Path("../new"), Path("../refusal")
 PYTHON = [sys.executable, "-I", "-S", __file__]
 
 
@@ -51,23 +50,22 @@ def find_programs() -> str:
     return f"/usr/lib/postgresql/{version}/bin"
 
 
-def psql(**streams: Any) -> Any:
-    """It waits for no standby, which may need its password first, and is in no log."""
-    options = ("-c synchronous_commit=local -c log_statement=none -c log_min_error_statement=panic "
-               "-c log_min_duration_statement=-1 -c pg_stat_statements.track=none -c default_transaction_read_only=off")
+def psql(settings: str, **streams: Any) -> Any:
+    """The settings override those of ALTER DATABASE and ALTER ROLE."""
+    settings += " role=none search_path= statement_timeout=0 lock_timeout=0 default_transaction_read_only=off"
     command = [f"{find_programs()}/psql", "-XAtq", "-vON_ERROR_STOP=1", "-vVERBOSITY=terse", "-h", SOCKETS,
                "-p", str(SETTINGS["port"]), "postgres", "postgres"]
-    options += " -c log_min_duration_sample=-1 -c log_transaction_sample_rate=0"
-    options += " -c statement_timeout=0 -c lock_timeout=0 -c role=none"  # whatever ALTER DATABASE has set
-    return subprocess.Popen(command, stdin=subprocess.PIPE, env={"PGOPTIONS": options}, **streams)
+    return subprocess.run(command, env={"PGOPTIONS": " ".join(f"--{one}" for one in settings.split())}, **streams)
 
 
 def query(statements: str) -> str:
-    client = psql(stdout=subprocess.PIPE, text=True)
-    output: str = client.communicate(statements)[0]
+    """It waits for no standby, which may need its password first, and is in no log."""
+    client = psql("synchronous_commit=local log_statement=none log_min_error_statement=panic "
+                  "log_min_duration_statement=-1 log_min_duration_sample=-1 log_transaction_sample_rate=0 "
+                  "pg_stat_statements.track=none", input=statements, stdout=subprocess.PIPE, text=True)
     if client.returncode:
         raise Failure("a query has failed; the lines above say why")
-    return output.strip()
+    return str(client.stdout.strip())
 
 
 def set_roles(*event: str) -> None:
@@ -80,29 +78,14 @@ def set_roles(*event: str) -> None:
         query(f"ALTER ROLE {role} PASSWORD '{password(token)}'")
 
 
-def read_seed() -> Iterator[bytes]:
-    """A dump would create the superuser again, and does not tell who owns an extension, which no ALTER changes."""
-    if not SEED.stat().st_size:
-        yield b"CREATE ROLE replicator LOGIN REPLICATION; CREATE ROLE app LOGIN CREATEDB; CREATE DATABASE app OWNER app"
-        return
-    with gzip.open(SEED) as file:
-        yield from iter(lambda: file.readline() or b"CREATE ROLE postgres;\n", b"CREATE ROLE postgres;\n")
-        yield from iter(lambda: file.read(1 << 18), b"")
-    yield b"""SELECT count(*) AS has_app FROM pg_database WHERE datname = 'app' \\gset
-        \\if :has_app
-        \\connect app
-        SET search_path = pg_catalog;
-        UPDATE pg_extension SET extowner = 'app'::regrole WHERE extname <> 'plpgsql'
-            AND extname IN (SELECT name FROM pg_available_extension_versions WHERE installed AND trusted);
-        ANALYZE;
-        \\endif"""
-
-
 def load_seed() -> None:
-    with open("load.log", "w") as log, psql(stdout=subprocess.DEVNULL, stderr=log) as client:
-        with suppress(BrokenPipeError), client.stdin:
-            client.stdin.writelines(read_seed())
-    if client.returncode:
+    if not SEED.stat().st_size:
+        query("CREATE ROLE replicator LOGIN REPLICATION; CREATE ROLE app LOGIN CREATEDB; CREATE DATABASE app OWNER app")
+        return
+    with open("load.log", "w") as log:
+        with subprocess.Popen([sys.executable, "-I", "-S", LOADER, SEED], stdout=subprocess.PIPE, stderr=log) as loader:
+            client = psql("idle_session_timeout=0", stdin=loader.stdout, stdout=subprocess.DEVNULL, stderr=log)
+    if client.returncode or loader.returncode:
         os.rename("load.log", REFUSAL)
         raise Failure(f"the data can't be loaded: {REFUSAL.read_text(errors='replace')[-1000:]}")
 
@@ -116,7 +99,8 @@ def create_data() -> None:
     port = f"--port={SETTINGS['port']}"
     libraries = SETTINGS["parameters"].get("shared_preload_libraries", "")
     with subprocess.Popen(["setpriv", "--pdeathsig=QUIT", f"{programs}/postgres", f"-D{UNFINISHED}", "-h", "", port,
-                           "-k", SOCKETS, "--fsync=off", f"--shared_preload_libraries={libraries}"]) as server:
+                           "-k", SOCKETS, "--fsync=off", "--log_min_error_statement=panic",
+                           "--pg_stat_statements.track=none", f"--shared_preload_libraries={libraries}"]) as server:
         try:
             while server.poll() is None and subprocess.call([f"{programs}/pg_isready", "-qh", SOCKETS, port,
                                                              "-Upostgres"]):
@@ -137,6 +121,7 @@ def use_seed() -> None:
         subprocess.check_call(["sync", ".."])
         REFUSAL.unlink(missing_ok=True)
         SEED.unlink()
+        LOADER.unlink(missing_ok=True)
 
 
 def configure_server(address: str) -> dict[str, Any]:
@@ -158,6 +143,8 @@ def configure_server(address: str) -> dict[str, Any]:
         "parameters": {
             # Commits wait for a silent standby until the primary gives it up.
             "wal_sender_timeout": "15s", "wal_receiver_timeout": "15s", "wal_retrieve_retry_interval": "1s",
+            # The slot of a broken standby must not fill the disk.
+            "max_slot_wal_keep_size": f"{shutil.disk_usage('.').total // 4 >> 20}MB",
             **SETTINGS["parameters"],
             "unix_socket_directories": SOCKETS, "password_encryption": "scram-sha-256",
             # PostgreSQL takes only a key that is its own.
@@ -185,18 +172,18 @@ def configure(name: str, address: str) -> dict[str, Any]:
     }
 
 
-def answers(address: str, port: str, *request: Any) -> bool:
+def ask(address: str, port: str, *request: Any) -> int:
     context = ssl.create_default_context(cafile=AUTHORITY)
     context.load_cert_chain(CERTIFICATE, KEY)
     with suppress(OSError, http.client.HTTPException):
         server = http.client.HTTPSConnection(address, SETTINGS[port], timeout=3, context=context)
         server.request(*request)
-        return server.getresponse().status == 200
-    return False
+        return server.getresponse().status
+    return 0
 
 
 def has_majority(address: str) -> bool:
-    return answers(address, "etcd_client_port", "POST", "/v3/kv/range", '{"key": "AA=="}')
+    return ask(address, "etcd_client_port", "POST", "/v3/kv/range", '{"key": "AA=="}') == 200
 
 
 def await_etcd(address: str) -> None:
@@ -205,10 +192,17 @@ def await_etcd(address: str) -> None:
         time.sleep(0.3)
 
 
-def run_patroni() -> None:
-    """Before 3.0.3, a primary that wakes up trusts its cache, and overwrites its successor's lock."""
-    etcd = import_module("patroni.dcs.etcd3")
-    put = etcd.Etcd3Client.put
+def mend_patroni() -> None:
+    """Before 3.0.3, a primary that wakes up trusts its cache, and overwrites its successor's lock. And a new one may
+    wait in a commit of its own for the standbys whose slots it has yet to create."""
+    etcd: Any = import_module("patroni.dcs.etcd3")
+    server = import_module("patroni.postgresql").Postgresql
+    put, execute = etcd.Etcd3Client.put, server.query
+
+    def execute_alone(client: Any, sql: str, *values: Any, **more: Any) -> Any:
+        if "txid_current()" in sql:
+            sql = f"SET LOCAL synchronous_commit=off; {sql}"
+        return execute(client, sql, *values, **more)
 
     def put_unless_deposed(client: Any, key: str, value: str, lease: Any = None, *conditions: Any, **more: Any) -> Any:
         if conditions or not key.endswith("/leader"):
@@ -219,8 +213,12 @@ def run_patroni() -> None:
             os._exit(1)
         return True
 
+    etcd.Etcd3Client.put, server.query = put_unless_deposed, execute_alone
+
+
+def run_patroni() -> None:
     if import_module("patroni.version").__version__ in ("3.0.0", "3.0.1", "3.0.2"):
-        etcd.Etcd3Client.put = put_unless_deposed
+        mend_patroni()
     Path("/proc/self/comm").write_text("patroni")
     sys.argv[1:] = ["patroni.yml"]
     import_module("patroni.__main__").main()
@@ -238,9 +236,11 @@ def supervise(patroni: Any, address: str) -> int:
     signal.signal(signal.SIGTERM, stop)
     seen = time.monotonic()
     while time.monotonic() - seen < SETTINGS["shared"]["ttl"] * 0.6:
-        is_alive = is_stopping or answers(address, "patroni_port", "GET", "/liveness")
-        has_answered |= is_alive
-        if (is_alive or not has_answered) and has_majority(address):
+        status = 200 if is_stopping else ask(address, "patroni_port", "GET", "/liveness")
+        if status == 503 and has_answered:  # its loop has stood still for longer than the lock lasts
+            break
+        has_answered |= status == 200
+        if (status == 200 or not has_answered) and has_majority(address):
             seen = time.monotonic()
         with suppress(subprocess.TimeoutExpired):
             return int(patroni.wait(1))

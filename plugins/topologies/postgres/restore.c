@@ -17,6 +17,10 @@
 #include "data.h"
 
 #define COPY_BYTES (16 << 20)
+#define LOADER "loader.py"
+
+/* loader.py */
+extern const char postgres_loader[];
 
 struct restoration {
     struct memories_call *call;
@@ -38,13 +42,18 @@ static int finish(int file, int number)
     return close(file) && !number ? errno : number;
 }
 
+static int write_file(int directory, const char *name, const char *text)
+{
+    int file = create_file(directory, name);
+    return file < 0 ? errno : finish(file, dprintf(file, "%s\n", text) < 0 ? errno : 0);
+}
+
 static int fill_etcd(const struct restoration *restoration, int directory)
 {
     if (mkdirat(directory, "member", 0700) || mkdirat(directory, "member/wal", 0700) ||
         mkdirat(directory, SPEC_ETCD_PERMIT, 0700))
         return errno;
-    int file = create_file(directory, ETCD_FLAGS);
-    return file < 0 ? errno : finish(file, dprintf(file, "%s\n", restoration->etcd_flags) < 0 ? errno : 0);
+    return write_file(directory, ETCD_FLAGS, restoration->etcd_flags);
 }
 
 static int copy(struct memories_call *call, int from, int to)
@@ -62,6 +71,9 @@ static int fill_postgres(const struct restoration *restoration, int directory)
 {
     if (!restoration->dump)
         return 0;
+    int number = write_file(directory, LOADER, postgres_loader);
+    if (number)
+        return number;
     int dump = open(restoration->dump, O_RDONLY | O_CLOEXEC);
     if (dump < 0)
         return errno;

@@ -133,8 +133,9 @@ static json_object *plan_shared(struct spec *spec, json_object *settings)
     spec->failed |= json_set_int(shared, "synchronous_node_count", postgres_synchronous_standbys(settings));
     /* A synchronous standby has all that was acknowledged, however far a bulk load has taken the primary ahead. */
     spec->failed |= json_set_int(shared, "maximum_lag_on_failover", INT64_C(1) << 50);
+    spec->failed |= json_set_int(shared, "member_slots_ttl", 0); /* as before Patroni 4 */
     json_object *parameters = json_set_new_object(json_set_new_object(shared, "postgresql"), "parameters");
-    /* Patroni drops the slot of a standby that is down. */
+    /* Patroni drops the slot of a standby whose Patroni is down. */
     spec->failed |= json_set_string(parameters, "wal_keep_size", "1GB");
     return parameters;
 }

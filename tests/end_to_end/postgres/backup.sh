@@ -5,6 +5,7 @@
 
 deploy_here
 query 'CREATE EXTENSION citext; ALTER DATABASE app SET role = app'
+query "CREATE TABLE own (n int CHECK (session_user = 'app')); INSERT INTO own VALUES (1)"
 back_up_green
 tail -n +3 "$backup" | gzip -d | finds -x green
 

@@ -10,6 +10,7 @@ machine_names db >"$test_dir/names"
 await_healthy 3 db
 contains "$out" "lag: "
 equal "$(postgres_sql db 'SELECT user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')" "app|t"
+different "$(postgres_sql db 'SHOW max_slot_wal_keep_size')" -1 "a slot can fill the disk"
 (
     eval "$(memories env db)"
     equal "$(psql -XAtc 'SHOW is_superuser')" off
