@@ -1,6 +1,5 @@
 /*
- * test_plan.c - the plan slots of standalone, consensus and swarmed: golden files, purity, wrong
- * configurations
+ * test_plan.c - the plan slots of the topologies: golden files, purity, wrong configurations
  *
  * Each configuration of examples/ and tests/golden/ is read and checked as the core does it, planned, and its spec
  * compared with tests/golden/NAME.spec.json. UPDATE_GOLDEN=1 writes these files anew.
@@ -115,6 +114,20 @@ static void base_name(const char *path, char name[256])
     name[strcspn(name, ".")] = '\0';
 }
 
+/* A golden file names this program, and does not repeat it for each node. */
+static void abridge_launcher(json_object *spec)
+{
+    static const char source[] = "plugins/topologies/postgres/launcher.py";
+    AUTO_FREE char *text = read_text(source_path(source));
+    json_object *nodes = json_get_array(spec, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *files = json_get_array(json_get(json_at(nodes, i), "bootstrap"), "files");
+        json_object *file = json_find(files, "content", text);
+        if (file)
+            ck_assert(!json_set_string(file, "content", source));
+    }
+}
+
 static void check_file(const char *path)
 {
     char name[256];
@@ -128,6 +141,7 @@ static void check_file(const char *path)
     struct memories_call *first = plan(ops, config, MEMORIES_OK), *second = plan(ops, config, MEMORIES_OK);
     ck_assert_str_eq(fake_call_result_text(first), fake_call_result_text(second));
     check_spec(fake_call_result(first));
+    abridge_launcher(fake_call_result(first));
     compare_golden(name, fake_call_result(first));
     fake_call_free(first);
     fake_call_free(second);
