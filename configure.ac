@@ -58,6 +58,12 @@ NEED_PACKAGE([XML2], [libxml-2.0 >= 2.9], [libxml2-dev])
 NEED_PACKAGE([ZLIB], [zlib >= 1.2], [zlib1g-dev])
 NEED_PACKAGE([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd-dev])
 NEED_PACKAGE([NETTLE], [nettle >= 3.8], [nettle-dev])
+dnl For the server's search. Snowball has no file for pkg-config.
+AC_CHECK_LIB([stemmer], [sb_stemmer_new], [:],
+    [AC_MSG_ERROR([libstemmer not found: apt-get install libstemmer-dev (or run ./quickstart.sh)])])
+AC_CHECK_LIB([utf8proc], [utf8proc_reencode], [:],
+    [AC_MSG_ERROR([libutf8proc not found: apt-get install libutf8proc-dev (or run ./quickstart.sh)])])
+AC_SUBST([WORDS_LIBS], ['-lstemmer -lutf8proc'])
 dnl For the image of memories-server, which is one static program.
 AC_CHECK_TOOL([NM], [nm], [nm])
 AC_MSG_CHECKING([for libmicrohttpd.a])

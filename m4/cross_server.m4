@@ -33,12 +33,12 @@ AS_IF([test "x$with_cross_server" != xno], [
 #error the compiler is for another processor
 #endif]], [[return json_c_version_num() + nettle_version_major() + sqlite3_libversion_number();]])])
     AS_IF([test -f "$CROSS_MICROHTTPD" &&
-        AC_RUN_LOG([$CROSS_CC $CROSS_SYSROOT -static -o conftest conftest.c -ljson-c -lsqlite3 -lnettle -lm >&2])],
+        AC_RUN_LOG([$CROSS_CC $CROSS_SYSROOT -static -o conftest conftest.c -ljson-c -lsqlite3 -lnettle $WORDS_LIBS -lm >&2])],
         [have_cross_server=yes])
     rm -f conftest conftest.c
     AC_MSG_RESULT([$have_cross_server])
     cross_packages=crossbuild-essential-$cross_debian
-    for package in libjson-c-dev libmicrohttpd-dev libsqlite3-dev nettle-dev; do
+    for package in libjson-c-dev libmicrohttpd-dev libsqlite3-dev libstemmer-dev libutf8proc-dev nettle-dev; do
         cross_packages="$cross_packages $package:$cross_debian"
     done
     AS_IF([test $have_cross_server = no && test "x$with_cross_server" != xcheck],

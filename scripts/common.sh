@@ -21,7 +21,7 @@ fi
 
 build_packages='gcc make autoconf automake libtool pkg-config libltdl-dev libcurl4-openssl-dev libjson-c-dev libssl-dev
     libyaml-dev libsqlite3-dev libxml2-dev libmicrohttpd-dev nettle-dev zlib1g-dev libjs-leaflet haproxy
-    libmagics++-data libgdal-dev python3'
+    libstemmer-dev libutf8proc-dev libmagics++-data libgdal-dev python3'
 run_packages='ca-certificates curl etcd-server iproute2 lego netbase nftables procps'
 
 # The packages out of "$@" that are not installed.

@@ -25,7 +25,7 @@ apt_get() {
 }
 # A mirror that fails matters only if it has the packages.
 apt_get update || true
-(cd "$work" && apt_get download libjson-c-dev libmicrohttpd-dev libsqlite3-dev nettle-dev) ||
+(cd "$work" && apt_get download libjson-c-dev libmicrohttpd-dev libsqlite3-dev libstemmer-dev libutf8proc-dev nettle-dev) ||
     fail "apt can't get the libraries for $architecture from this machine's mirrors"
 for package in "$work"/*.deb; do dpkg-deb --extract "$package" "$work/root"; done
 mv "$work/root" "$1"

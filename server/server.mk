@@ -10,8 +10,9 @@ include server/page/page.mk
 include server/relay/relay.mk
 include server/search/search.mk
 include server/store/store.mk
+include server/words/words.mk
 server_cflags = $(service_cflags) $(SQLITE_CFLAGS)
-server_libs = server/libserver.a $(ingress_libs) $(SQLITE_LIBS)
+server_libs = server/libserver.a $(ingress_libs) $(SQLITE_LIBS) $(WORDS_LIBS)
 noinst_LIBRARIES += server/libserver.a
 server_libserver_a_AR = $(AR) cr
 server_libserver_a_SOURCES = $(server_sources)
@@ -51,7 +52,7 @@ link_static_server = $(AM_V_CCLD)$(MKDIR_P) $(@D) && \
 	  -Wl,--wrap=dlopen,--defsym=__wrap_dlopen=abort $(4) -lm -lpthread
 $(static_server): $(static_server_objects) common/base/libbase.la server/main/without_tls.c
 	$(call link_static_server,$(CC) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) $(static_server_flags), \
-	  $(static_server_inputs),$(MICROHTTPD_STATIC),$(JSON_C_LIBS) $(SQLITE_LIBS) $(NETTLE_LIBS))
+	  $(static_server_inputs),$(MICROHTTPD_STATIC),$(JSON_C_LIBS) $(SQLITE_LIBS) $(WORDS_LIBS) $(NETTLE_LIBS))
 include server/cross.mk
 
 # An image for nodes that run containers, without a base image (docs/topologies/swarmed.md): that program, and this

@@ -7,6 +7,7 @@
 #include "server/search/by_both.h"
 
 #include "common/base/cleanup.h"
+#include "server/search/context.h"
 
 #define DEVIATION_WEIGHT 0.125 /* of the best text score, for each standard deviation */
 #define DEVIATION_MIN 0.01     /* cosines that are closer together differ by noise */
@@ -62,7 +63,6 @@ struct spread {
     struct estimate *estimates; /* by position; all zero for a note that is not in the set */
     double sum, squares;
     double mean, deviation;
-    double mean_terms;
 };
 
 static void keep_samples(const struct sample *samples, size_t count, void *context)
@@ -84,7 +84,7 @@ static bool has_vector(const struct spread *spread, size_t position)
 /* What a note gains for each unit of cosine. One word in common brings a short note near to a query, and says less. */
 static double weight_of(const struct view *view, const struct spread *spread, size_t position)
 {
-    double factor = sqrt(view_entry(view, position)->terms / spread->mean_terms);
+    double factor = sqrt(view_entry(view, position)->terms / view->mean_terms);
     factor = factor < LENGTH_FACTOR_MIN ? LENGTH_FACTOR_MIN : factor > LENGTH_FACTOR_MAX ? LENGTH_FACTOR_MAX : factor;
     return factor * DEVIATION_WEIGHT / spread->deviation;
 }
@@ -94,10 +94,13 @@ static double gain_from_context(const struct view *view, const struct spread *sp
 {
     double best = 0;
     for (size_t from = context_begin(position); from < context_end(view, position); from++) {
+        const struct entry *lender = view_entry(view, from);
         double above_mean = spread->estimates[from].cosine - spread->mean;
-        if (!has_vector(spread, from) || above_mean <= 0)
+        if (from == position || !entries_are_near(lender, view_entry(view, position)) || !has_vector(spread, from) ||
+            above_mean <= 0)
             continue;
-        double gain = view_context(view, from, position) * weight_of(view, spread, from) * above_mean;
+        double share = context_share(view, lender, (ptrdiff_t)position - (ptrdiff_t)from);
+        double gain = share * weight_of(view, spread, from) * above_mean;
         best = gain > best ? gain : best;
     }
     return best < CONTEXT_GAIN_MAX ? best : CONTEXT_GAIN_MAX;
@@ -138,7 +141,7 @@ int rank_by_both(const struct comparison *comparison, const float *text_scores, 
     struct comparison centred = *comparison;
     centred.vector = vector;
 
-    struct spread spread = { .estimates = estimates, .mean_terms = view_mean_terms(comparison->view) };
+    struct spread spread = { .estimates = estimates };
     comparison_scan(&centred, keep_samples, &spread);
     if (count) {
         spread.mean = spread.sum / (double)count;

@@ -92,8 +92,7 @@ static struct bucket *bucket_of(const struct dictionary *dictionary, struct key 
             return bucket;
         if (bucket->hash != hash)
             continue;
-        struct key other = dictionary_key(dictionary, bucket->successor - 1);
-        if (other.length == key.length && memcmp(other.bytes, key.bytes, key.length) == 0)
+        if (key_equals(dictionary_key(dictionary, bucket->successor - 1), key))
             return bucket;
     }
 }

@@ -5,12 +5,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define NO_KEY UINT32_MAX
+#include "server/words/key.h"
 
-struct key {
-    const char *bytes;
-    size_t length;
-};
+#define NO_KEY UINT32_MAX
 
 /* All zero is an empty one. */
 struct dictionary {

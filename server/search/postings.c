@@ -2,13 +2,13 @@
  * postings.c - the inverted index, see postings.h
  *
  * A list has a number for each occurrence: how far its slot is behind that of the one before, so 0 for one more in the
- * same note. A number takes 7 bits a byte, the lowest first; the top bit says that another byte follows.
+ * same note. A number takes 7 bits a byte, the lowest first; the top bit says that another byte follows. A spelling
+ * stands behind its number.
  */
 #include "server/search/postings.h"
 
 #include "server/search/array.h"
 
-#define MORE_BIT 0x80u
 #define INLINE_BYTES 8u /* most terms are rare, and need no allocation */
 
 struct posting_list {
@@ -55,8 +55,8 @@ static bool list_add(struct posting_list *list, uint32_t slot)
 {
     uint32_t distance = slot - list->last_slot;
     list->last_slot = slot;
-    for (; distance >= MORE_BIT; distance >>= 7)
-        if (!list_add_byte(list, (uint8_t)(distance | MORE_BIT)))
+    for (; distance >= POSTING_MORE_BIT; distance >>= 7)
+        if (!list_add_byte(list, (uint8_t)(distance | POSTING_MORE_BIT)))
             return false;
     return list_add_byte(list, (uint8_t)distance);
 }
@@ -88,6 +88,13 @@ bool postings_add(struct postings *postings, struct key term, uint32_t slot)
     return list && list_add(list, slot);
 }
 
+bool postings_add_spelled(struct postings *postings, struct key term, uint32_t slot, uint8_t spelling)
+{
+    postings->is_spelled = true;
+    struct posting_list *list = list_of(postings, term);
+    return list && list_add(list, slot) && list_add_byte(list, spelling);
+}
+
 struct posting_cursor postings_of(const struct postings *postings, uint32_t term)
 {
     const struct posting_list *list = &postings->lists[term];
@@ -95,31 +102,17 @@ struct posting_cursor postings_of(const struct postings *postings, uint32_t term
     return (struct posting_cursor){ .at = bytes, .end = bytes + list->length };
 }
 
-bool posting_next(struct posting_cursor *cursor)
-{
-    if (cursor->at == cursor->end)
-        return false;
-    for (int shift = 0;; shift += 7) {
-        uint32_t byte = *cursor->at++;
-        cursor->slot += (byte & ~MORE_BIT) << shift;
-        if (!(byte & MORE_BIT))
-            break;
-    }
-    for (cursor->occurrences = 1; cursor->at < cursor->end && *cursor->at == 0; cursor->at++)
-        cursor->occurrences++;
-    return true;
-}
-
 static bool copy_term(const struct postings *from, uint32_t term, const uint32_t *new_slots, struct postings *to)
 {
     struct posting_list *list = NULL;
-    for (struct posting_cursor cursor = postings_of(from, term); posting_next(&cursor);) {
+    for (struct posting_cursor cursor = postings_of(from, term); posting_advance(&cursor, from->is_spelled);) {
         if (new_slots[cursor.slot] == NO_SLOT)
             continue;
         if (!list && !(list = list_of(to, dictionary_key(&from->terms, term))))
             return false;
         for (uint32_t i = 0; i < cursor.occurrences; i++)
-            if (!list_add(list, new_slots[cursor.slot]))
+            if (!list_add(list, new_slots[cursor.slot]) ||
+                (from->is_spelled && !list_add_byte(list, posting_spelling(&cursor, i))))
                 return false;
     }
     return true;
@@ -127,7 +120,7 @@ static bool copy_term(const struct postings *from, uint32_t term, const uint32_t
 
 bool postings_renumber(struct postings *postings, const uint32_t *new_slots)
 {
-    struct postings renumbered = { 0 };
+    struct postings renumbered = { .is_spelled = postings->is_spelled };
     bool ok = true;
     for (uint32_t term = 0; ok && term < postings->terms.count; term++) {
         ok = copy_term(postings, term, new_slots, &renumbered);

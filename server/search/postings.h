@@ -7,18 +7,22 @@
 #include "server/search/dictionary.h"
 
 #define NO_SLOT UINT32_MAX
+#define POSTING_MORE_BIT 0x80u
 
 /* All zero is an empty one. */
 struct postings {
     struct dictionary terms;
     struct posting_list *lists; /* by the term's number */
     size_t capacity;
+    bool is_spelled;
 };
 
 void postings_clear(struct postings *postings);
 
 /* Records one occurrence. Slots come in ascending order. False if memory runs out. */
 bool postings_add(struct postings *postings, struct key term, uint32_t slot);
+/* The same with a byte that tells how it is spelled. Either all occurrences have one, or none. */
+bool postings_add_spelled(struct postings *postings, struct key term, uint32_t slot, uint8_t spelling);
 
 /* Moves each note to new_slots[slot], which keeps their order, or drops it for NO_SLOT. False if memory runs out: the
  * postings can only be cleared then. */
@@ -31,7 +35,38 @@ struct posting_cursor {
 
 /* It stands before the first note of the term with this number. */
 struct posting_cursor postings_of(const struct postings *postings, uint32_t term);
+
+static inline bool posting_advance(struct posting_cursor *cursor, bool is_spelled)
+{
+    if (cursor->at == cursor->end)
+        return false;
+    uint32_t byte = *cursor->at++;
+    cursor->slot += byte & ~POSTING_MORE_BIT;
+    for (int shift = 7; byte & POSTING_MORE_BIT; shift += 7) {
+        byte = *cursor->at++;
+        cursor->slot += (byte & ~POSTING_MORE_BIT) << shift;
+    }
+    cursor->at += is_spelled;
+    for (cursor->occurrences = 1; cursor->at < cursor->end && *cursor->at == 0; cursor->at += 1 + is_spelled)
+        cursor->occurrences++;
+    return true;
+}
+
 /* Whether there is another note. */
-bool posting_next(struct posting_cursor *cursor);
+static inline bool posting_next(struct posting_cursor *cursor)
+{
+    return posting_advance(cursor, false);
+}
+
+static inline bool posting_next_spelled(struct posting_cursor *cursor)
+{
+    return posting_advance(cursor, true);
+}
+
+/* Of one of the present note's occurrences. */
+static inline uint8_t posting_spelling(const struct posting_cursor *cursor, uint32_t occurrence)
+{
+    return *(cursor->at + 1 - 2 * (size_t)(cursor->occurrences - occurrence));
+}
 
 #endif

@@ -5,6 +5,7 @@
 #include "server/notes/duplicate.h"
 #include "server/search/by_both.h"
 #include "server/search/by_text.h"
+#include "server/search/context.h"
 #include "server/search/spaces.h"
 
 #define MODELS_NAMED_MAX 4
@@ -133,6 +134,10 @@ int search_run(struct search *search, const struct query *query, hit_taker *take
     AUTO_VIEW struct view view = { 0 };
     if ((status = view_init(&view, visit.index, visit.reader, &query->filter, problem)))
         return status;
+    if (query->text) {
+        view.mean_terms = view_mean_terms(&view);
+        context_measure(&view);
+    }
     struct best best = { .limit = query->limit };
     status = rank(search, &visit, &view, query, &best, problem);
     scored_sort(best.notes, best.count);

@@ -10,9 +10,17 @@
 #include "server/search/index.h"
 #include "server/store/inside.h"
 
+/* How much context counts, from 0 to 1. */
+struct cohesion {
+    float of_all, of_answers;
+};
+
 struct view {
     const struct index *index;
     struct slots slots; /* by position */
+    /* Only in a search with a text */
+    double mean_terms;
+    struct cohesion cohesion[2]; /* by has_clock_time; see context.h */
 };
 
 /* The view has to be cleared also after a failure. */
@@ -34,27 +42,9 @@ static inline const struct entry *view_entry(const struct view *view, size_t pos
     return &view->index->entries[view->slots.items[position]];
 }
 
-/* ---- Context: notes that were written in a row often belong together, as a question and its answer do ---- */
-
-#define CONTEXT_NOTES 2 /* on each side */
-#define CONTEXT_MINUTES 60
-
-/* What the note at `from` means for the one at `to`, from 0 to 1. They are at most CONTEXT_NOTES apart. */
-static inline float view_context(const struct view *view, size_t from, size_t to)
+static inline const struct traits *view_traits(const struct view *view, size_t position)
 {
-    static const float shares[2 * CONTEXT_NOTES + 1] = { 0.3f, 0.5f, 0, 0.7f, 0.5f }; /* more for what follows */
-    int64_t minutes = (int64_t)view_entry(view, from)->minute - view_entry(view, to)->minute;
-    return minutes >= -CONTEXT_MINUTES && minutes <= CONTEXT_MINUTES ? shares[to + CONTEXT_NOTES - from] : 0;
-}
-
-static inline size_t context_begin(size_t position)
-{
-    return position > CONTEXT_NOTES ? position - CONTEXT_NOTES : 0;
-}
-
-static inline size_t context_end(const struct view *view, size_t position)
-{
-    return position + CONTEXT_NOTES < view->slots.count ? position + CONTEXT_NOTES + 1 : view->slots.count;
+    return &view->index->traits[view->slots.items[position]];
 }
 
 #endif

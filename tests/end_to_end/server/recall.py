@@ -3,6 +3,7 @@ import base64
 import glob
 import json
 import os
+import random
 import statistics
 import struct
 import unittest
@@ -10,7 +11,7 @@ import unittest
 from harness import Server
 
 DIMENSIONS = 256
-FLOOR = 0.68  # some way below the figures of docs/performance.md
+FLOOR, SHUFFLED_FLOOR = 0.77, 0.64  # some way below the figures of docs/performance.md
 
 
 def read(stem):
@@ -60,6 +61,12 @@ class Recall(unittest.TestCase):
         by_text = self.recall(["query"])
         self.assertGreater(by_text, FLOOR)
         self.assertGreater(self.recall(["query", "vector", "model"]), by_text)
+
+    def test_notes_in_no_order_are_not_misled_by_their_neighbours(self):
+        for name, notes in self.notes.items():
+            self.write(name, [{member: note[member] for member in ("id", "text", "tags")}
+                              for note in random.Random(1).sample(notes, len(notes))])
+        self.assertGreater(self.recall(["query"]), SHUFFLED_FLOOR)
 
     def test_a_tag_among_other_notes_gives_what_a_space_of_its_own_gives(self):
         name, other = list(self.notes)[:2]

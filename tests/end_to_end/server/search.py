@@ -1,5 +1,7 @@
 """Any text is a query, and answers say truly what has found them."""
 import json
+import itertools
+import random
 import unittest
 
 from harness import Server
@@ -67,6 +69,84 @@ class Search(unittest.TestCase):
         self.server.start()
         self.assertEqual(self.server.ask("POST", "/v1/search", query).json, before)
         self.assertEqual(len(before["memories"]), 3)
+
+
+class Ranking(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(Server())
+        cls.spaces = itertools.count()
+
+    def order(self, query, *notes, **members):
+        """The hits, by their places among these notes. Of equal ones, the last would come first."""
+        space = f"?space=s{next(self.spaces)}"
+        notes = [{"id": str(place), **members, **(note if isinstance(note, dict) else {"text": note})}
+                 for place, note in enumerate(notes)]
+        for at in range(0, len(notes), 100):
+            answer = self.server.ask("POST", "/v1/memories" + space, {"memories": notes[at:at + 100]})
+            self.assertLess(answer.status, 300, answer)
+        answer = self.server.ask("POST", "/v1/search" + space, {"query": query})
+        return [int(hit["id"]) for hit in answer.json["memories"]]
+
+    def test_a_word_as_it_was_typed_comes_first(self):
+        for query, *notes in [
+            ("Who writes c++?", "Ann writes C++ at work", "Bob writes C#", "Cy writes C"),
+            ("Who works in IT?", "Ann works in IT now", "It works in sales", "Eve works in it"),
+            ("who works in it", "Ann works in IT", "Eve works in HR"),
+            ("IT", "it rains"),
+            ("US", "Ann moved to the U.S. last year", "Bob uses vim", "Call us"),
+            ("Where is Will?", "Will is at home with a cold", "It is what Ann will do"),
+            ("Go", "The service is written in Go", "Let's go", "We went"),
+            ("vitamin A", "Ann takes vitamin A daily", "A vitamin a day", "vitamin D"),
+            ("vitamin D", "Ann takes vitamin D daily", "I'd take vitamin C"),
+            ("flight to Oslo", "flight to Oslo", "flight from Oslo"),
+            ("organ", "the organ", "the organization"),
+            ("schön", "schön", "schon"),
+        ]:
+            self.assertEqual(self.order(query, *notes)[:1], [0], query)
+
+    def test_endings_of_other_languages(self):
+        for one, other in [("Häuser", "Haus"), ("Die Kinder sind im Garten", "Kind"), ("Живу в Москве", "Москва"),
+                           ("Les chevaux sont dans le pré", "cheval"), ("canciones", "canción"), ("gatti", "gatto"),
+                           ("boeken", "boek"), ("kitaplarımız", "kitap"), ("δρόμοι", "δρόμος"), ("bought", "buy"),
+                           ("bilarna är på gatan", "Var är bilen?"), ("الكتاب", "كتاب")]:
+            self.assertEqual(self.order(one, other, "zebra"), [0], one)
+            self.assertEqual(self.order(other, one, "zebra"), [0], other)
+        self.assertEqual(self.order("car plan", "Bob cares", "The plane is late"), [])
+
+    def test_own_words_beat_borrowed_ones(self):
+        facts = ["Alice is allergic to peanuts" + " and carries an injector in her bag" * 2, "The car is blue",
+                 "Rent is due", "The wifi is slow", "Alice plays chess", "Bob is allergic to cats"]
+        for members in {}, {"time": "2024-05-03"}, {"time": "2024-05-03T10:00:00Z"}:
+            self.assertEqual(self.order("What is Alice allergic to?", *facts, **members)[0], 0, members)
+        facts[4] = "And Alice?"
+        self.assertEqual(self.order("What is Alice allergic to?", *facts)[0], 0)
+
+    def test_an_answer_borrows_from_its_question(self):
+        order = self.order("spare key", "Who has the spare?", "Ann has that key in her car", "x", "y", "A key")
+        self.assertEqual(order[0], 1)
+
+    def test_context_counts_where_neighbours_share_words(self):
+        talk = [f"topic{n // 5} and subject{n // 5}" for n in range(300)]
+        notes = ["The spare", "Ann has the key", *"klmnopqruv", "The key"]
+        for others, wanted in (talk, [1, 12]), (random.Random(1).sample(talk, len(talk)), [12, 1]):
+            for members in {}, {"time": "2024-05-03T10:00:00Z"}:
+                self.assertEqual([n for n in self.order("spare key", *notes, *others, **members) if n], wanted)
+
+    def test_a_date_that_is_named(self):
+        notes = [{"text": "Lunch", "time": time} for time in
+                 ("2024-05-03T19:30:00-07:00", "2024-05-04", "2023-12-20/2024-01-10", "2022-08-01")]
+        self.assertEqual(self.order("lunch on 3 May 2024", *notes), [0, 1, 3, 2])
+        self.assertEqual(self.order("What happened on May 3rd?", *notes), [0])
+        self.assertEqual(self.order("What happened in December?", *notes), [2])
+        self.assertEqual(self.order("lunch in 2023", *notes)[0], 2)
+        self.assertEqual(self.order("port 2022", *notes), [])
+
+    def test_a_tag_that_is_named(self):
+        notes = [{"text": "Likes tea", "tags": {"who": who, "app": "diary"}} for who in (["Cy", "Zoë Lee"], "Bob")]
+        self.assertEqual(self.order("What does zoe like?", *notes), [0, 1])
+        self.assertEqual(self.order("Lee", *notes), [0])
+        self.assertEqual(self.order("diary", *notes), [])
 
 
 if __name__ == "__main__":

@@ -261,26 +261,30 @@ static struct answer true_nearest(const struct query *query)
 
 static double worth(const struct record *record, size_t word, double mean_length)
 {
-    return record->occurrences[word] / (record->occurrences[word] + 0.9 * (0.6 + 0.4 * record->length / mean_length));
+    return record->occurrences[word] / (record->occurrences[word] + 0.9 * (0.7 + 0.3 * record->length / mean_length));
 }
 
-/* Adds the scores for one word, by the formula of docs/server/search.md. */
-static void add_word(struct answer *all, size_t word)
+/* Adds the scores for one word, by the formula of docs/server/search.md; and the most that each note may borrow. */
+static void add_word(struct answer *all, size_t word, double *loans)
 {
-    static const double shares[] = { 0.5, 0.7, 0, 0.5, 0.3 }; /* from two notes before to two after */
+    static const double shares[] = { 0.45, 0.5, 0, 0.4, 0.3 }; /* from two notes before to two after */
     double having = 0, mean_length = 0, count = (double)all->count;
     for (size_t i = 0; i < all->count; i++) {
         having += records[all->hits[i].id].occurrences[word] > 0;
         mean_length += records[all->hits[i].id].length / count;
     }
+    double rarity = log(1 + (count - having + 0.5) / (having + 0.5));
     for (size_t i = 0; i < all->count; i++) {
         const struct record *record = &records[all->hits[i].id];
-        double value = worth(record, word, mean_length);
-        all->hits[i].by_text |= value > 0;
-        for (size_t j = i < 2 ? 0 : i - 2; !record->occurrences[word] && j <= i + 2 && j < all->count; j++)
+        double loan = 0;
+        for (size_t j = i < 8 ? 0 : i - 8; !record->occurrences[word] && j <= i + 8 && j < all->count; j++) {
+            double share = j + 2 >= i && j <= i + 2 ? shares[j + 2 - i] : 0.2;
             if (abs(records[all->hits[j].id].hour - record->hour) <= 1)
-                value = fmax(value, shares[j + 2 - i] * worth(&records[all->hits[j].id], word, mean_length));
-        all->hits[i].score += value * log(1 + (count - having + 0.5) / (having + 0.5));
+                loan = fmax(loan, share * worth(&records[all->hits[j].id], word, mean_length));
+        }
+        all->hits[i].by_text |= record->occurrences[word] > 0;
+        all->hits[i].score += rarity * worth(record, word, mean_length);
+        loans[all->hits[i].id] += rarity * loan;
     }
 }
 
@@ -316,19 +320,23 @@ static void check_text(void)
     snprintf(text, sizeof text, "What is W%zu, w%zu or w%zu?", first, second, first);
     struct query query = { invent_filter(), text, .limit = NOTES };
     struct answer all = all_that_pass(&query.filter), found = ask(query);
-    add_word(&all, first);
-    add_word(&all, second);
+    double own[NOTES] = { 0 }, loans[NOTES] = { 0 }, ceiling = INFINITY, highest = 0;
+    add_word(&all, first, loans);
+    add_word(&all, second, loans);
 
-    double scores[NOTES] = { 0 }, highest = 0;
     size_t count = 0;
-    for (size_t i = 0; i < all.count; i++) {
-        scores[all.hits[i].id] = all.hits[i].by_text * all.hits[i].score;
-        highest = fmax(highest, scores[all.hits[i].id]);
-        count += all.hits[i].by_text;
+    for (const struct found *hit = all.hits; hit < all.hits + all.count; hit++) {
+        own[hit->id] = hit->score;
+        count += hit->by_text;
+        if (records[hit->id].occurrences[first] && records[hit->id].occurrences[second])
+            ceiling = fmin(ceiling, hit->score);
     }
     ck_assert_uint_eq(found.count, count);
+    for (size_t i = 0; i < found.count; i++) /* a note that has borrowed nothing gives the scale */
+        highest = fmax(highest, own[found.hits[i].id] / found.hits[i].score);
     for (size_t i = 0; i < found.count; i++) {
-        ck_assert_double_eq_tol(found.hits[i].score, scores[found.hits[i].id] / highest, 1e-5);
+        int id = found.hits[i].id;
+        ck_assert_double_le(found.hits[i].score * highest, fmax(own[id], fmin(own[id] + loans[id], ceiling)) + 1e-5);
         ck_assert(!i || compare_found(&found.hits[i - 1], &found.hits[i]) < 0);
     }
     query.limit = 5;

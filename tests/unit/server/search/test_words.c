@@ -1,10 +1,11 @@
-/* test_words.c - the terms of texts, and their postings */
+/* test_words.c - the terms and dates of texts, and their postings */
 #include <stdio.h>
 
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "server/search/postings.h"
-#include "server/search/words.h"
+#include "server/words/dates.h"
+#include "server/words/terms.h"
 #include "tests/unit/server/search/support.h"
 
 static struct splitter *splitter;
@@ -20,9 +21,9 @@ static void tear_down(void)
     splitter_close(splitter);
 }
 
-static bool join(struct key term, void *buffer)
+static bool join(const struct term *term, void *buffer)
 {
-    buffer_printf(buffer, "%.*s|", (int)term.length, term.bytes);
+    buffer_printf(buffer, "%.*s|", (int)term->stems[0].length, term->stems[0].bytes);
     return true;
 }
 
@@ -31,7 +32,10 @@ static const struct {
     const char *text, *terms;
 } splits[] = {
     { SPLIT_NOTE, "The wells were Flooding.", "the|well|were|flood|" },
-    { SPLIT_KEYWORDS, "What's THE use of Anna's well?", "us|anna|well|" },
+    { SPLIT_NAME, "What's THE use of Anna's well?", "what|s|the|use|of|anna|s|well|" },
+    { SPLIT_NOTE, "C++17, C#. a+b A+ Disney+ U.S. 1+", "c++|17|c#|a|b|a+|disney|us|1|" },
+    { SPLIT_NOTE, "went, won, won’t", "go|win|won|t|" },
+    { SPLIT_NOTE, "Acme™ one\u200Btwo", "acm|one|two|" },
     { SPLIT_QUERY, "to be", "to|be|" },
     { SPLIT_QUERY, "\"a\" NEAR(b* -c) ^d:17", "a|near|b|c|d|17|" },
     { SPLIT_QUERY, "?! … 。", "" },
@@ -41,7 +45,7 @@ static const struct {
     { SPLIT_NOTE, "東京都", "東|東京|京|京都|都|" },
     { SPLIT_NOTE, "🌽down", "🌽|down|" },
     { SPLIT_QUERY, "東京都、雨", "東京|京都|雨|" },
-    { SPLIT_KEYWORDS, "用the pumps抽水", "用|pump|抽水|" },
+    { SPLIT_NAME, "用the pumps抽水", "用|the|pump|抽水|" },
 };
 
 START_TEST(a_text_has_these_terms)
@@ -53,14 +57,88 @@ START_TEST(a_text_has_these_terms)
 }
 END_TEST
 
-static bool add_term(struct key term, void *dictionary)
+static const char *const equal_texts[][2] = {
+    { "Hauptstraße", "HAUPTSTRASSE" },
+    { "Diyarbakır İzmir", "DIYARBAKIR izmir" },
+    { "Αθήνα οδός", "ΑΘΗΝΑ ΟΔΟΣ" },
+    { "Łódź Tromsø Đà Nẵng", "Lodz Tromso Da Nang" },
+    { "ёлка", "ЕЛКА" },
+    { "ＡＢＣ１２３ Ｃ＋＋", "abc123 c++" },
+    { "ofﬁce cœur", "office coeur" },
+    { "\u1109\u1165\u110B\u116E\u11AF", "서울" },
+    { "ｶﾞｽ か\u3099", "ガス が" },
+    { "كِتَـاب", "كتاب" },
+    { "שָׁלוֹם", "שלום" },
+    { "Was\u00ADser", "Wasser" },
+    { "٢٠٢٩", "2029" },
+    { "CO₂", "co2" },
+};
+
+START_TEST(letters_are_folded)
 {
-    return dictionary_add(dictionary, term) != NO_KEY;
+    AUTO_BUFFER struct buffer first = { 0 }, second = { 0 };
+    ck_assert(splitter_split(splitter, equal_texts[_i][0], SPLIT_NOTE, join, &first));
+    ck_assert(splitter_split(splitter, equal_texts[_i][1], SPLIT_NOTE, join, &second));
+    ck_assert_str_eq(first.data, second.data);
+}
+END_TEST
+
+START_TEST(an_endless_word_is_cut)
+{
+    static const char *const pieces[] = { "a", "ß", "\u0301\u0323", "A.", "æ", "ж" };
+    for (size_t i = 0; i < ARRAY_COUNT(pieces); i++) {
+        AUTO_BUFFER struct buffer text = { 0 }, terms = { 0 };
+        for (int count = 0; count < 10000; count++)
+            buffer_add(&text, pieces[i]);
+        ck_assert(splitter_split(splitter, text.data, SPLIT_NOTE, join, &terms));
+        ck_assert_uint_le(terms.length, WORD_BYTES_MAX + 1);
+    }
+}
+END_TEST
+
+static const struct {
+    const char *text;
+    size_t count;
+    int year, month, day, days; /* of the first */
+} named_dates[] = {
+    { "on May 3, 2024?", 1, 2024, 5, 3, 1 },
+    { "the 3rd of May 2024", 1, 2024, 5, 3, 1 },
+    { "2024-05-03T19:30", 1, 2024, 5, 3, 1 },
+    { "am 3.5.2024", 1, 2024, 5, 3, 1 },
+    { "5/3/2024", 2, 2024, 5, 3, 1 },
+    { "25/3/2024", 1, 2024, 3, 25, 1 },
+    { "3 de mayo de 2024", 1, 2024, 5, 3, 1 },
+    { "3 мая 2024", 1, 2024, 5, 3, 1 },
+    { "2024年5月3日", 1, 2024, 5, 3, 1 },
+    { "Dec. 2024", 1, 2024, 12, 1, 31 },
+    { "2024-04", 1, 2024, 4, 1, 30 },
+    { "im März", 1, 0, 3, 1, 31 },
+    { "June 7th", 1, 0, 6, 7, 1 },
+    { "2021 2022 2023 2024 2025", 4, 2021, 1, 1, 366 },
+    { .text = "Jan may ask April" },
+    { .text = "port 20245, 3.5.1" },
+};
+
+START_TEST(a_text_names_these_dates)
+{
+    struct dates dates;
+    ck_assert(dates_find(named_dates[_i].text, &dates));
+    ck_assert_uint_eq(dates.count, named_dates[_i].count);
+    if (!dates.count)
+        return;
+    ck_assert_int_eq(dates.items->first, day_number(named_dates[_i].year, named_dates[_i].month, named_dates[_i].day));
+    ck_assert_int_eq(dates.items->last - dates.items->first + 1, named_dates[_i].days);
+}
+END_TEST
+
+static bool add_term(const struct term *term, void *dictionary)
+{
+    return dictionary_add(dictionary, term->stems[0]) != NO_KEY;
 }
 
-static bool has_term(struct key term, void *dictionary)
+static bool has_term(const struct term *term, void *dictionary)
 {
-    return dictionary_find(dictionary, term) != NO_KEY;
+    return dictionary_find(dictionary, term->stems[0]) != NO_KEY;
 }
 
 START_TEST(any_text_has_all_terms_that_it_asks_for)
@@ -75,7 +153,7 @@ START_TEST(any_text_has_all_terms_that_it_asks_for)
         struct dictionary terms = { 0 };
         ck_assert(splitter_split(splitter, text.data, SPLIT_NOTE, add_term, &terms));
         ck_assert(splitter_split(splitter, text.data, SPLIT_QUERY, has_term, &terms));
-        ck_assert(splitter_split(splitter, text.data, SPLIT_KEYWORDS, has_term, &terms));
+        ck_assert(splitter_split(splitter, text.data, SPLIT_NAME, has_term, &terms));
         dictionary_clear(&terms);
     }
 }
@@ -138,6 +216,9 @@ int main(void)
     TCase *tests = tcase_create("words");
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_add_loop_test(tests, a_text_has_these_terms, 0, ARRAY_COUNT(splits));
+    tcase_add_loop_test(tests, letters_are_folded, 0, ARRAY_COUNT(equal_texts));
+    tcase_add_test(tests, an_endless_word_is_cut);
+    tcase_add_loop_test(tests, a_text_names_these_dates, 0, ARRAY_COUNT(named_dates));
     tcase_add_test(tests, any_text_has_all_terms_that_it_asks_for);
     tcase_add_test(tests, notes_and_queries_have_the_same_words);
     tcase_add_test(tests, postings_keep_slots_of_any_distance);

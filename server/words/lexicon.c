@@ -1,0 +1,59 @@
+/* lexicon.c - a hash table that is filled once, see lexicon.h */
+#include "server/words/lexicon.h"
+
+#include <pthread.h>
+
+#define BUCKET_BITS 12 /* about five times as many as there are words */
+
+static struct lexeme buckets[1 << BUCKET_BITS];
+
+static struct lexeme *bucket_of(struct key word)
+{
+    size_t at = key_fingerprint(word) >> (32 - BUCKET_BITS);
+    while (buckets[at].word.length && !key_equals(buckets[at].word, word))
+        at = (at + 1) % (1 << BUCKET_BITS);
+    return &buckets[at];
+}
+
+/* Adds the first word of a list, and moves behind it. */
+static struct lexeme *add_next(const char **list)
+{
+    *list += strspn(*list, " /");
+    struct key word = { *list, strcspn(*list, " /") };
+    *list += word.length;
+    struct lexeme *lexeme = bucket_of(word);
+    lexeme->word = word;
+    return lexeme;
+}
+
+static void add_language(size_t language)
+{
+    const char *list = languages[language].stop_words;
+    for (uint8_t number = 0; list && *list; number++) {
+        struct lexeme *lexeme = add_next(&list);
+        lexeme->stop_in |= LANGUAGE_BIT(language);
+        if (language == ENGLISH)
+            lexeme->stop_number = number;
+    }
+    list = languages[language].months;
+    for (uint8_t number = 0; list && *list; number++)
+        add_next(&list)->month = number % 12 + 1;
+}
+
+static void fill(void)
+{
+    for (size_t language = 0; language < LANGUAGES; language++)
+        add_language(language);
+    for (const char *list = irregular_words; *list;) {
+        struct key regular = add_next(&list)->word;
+        while (*list == '/')
+            add_next(&list)->regular = regular;
+    }
+}
+
+const struct lexeme *lexicon_find(struct key word)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    pthread_once(&once, fill);
+    return bucket_of(word);
+}

@@ -1,0 +1,127 @@
+/* scanner.c - finds the words of a text, see scanner.h */
+#include "server/words/scanner.h"
+
+#include <utf8proc.h>
+
+#include "common/base/cleanup.h"
+
+#define LOWER_CASE_BIT 0x20 /* of ASCII; digits have it too */
+
+/* The letters of scripts without spaces, and Hangul, whose words carry their particles with them. */
+static const struct {
+    int32_t first, last;
+} unspaced_letters[] = {
+    { 0x0E01, 0x0EFF },   /* Thai, Lao */
+    { 0x1000, 0x109F },   /* Myanmar */
+    { 0x1780, 0x17D3 },   /* Khmer */
+    { 0x3005, 0x3007 },   /* 々, 〆, 〇 */
+    { 0x3041, 0x30FA },   /* Hiragana, Katakana */
+    { 0x30FC, 0x30FF },   /* Katakana, behind its middle dot */
+    { 0x3400, 0x9FFF },   /* Han */
+    { 0xAC00, 0xD7A3 },   /* Hangul */
+    { 0xF900, 0xFAFF },   /* Han, for compatibility */
+    { 0x1F300, 0x1FAFF }, /* emoji */
+    { 0x20000, 0x3FFFF }, /* rare Han */
+};
+
+enum kind { SEPARATOR, UNSPACED, MARK, SMALL, CAPITAL };
+
+static enum kind kind_beyond_ascii(int32_t character)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(unspaced_letters) && character >= unspaced_letters[i].first; i++)
+        if (character <= unspaced_letters[i].last)
+            return UNSPACED;
+    const char *category = utf8proc_category_string(character);
+    if (category[0] == 'L')
+        return category[1] == 'u' || category[1] == 't' ? CAPITAL : SMALL;
+    if (category[0] == 'M')
+        return category[1] == 'e' ? SEPARATOR : MARK;
+    return category[0] == 'N' || strcmp(category, "Co") == 0 ? SMALL : SEPARATOR;
+}
+
+struct character {
+    int32_t point;
+    enum kind kind;
+    const char *end;
+};
+
+static inline struct character character_at(const char *at)
+{
+    unsigned byte = (unsigned char)*at;
+    if (byte < 0x80) {
+        enum kind kind = byte - 'a' < 26 || byte - '0' < 10 ? SMALL : byte - 'A' < 26 ? CAPITAL : SEPARATOR;
+        return (struct character){ (int32_t)byte, kind, at + 1 };
+    }
+    int32_t point = read_character(&at);
+    return (struct character){ point, kind_beyond_ascii(point), at };
+}
+
+/* Returns how many capitals there are. */
+static size_t read_letters(struct word *word)
+{
+    size_t capitals = 0;
+    const char *at = word->begin;
+    for (struct character next; (next = character_at(at)).kind >= MARK; at = next.end) {
+        capitals += next.kind == CAPITAL;
+        if (next.point >= 0x80) {
+            word->is_ascii = false;
+            fold_case(next.point, &word->letters);
+        } else if (word->letters.length < WORD_BYTES_MAX) {
+            word->letters.bytes[word->letters.length++] = (char)(next.point | LOWER_CASE_BIT);
+        }
+    }
+    word->end = at;
+    return capitals;
+}
+
+/* Signs make a name of a lone letter: C++, C++17, F#, A+; but not a+b. */
+static void read_signs(struct word *word)
+{
+    size_t count = strncmp(word->end, "++", 2) == 0 ? 2 : *word->end == '+' || *word->end == '#';
+    if (count == 1 && character_at(word->end + 1).kind >= SMALL)
+        return;
+    while (count--)
+        word->letters.bytes[word->letters.length++] = *word->end++;
+}
+
+/* U.S. is US. Returns how many capitals were added. */
+static size_t read_initials(struct word *word)
+{
+    size_t count = 0;
+    for (; word->end[0] == '.' && word->end[1] >= 'A' && word->end[1] <= 'Z' && character_at(word->end + 2).kind < MARK;
+         word->end += 2, count++)
+        fold_case(word->end[1], &word->letters);
+    return count;
+}
+
+bool word_next(struct word *word)
+{
+    bool begins_sentence = !word->begin;
+    const char *at = word->end;
+    struct character next;
+    for (; (next = character_at(at)).kind == SEPARATOR || next.kind == MARK; at = next.end) {
+        if (!next.point)
+            return false;
+        begins_sentence |= *at != ' ' && strchr(".!?:\n", *at);
+    }
+    word->joint = word->begin && at == word->end + 1 ? *word->end : 0;
+    word->begin = at;
+    word->letters.length = 0;
+    word->capitals = CAPITALS_NONE;
+    word->is_unspaced = next.kind == UNSPACED;
+    word->is_ascii = !word->is_unspaced;
+    if (word->is_unspaced) {
+        for (; next.kind == UNSPACED; next = character_at(next.end))
+            word->end = next.end;
+        return true;
+    }
+
+    size_t capitals = read_letters(word);
+    if (word->letters.length == 1 && *word->letters.bytes >= 'a') {
+        read_signs(word);
+        capitals += capitals && word->letters.length == 1 ? read_initials(word) : 0;
+    }
+    if (capitals)
+        word->capitals = capitals > 1 ? CAPITALS_SEVERAL : begins_sentence ? CAPITALS_OF_SENTENCE : CAPITALS_OF_NAME;
+    return true;
+}

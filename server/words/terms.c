@@ -1,0 +1,214 @@
+/* terms.c - the terms of a text, see terms.h. The stemmers are Snowball's. */
+#include "server/words/terms.h"
+
+#include <libstemmer.h>
+#include <pthread.h>
+#include <stdlib.h>
+
+#include "common/base/utf8.h"
+#include "server/words/lexicon.h"
+
+#define CACHE_BITS 15
+#define CACHED_BYTES 22
+#define SAMPLE_WORDS 64 /* the first so many tell a text's language */
+#define DECISIVE_LEAD 3 /* of stop words, by which a text is English */
+#define SHORT_NAME_BYTES 4
+#define GUESSED_STEM_BYTES_MIN 4 /* shorter ones join too many words: "car" is German for "cares" */
+
+struct cached_stem {
+    uint8_t language, word_length, stem_length;
+    char word[CACHED_BYTES], stem[CACHED_BYTES + 1];
+};
+
+/* Stemming each word again would take most of the time of indexing. A thread that finds it locked does without. */
+struct splitter {
+    pthread_mutex_t lock;
+    struct cached_stem cache[1 << CACHE_BITS];
+};
+
+struct splitting {
+    enum split split;
+    term_taker *take;
+    void *context;
+    struct cached_stem *cache;              /* or NULL */
+    struct sb_stemmer *stemmers[LANGUAGES]; /* each is created when it is needed */
+    language_set languages;                 /* that the text may be in */
+    unsigned evidence;                      /* how many stop words say that it is not English */
+};
+
+int splitter_open(struct splitter **splitter, struct problem *problem)
+{
+    if (!(*splitter = calloc(1, sizeof **splitter)))
+        return problem_no_memory(problem);
+    pthread_mutex_init(&(*splitter)->lock, NULL);
+    return 0;
+}
+
+void splitter_close(struct splitter *splitter)
+{
+    if (!splitter)
+        return;
+    pthread_mutex_destroy(&splitter->lock);
+    free(splitter);
+}
+
+/* Those with the most stop words in the text. One word may mislead, as "hat" or "Los" do. */
+static void guess_languages(struct splitting *splitting, const char *text)
+{
+    unsigned votes[LANGUAGES] = { 0 }, most = 0, words = 0;
+    for (struct word word = { .end = text };
+         words < SAMPLE_WORDS && votes[ENGLISH] < most + DECISIVE_LEAD && word_next(&word); words++)
+        for (language_set left = lexicon_find(letters_key(&word.letters))->stop_in; left; left &= left - 1) {
+            int language = __builtin_ctz(left);
+            if (++votes[language] > most && language != ENGLISH)
+                most = votes[language];
+        }
+    if (votes[ENGLISH] > most)
+        return;
+    splitting->evidence = most - votes[ENGLISH];
+    for (size_t language = 0; most && language < LANGUAGES; language++)
+        if (votes[language] == most)
+            splitting->languages |= LANGUAGE_BIT(language);
+    if (most <= 1 && !votes[ENGLISH] && words < SAMPLE_WORDS)
+        splitting->languages |= splitting->split == SPLIT_QUERY ? LATIN_LANGUAGES : WIDESPREAD_LANGUAGES;
+}
+
+static language_set foreign_languages_of(const struct splitting *splitting, const struct word *word)
+{
+    if (splitting->split == SPLIT_NAME || (word->is_ascii && !splitting->languages))
+        return 0;
+    language_set possible = languages_by_letters(letters_key(&word->letters)) & ~LANGUAGE_BIT(ENGLISH);
+    language_set likely = possible & splitting->languages;
+    return word->is_ascii || (likely && splitting->evidence) ? likely : possible;
+}
+
+/* Other stemmers need the accents. The English one gets none, so that "cafés" and "cafes" end alike. */
+static bool compute_stem(struct splitting *splitting, int language, struct key word, struct letters *stem)
+{
+    struct sb_stemmer **stemmer = &splitting->stemmers[language];
+    if (!*stemmer && !(*stemmer = sb_stemmer_new(languages[language].name, NULL)))
+        return false;
+    stem->length = 0;
+    if (language == ENGLISH) {
+        fold_marks(word, stem);
+        word = letters_key(stem);
+    }
+    const sb_symbol *cut = sb_stemmer_stem(*stemmer, (const sb_symbol *)word.bytes, (int)word.length);
+    if (!cut)
+        return false;
+    stem->length = 0;
+    if (language != ENGLISH)
+        stem->bytes[stem->length++] = '~';
+    fold_marks((struct key){ (const char *)cut, (size_t)sb_stemmer_length(*stemmer) }, stem);
+    return true;
+}
+
+static bool find_stem(struct splitting *splitting, int language, struct key word, struct letters *stem)
+{
+    if (!splitting->cache || word.length > CACHED_BYTES)
+        return compute_stem(splitting, language, word, stem);
+    struct cached_stem *cached = &splitting->cache[(key_fingerprint(word) >> (32 - CACHE_BITS)) ^ (unsigned)language];
+    if (cached->language == language && key_equals((struct key){ cached->word, cached->word_length }, word)) {
+        memcpy(stem->bytes, cached->stem, sizeof cached->stem);
+        stem->length = cached->stem_length;
+        return true;
+    }
+    if (!compute_stem(splitting, language, word, stem))
+        return false;
+    if (stem->length <= sizeof cached->stem) {
+        cached->language = (uint8_t)language;
+        memcpy(cached->word, word.bytes, cached->word_length = (uint8_t)word.length);
+        memcpy(cached->stem, stem->bytes, cached->stem_length = (uint8_t)stem->length);
+    }
+    return true;
+}
+
+static enum role role_of(const struct splitting *splitting, const struct word *word, const struct lexeme *lexeme)
+{
+    bool is_name = word->capitals >= CAPITALS_OF_NAME;
+    if (lexeme->stop_in & LANGUAGE_BIT(ENGLISH)) {
+        char lone = word->letters.length == 1 ? *word->letters.bytes : 0;
+        if (word->joint == '\'' || lone == 'i')
+            return ROLE_STOP_WORD;
+        if (!lone || lone == 'a') /* the other letters are stop words only behind an apostrophe */
+            return is_name ? ROLE_STOP_NAME : ROLE_STOP_WORD;
+    }
+    if (!is_name && splitting->evidence > 1 && (lexeme->stop_in & splitting->languages))
+        return ROLE_FOREIGN_STOP_WORD;
+    return word->capitals && word->letters.length <= SHORT_NAME_BYTES ? ROLE_SHORT_NAME : ROLE_KEYWORD;
+}
+
+static void add_stem(struct term *term, struct key stem)
+{
+    for (size_t i = 0; i < term->stem_count; i++)
+        if (key_equals(term->stems[i], stem))
+            return;
+    term->stems[term->stem_count++] = stem;
+}
+
+static bool take_word(struct splitting *splitting, const struct word *word)
+{
+    struct key letters = letters_key(&word->letters);
+    const struct lexeme *lexeme = lexicon_find(letters);
+    bool is_irregular = lexeme->regular.length && strncmp(word->end, "'t", 2) != 0; /* won't */
+    struct letters stems[LANGUAGES];
+    if (!find_stem(splitting, ENGLISH, is_irregular ? lexeme->regular : letters, &stems[ENGLISH]))
+        return false;
+    if (!stems[ENGLISH].length)
+        return true;
+
+    struct term term;
+    term.stem_count = 0;
+    term.spelling = (uint8_t)((key_fingerprint(letters) >> 24 & ~SPELLING_CAPITALS) | word->capitals);
+    term.role = role_of(splitting, word, lexeme);
+    term.stop_bit = lexeme->stop_in & LANGUAGE_BIT(ENGLISH) ? (uint64_t)1 << lexeme->stop_number % 64 : 0;
+    add_stem(&term, letters_key(&stems[ENGLISH]));
+
+    bool is_guess = splitting->split == SPLIT_NOTE && !splitting->evidence && word->is_ascii;
+    for (language_set left = lexeme->stop_in ? 0 : foreign_languages_of(splitting, word); left; left &= left - 1) {
+        int language = __builtin_ctz(left);
+        if (!find_stem(splitting, language, letters, &stems[language]))
+            return false;
+        if (stems[language].length - strlen("~") >= (is_guess ? GUESSED_STEM_BYTES_MIN : 2))
+            add_stem(&term, letters_key(&stems[language]));
+    }
+    return splitting->take(&term, splitting->context);
+}
+
+static bool take_unspaced(const struct splitting *splitting, const struct word *run)
+{
+    struct term term = { .stem_count = 1 };
+    for (const char *at = run->begin, *next; at < run->end; at = next) {
+        term.stems[0] = (struct key){ at, utf8_announced_bytes(*at) };
+        next = at + term.stems[0].length;
+        bool is_alone = at == run->begin && next == run->end;
+        if ((is_alone || splitting->split == SPLIT_NOTE) && !splitting->take(&term, splitting->context))
+            return false;
+        term.stems[0].length += utf8_announced_bytes(*next);
+        if (next < run->end && !splitting->take(&term, splitting->context))
+            return false;
+    }
+    return true;
+}
+
+bool splitter_split(struct splitter *splitter, const char *text, enum split split, term_taker *take, void *context)
+{
+    AUTO_BUFFER struct buffer copy = { 0 };
+    if (!(text = fold_forms(text, &copy)))
+        return false;
+    struct splitting splitting = { .split = split, .take = take, .context = context };
+    if (split != SPLIT_NAME)
+        guess_languages(&splitting, text);
+    /* A query would hold the lock for as long as it is scored. */
+    if (split != SPLIT_QUERY && pthread_mutex_trylock(&splitter->lock) == 0)
+        splitting.cache = splitter->cache;
+    bool ok = true;
+    for (struct word word = { .end = text }; ok && word_next(&word);)
+        ok = word.is_unspaced ? take_unspaced(&splitting, &word) : take_word(&splitting, &word);
+    if (splitting.cache)
+        pthread_mutex_unlock(&splitter->lock);
+    for (size_t language = 0; language < LANGUAGES; language++)
+        if (splitting.stemmers[language])
+            sb_stemmer_delete(splitting.stemmers[language]);
+    return ok;
+}

@@ -1,0 +1,52 @@
+/*
+ * terms.h - splits a text into the terms by which it is found
+ *
+ * Each word has one stem that does not depend on the text around it: folded, and without its English ending. So a word
+ * always finds itself. Where the text may be in other languages, the word has their stems too. In scripts that put no
+ * spaces between words, each character is a term, and so is each pair of characters.
+ */
+#ifndef SERVER_WORDS_TERMS_H
+#define SERVER_WORDS_TERMS_H
+
+#include "common/service/support/problem.h"
+#include "server/words/languages.h"
+#include "server/words/scanner.h"
+
+/* Many threads may use it at once. */
+struct splitter;
+
+int splitter_open(struct splitter **splitter, struct problem *problem);
+void splitter_close(struct splitter *splitter);
+
+enum split {
+    SPLIT_NOTE,
+    SPLIT_QUERY, /* no single characters where there are pairs; more languages are tried */
+    SPLIT_NAME,  /* as a query, but with one stem for each word */
+};
+
+/* How a word was typed, in a byte: its `enum capitals`, and above them a fingerprint of its accents and ending. */
+#define SPELLING_CAPITALS 3u
+
+enum role {
+    ROLE_KEYWORD,
+    ROLE_SHORT_NAME, /* its capitals may tell it from another word: Go, Will, US */
+    ROLE_STOP_NAME,  /* only they tell it from a stop word: IT, vitamin A */
+    ROLE_STOP_WORD,  /* of English */
+    ROLE_FOREIGN_STOP_WORD,
+};
+
+struct term {
+    struct key stems[LANGUAGES]; /* all different; but for the first they begin with "~" */
+    size_t stem_count;
+    uint8_t spelling;
+    enum role role;
+    uint64_t stop_bit; /* stands for an English stop word, or for two; 0 for other words */
+};
+
+/* Borrows the term. False ends the splitting. */
+typedef bool term_taker(const struct term *term, void *context);
+
+/* Gives the terms of valid UTF-8 in their order. False if `take` says so, or memory runs out. */
+bool splitter_split(struct splitter *splitter, const char *text, enum split split, term_taker *take, void *context);
+
+#endif
