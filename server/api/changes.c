@@ -20,6 +20,7 @@ struct poll {
     size_t limit;
     int64_t wait_s;
     bool with_embeddings;
+    enum wire_lists lists;
 
     struct buffer *answer;
     size_t count;
@@ -43,6 +44,7 @@ static int read_poll(struct request *request, struct poll *poll)
     poll->space = request->right == RIGHT_REPLICATE && !request->is_space_parameter ? NULL : request->space;
     const char *embeddings = request_header(request, WIRE_EMBEDDINGS_HEADER);
     poll->with_embeddings = embeddings && !strcmp(embeddings, "true");
+    poll->lists = request->right == RIGHT_REPLICATE ? WIRE_LISTS_BESIDE : WIRE_LISTS_WITHIN;
     poll->answer = &request->answer;
     return 0;
 }
@@ -52,7 +54,7 @@ static int add_change(const struct change *change, void *context, struct problem
     struct poll *poll = context;
     if (poll->count++)
         buffer_add(poll->answer, ",");
-    wire_write_change(poll->answer, change);
+    wire_write_change(poll->answer, change, poll->lists);
     return poll->answer->failed ? problem_no_memory(problem) : 0;
 }
 

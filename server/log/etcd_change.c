@@ -1,4 +1,10 @@
-/* etcd_change.c - changes notes by a transaction of etcd, see etcd.h */
+/*
+ * etcd_change.c - changes notes by a transaction of etcd, see etcd.h
+ *
+ * A note's value has the time of its first writing, which comes from the note that it replaces. So each write is made
+ * on the condition that this is the one which the store has. If the store was behind, etcd's refusal has the right
+ * one, and the write is sent again.
+ */
 #include <inttypes.h>
 
 #include "common/base/clock.h"
@@ -19,14 +25,23 @@ _Static_assert(2 + CHANGES_MAX + (CHANGES_MAX + NESTED_DELETIONS - 1) / NESTED_D
 #define QUOTA_PERCENT 80
 #define EMBEDDINGS_QUOTA_PERCENT 70 /* they must not take the last room of the notes */
 #define MEASURE_INTERVAL_MS 1000
+#define ATTEMPTS_MAX 20 /* from the third on, another client has created or deleted one of the notes since the last */
 
 /* ---- The request ---- */
+
+/* The note that a write is taken to replace. All zero: there is none. */
+struct predecessor {
+    int64_t revision, created_us;
+    int64_t create_revision; /* of its key, if etcd has told it */
+};
 
 struct transaction {
     struct buffer conditions, operations, questions; /* each item with a comma before it */
     size_t bytes;                                    /* of keys and values */
     bool has_notes;                                  /* it does not only delete */
     struct etcd_receipt receipt;                     /* its key is empty if there is none */
+    struct predecessor predecessors[CHANGES_MAX];
+    bool is_outdated; /* it was refused only for its predecessors, which are corrected now */
 };
 
 static void transaction_clear(struct transaction *transaction)
@@ -36,9 +51,9 @@ static void transaction_clear(struct transaction *transaction)
     buffer_clear(&transaction->questions);
 }
 
-static bool has_condition(const struct change *change)
+static bool writes_note(const struct change *change)
 {
-    return !change->is_embedding && (change->expected != EXPECT_ANYTHING || change->is_deletion);
+    return !change->is_embedding && !change->is_deletion;
 }
 
 /* Returns the length of the key. */
@@ -51,17 +66,37 @@ static size_t add_key(struct buffer *buffer, const char *prefix, const struct no
     return key.length;
 }
 
-static void add_condition(struct transaction *transaction, const struct change *change)
+static void begin_comparison(struct buffer *conditions, const char *result, int64_t revision)
 {
-    /* A key that is not there has the revision 0. Nothing passes as absent and is there to be deleted. */
-    bool is_exact = change->expected > 0 || (change->expected == EXPECT_ABSENT && !change->is_deletion);
-    const char *result = is_exact ? "EQUAL" : change->expected == EXPECT_ABSENT ? "LESS" : "GREATER";
-    buffer_printf(&transaction->conditions, ",{\"target\":\"MOD\",\"result\":\"%s\",\"mod_revision\":\"%" PRId64 "\",",
-                  result, is_exact ? change->expected : 0);
+    buffer_printf(conditions, ",{\"target\":\"MOD\",\"result\":\"%s\",\"mod_revision\":\"%" PRId64 "\",", result,
+                  revision);
+}
+
+/* A key that is not there has the revision 0, and none has less. */
+static void begin_condition(struct buffer *conditions, const struct change *change, const struct predecessor *known)
+{
+    if (change->is_deletion && change->expected > 0)
+        begin_comparison(conditions, "EQUAL", change->expected);
+    else if (change->is_deletion)
+        begin_comparison(conditions, change->expected == EXPECT_ABSENT ? "LESS" : "GREATER", 0);
+    else if (store_check_expectation(change, known->revision,
+                                     &(struct problem){ 0 })) /* the refusal tells who is right */
+        begin_comparison(conditions, "LESS", 0);
+    else if (change->expected > 0 || !known->create_revision)
+        begin_comparison(conditions, "EQUAL", known->revision);
+    else /* this holds however often others replace the note */
+        buffer_printf(conditions, ",{\"target\":\"CREATE\",\"result\":\"EQUAL\",\"create_revision\":\"%" PRId64 "\",",
+                      known->create_revision);
+}
+
+static void add_condition(struct transaction *transaction, const struct change *change, const struct predecessor *known)
+{
+    begin_condition(&transaction->conditions, change, known);
     transaction->bytes += add_key(&transaction->conditions, ETCD_NOTES, &change->note);
     buffer_add(&transaction->conditions, "}");
 
-    buffer_add(&transaction->questions, ",{\"request_range\":{\"keys_only\":true,");
+    buffer_printf(&transaction->questions, ",{\"request_range\":{\"keys_only\":%s,",
+                  change->is_deletion ? "true" : "false");
     transaction->bytes += add_key(&transaction->questions, ETCD_NOTES, &change->note);
     buffer_add(&transaction->questions, "}}");
 }
@@ -82,7 +117,7 @@ static void add_operation(struct transaction *transaction, const struct change *
     buffer_add(operations, change->is_deletion ? ",{\"request_delete_range\":{" : ",{\"request_put\":{");
     transaction->bytes += add_key(operations, ETCD_NOTES, &change->note);
     if (!change->is_deletion) {
-        buffer_add(operations, has_condition(change) ? "," : ",\"prev_kv\":true,");
+        buffer_add(operations, ",");
         add_value(transaction, change);
     }
     buffer_add(operations, "}}");
@@ -122,12 +157,19 @@ static void add_deletions_of_embeddings(struct transaction *transaction, const s
     }
 }
 
+/* In place of those of an earlier attempt. */
 static void add_changes(struct transaction *transaction, struct change *changes, size_t count)
 {
+    int64_t now_us = instant_now_us();
+    transaction_clear(transaction);
+    transaction->bytes = 0;
     for (size_t i = 0; i < count; i++) {
+        const struct predecessor *known = &transaction->predecessors[i];
         changes[i].note.position = (uint32_t)i;
-        if (has_condition(&changes[i]))
-            add_condition(transaction, &changes[i]);
+        if (writes_note(&changes[i]))
+            store_stamp(&changes[i], known->revision, known->created_us, now_us);
+        if (!changes[i].is_embedding)
+            add_condition(transaction, &changes[i], known);
         if (changes[i].is_embedding)
             add_embedding(transaction, &changes[i]);
         else
@@ -138,14 +180,10 @@ static void add_changes(struct transaction *transaction, struct change *changes,
 }
 
 /* It is not counted among the bytes: the room that is left for each operation has enough to spare. */
-static int add_receipt(struct etcd *etcd, struct transaction *transaction, struct problem *problem)
+static void add_receipt(struct transaction *transaction)
 {
-    struct etcd_receipt *receipt = &transaction->receipt;
-    if (etcd_new_receipt(etcd, receipt, problem))
-        return problem->status;
-    buffer_printf(&transaction->conditions,
-                  ",{\"target\":\"MOD\",\"result\":\"LESS\",\"mod_revision\":\"%" PRId64 "\",",
-                  receipt->after_revision + 1);
+    const struct etcd_receipt *receipt = &transaction->receipt;
+    begin_comparison(&transaction->conditions, "LESS", receipt->after_revision + 1);
     etcd_add_text(&transaction->conditions, "key", receipt->key);
     buffer_add(&transaction->conditions, "}");
 
@@ -158,7 +196,6 @@ static int add_receipt(struct etcd *etcd, struct transaction *transaction, struc
     buffer_add(&transaction->operations, ",");
     etcd_add_text(&transaction->operations, "value", receipt->value);
     buffer_add(&transaction->operations, "}}");
-    return 0;
 }
 
 static void write_request(const struct transaction *transaction, struct buffer *body)
@@ -185,13 +222,32 @@ static int check_range(const struct change *change, json_object *range, struct p
     return store_check_expectation(change, revision_in(range), problem);
 }
 
-static int explain_refusal(const struct change *changes, size_t count, json_object *responses, struct problem *problem)
+/* A damaged value tells no time. */
+static int read_predecessor(json_object *range, struct predecessor *predecessor, struct problem *problem)
 {
-    for (size_t i = 0, asked = 0; i < count; i++)
-        if (has_condition(&changes[i]) &&
-            check_range(&changes[i], json_get_object(json_at(responses, asked++), "response_range"), problem))
+    json_object *pair = json_at(json_get_array(range, "kvs"), 0);
+    AUTO_ARENA struct arena arena = { 0 };
+    struct change change = { 0 };
+    size_t bytes;
+    const char *value = etcd_get_bytes(pair, "value", &arena, &bytes);
+    if (!value || wire_read_value(value, bytes, &arena, &change, &(struct problem){ 0 }) >= 500)
+        return problem_no_memory(problem);
+    *predecessor =
+        (struct predecessor){ revision_in(range), change.note.created_us, etcd_get_number(pair, "create_revision") };
+    return 0;
+}
+
+static int explain_refusal(struct transaction *transaction, const struct change *changes, size_t count,
+                           json_object *responses, struct problem *problem)
+{
+    for (size_t i = 0; i < count && !changes[i].is_embedding; i++) {
+        json_object *range = json_get_object(json_at(responses, i), "response_range");
+        if (check_range(&changes[i], range, problem) ||
+            (writes_note(&changes[i]) && read_predecessor(range, &transaction->predecessors[i], problem)))
             return problem->status;
-    return problem_set(problem, 503, "unavailable", "etcd has refused the change, though its conditions hold");
+    }
+    transaction->is_outdated = true;
+    return problem_set(problem, 503, "unavailable", "other clients keep creating and deleting these notes; try again");
 }
 
 /* Only etcd's lost answer knew which notes were there before. */
@@ -210,12 +266,13 @@ static int recall_existence(struct etcd *etcd, struct etcd_receipt *receipt, str
 }
 
 /* The receipt's key is the last of the questions. If it has changed, an earlier attempt may have been made. */
-static int take_refusal(struct etcd *etcd, struct etcd_receipt *receipt, json_object *responses, struct change *changes,
-                        size_t count, int64_t *revision, struct problem *problem)
+static int take_refusal(struct etcd *etcd, struct transaction *transaction, json_object *responses,
+                        struct change *changes, size_t count, int64_t *revision, struct problem *problem)
 {
+    struct etcd_receipt *receipt = &transaction->receipt;
     json_object *last = json_get_object(json_at(responses, json_count(responses) - 1), "response_range");
-    if (!receipt || revision_in(last) <= receipt->after_revision)
-        return explain_refusal(changes, count, responses, problem);
+    if (!*receipt->key || revision_in(last) <= receipt->after_revision)
+        return explain_refusal(transaction, changes, count, responses, problem);
     int status = etcd_find_receipt(etcd, receipt, revision_in(last), revision, problem);
     for (size_t i = 0; !status && i < count; i++)
         status = recall_existence(etcd, receipt, &changes[i], *revision, problem);
@@ -234,12 +291,9 @@ static int commit(struct etcd *etcd, struct transaction *transaction, struct cha
         return problem->status;
     json_object *responses = json_get_array(reply, "responses");
     if (!json_get_bool(reply, "succeeded", false))
-        return take_refusal(etcd, receipt, responses, changes, count, revision, problem);
-    for (size_t i = 0; i < count; i++) {
-        json_object *put = json_get_object(json_at(responses, i + 1), "response_put");
-        changes[i].existed =
-            has_condition(&changes[i]) ? changes[i].expected != EXPECT_ABSENT : json_get_object(put, "prev_kv") != NULL;
-    }
+        return take_refusal(etcd, transaction, responses, changes, count, revision, problem);
+    for (size_t i = 0; i < count; i++)
+        changes[i].existed = changes[i].is_deletion || transaction->predecessors[i].revision;
     *revision = etcd_get_number(json_get_object(reply, "header"), "revision");
     etcd->used_bytes += (int64_t)transaction->bytes;
     return 0;
@@ -323,21 +377,55 @@ static int await_follower(struct etcd *etcd, size_t count, struct problem *probl
     return follower_await(&etcd->follower, &goal, clock_monotonic_ms() + ETCD_WRITE_TIMEOUT_MS, problem);
 }
 
+static int take_predecessor(const struct note *note, void *context, struct problem *problem)
+{
+    *(struct predecessor *)context = (struct predecessor){ .revision = note->revision, .created_us = note->created_us };
+    return 0;
+}
+
+/* A read that fails only costs another attempt. */
+static void guess_predecessors(struct store *store, struct transaction *transaction, const struct change *changes,
+                               size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (writes_note(&changes[i]))
+            store_get(store, changes[i].note.space, changes[i].note.id, take_predecessor, &transaction->predecessors[i],
+                      &(struct problem){ 0 });
+}
+
+/* All attempts have one receipt, so at most one is made, even if an earlier one is still on its way. */
+static int attempt(struct etcd *etcd, struct transaction *transaction, struct change *changes, size_t count,
+                   int64_t *revision, struct problem *problem)
+{
+    for (int attempts = 1;; attempts++) {
+        if (*transaction->receipt.key)
+            add_receipt(transaction);
+        transaction->is_outdated = false;
+        int status = commit(etcd, transaction, changes, count, revision, problem);
+        if (!transaction->is_outdated)
+            return status;
+        if (attempts == ATTEMPTS_MAX)
+            return transaction->receipt.is_in_doubt ? 504 : status;
+        add_changes(transaction, changes, count);
+    }
+}
+
 int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem)
 {
     struct etcd *etcd = (struct etcd *)log;
     __attribute__((cleanup(transaction_clear))) struct transaction transaction = { 0 };
+    if (await_follower(etcd, count, problem) || follower_check_attached(&etcd->follower, problem))
+        return problem->status;
+    guess_predecessors(log->store, &transaction, changes, count);
     add_changes(&transaction, changes, count);
     if (transaction.bytes > TRANSACTION_BYTES_MAX)
         return problem_set(problem, 413, "too_large",
                            "these %zu notes take %zu KiB in etcd, which writes %zu KiB at once; send fewer at a time",
                            count, transaction.bytes >> 10, TRANSACTION_BYTES_MAX >> 10);
-    if (await_follower(etcd, count, problem) || follower_check_attached(&etcd->follower, problem) ||
-        (transaction.has_notes && etcd_check_quota(etcd, false, problem)))
+    if ((transaction.has_notes && etcd_check_quota(etcd, false, problem)) ||
+        (log->hold_ms && count && !changes->is_embedding && etcd_new_receipt(etcd, &transaction.receipt, problem)))
         return problem->status;
-    if (log->hold_ms && count && !changes->is_embedding && add_receipt(etcd, &transaction, problem))
-        return problem->status;
-    int status = commit(etcd, &transaction, changes, count, revision, problem);
+    int status = attempt(etcd, &transaction, changes, count, revision, problem);
     if (status == 507 && count == 1 && changes->is_deletion)
         status = delete_when_full(etcd, changes, revision, problem);
     if (status == 504)

@@ -352,7 +352,7 @@ static int load_or_watch(struct etcd *etcd, struct problem *problem)
     struct follower *follower = &etcd->follower;
     struct etcd_present present;
     int status = etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &present, problem);
-    if (status)
+    if (status || (status = follower_check_copy(follower, problem)))
         return status;
     if (*follower_reached(follower).history)
         return watch_keys(etcd, &present, problem);

@@ -158,6 +158,14 @@ void follower_advance(struct follower *follower, const struct checkpoint *reache
     pthread_mutex_unlock(&follower->mutex);
 }
 
+int follower_check_copy(struct follower *follower, struct problem *problem)
+{
+    if (!*follower_reached(follower).history || !store_lacks_supplements(follower->log.store))
+        return 0;
+    return problem_set(problem, 410, LOG_FORGOTTEN,
+                       "an earlier release has copied them without their times of writing");
+}
+
 int follower_begin_load(struct follower *follower, struct problem *problem)
 {
     follower->mark = store_mark(follower->log.store);

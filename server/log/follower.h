@@ -56,6 +56,9 @@ bool follower_hold(struct log *log, int64_t began_ms);
 
 struct checkpoint follower_reached(struct follower *follower);
 void follower_advance(struct follower *follower, const struct checkpoint *reached);
+/* Once the log is known to be the store's own: the 410 that has all notes loaded again, if an earlier release has
+ * copied some of them. */
+int follower_check_copy(struct follower *follower, struct problem *problem);
 /* A load, in which each page is applied with the store's own checkpoint. */
 int follower_begin_load(struct follower *follower, struct problem *problem);
 int follower_end_load(struct follower *follower, const struct checkpoint *reached, struct problem *problem);

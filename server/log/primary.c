@@ -130,8 +130,8 @@ static int follow(struct follower *follower, struct problem *problem)
         primary->cursor = begins_load ? (struct checkpoint){ 0 } : store_checkpoint(follower->log.store);
     struct page page = { 0 };
     int status = fetch_page(primary, &page, problem);
-    if (!status && begins_load)
-        status = begin_load(follower, &page, problem);
+    if (!status)
+        status = begins_load ? begin_load(follower, &page, problem) : follower_check_copy(follower, problem);
     if (!status)
         status = apply_page(primary, &page, problem);
     batch_clear(&page.batch);
@@ -168,6 +168,10 @@ static int pass_on(struct follower *follower, struct change *changes, size_t cou
                                    .deadline_ms = clock_monotonic_ms() + WRITE_TIMEOUT_MS,
                                    .reply_bytes_max = ANSWER_BYTES_MAX };
     int status = call_primary(follower, &call, problem);
+    if (status == 400 && strstr(problem->where, "memory.tags.")) /* this server has found them valid */
+        return problem_invalid(problem, "tags",
+                               "the primary is of an earlier release, in which a tag has one value; give one, or try "
+                               "again when it is updated");
     if (!status)
         status = take_receipt(&call.reply, changes, count, written, problem);
     return status == 504 ? log_outcome_is_unknown(problem) : status;

@@ -1,4 +1,8 @@
-/* wire.c - changes as JSON, see wire.h. Readers pass over members that they don't know: a later release may add some.
+/*
+ * wire.c - changes as JSON, see wire.h
+ *
+ * Readers pass over the members of a change that they don't know, but not over those of its "memory". So what earlier
+ * releases can't read there stands beside it: the times of writing, and the tags if one is a list.
  */
 #include "server/log/wire.h"
 
@@ -26,13 +30,21 @@ bool wire_is_history(const char *name)
 
 /* ---- Writing ---- */
 
-static void write_memory(struct buffer *buffer, const struct note *note)
+static void write_memory(struct buffer *buffer, const struct note *note, enum wire_lists lists)
 {
-    struct note without_id = *note;
-    without_id.id = NULL;
+    struct tag firsts[NOTE_TAG_NAMES_MAX];
+    bool has_tags_beside = lists == WIRE_LISTS_BESIDE && note_has_lists(note);
+    struct note memory = has_tags_beside ? note_without_lists(note, firsts) : *note;
+    memory.id = NULL;
+    memory.created_us = memory.updated_us = 0;
     buffer_add(buffer, "\"memory\":{");
-    note_write_members(buffer, &without_id, VECTOR_AS_BASE64);
+    note_write_members(buffer, &memory, VECTOR_AS_BASE64);
     buffer_add(buffer, "}");
+    note_write_times(buffer, note);
+    if (has_tags_beside) {
+        buffer_add(buffer, ",\"tags\":");
+        tags_write(buffer, note->tags, note->tag_count);
+    }
 }
 
 static void write_embedding(struct buffer *buffer, const struct change *change)
@@ -46,46 +58,50 @@ static void write_embedding(struct buffer *buffer, const struct change *change)
     buffer_add(buffer, "}");
 }
 
-static void write_content(struct buffer *buffer, const struct change *change)
+static void write_content(struct buffer *buffer, const struct change *change, enum wire_lists lists)
 {
     if (change->is_deletion)
         buffer_add(buffer, "\"deleted\":true");
     else if (change->is_embedding)
         write_embedding(buffer, change);
     else
-        write_memory(buffer, &change->note);
+        write_memory(buffer, &change->note, lists);
 }
 
-static void write_members(struct buffer *buffer, const struct change *change)
+static void write_members(struct buffer *buffer, const struct change *change, enum wire_lists lists)
 {
     buffer_add(buffer, "\"space\":");
     buffer_add_string(buffer, change->note.space);
     buffer_add(buffer, ",\"id\":");
     buffer_add_string(buffer, change->note.id);
     buffer_add(buffer, ",");
-    write_content(buffer, change);
+    write_content(buffer, change, lists);
 }
 
 void wire_write_value(struct buffer *buffer, const struct change *change)
 {
     buffer_printf(buffer, "{\"position\":%" PRIu32 ",", change->note.position);
-    write_content(buffer, change);
+    write_content(buffer, change, WIRE_LISTS_BESIDE);
     buffer_add(buffer, "}");
 }
 
-void wire_write_change(struct buffer *buffer, const struct change *change)
+void wire_write_change(struct buffer *buffer, const struct change *change, enum wire_lists lists)
 {
     buffer_printf(buffer, "{\"revision\":%" PRId64 ",\"position\":%" PRIu32 ",", change->note.revision,
                   change->note.position);
-    write_members(buffer, change);
+    write_members(buffer, change, lists);
     buffer_add(buffer, "}");
 }
 
+/* A primary that knows no lists has to refuse them, and not to lose their values. */
 void wire_write_transaction(struct buffer *buffer, const struct change *changes, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        buffer_printf(buffer, "{\"expected\":%" PRId64 ",", changes[i].expected);
-        write_members(buffer, &changes[i]);
+        struct change change = changes[i];
+        if (!change.keeps_times)
+            change.note.created_us = change.note.updated_us = 0;
+        buffer_printf(buffer, "{\"expected\":%" PRId64 ",", change.expected);
+        write_members(buffer, &change, WIRE_LISTS_WITHIN);
         buffer_add(buffer, "}\n");
     }
 }
@@ -133,7 +149,9 @@ static int read_embedding(struct json_reader *reader, struct arena *arena, struc
 /* The members of a change, in whichever of its forms. */
 struct record {
     const char *space, *id;
-    int64_t revision, position;
+    int64_t revision, position, created_us, updated_us;
+    const struct tag *tags;
+    size_t tag_count;
     struct change change, embedding;
 };
 
@@ -154,10 +172,28 @@ static int read_record_member(struct json_reader *reader, struct json_span name,
         return read_boolean(reader, &record->change.is_deletion, problem);
     if (json_span_is(name, "memory"))
         return note_read(reader, arena, &record->change.note, problem);
+    if (json_span_is(name, "created"))
+        return member_read_writing_time(reader, arena, &record->created_us, problem);
+    if (json_span_is(name, "updated"))
+        return member_read_writing_time(reader, arena, &record->updated_us, problem);
+    if (json_span_is(name, "tags"))
+        return member_read_tags(reader, arena, &record->tags, &record->tag_count, problem);
     if (json_span_is(name, "embedding"))
         return read_embedding(reader, arena, &record->embedding, problem);
     json_reader_skip(reader, NULL);
     return 0;
+}
+
+static int complete_memory(const struct record *record, struct change *change, struct problem *problem)
+{
+    change->note.created_us = record->created_us;
+    change->note.updated_us = record->updated_us;
+    change->keeps_times = record->created_us || record->updated_us;
+    if (!record->tag_count)
+        return 0;
+    change->note.tags = record->tags;
+    change->note.tag_count = record->tag_count;
+    return note_check_size(&change->note, problem);
 }
 
 static int read_record(struct json_reader *reader, struct arena *arena, struct change *change, struct problem *problem)
@@ -175,7 +211,7 @@ static int read_record(struct json_reader *reader, struct arena *arena, struct c
     change->note.id = record.id;
     change->note.revision = record.revision;
     change->note.position = (uint32_t)record.position;
-    return 0;
+    return change->note.text ? complete_memory(&record, change, problem) : 0;
 }
 
 static int read_change(struct json_reader *reader, struct batch *batch, struct problem *problem)

@@ -32,8 +32,13 @@ struct page {
     bool has_more;
 };
 
+enum wire_lists {
+    WIRE_LISTS_WITHIN, /* the tags of "memory" are whole */
+    WIRE_LISTS_BESIDE, /* for replicas, which may be of an earlier release: it has the first value of each */
+};
+
 /* One item of a page's `changes`. */
-void wire_write_change(struct buffer *buffer, const struct change *change);
+void wire_write_change(struct buffer *buffer, const struct change *change, enum wire_lists lists);
 int wire_read_page(const char *json, size_t length, struct page *page, struct problem *problem);
 
 /* The body of POST /v1/changes: 1 to CHANGES_MAX lines, each for another note, and none an embedding. */

@@ -62,6 +62,31 @@ static int check_expectation(struct database *database, const struct change *cha
     return store_check_expectation(change, revision, problem);
 }
 
+void store_stamp(struct change *change, bool replaces, int64_t created_us, int64_t now_us)
+{
+    struct note *note = &change->note;
+    change->keeps_times &= note->created_us || note->updated_us;
+    if (!change->keeps_times) {
+        note->created_us = replaces ? created_us : now_us;
+        note->updated_us = now_us > note->created_us ? now_us : note->created_us; /* clocks differ, and go back */
+    } else if (!note->updated_us) {
+        note->updated_us = note->created_us;
+    }
+}
+
+static void stamp(struct database *database, struct change *change, int64_t now_us)
+{
+    if (change->is_deletion || change->is_embedding)
+        return;
+    sqlite3_stmt *row = database_query(database,
+                                       "SELECT created FROM note LEFT JOIN supplement USING (number)"
+                                       " WHERE note.space = (SELECT number FROM space WHERE name = ?) AND id = ?",
+                                       "tt", change->note.space, change->note.id);
+    bool replaces = database_step(database, row);
+    store_stamp(change, replaces, replaces ? sqlite3_column_int64(row, 0) : 0, now_us);
+    sqlite3_reset(row);
+}
+
 static int run_change(struct transaction *transaction, const struct job *job)
 {
     struct change *changes = job->changes;
@@ -71,8 +96,9 @@ static int run_change(struct transaction *transaction, const struct job *job)
     if (!transaction->has_own_history)
         history_begin(transaction->database, &transaction->state);
     transaction->has_own_history = true;
-    int64_t revision = ++transaction->state.checkpoint.revision;
+    int64_t revision = ++transaction->state.checkpoint.revision, now_us = instant_now_us();
     for (size_t i = 0; i < job->count; i++) {
+        stamp(transaction->database, &changes[i], now_us);
         changes[i].note.revision = revision;
         changes[i].note.position = (uint32_t)i;
     }
@@ -166,6 +192,7 @@ int store_reset(struct store *store, struct problem *problem)
     if (check_role(store, STORE_REPLICA, problem) || writer_submit(store, &job))
         return problem->status;
     store_set_forked(store, false);
+    store->lacks_supplements = false;
     return 0;
 }
 
@@ -231,5 +258,7 @@ int store_end_reload(struct store *store, int64_t mark, const struct checkpoint 
                                                      .count = STALE_NOTES_AT_ONCE,
                                                      .stands_alone = true,
                                                      .problem = problem });
+    if (!status)
+        store->lacks_supplements = false;
     return status;
 }

@@ -231,9 +231,10 @@ static void check_pages(struct database *database)
     sqlite3_reset(row);
 }
 
-static void check_content(struct database *database, struct state *state, bool is_outdated)
+static void check_content(struct database *database, struct state *state)
 {
     check_pages(database);
+    bool is_outdated = schema_is_outdated(database);
     if (is_outdated) {
         database_script(database, "PRAGMA synchronous = FULL; BEGIN IMMEDIATE");
         schema_upgrade(database);
@@ -279,7 +280,7 @@ static int try_database(const struct files *files, enum store_role role, struct 
     bool is_outdated = database_run(database, "PRAGMA user_version", "") < STORE_FORMAT;
     if (is_outdated && role == STORE_REPLICA) /* it has passed over the embeddings in its log */
         return problem_set(problem, 500, "store_outdated", "%s has an earlier format", path);
-    check_content(database, state, is_outdated);
+    check_content(database, state);
     configure(database, role);
     if (database->failure)
         return files_database_problem(database, "open", path, problem);

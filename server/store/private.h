@@ -28,6 +28,7 @@ struct store {
     struct files files;
     struct writer writer;
     _Atomic bool refuses_reads_while_loading, is_forked;
+    _Atomic bool lacks_supplements;
 
     pthread_mutex_t lock;     /* for all below */
     struct state state;       /* as of the last commit that the observer has been told of; only the writer changes it */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "server/notes/members.h"
 #include "server/store/embeddings.h"
 #include "server/store/grid.h"
 
@@ -108,6 +109,23 @@ static void read_tags(struct database *database, sqlite3_stmt *row, int column, 
     }
 }
 
+static void read_tags_with_lists(struct database *database, const char *json, struct arena *arena, struct note *note)
+{
+    struct json_reader reader = json_reader_of(json, strlen(json));
+    struct problem problem;
+    int status = json_reader_finish(&reader, member_read_tags(&reader, arena, &note->tags, &note->tag_count, &problem),
+                                    &problem);
+    if (status)
+        database_fail(database, status >= 500 ? SQLITE_NOMEM : SQLITE_CORRUPT);
+}
+
+struct zones rows_zones(const char *time)
+{
+    struct period period;
+    struct problem ignored;
+    return time && !period_parse(time, &period, &ignored) ? period.zones : (struct zones){ 0 };
+}
+
 void rows_read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note)
 {
     sqlite3_stmt *row = database_query(database, "SELECT floats FROM vector WHERE number = ?", "i", number);
@@ -124,8 +142,9 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
 {
     sqlite3_stmt *row =
         database_query(database,
-                       "SELECT name, id, text, model, place, time, begins, ends, revision, position, tags"
-                       " FROM note JOIN space ON space.number = note.space WHERE note.number = ?",
+                       "SELECT name, id, text, model, place, time, begins, ends, revision, position, note.tags,"
+                       " supplement.tags, created, updated FROM note JOIN space ON space.number = note.space"
+                       " LEFT JOIN supplement ON supplement.number = note.number WHERE note.number = ?",
                        "i", number);
     if (!database_step(database, row))
         return false;
@@ -139,8 +158,15 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
         .period = { .begins_us = sqlite3_column_int64(row, 6), .ends_us = sqlite3_column_int64(row, 7) },
         .revision = sqlite3_column_int64(row, 8),
         .position = (uint32_t)sqlite3_column_int64(row, 9),
+        .created_us = sqlite3_column_int64(row, 12),
+        .updated_us = sqlite3_column_int64(row, 13),
     };
-    read_tags(database, row, 10, arena, note);
+    note->period.zones = rows_zones(note->time);
+    const char *with_lists = database_text(database, row, 11);
+    if (with_lists)
+        read_tags_with_lists(database, with_lists, arena, note);
+    else
+        read_tags(database, row, 10, arena, note);
     sqlite3_reset(row);
     if (!note->space || !note->id || !note->text || !note->model)
         database_fail(database, SQLITE_CORRUPT);
@@ -198,12 +224,28 @@ static void add_tags(struct database *database, int64_t space, int64_t number, c
                      struct buffer *packed)
 {
     for (const struct tag *tag = note->tags; tag != note->tags + note->tag_count; tag++) {
+        if (tag != note->tags && !strcmp(tag->name, tag[-1].name)) {
+            database_run(database, "INSERT INTO further_tag VALUES(?, ?, ?, ?)", "itti", space, tag->name, tag->value,
+                         number);
+            continue;
+        }
         buffer_add_bytes(packed, tag->name, strlen(tag->name) + 1);
         buffer_add_bytes(packed, tag->value, strlen(tag->value) + 1);
         database_run(database, "INSERT INTO tag VALUES(?, ?, ?, ?)", "itti", space, tag->name, tag->value, number);
     }
     if (packed->failed)
         database_fail(database, SQLITE_NOMEM);
+}
+
+static void add_supplement(struct database *database, int64_t space, int64_t number, const struct note *note)
+{
+    AUTO_BUFFER struct buffer tags = { 0 };
+    if (note_has_lists(note))
+        tags_write(&tags, note->tags, note->tag_count);
+    if (tags.failed)
+        database_fail(database, SQLITE_NOMEM);
+    database_run(database, "INSERT INTO supplement VALUES(?, ?, ?, ?, ?)", "iiiit", number, space, note->created_us,
+                 note->updated_us, tags.data);
 }
 
 static void add_note(struct database *database, int64_t space, int64_t number, const struct note *note)
@@ -222,6 +264,7 @@ static void add_note(struct database *database, int64_t space, int64_t number, c
                      (int64_t)period_level(&period), period.begins_us, number, period.ends_us);
     if (note->vector)
         rows_add_vector(database, number, note);
+    add_supplement(database, space, number, note);
     database_run(database, "INSERT INTO note VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "iitiittiiiibtt",
                  number, space, note->id, note->revision, (int64_t)note->position, note->model ? note->model : "",
                  note->time, period.begins_us, period.ends_us, cells[0], cells[1], tags.data, tags.length, note->place,
@@ -243,7 +286,7 @@ static void remove_note(struct database *database, struct state *state, int64_t 
     struct note note;
     if (!rows_read_indexed_note(database, number, false, &arena, &note))
         return;
-    for (size_t i = 0; i < note.tag_count; i++)
+    for (size_t i = 0; i < note.tag_count; i += tags_run(note.tags + i, note.tag_count - i))
         database_run(database, "DELETE FROM tag WHERE space = ? AND name = ? AND value = ? AND number = ?", "itti",
                      space, note.tags[i].name, note.tags[i].value, number);
     if (note.place)

@@ -18,6 +18,9 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
 bool rows_read_indexed_note(struct database *database, int64_t number, bool with_vector, struct arena *arena,
                             struct note *note);
 
+/* The zones of a stored time, which may be NULL. */
+struct zones rows_zones(const char *time);
+
 /* Sets only the vector and its length, if the note with this number has one: its own, or that of its embedding. */
 void rows_read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note);
 void rows_add_vector(struct database *database, int64_t number, const struct note *note);

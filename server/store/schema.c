@@ -1,4 +1,5 @@
-/* schema.c - the tables of the store, see schema.h. A change of a released format needs a new STORE_FORMAT. */
+/* schema.c - the tables of the store, see schema.h. A change that a release can't work with needs a new STORE_FORMAT.
+ */
 #include "server/store/schema.h"
 
 #include <stdio.h>
@@ -56,10 +57,32 @@ static const char format_2[] =
     "CREATE TABLE model(number INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, embeddings INTEGER NOT NULL,"
     " refusals INTEGER NOT NULL);";
 
+/* Releases that don't know these tables go on working with the others, so an update can be rolled back. The trigger
+ * cleans up behind them too. */
+static const char supplements[] =
+    /* Each note has a row, unless such a release has written it. A time of 0 is unknown. `tags` is the JSON of all tags
+     * if one is a list: `note` and `tag` have only the first value of each, and `further_tag` has the others. */
+    "CREATE TABLE supplement(number INTEGER PRIMARY KEY, space INTEGER NOT NULL, created INTEGER NOT NULL,"
+    " updated INTEGER NOT NULL, tags TEXT);"
+    "CREATE INDEX supplement_by_created ON supplement(space, created);"
+    "CREATE INDEX supplement_by_updated ON supplement(space, updated);"
+
+    "CREATE TABLE further_tag(space INTEGER, name TEXT, value TEXT, number INTEGER,"
+    " PRIMARY KEY(space, name, value, number)) WITHOUT ROWID;"
+    "CREATE INDEX further_tag_by_number ON further_tag(number);"
+
+    "CREATE TRIGGER note_deleted AFTER DELETE ON note BEGIN"
+    " DELETE FROM supplement WHERE number = old.number; DELETE FROM further_tag WHERE number = old.number; END;";
+
 void schema_create(struct database *database)
 {
     database_script(database, format_1);
     schema_upgrade(database);
+}
+
+bool schema_is_outdated(struct database *database)
+{
+    return !database_run(database, "SELECT 1 FROM sqlite_schema WHERE name = 'supplement'", "");
 }
 
 void schema_upgrade(struct database *database)
@@ -67,21 +90,25 @@ void schema_upgrade(struct database *database)
     char marks[96];
     snprintf(marks, sizeof marks, "PRAGMA application_id = %d; PRAGMA user_version = %d", STORE_APPLICATION_ID,
              STORE_FORMAT);
+    if (database_run(database, "PRAGMA user_version", "") < 2)
+        database_script(database, format_2);
+    database_script(database, supplements);
     database_script(database, marks);
-    database_script(database, format_2);
 }
 
 void schema_check(struct database *database)
 {
-    database_script(database, "SELECT 1 FROM state, history, space, vector, place, period, tag, model,"
-                              " embedding INDEXED BY embedding_by_revision,"
-                              " note INDEXED BY note_by_id, note AS by_revision INDEXED BY note_by_revision,"
-                              " deletion INDEXED BY deletion_by_revision LIMIT 0");
+    database_script(database,
+                    "SELECT 1 FROM state, history, space, vector, place, period, tag, model, supplement, further_tag,"
+                    " embedding INDEXED BY embedding_by_revision,"
+                    " note INDEXED BY note_by_id, note AS by_revision INDEXED BY note_by_revision,"
+                    " deletion INDEXED BY deletion_by_revision LIMIT 0");
 }
 
 void schema_empty(struct database *database)
 {
-    database_script(database, "DELETE FROM history; DELETE FROM note; DELETE FROM vector; DELETE FROM place;"
+    database_script(database, "DELETE FROM supplement; DELETE FROM further_tag;"
+                              "DELETE FROM history; DELETE FROM note; DELETE FROM vector; DELETE FROM place;"
                               "DELETE FROM period; DELETE FROM tag; DELETE FROM deletion; DELETE FROM embedding;"
                               "DELETE FROM model; UPDATE space SET notes = 0");
 }

@@ -9,7 +9,8 @@
 
 /* Creates the tables in an empty database. */
 void schema_create(struct database *database);
-/* Turns format 1 into the present one, within the open transaction. */
+bool schema_is_outdated(struct database *database);
+/* Adds what an outdated one lacks, within the open transaction. */
 void schema_upgrade(struct database *database);
 /* Fails with SQLITE_ERROR if a table or an index is missing. */
 void schema_check(struct database *database);

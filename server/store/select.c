@@ -15,7 +15,8 @@
 
 #define FIRST_BUDGET 512 /* rows of an index */
 #define BUDGET_GROWTH 4
-#define NOTE_COST 16 /* reading a note costs as much as this many rows of an index */
+#define NOTE_COST 16  /* reading a note costs as much as this many rows of an index */
+#define COLUMN_COST 4 /* and reading one of its columns */
 
 /* The reading of one condition's index. */
 struct scan {
@@ -59,14 +60,39 @@ static void keep(struct scan *scan, int64_t number)
 static void scan_tag(struct scan *scan, const struct tag *tag)
 {
     sqlite3_stmt *rows =
-        database_query(scan->database, "SELECT number FROM tag WHERE space = ? AND name = ? AND value = ?", "itt",
-                       scan->space, tag->name, tag->value);
+        database_query(scan->database,
+                       "SELECT number FROM tag WHERE space = ?1 AND name = ?2 AND value = ?3"
+                       " UNION ALL SELECT number FROM further_tag WHERE space = ?1 AND name = ?2 AND value = ?3",
+                       "itt", scan->space, tag->name, tag->value);
     while (next_row(scan, rows))
         keep(scan, sqlite3_column_int64(rows, 0));
 }
 
+static const char created_sql[] = "SELECT number, created FROM supplement WHERE space = ? AND created BETWEEN ? AND ?";
+static const char updated_sql[] = "SELECT number, updated FROM supplement WHERE space = ? AND updated BETWEEN ? AND ?";
+
+static void scan_writings(struct scan *scan, const char *sql, const struct period *period)
+{
+    sqlite3_stmt *rows = database_query(scan->database, sql, "iii", scan->space, period->begins_us, period->ends_us);
+    while (next_row(scan, rows))
+        if (sqlite3_column_int64(rows, 1))
+            keep(scan, sqlite3_column_int64(rows, 0));
+}
+
+/* For a note near an end of the period, where its zones may decide. */
+static bool time_meets(struct scan *scan, int64_t number, struct period own, const struct period *period)
+{
+    if (own.begins_us != own.ends_us || period->zones.begin.is_day || period->zones.end.is_day) {
+        spend(scan, COLUMN_COST);
+        sqlite3_stmt *row = database_query(scan->database, "SELECT time FROM note WHERE number = ?", "i", number);
+        own.zones = rows_zones(database_step(scan->database, row) ? database_text(scan->database, row, 0) : NULL);
+    }
+    return period_meets(&own, period);
+}
+
 static void scan_period(struct scan *scan, const struct period *period)
 {
+    struct period_bounds bounds = period_bounds(period, OFFSET_MINUTES_MAX);
     for (int64_t level = -1;;) {
         sqlite3_stmt *rows =
             database_query(scan->database, "SELECT level FROM period WHERE space = ? AND level > ? ORDER BY level",
@@ -75,11 +101,17 @@ static void scan_period(struct scan *scan, const struct period *period)
             return;
         level = sqlite3_column_int64(rows, 0);
         rows = database_query(
-            scan->database, "SELECT number, ends FROM period WHERE space = ? AND level = ? AND begins BETWEEN ? AND ?",
-            "iiii", scan->space, level, period_earliest_us(period, (int)level), period->ends_us);
-        while (next_row(scan, rows))
-            if (sqlite3_column_int64(rows, 1) >= period->begins_us)
-                keep(scan, sqlite3_column_int64(rows, 0));
+            scan->database,
+            "SELECT number, begins, ends FROM period WHERE space = ? AND level = ? AND begins BETWEEN ? AND ?", "iiii",
+            scan->space, level, period_earliest_us(&bounds.outer, (int)level), bounds.outer.ends_us);
+        while (next_row(scan, rows)) {
+            int64_t number = sqlite3_column_int64(rows, 0);
+            struct period own = { .begins_us = sqlite3_column_int64(rows, 1),
+                                  .ends_us = sqlite3_column_int64(rows, 2) };
+            if (period_overlaps(&bounds.inner, own.begins_us, own.ends_us) ||
+                (own.ends_us >= bounds.outer.begins_us && time_meets(scan, number, own, period)))
+                keep(scan, number);
+        }
     }
 }
 
@@ -194,20 +226,20 @@ static void intersect(struct selection *selection, const struct scan *scan)
 
 /* ---- Conditions together ---- */
 
-static size_t count_conditions(const struct filter *filter)
-{
-    return filter->tag_count + (filter->period != NULL) + (filter->box != NULL);
-}
-
-/* Whether the budget was enough. The conditions are numbered: the tags, the period, the box. */
+/* Whether the budget was enough. The conditions are numbered: the tags, and those of the others that are there. */
 static bool scan_condition(struct scan *scan, const struct filter *filter, size_t condition, size_t budget)
 {
     scan->budget = budget;
     scan->count = 0;
+    size_t other = filter->tag_count;
     if (condition < filter->tag_count)
         scan_tag(scan, &filter->tags[condition]);
-    else if (condition == filter->tag_count && filter->period)
+    else if (filter->period && condition == other++)
         scan_period(scan, filter->period);
+    else if (filter->created && condition == other++)
+        scan_writings(scan, created_sql, filter->created);
+    else if (filter->updated && condition == other)
+        scan_writings(scan, updated_sql, filter->updated);
     else
         scan_box(scan, filter->box);
     if (!scan->budget)
@@ -218,7 +250,7 @@ static bool scan_condition(struct scan *scan, const struct filter *filter, size_
 
 static bool scan_narrowest(struct scan *scan, const struct filter *filter, size_t budget_max, size_t *condition)
 {
-    size_t count = count_conditions(filter);
+    size_t count = filter_conditions(filter);
     for (size_t budget = count == 1 ? budget_max : FIRST_BUDGET;; budget *= BUDGET_GROWTH) {
         if (budget > budget_max / BUDGET_GROWTH)
             budget = budget_max;
@@ -233,8 +265,8 @@ static bool scan_narrowest(struct scan *scan, const struct filter *filter, size_
 static bool has_tag(const struct note *note, const struct tag *tag)
 {
     for (size_t i = 0; i < note->tag_count; i++)
-        if (!strcmp(note->tags[i].name, tag->name))
-            return !strcmp(note->tags[i].value, tag->value);
+        if (!strcmp(note->tags[i].name, tag->name) && !strcmp(note->tags[i].value, tag->value))
+            return true;
     return false;
 }
 
@@ -243,8 +275,9 @@ bool select_passes(const struct filter *filter, const struct note *note)
     for (size_t i = 0; i < filter->tag_count; i++)
         if (!has_tag(note, &filter->tags[i]))
             return false;
-    const struct period *period = filter->period;
-    if (period && (!note->time || note->period.begins_us > period->ends_us || note->period.ends_us < period->begins_us))
+    if ((filter->period && (!note->time || !period_meets(&note->period, filter->period))) ||
+        (filter->created && !period_has_writing(filter->created, note->created_us)) ||
+        (filter->updated && !period_has_writing(filter->updated, note->updated_us)))
         return false;
     return !filter->box || (note->place && place_meets(note->place, filter->box));
 }
@@ -265,7 +298,7 @@ static void test_each_note(struct database *database, const struct filter *filte
 /* Applies all conditions but one: by their indexes, as long as that is cheaper than reading the notes. */
 static void apply_others(struct scan *scan, const struct filter *filter, size_t applied, struct selection *selection)
 {
-    for (size_t condition = 0; condition < count_conditions(filter) && selection->count; condition++) {
+    for (size_t condition = 0; condition < filter_conditions(filter) && selection->count; condition++) {
         if (condition == applied)
             continue;
         if (!scan_condition(scan, filter, condition, selection->count * (NOTE_COST / 2))) {
@@ -279,7 +312,7 @@ static void apply_others(struct scan *scan, const struct filter *filter, size_t 
 bool select_within(struct database *database, const struct filter *filter, size_t budget, struct selection *selection)
 {
     *selection = (struct selection){ .space = rows_find_space(database, filter->space),
-                                     .is_whole_space = !count_conditions(filter) };
+                                     .is_whole_space = !filter_conditions(filter) };
     if (selection->is_whole_space) {
         selection->count =
             (size_t)database_run(database, "SELECT notes FROM space WHERE number = ?", "i", selection->space);

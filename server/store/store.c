@@ -45,6 +45,9 @@ static int start(struct store *store, const char *directory, struct problem *pro
     if (store->role == STORE_PRIMARY)
         history_make_whole(&writer->database, &store->state);
     store->is_forked = !faccessat(store->files.directory, FORKED_FILE, F_OK, 0);
+    store->lacks_supplements =
+        store->role == STORE_REPLICA &&
+        database_run(&writer->database, "SELECT count(*) FROM supplement", "") < store->state.notes;
     history_read_lineage(&writer->database, &store->state);
     room_open(&writer->room, &writer->database, &store->files, store->role);
     if (files_database_problem(&writer->database, "open", store->files.database_path, problem))
@@ -97,6 +100,11 @@ const char *store_lineage(struct store *store, char lineage[HISTORY_BYTES])
     memcpy(lineage, store->state.lineage, HISTORY_BYTES);
     pthread_mutex_unlock(&store->lock);
     return lineage;
+}
+
+bool store_lacks_supplements(struct store *store)
+{
+    return store->lacks_supplements;
 }
 
 int64_t store_mark(struct store *store)

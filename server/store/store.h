@@ -44,8 +44,9 @@ struct change {
     bool existed;      /* a result: there was a note with this id before */
 };
 
-/* For a primary: one transaction, all or nothing, in which each id comes once. It gets the next revision. 412 if an
- * expectation fails, 404 for the deletion of a note that is not there, 507 if the disk is full. */
+/* For a primary: one transaction, all or nothing, in which each id comes once. It gets the next revision, and its notes
+ * their times of writing. 412 if an expectation fails, 404 for the deletion of a note that is not there, 507 if the
+ * disk is full. */
 int store_change(struct store *store, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
 
 /* The changes of one transaction. */
@@ -61,6 +62,10 @@ int store_change_all(struct store *store, const struct change_list *lists, size_
 
 /* The 412 or 404 of store_change, for a note that has this revision; 0: there is none. */
 int store_check_expectation(const struct change *change, int64_t revision, struct problem *problem);
+
+/* Gives the change its times of writing. `created_us` is that of the note which it replaces, if it does. A later call
+ * overrides an earlier one. */
+void store_stamp(struct change *change, bool replaces, int64_t created_us, int64_t now_us);
 
 #define HISTORY_BYTES 64
 
@@ -78,6 +83,9 @@ int store_apply(struct store *store, struct change *changes, size_t count, const
                 struct problem *problem);
 /* For a replica: forgets all notes, and its checkpoint. */
 int store_reset(struct store *store, struct problem *problem);
+/* For a replica: whether it has notes from a release that passed over times of writing and lists, until all are loaded
+ * again. */
+bool store_lacks_supplements(struct store *store);
 /* For a replica that loads all notes again without giving up those that it has: the mark stands for what it has now. */
 int64_t store_mark(struct store *store);
 /* Deletes the notes that were not written since the mark, and is at `reached` afterwards. */

@@ -31,14 +31,16 @@ class WithEtcd(Case):
             self.member.put(key, value)
         self.assertEqual(texts(one), {})
         self.put(one, "a", "first")
-        self.assertEqual(self.member.keys(), {**others, PREFIX + "head": b"",
-                                              PREFIX + "notes/default/a": b'{"position":0,"memory":{"text":"first"}}'})
+        now = patiently(one, "GET", "/v1/memories/a").json["created"].encode()
+        value = b'{"position":0,"memory":{"text":"first"},"created":"%s","updated":"%s"}' % (now, now)
+        self.assertEqual(self.member.keys(), {**others, PREFIX + "head": b"", PREFIX + "notes/default/a": value})
         # No event comes for this revision.
         revision = self.member.put("user", "again")
         self.assertEqual(texts(two), {"a": "first"})
         self.assertEqual(texts(two, f"&revision={revision}"), {"a": "first"})
         self.check_conditions(two)
         self.check_whole_note(one, two)
+        self.check_times_of_writing(one, two)
         self.check_damage(one)
         self.check_sizes(one, two)
 

@@ -1,10 +1,13 @@
 """What the tests of servers that follow a log have in common."""
+import concurrent.futures
 import contextlib
+import datetime
 import json
 import signal
+import sqlite3
 import unittest
 
-from harness import wait_until
+from harness import wait_until, without_times
 
 TOKENS = {"replica": ("replicate", "*"), "ann": ("read", "ann")}
 LINES = {"Content-Type": "application/x-ndjson"}
@@ -101,7 +104,52 @@ class Case(unittest.TestCase):
         answer = patiently(writer, "POST", "/v1/memories?space=far", {"memories": [note]})
         revision = self.expect(answer, 200)["revision"]
         read = patiently(reader, "GET", f"/v1/memories?f=jsonl&space=far&revision={revision}").json
-        self.assertEqual({**read, "vector": None, "revision": None}, {**note, "vector": None, "revision": None})
+        self.assertEqual({**without_times(read), "revision": None}, {**note, "revision": None})
         search = {"vector": note["vector"], "model": "m", "bbox": [15, 48, 16, 49], "tags": note["tags"]}
         found = self.expect(patiently(reader, "POST", "/v1/search?space=far", search), 200)["memories"]
         self.assertEqual([(each["id"], each["revision"]) for each in found], [(note["id"], revision)])
+
+    def check_times_of_writing(self, one, two):
+        def write(server, name, **members):
+            answer = patiently(server, "PUT", f"/v1/memories/{name}?space=when", {"text": "", **members})
+            self.assertIn(answer.status, (200, 201), answer)
+            return answer.json["revision"], answer.status
+
+        def read(name, revision):
+            path = f"/v1/memories/{name}?space=when&revision={revision}"
+            notes = [self.expect(patiently(server, "GET", path), 200) for server in (one, two)]
+            self.assertEqual(*notes)
+            return notes[0]
+
+        def seconds(text):
+            return datetime.datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
+
+        given = {"created": "2001-01-01T00:00:00Z", "updated": "2002-02-02T00:00:00.000002Z"}
+        began = datetime.datetime.now().timestamp()
+        first = read("a", write(one, "a", **given)[0])
+        second = read("a", write(two, "a", **first)[0])
+        self.assertEqual({first["updated"], second["created"]}, {first["created"]})
+        self.assertTrue(began <= seconds(first["created"]) < seconds(second["updated"]), second)
+        self.expect(patiently(one, "DELETE", "/v1/memories/a?space=when"), 200)
+        self.assertGreater(seconds(read("a", write(two, "a")[0])["created"]), seconds(second["updated"]))
+
+        note = {"id": "a", "text": "", "tags": {"one": ["x"], "who": ["bob", "ann"]}, **given}
+        answer = patiently(one, "POST", "/v1/memories?space=when", lines([note]), headers=LINES)
+        revision = self.expect(answer, 200)["revision"]
+        self.assertEqual(read("a", revision), {**note, "revision": revision})
+        # Writers at once, so that each server's store is behind.
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            replaced = list(pool.map(lambda server: write(server, "a", tags=note["tags"]), [one, two] * 12))
+            created = list(pool.map(lambda server: write(server, "b")[1], [one, two] * 4))
+        last = read("a", max(replaced)[0])
+        self.assertEqual((last["created"], created.count(201)), (given["created"], 1))
+
+        # The store as an earlier release has copied it.
+        one.stop()
+        with contextlib.closing(sqlite3.connect(one.data + "/notes/notes.db")) as store:
+            store.executescript("DROP TRIGGER note_deleted; DROP TABLE supplement; DROP TABLE further_tag")
+        await_ready(one.start())
+        self.assertEqual(read("a", last["revision"]), last)
+        one.stop()
+        await_ready(one.start())
+        self.assertNotIn("loading all notes", one.log())

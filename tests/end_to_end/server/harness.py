@@ -27,6 +27,15 @@ def wait_until(condition, what):
     return value
 
 
+def without_times(value):
+    """JSON without the times of writing in it."""
+    if isinstance(value, list):
+        return [without_times(item) for item in value]
+    if isinstance(value, dict):
+        return {name: without_times(item) for name, item in value.items() if name not in ("created", "updated")}
+    return value
+
+
 class Answer:
     def __init__(self, response):
         self.status, self.headers, self.body = response.status, response.headers, response.read()

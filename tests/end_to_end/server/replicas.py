@@ -13,7 +13,7 @@ import unittest
 from etcd_cluster import reserve_port
 from following import (LINES, TOKENS, Case, await_detached, await_ready, await_waiting, frozen, lineage_header, lines,
                        notes_header, patiently, texts)
-from harness import PATIENCE_S, Server, program, wait_until
+from harness import PATIENCE_S, Server, program, wait_until, without_times
 
 
 class Replication(Case):
@@ -41,12 +41,22 @@ class WithPrimary(Replication):
         self.assertEqual([(each["space"], each["id"]) for each in page["changes"]], [("ann", "b"), ("default", "d")])
         self.assertEqual((page["revision"], page["latest"], page["has_more"]), (4, 6, True))
         page = self.changes(f"limit=2&after=4&history={page['history']}")
-        self.assertEqual(page["changes"], [
+        self.assertEqual(without_times(page["changes"]), [
             {"revision": 5, "position": 0, "space": "default", "id": "a", "memory": {"text": "second"}},
             {"revision": 6, "position": 0, "space": "default", "id": "c", "deleted": True}])
         self.assertFalse(page["has_more"])
         for server in self.primary, self.replica(self.port):
             self.assertEqual([each["id"] for each in self.changes("", "ann", server)["changes"]], ["b"])
+
+    def test_times_of_writing_are_the_same_everywhere(self):
+        self.check_times_of_writing(self.replica(self.port), self.primary)
+
+    def test_only_replicas_get_lists_beside_the_memory(self):
+        tags = {"who": ["bob", "ann"]}
+        self.expect(self.primary.ask("PUT", "/v1/memories/a?space=ann", {"text": "", "tags": tags}), 201)
+        self.assertEqual(self.changes("", "ann")["changes"][0]["memory"]["tags"], tags)
+        change, = self.changes("")["changes"]
+        self.assertEqual((change["memory"]["tags"], change["tags"]), ({"who": "bob"}, tags))
 
     def test_a_long_poll_ends_with_a_change_of_its_space(self):
         with concurrent.futures.ThreadPoolExecutor() as pool:

@@ -30,8 +30,28 @@ START_TEST(a_value_gets_its_names_from_the_key)
     struct change change = { .note = { .space = "s", .id = "a", .revision = 9 } };
     struct problem problem;
     ck_assert_int_eq(wire_read_value(value, strlen(value), &arena, &change, &problem), 0);
-    wire_write_change(&written, &change);
+    wire_write_change(&written, &change, WIRE_LISTS_BESIDE);
     ck_assert_str_eq(written.data, "{\"revision\":9,\"position\":3,\"space\":\"s\",\"id\":\"a\"," MEMORY "}");
+}
+END_TEST
+
+#define TIMES "\"created\":\"2026-05-03T14:00:00Z\",\"updated\":\"2026-05-04T08:00:00.000001Z\""
+#define LISTS "\"tags\":{\"a\":[\"y\",\"x\"],\"b\":\"1\",\"c\":[\"z\"]}"
+
+START_TEST(what_earlier_releases_would_refuse_stands_beside_the_memory)
+{
+    static const char value[] =
+        "{\"position\":0,\"memory\":{\"text\":\"\",\"tags\":{\"a\":\"y\",\"b\":\"1\",\"c\":\"z\"}}," TIMES "," LISTS
+        "}";
+    AUTO_ARENA struct arena arena = { 0 };
+    AUTO_BUFFER struct buffer written = { 0 }, passed_on = { 0 };
+    struct change change = { .note = { .space = "s", .id = "a" } };
+    ck_assert_int_eq(wire_read_value(value, strlen(value), &arena, &change, &(struct problem){ 0 }), 0);
+    wire_write_value(&written, &change);
+    ck_assert_str_eq(written.data, value);
+    wire_write_transaction(&passed_on, &change, 1);
+    ck_assert_str_eq(passed_on.data,
+                     "{\"expected\":-1,\"space\":\"s\",\"id\":\"a\",\"memory\":{\"text\":\"\"," LISTS "}," TIMES "}\n");
 }
 END_TEST
 
@@ -77,6 +97,7 @@ int main(void)
     tcase_set_timeout(tests, 120);
     tcase_add_test(tests, a_transaction_is_written_as_it_was_read);
     tcase_add_test(tests, a_value_gets_its_names_from_the_key);
+    tcase_add_test(tests, what_earlier_releases_would_refuse_stands_beside_the_memory);
     tcase_add_loop_test(tests, a_bad_page_is_refused, 0, ARRAY_COUNT(bad_pages));
     tcase_add_test(tests, damage_gives_valid_changes_or_a_reason);
     suite_add_tcase(suite, tests);

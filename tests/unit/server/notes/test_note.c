@@ -1,5 +1,6 @@
 /* test_note.c - notes and features are read, refused and written as docs/server/api.md says */
 #include "server/notes/feature.h"
+#include "server/notes/filter.h"
 #include "tests/unit/common/service/fixture.h"
 
 #define WITH_PLACE(type, coordinates) "{'text':'','place':{'type':'" type "','coordinates':" coordinates "}}"
@@ -40,6 +41,13 @@ START_TEST(notes_are_brought_into_one_form)
         { "{'text':'','revision':3,'score':0.5,'found_by':['text'],'model':'m','tags':{}}", "'text':''" },
         { "{'id':17,'text':'a','tags':{'z':1.50,'b':true,'c':null,'a':''}}",
           "'id':'17','text':'a','tags':{'a':'','b':'true','z':'1.50'}" },
+        { "{'text':'','tags':{'z':['b',1,'b','a'],'y':[],'x':['c']}}",
+          "'text':'','tags':{'x':['c'],'z':['b','1','a']}" },
+        { "{'text':'','updated':'2026-05-03T23:00:00.5-02:00'}", "'text':'','updated':'2026-05-04T01:00:00.500000Z'" },
+        { "{'text':'','time':'2024-02'}", "'text':'','time':'2024-02-01/2024-02-29'" },
+        { "{'text':'','time':'../2024'}", "'text':'','time':'../2024-12-31'" },
+        { "{'text':'','time':'2024/2024-05-03T14:00+02:00'}",
+          "'text':'','time':'2024-01-01/2024-05-03T14:00:00+02:00'" },
         { "{'id':17.0,'text':'a'}", "'id':'17','text':'a'" },
         { "{'text':'a','vector':'AACAPwAA\\/L8=','model':'m'}", "'text':'a','model':'m','vector':[1.0,-1.96875]" },
         { "{'text':'a','place':{'coordinates':[ 180.00000000000006, 1.50, -3e2 ],'bbox':[],'type':'Point'}}",
@@ -70,6 +78,9 @@ START_TEST(wrong_notes_are_refused)
         { "{'id':1.5}", "id", "whole number" },
         { "{'time':1777816800}", "time", "2026-05-03T14:00:00Z" },
         { "{'tags':['a']}", "tags", "an object" },
+        { "{'tags':{'a':['x',[]]}}", "tags.a[1]", "not an array" },
+        { "{'tags':{'a':'x','a':['y']}}", "tags.a", "comes twice" },
+        { "{'created':'2026-05-03'}", "created", "an instant with its zone" },
         { "{'tags':{'a':{}}}", "tags.a", "not an object" },
         { "{'tags':{'a':1,'b':2,'a':3}}", "tags.a", "twice" },
         { "{'vector':[]}", "vector", "empty or all zero" },
@@ -187,6 +198,36 @@ START_TEST(a_flat_feature_has_all_fields_and_loses_no_tag)
 }
 END_TEST
 
+START_TEST(now_becomes_an_instant)
+{
+    int64_t before_us = instant_now_us(), written_us;
+    ck_assert_int_eq(parse("{'text':'','time':'2024-10-14/now'}"), 0);
+    ck_assert_int_eq(writing_time_parse(note.time + strlen("2024-10-14/"), &written_us, &problem), 0);
+    ck_assert(written_us == note.period.ends_us && before_us <= written_us && written_us <= instant_now_us());
+}
+END_TEST
+
+START_TEST(the_values_of_lists_are_limited)
+{
+    for (int count = NOTE_TAGS_MAX; count <= NOTE_TAGS_MAX + 1; count++) {
+        AUTO_BUFFER struct buffer json = { 0 };
+        buffer_add(&json, quoted("{'text':'','tags':{'a':[0"));
+        for (int value = 1; value < count; value++)
+            buffer_printf(&json, ",%d", value);
+        buffer_add(&json, "]}}");
+        ck_assert_int_eq(note_parse(json.data, json.length, &arena, &note, &problem), count > NOTE_TAGS_MAX ? 400 : 0);
+    }
+}
+END_TEST
+
+START_TEST(a_property_is_a_time_of_writing_only_as_an_instant)
+{
+    ck_assert(
+        !parse_feature("{'type':'Feature','properties':{'created':1872,'updated':'2026-05-03T14:00:00Z','a':[1]}}"));
+    assert_members("'text':'','tags':{'a':['1'],'created':'1872'},'updated':'2026-05-03T14:00:00Z'");
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("note");
@@ -198,5 +239,8 @@ int main(void)
     tcase_add_test(tests, new_ids_are_uuids);
     tcase_add_test(tests, properties_become_tags);
     tcase_add_test(tests, a_flat_feature_has_all_fields_and_loses_no_tag);
+    tcase_add_test(tests, now_becomes_an_instant);
+    tcase_add_test(tests, the_values_of_lists_are_limited);
+    tcase_add_test(tests, a_property_is_a_time_of_writing_only_as_an_instant);
     return run_tests(tests);
 }

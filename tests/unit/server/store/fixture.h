@@ -103,7 +103,8 @@ static inline int describe_change(const struct change *change, void *lines, stru
         if (note->time)
             buffer_printf(lines, " %s %" PRId64 " %" PRId64, note->time, note->period.begins_us, note->period.ends_us);
         for (size_t i = 0; i < note->tag_count; i++)
-            buffer_printf(lines, " %s=%s", note->tags[i].name, note->tags[i].value);
+            buffer_printf(lines, " %s%s=%s", note->tags[i].name, note->tags[i].is_listed ? "[]" : "",
+                          note->tags[i].value);
         for (size_t i = 0; i < note->dimensions; i++)
             buffer_printf(lines, " %s%g", i ? "" : note->model, note->vector[i]);
     }

@@ -131,8 +131,8 @@ START_TEST(what_is_deleted_or_replaced_leaves_the_files)
     for (size_t i = 0; i < sizeof text - 1; i++)
         text[i] = "secret "[i % 7];
     struct change tagged = writing("b", "secret");
-    tagged.note.tags = &(struct tag){ .name = "who", .value = "secret" };
-    tagged.note.tag_count = 1;
+    tagged.note.tags = (struct tag[]){ { "who", "secret", true }, { "who", "secret too", true } };
+    tagged.note.tag_count = 2;
     OK(change_one(store, writing("a", text)));
     OK(change_one(store, tagged));
     ck_assert(holds("store/" WAL_FILE, "secret"));
@@ -214,6 +214,36 @@ START_TEST(a_store_of_format_1_opens_whole)
     store_close(store);
 }
 
+START_TEST(the_first_writing_of_an_old_note_stays_unknown)
+{
+    const struct period always = { .begins_us = INT64_MIN, .ends_us = INT64_MAX };
+    create_format_1();
+    struct store *store = open_store("store", STORE_PRIMARY);
+    expect_count(store, (struct filter){ .updated = &always }, 0);
+    OK(change_one(store, writing("hail", "again")));
+    expect_count(store, (struct filter){ .updated = &always }, 1);
+    expect_count(store, (struct filter){ .created = &always }, 0);
+    store_close(store);
+}
+
+START_TEST(a_release_without_lists_deletes_all_their_values)
+{
+    const struct tag tags[] = { { "who", "ann", true }, { "who", "bob", true } };
+    struct change tagged = writing("a", "");
+    tagged.note.tags = tags;
+    tagged.note.tag_count = 2;
+    struct store *store = open_store("store", STORE_PRIMARY);
+    OK(change_one(store, tagged));
+    expect_count(store, (struct filter){ .tags = &tags[1], .tag_count = 1 }, 1);
+    store_close(store);
+
+    run_sql("DELETE FROM tag WHERE value = 'ann'; DELETE FROM note WHERE id = 'a'");
+    store = open_store("store", STORE_PRIMARY);
+    expect_count(store, (struct filter){ .tags = &tags[1], .tag_count = 1 }, 0);
+    expect_count(store, (struct filter){ .updated = &(struct period){ .ends_us = INT64_MAX } }, 0);
+    store_close(store);
+}
+
 int main(void)
 {
     const char *srcdir = getenv("srcdir");
@@ -227,5 +257,7 @@ int main(void)
     tcase_add_test(tests, what_is_deleted_or_replaced_leaves_the_files);
     tcase_add_test(tests, a_replica_of_format_1_begins_again);
     tcase_add_test(tests, a_store_of_format_1_opens_whole);
+    tcase_add_test(tests, the_first_writing_of_an_old_note_stays_unknown);
+    tcase_add_test(tests, a_release_without_lists_deletes_all_their_values);
     return run_case("files", tests);
 }

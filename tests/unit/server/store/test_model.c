@@ -92,15 +92,17 @@ static struct period random_period(void)
     return period;
 }
 
-/* One that most notes have, and a rare one. */
+/* One that most notes have, a rare one, and a list. */
 static size_t random_tags(const struct tag **result)
 {
-    struct tag *tags = arena_take(&arena, 2, sizeof *tags);
+    struct tag *tags = arena_take(&arena, 5, sizeof *tags);
     size_t count = 0;
     if (below(5))
         tags[count++] = (struct tag){ .name = "kind", .value = below(10) ? "usual" : "" };
     if (below(3) == 0)
         tags[count++] = (struct tag){ .name = "number", .value = print("%u", below(12)) };
+    for (unsigned left = below(3) ? 0 : 1 + below(3), value = below(4); left--; value++)
+        tags[count++] = (struct tag){ "with", print("%u", value % 4), .is_listed = true };
     *result = tags;
     return count;
 }
@@ -118,6 +120,9 @@ static struct change random_change(size_t space, size_t id)
     note->time = below(5) ? "time" : NULL;
     note->period = random_period();
     note->tag_count = random_tags(&note->tags);
+    change.keeps_times = below(4);
+    note->created_us = random_time();
+    note->updated_us = random_time();
     note->dimensions = below(5);
     note->vector = note->dimensions ? vector : NULL;
     note->model = note->dimensions == 4 ? "model" : "";
@@ -145,6 +150,11 @@ static void change_randomly(struct store *store, int64_t revision)
 
 /* ---- Reading ---- */
 
+static bool was_within(const struct period *period, int64_t instant_us)
+{
+    return !period || (instant_us && period->begins_us <= instant_us && instant_us <= period->ends_us);
+}
+
 static bool passes(const struct filter *filter, const struct change *change)
 {
     const struct note *note = &change->note;
@@ -153,7 +163,8 @@ static bool passes(const struct filter *filter, const struct change *change)
         for (size_t j = 0; j < note->tag_count; j++)
             tags += !strcmp(filter->tags[i].name, note->tags[j].name) &&
                     !strcmp(filter->tags[i].value, note->tags[j].value);
-    return is_present(change) && tags == filter->tag_count &&
+    return is_present(change) && tags == filter->tag_count && was_within(filter->created, note->created_us) &&
+           was_within(filter->updated, note->updated_us) &&
            (!filter->period || (note->time && note->period.begins_us <= filter->period->ends_us &&
                                 filter->period->begins_us <= note->period.ends_us)) &&
            (!filter->box || (note->place && place_meets(note->place, filter->box)));
@@ -234,7 +245,8 @@ static void expect_filter(struct store *store, size_t space, const struct filter
     ck_assert(found.has_box == expected.has_box && found.has_period == expected.has_period);
     ck_assert(!found.has_box || (found.box.west == expected.box.west && found.box.south == expected.box.south &&
                                  found.box.east == expected.box.east && found.box.north == expected.box.north));
-    ck_assert(!found.has_period || !memcmp(&found.period, &expected.period, sizeof found.period));
+    ck_assert(!found.has_period ||
+              (found.period.begins_us == expected.period.begins_us && found.period.ends_us == expected.period.ends_us));
     expect_pages(store, filter, &lines, 1 + (below(2) ? below(8) : (size_t)expected.count / (1 + below(4))));
 }
 
@@ -242,10 +254,12 @@ static void filter_randomly(struct store *store)
 {
     size_t space = below(6) == 0;
     struct box box = random_box();
-    struct period period = random_period();
+    struct period period = random_period(), created = random_period(), updated = random_period();
     struct filter filter = { .space = spaces[space] };
     filter.box = below(3) ? &box : NULL;
     filter.period = below(2) ? &period : NULL;
+    filter.created = below(5) ? NULL : &created;
+    filter.updated = below(5) ? NULL : &updated;
     filter.tag_count = below(2) ? random_tags(&filter.tags) : 0;
     expect_filter(store, space, &filter);
 }
@@ -298,7 +312,7 @@ static void expect_tag_names(struct store *store)
     const char **names;
     size_t count;
     OK(store_tag_names(store, "one", 9, &arena, &names, &count, &problem));
-    ck_assert(count == 2 && !strcmp(names[0], "kind") && !strcmp(names[1], "number"));
+    ck_assert(count == 3 && !strcmp(names[0], "kind") && !strcmp(names[1], "number"));
     OK(store_tag_names(store, "one", 1, &arena, &names, &count, &problem));
     ck_assert_uint_eq(count, 1);
     OK(store_tag_names(store, "three", 9, &arena, &names, &count, &problem));
