@@ -131,8 +131,10 @@ static bool add_line(struct buffer *notes, const struct note *note)
 {
     AUTO_BUFFER struct buffer line = { 0 };
     size_t length = notes->length;
+    struct note shown = *note;
+    shown.created_us = 0; /* the last writing tells its age, and room is short */
     buffer_add(&line, "{");
-    note_write_members(&line, note, VECTOR_LEFT_OUT);
+    note_write_members(&line, &shown, VECTOR_LEFT_OUT);
     buffer_add(&line, "}\n");
     if (line.length > PROMPT_NOTES_BYTES_MAX - length)
         return false;

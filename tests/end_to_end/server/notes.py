@@ -1,6 +1,7 @@
 """Notes as a client stores, lists, finds, imports and exports them (docs/server/api.md)."""
 import base64
 import contextlib
+import datetime
 import json
 import math
 import os
@@ -11,9 +12,10 @@ import struct
 import subprocess
 import tempfile
 import unittest
+import unittest.mock
 from urllib.parse import quote
 
-from harness import Server
+from harness import Server, without_times
 
 try:
     from osgeo import ogr
@@ -62,9 +64,9 @@ class Case(unittest.TestCase):
         return self.ask(200, "POST", "/v1/memories", body, {"Content-Type": content_type}).json
 
     def export(self, query=""):
-        """The notes without their revisions."""
+        """The notes without their revisions and times of writing."""
         notes = map(json.loads, self.ask(200, "GET", f"/v1/memories?f=jsonl&{query}").body.splitlines())
-        return [{name: value for name, value in note.items() if name != "revision"} for note in notes]
+        return [{name: value for name, value in note.items() if name != "revision"} for note in without_times([*notes])]
 
     def ids(self, query=""):
         return [note["id"] for note in self.export(query)]
@@ -139,11 +141,11 @@ class Routes(Case):
         path = "/v1/memories/hail"
         first = self.ask(201, "PUT", path, {**HAIL, "vector": [0.1, 2], "model": "m"}).json
         got = self.ask(200, "GET", f"{path}?revision={first['revision']}")
-        self.assertEqual(got.json, {**HAIL, "vector": [0.1, 2], "model": "m", **first})
+        self.assertEqual(without_times(got.json), {**HAIL, "vector": [0.1, 2], "model": "m", **first})
         self.assertEqual(got.headers["ETag"], f'"{first["revision"]}"')
         self.assertEqual(self.ask(304, "GET", path, None, {"If-None-Match": got.headers["ETag"]}).body, b"")
         second = self.ask(200, "PUT", path, got.json).json
-        self.assertEqual(self.ask(200, "GET", path).json, {**got.json, **second})
+        self.assertEqual(self.ask(200, "GET", path).json, {**got.json, **second, "updated": unittest.mock.ANY})
         self.assertEqual(self.ask(200, "DELETE", path).json,
                          {"id": "hail", "revision": second["revision"] + 1, "deleted": True})
         self.ask(404, "GET", path)
@@ -192,14 +194,51 @@ class Routes(Case):
         self.load(as_lines([{**HAIL, "id": "a"}, {"id": "b", "text": "", "time": "1950-01-01/2026-05-02"},
                             {"id": "c", "text": "", "tags": {"parcel": 17, "ä b": "&"}}]))
         for query, ids in [("bbox=15,48,16,49", "a"), ("datetime=2026-05-03", "a"), ("datetime=../1960-01-01", "b"),
-                           ("datetime=2026-05-03T01:00:00%2B02:00/..", "ab"), ("tag.parcel=17", "ac"),
+                           ("datetime=2026-05-03T01:00:00%2B02:00/..", "a"), ("tag.parcel=17", "ac"),
                            ("tag.parcel=17&tag.%C3%A4%20b=%26", "c"), ("after=a&limit=1", "b")]:
             self.assertEqual(self.ids(query), list(ids), query)
-        for param, words, query in [("parcel", "tag.NAME", "parcel=17"), ("tag.a", "twice", "tag.a=1&tag.a=2"),
+        for param, words, query in [("parcel", "tag.NAME", "parcel=17"), ("created", "twice", "created=2025&created=2026"),
                                     ("limit", "at least 1", "limit=0"), ("revision", "number", "revision=x"),
                                     ("bbox", "4 numbers", "bbox=1,2"), ("f", "jsonl", "f=csv"),
                                     ("datetime", "%2B", "datetime=2026-05-03T01:00:00+02:00")]:
             self.assert_refused(param, words, "GET", f"/v1/memories?{query}")
+
+    def assert_found(self, ids, query, **members):
+        """The store answers a listing, and the index a search."""
+        self.assertEqual(self.ids(query), list(ids), query)
+        hits = self.ask(200, "POST", "/v1/search", {**members, "limit": 1000}).json["memories"]
+        self.assertEqual(sorted(hit["id"] for hit in hits), list(ids), members)
+
+    def test_filters_of_lists_and_times_of_writing(self):
+        self.load(as_lines([
+            {"id": "a", "text": "", "tags": {"who": ["cy", "bo"]}, "created": "2001-01-31T23:00:00-02:00"},
+            {"id": "b", "text": "", "tags": {"who": "bo"}, "updated": "2002-01-01T00:00:00Z"},
+            {"id": "c", "text": "", "tags": {"who": ["cy"]}}]))
+        for ids, values in ("ab", ["bo"]), ("ac", ["cy"]), ("a", ["bo", "cy"]), ("", ["bo", "di"]):
+            self.assert_found(ids, "&".join("tag.who=" + value for value in values), tags={"who": values})
+        for ids, name, time in (("a", "created", "2001-02"), ("ac", "created", "../.."), ("ab", "updated", "../2002"),
+                                ("c", "updated", "2003/now")):
+            self.assert_found(ids, f"{name}={time}", **{name: time})
+
+    def test_a_day_is_that_of_the_writer(self):
+        def moment(day):
+            clock = f"T{self.random.randrange(24):02}:00:00{self.random.choice([-12, -7, 0, 2, 14]):+03}:00"
+            return f"2024-05-{day:02}" + self.random.choice(["", clock, clock])
+
+        def ends():
+            day = self.random.randint(1, 9)
+            first = moment(day)
+            return first, self.random.choice([first, first, moment(day + 3)])
+
+        def in_order(a, b):
+            instant = datetime.datetime.fromisoformat
+            return instant(a) <= instant(b) if "T" in a and "T" in b else a[:10] <= b[:10]
+
+        times = {f"{number:03}": ends() for number in range(300)}
+        self.load(as_lines({"id": id, "text": "", "time": "/".join(time)} for id, time in times.items()))
+        for begin, end in (ends() for _ in range(60)):
+            ids = [id for id, time in times.items() if in_order(time[0], end) and in_order(begin, time[1])]
+            self.assert_found(ids, "datetime=" + quote(f"{begin}/{end}"), datetime=f"{begin}/{end}")
 
     def test_search(self):
         self.load(as_lines([{**HAIL, "id": "a", "vector": [1, 0]}, {"id": "b", "text": "Rain", "vector": [0, 1]}]))

@@ -67,7 +67,7 @@ class Features(unittest.TestCase):
 
     def test_pages_keep_their_filter_and_all_features_have_the_fields_of_the_schema(self):
         fields = ["id", *get("/ogc/collections/memories/schema").json["properties"]["properties"]["properties"]]
-        self.assertEqual(fields, ["id", "text", "time", "revision", "parcel", "tag.text"])
+        self.assertEqual(fields, ["id", "text", "time", "revision", "created", "updated", "parcel", "tag.text"])
         for query, expected in ("", NOTES), ("&bbox=0,0,30,60", NOTES[1:]):
             pages = [get(f"{ITEMS}?limit=1{query}").json]
             self.assertEqual(pages[0]["numberMatched"], len(expected))

@@ -62,13 +62,14 @@ class GDAL(unittest.TestCase):
             self.assertEqual({name: fields[name] for name in note["tags"]}, note["tags"])
 
     def test_where_all_times_are_instants_they_are_typed_and_a_copy_can_be_loaded_again(self):
-        notes = [{**note, "tags": {"parcel": "017", "time": "noon"}} for note in NOTES[:3]]
+        notes = [{**note, "tags": {"parcel": "017", "time": "noon", "who": ["b", "a"]}} for note in NOTES[:3]]
         server.ask("POST", "/v1/memories?space=instants", {"memories": notes})
         self.assertIn("\ntime: DateTime", self.gdal("ogrinfo", "-ro", "-so", token="instants"))
         copy = {"type": "FeatureCollection", "features": self.copy(token="instants")}
         server.ask("POST", "/v1/memories?space=copy", copy, headers={"Content-Type": "application/geo+json"})
         self.assertEqual(server.ask("GET", "/v1/memories?space=copy").json["memories"],
-                         [{**note, "revision": unittest.mock.ANY} for note in notes])
+                         [{**note, **dict.fromkeys(("revision", "created", "updated"), unittest.mock.ANY)}
+                          for note in notes])
 
     def test_a_box(self):
         features = self.copy("-spat", *map(str, BOX))

@@ -16,7 +16,7 @@ from client_tools import Gateway, mismatches
 METHODS = ("get", "put", "patch", "post", "delete")
 EXAMPLE_URL = "https://memories.example:8000"
 # Members whose values depend on the server's past, or are for people.
-VARYING = {"revision", "latest", "history", "score", "message", "uptime_s", "version"}
+VARYING = {"revision", "latest", "history", "score", "message", "uptime_s", "version", "created", "updated"}
 REPLICA_TOKEN = "replica"
 
 Node = collections.namedtuple("Node", "pointer value")
