@@ -33,7 +33,7 @@ struct draft {
 
 static void write_content(struct buffer *text, struct note note)
 {
-    note.id = NULL;
+    note.created_us = note.updated_us = 0; /* the log sets them */
     note_write_members(text, &note, VECTOR_AS_BASE64);
 }
 
@@ -62,7 +62,7 @@ static int draft_from_note(const struct note *note, void *context, struct proble
     for (size_t i = 0; i < edit->patch_count; i++) {
         if (note_patch(i ? patched : note, edit->patches[i], draft->arena, patched, problem))
             return problem->status;
-        patched->id = edit->id;
+        patched->id = edit->id; /* the patch may have null for it */
     }
     draft->change.expected = note->revision;
     draft->is_unchanged = is_equal(note, patched);

@@ -303,10 +303,10 @@ static int post_notes(struct request *request)
 }
 
 /* A condition that was ignored would delete more than the client means. */
-static int check_deletion(struct request *request)
+static int check_deletion(struct request *request, const struct filter *filter)
 {
     const char *all = request_parameter(request, "all");
-    size_t conditions = request->parameter_count - !!all - !!request_parameter(request, "revision");
+    size_t conditions = filter_conditions(filter);
     if (request->body_bytes || request_header(request, "If-Match") || request_header(request, "If-None-Match"))
         return problem_invalid(&request->problem, NULL,
                                "this route takes no body, If-Match or If-None-Match; give the filter in the URL");
@@ -323,7 +323,7 @@ static int delete_notes(struct request *request)
 {
     struct filter filter;
     int64_t count, revision;
-    if (api_read_filter(request, (const char *[]){ "all", NULL }, &filter) || check_deletion(request) ||
+    if (api_read_filter(request, (const char *[]){ "all", NULL }, &filter) || check_deletion(request, &filter) ||
         api_catch_up(request) || api_delete_notes(request, &filter, &count, &revision))
         return request->problem.status;
     buffer_printf(&request->answer, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 "}", count, revision);

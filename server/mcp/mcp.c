@@ -1,5 +1,5 @@
 /*
- * mcp.c - the Model Context Protocol by streamable HTTP, without sessions: one JSON-RPC request, one JSON answer
+ * mcp.c - the Model Context Protocol by streamable HTTP, without sessions: each POST gets one JSON answer
  *
  * Up to the revision 2025-11-25 a client begins with `initialize`. From 2026-07-28 on, each request names its revision
  * and repeats its method in headers. The specification calls these eras legacy and modern (basic/versioning).
@@ -11,12 +11,16 @@
 
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
+#include "server/mcp/arguments.h"
 #include "server/mcp/tools.h"
 
 #define MODERN_REVISION "2026-07-28"
-#define LEGACY_REVISION "2025-11-25"
-#define OLDEST_REVISION "2025-06-18" /* the one before it has batches */
-#define REVISIONS "[\"" MODERN_REVISION "\",\"" LEGACY_REVISION "\",\"" OLDEST_REVISION "\"]"
+#define LAST_REVISION_WITH_BATCHES "2025-03-26"
+#define BATCH_MESSAGES_MAX 100
+
+/* The newest first. Clients of the older ones ignore the members that they don't know. */
+static const char *const legacy_revisions[] = { "2025-11-25", "2025-06-18", "2025-03-26",
+                                                "2024-11-05", "2024-10-07", NULL };
 
 #define REVISION_HEADER "MCP-Protocol-Version"
 #define META "io.modelcontextprotocol/"
@@ -41,30 +45,15 @@ struct call {
     struct json_span id, params;
     const char *method;
     enum era era;
+    bool *has_written; /* a tool that may write has run in this request */
 };
 
 /* ---- Values in a body whose syntax has been checked ---- */
 
-static enum json_kind kind_of(struct json_span value)
-{
-    struct json_reader reader = json_reader_of(value.bytes, value.length);
-    return json_reader_peek(&reader);
-}
-
-static struct json_span member_of(struct json_span object, const char *wanted)
-{
-    struct json_reader reader = json_reader_of(object.bytes, object.length);
-    if (json_reader_enter(&reader, JSON_KIND_OBJECT))
-        for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);)
-            if (json_span_is(name, wanted))
-                return value;
-    return (struct json_span){ 0 };
-}
-
 /* NULL if the member is not a string. */
 static const char *text_of(struct call *call, struct json_span object, const char *name)
 {
-    struct json_span value = member_of(object, name), string;
+    struct json_span value = json_value_member(object, name), string;
     struct json_reader reader = json_reader_of(value.bytes, value.length);
     if (!json_reader_string(&reader, &string))
         return NULL;
@@ -75,8 +64,8 @@ static const char *text_of(struct call *call, struct json_span object, const cha
 
 static bool is_id(struct json_span value)
 {
-    return kind_of(value) == JSON_KIND_STRING ||
-           (kind_of(value) == JSON_KIND_NUMBER && strspn(value.bytes, "-0123456789") == value.length);
+    return json_value_kind(value) == JSON_KIND_STRING ||
+           (json_value_kind(value) == JSON_KIND_NUMBER && strspn(value.bytes, "-0123456789") == value.length);
 }
 
 /* ---- Answers ---- */
@@ -113,6 +102,14 @@ static void add_message(struct buffer *answer, const char *text)
     buffer_add_string(answer, mended.message);
 }
 
+static void add_revisions(struct buffer *answer)
+{
+    buffer_add(answer, "[\"" MODERN_REVISION "\"");
+    for (const char *const *revision = legacy_revisions; *revision; revision++)
+        buffer_printf(answer, ",\"%s\"", *revision);
+    buffer_add(answer, "]");
+}
+
 /* Answers with an error of the protocol. Returns false, for the checks to pass on. */
 __attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int status, enum error_code code,
                                                          const char *format, ...)
@@ -128,7 +125,9 @@ __attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int 
     buffer_printf(answer, "\"error\":{\"code\":%d,\"message\":", code);
     add_message(answer, message);
     if (code == UNSUPPORTED_REVISION) {
-        buffer_add(answer, ",\"data\":{\"supported\":" REVISIONS ",\"requested\":");
+        buffer_add(answer, ",\"data\":{\"supported\":");
+        add_revisions(answer);
+        buffer_add(answer, ",\"requested\":");
         add_message(answer, request_header(call->request, REVISION_HEADER));
         buffer_add(answer, "}");
     }
@@ -146,10 +145,10 @@ static void add_introduction(struct buffer *answer)
 
 static void initialize(struct call *call)
 {
-    bool is_oldest = text_equals(text_of(call, call->params, "protocolVersion"), OLDEST_REVISION);
+    const char *asked = text_of(call, call->params, "protocolVersion");
     struct buffer *answer = begin_result(call);
     buffer_printf(answer, "\"protocolVersion\":\"%s\",\"serverInfo\":" SERVER_INFO ",",
-                  is_oldest ? OLDEST_REVISION : LEGACY_REVISION);
+                  asked && text_is_listed(asked, legacy_revisions) ? asked : legacy_revisions[0]);
     add_introduction(answer);
     end_result(call);
 }
@@ -157,7 +156,9 @@ static void initialize(struct call *call)
 static void discover(struct call *call)
 {
     struct buffer *answer = begin_result(call);
-    buffer_add(answer, CACHING ",\"supportedVersions\":" REVISIONS ",");
+    buffer_add(answer, CACHING ",\"supportedVersions\":");
+    add_revisions(answer);
+    buffer_add(answer, ",");
     add_introduction(answer);
     end_result(call);
 }
@@ -186,9 +187,10 @@ static void list_tools(struct call *call)
     end_result(call);
 }
 
-static int run_tool(const struct tool *tool, struct request *request, struct json_span arguments, struct buffer *result,
+static int run_tool(struct call *call, const struct tool *tool, struct json_span arguments, struct buffer *result,
                     struct buffer *png)
 {
+    struct request *request = call->request;
     if (request->right < tool->right)
         return problem_set(&request->problem, 403, "insufficient_right",
                            "this token may only read; for %s, ask the user for a token that may write", tool->name);
@@ -197,8 +199,7 @@ static int run_tool(const struct tool *tool, struct request *request, struct jso
         return problem_set(&request->problem, 429, "rate_limit_exceeded",
                            "this token has reached its rate of %.12s changes; nothing has changed: try again later",
                            rate);
-    if (tool->right == RIGHT_WRITE)
-        request_add_header(request, WROTE_HEADER, "1");
+    *call->has_written |= tool->right == RIGHT_WRITE;
     int status = tool->call(request, arguments, result, png);
     return !status && result->failed ? problem_no_memory(&request->problem) : status;
 }
@@ -217,7 +218,7 @@ static void answer_with_tool(struct call *call, const struct tool *tool, struct 
     const struct problem *problem = &call->request->problem;
     AUTO_BUFFER struct buffer text = { 0 };
     AUTO_BUFFER struct buffer png = { 0 };
-    bool has_failed = run_tool(tool, call->request, arguments, &text, &png);
+    bool has_failed = run_tool(call, tool, arguments, &text, &png);
     if (has_failed) {
         buffer_clear(&text);
         buffer_printf(&text, "%s%s%s", problem->where, *problem->where ? ": " : "", problem->message);
@@ -241,15 +242,18 @@ static void call_tool(struct call *call)
     const struct tool *tool = tools;
     while (tool->name && !text_equals(tool->name, name))
         tool++;
-    struct json_span arguments = member_of(call->params, "arguments");
-    if (!arguments.length || kind_of(arguments) == JSON_KIND_NULL)
-        arguments = (struct json_span){ "{}", strlen("{}") };
+    AUTO_BUFFER struct buffer normal = { 0 };
+    if (tool->name)
+        arguments_normalize(&normal, json_value_member(call->params, "arguments"), tool->description);
+    struct json_span arguments = json_value_in(&normal);
 
-    if (!exists(call, tool))
+    if (normal.failed)
+        call->request->answer.failed = true;
+    else if (!exists(call, tool))
         refuse(call, 200, INVALID_PARAMS, "there is no tool \"%.60s\"; tools/list names them", name ? name : "");
-    else if (kind_of(arguments) != JSON_KIND_OBJECT)
+    else if (json_value_kind(arguments) != JSON_KIND_OBJECT)
         refuse(call, 200, INVALID_PARAMS, "the arguments must be an object, not %s",
-               json_kind_name(kind_of(arguments)));
+               json_kind_name(json_value_kind(arguments)));
     else
         answer_with_tool(call, tool, arguments);
 }
@@ -278,22 +282,17 @@ static void dispatch(struct call *call)
 
 /* ---- Checks: each has answered if it returns false ---- */
 
-static bool read_message(struct call *call)
+static bool read_message(struct call *call, struct json_span message)
 {
-    struct request *request = call->request;
-    struct json_reader reader = json_reader_of(request->body, request->body_bytes);
-    struct json_span message;
-    json_reader_skip(&reader, &message);
-    if (json_reader_finish(&reader, 0, &request->problem))
-        return refuse(call, 400, PARSE_ERROR, "%s", request->problem.message);
-    call->id = member_of(message, "id");
-    call->params = member_of(message, "params");
+    call->id = json_value_member(message, "id");
+    call->params = json_value_member(message, "params");
     call->method = text_of(call, message, "method");
     if (!call->method || !text_equals(text_of(call, message, "jsonrpc"), "2.0"))
         return refuse(call, 400, INVALID_REQUEST, "send one object with \"jsonrpc\": \"2.0\" and a method");
     if (call->id.length && !is_id(call->id))
         return refuse(call, 400, INVALID_REQUEST, "the id must be a string or an integer");
-    if (call->params.length && kind_of(call->params) != JSON_KIND_OBJECT)
+    if (call->params.length && json_value_kind(call->params) != JSON_KIND_OBJECT &&
+        json_value_kind(call->params) != JSON_KIND_NULL)
         return refuse(call, 400, INVALID_REQUEST, "the params must be an object");
     return true;
 }
@@ -320,40 +319,86 @@ static bool check_header(struct call *call, const char *name, const char *in_bod
 
 static bool find_era(struct call *call)
 {
-    struct json_span meta = member_of(call->params, "_meta");
+    struct json_span meta = json_value_member(call->params, "_meta");
     const char *in_body = text_of(call, meta, META "protocolVersion");
     const char *revision = request_header(call->request, REVISION_HEADER);
     if (!check_header(call, REVISION_HEADER, in_body, false))
         return false;
     call->era = LEGACY;
-    if (!revision || text_equals(revision, LEGACY_REVISION) || text_equals(revision, OLDEST_REVISION) ||
+    if (!revision || text_is_listed(revision, legacy_revisions) ||
         (!in_body && text_equals(call->method, "initialize")))
         return true;
     if (!text_equals(revision, MODERN_REVISION))
-        return refuse(call, 400, UNSUPPORTED_REVISION, "the server speaks the revisions %s", REVISIONS);
+        return refuse(call, 400, UNSUPPORTED_REVISION,
+                      "the server speaks the revisions from 2024-10-07 to " MODERN_REVISION);
     call->era = MODERN;
-    if (!in_body || kind_of(member_of(meta, META "clientCapabilities")) != JSON_KIND_OBJECT)
+    if (!in_body || json_value_kind(json_value_member(meta, META "clientCapabilities")) != JSON_KIND_OBJECT)
         return refuse(call, 400, INVALID_PARAMS,
                       "params._meta must have " META "protocolVersion and " META "clientCapabilities");
     const char *tool = text_equals(call->method, "tools/call") ? text_of(call, call->params, "name") : NULL;
     return check_header(call, "Mcp-Method", call->method, false) && check_header(call, "Mcp-Name", tool, true);
 }
 
-static int answer_message(struct request *request)
+static bool check_batch(struct call *call, struct json_span batch)
 {
-    struct call call = { .request = request };
+    const char *revision = request_header(call->request, REVISION_HEADER);
+    size_t count = json_value_count(batch);
+    if (revision && (!text_is_listed(revision, legacy_revisions) || strcmp(revision, LAST_REVISION_WITH_BATCHES) > 0))
+        return refuse(call, 400, INVALID_REQUEST, "this revision has no batches; send each message by itself");
+    if (!count || count > BATCH_MESSAGES_MAX)
+        return refuse(call, 400, INVALID_REQUEST, "a batch must have 1 to %d messages", BATCH_MESSAGES_MAX);
+    return true;
+}
+
+/* ---- The route ---- */
+
+/* A notification gets no answer: without a session, none means anything. */
+static void answer_message(struct call call, struct json_span message)
+{
+    if (read_message(&call, message) && call.id.length && find_era(&call) && !call.request->answer.failed)
+        dispatch(&call);
+}
+
+/* For the gateway's rates a batch is one request, as a transaction of as many notes is. */
+static void answer_batch(const struct call *call, struct json_span batch)
+{
+    struct buffer *answer = &call->request->answer;
+    struct json_reader reader = json_value_reader(batch);
+    json_reader_enter(&reader, JSON_KIND_ARRAY);
+    for (struct json_span message; json_reader_item(&reader) && json_reader_skip(&reader, &message);) {
+        size_t length = answer->length;
+        buffer_add(answer, length ? "," : "[");
+        answer_message(*call, message);
+        if (answer->length == length + 1)
+            buffer_truncate(answer, length);
+    }
+    buffer_add(answer, answer->length ? "]\n" : "");
+    call->request->status = 200;
+}
+
+static int answer_post(struct request *request)
+{
+    bool has_written = false;
+    struct call call = { .request = request, .has_written = &has_written };
+    struct json_reader reader = json_reader_of(request->body, request->body_bytes);
+    struct json_span body;
     if (api_check_parameters(request, (const char *[]){ "revision", NULL }))
         return request->problem.status;
-    if (!read_message(&call))
-        return 0;
-    if (!call.id.length)
-        request->status = 202; /* a notification: without a session, none means anything */
-    else if (find_era(&call) && !request->answer.failed)
-        dispatch(&call);
+    json_reader_skip(&reader, &body);
+    if (json_reader_finish(&reader, 0, &request->problem))
+        refuse(&call, 400, PARSE_ERROR, "%s", request->problem.message);
+    else if (json_value_kind(body) != JSON_KIND_ARRAY)
+        answer_message(call, body);
+    else if (check_batch(&call, body))
+        answer_batch(&call, body);
+    if (has_written)
+        request_add_header(request, WROTE_HEADER, "1");
+    if (!request->answer.length)
+        request->status = 202;
     return 0;
 }
 
 const struct route mcp_routes[] = {
-    { .method = "POST", .path = "/mcp", .right = RIGHT_READ, .answer = answer_message },
+    { .method = "POST", .path = "/mcp", .right = RIGHT_READ, .answer = answer_post },
     { 0 },
 };

@@ -30,10 +30,10 @@ static void merge(struct buffer *merged, struct json_span target, struct json_sp
         buffer_add_bytes(merged, patch.bytes, patch.length);
         return;
     }
-    struct old_member members[NOTE_TAGS_MAX]; /* no object of a note has more */
+    struct old_member members[NOTE_TAG_NAMES_MAX]; /* no object of a note has more */
     struct json_span name, value;
     size_t count = 0;
-    while (count < NOTE_TAGS_MAX && json_reader_member(&old, &name) && json_reader_skip(&old, &value))
+    while (count < NOTE_TAG_NAMES_MAX && json_reader_member(&old, &name) && json_reader_skip(&old, &value))
         members[count++] = (struct old_member){ name, value, false };
 
     buffer_add(merged, "{");

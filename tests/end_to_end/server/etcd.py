@@ -43,6 +43,7 @@ class WithEtcd(Case):
         self.check_times_of_writing(one, two)
         self.check_damage(one)
         self.check_sizes(one, two)
+        self.check_edits_at_once(one, two)
 
     def check_damage(self, server):
         self.put(server, "b", "second")
@@ -135,6 +136,7 @@ class WithEtcd(Case):
         one, two = self.server("--etcd-quota-mib", "2"), self.server()
         for name in "abcd":
             self.put(one, name, "x")
+            self.put(one, name + "?space=ann", "x")
 
         def refusal():
             answer = patiently(one, "PUT", "/v1/memories/large", {"text": "x" * 60000})
@@ -152,6 +154,7 @@ class WithEtcd(Case):
                 self.member.do("kv/deleterange", key=encode("user"))
             self.assertEqual("".join(texts(two)), "abcd"[index + 1:])
         self.expect(patiently(one, "DELETE", "/v1/memories/a"), 404)
+        self.assertEqual(self.expect(patiently(one, "DELETE", "/v1/memories?space=ann&all=true"), 200)["count"], 4)
         self.assertEqual(texts(self.server()), {"d": "x"})
 
         self.member.compact()

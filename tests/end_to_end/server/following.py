@@ -97,6 +97,27 @@ class Case(unittest.TestCase):
         self.expect(patiently(server, "GET", "/v1/memories/c"), 404)
         self.expect(patiently(server, "DELETE", "/v1/memories/c"), 404, '"not_found"')
 
+    def check_edits_at_once(self, *servers):
+        def at_once(method, path, body_of):
+            def ask(number):
+                return self.expect(patiently(servers[number % len(servers)], method, path, body_of(number)), 200)
+            with concurrent.futures.ThreadPoolExecutor(8) as pool:
+                return list(pool.map(ask, range(8)))
+
+        call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+                "params": {"name": "remember", "arguments": {"text": "once"}}}
+        id, = {each["result"]["structuredContent"]["id"] for each in at_once("POST", "/mcp?space=edits", lambda _: call)}
+        path = f"/v1/memories/{id}?space=edits"
+        at_once("PATCH", path, lambda number: {"tags": {number: "x"}})
+
+        notes = lines({"text": "x", "tags": {"user": "ann"}} for _ in range(350))
+        self.expect(patiently(servers[0], "POST", "/v1/memories?space=edits", notes, headers=LINES), 200)
+        answers = at_once("DELETE", "/v1/memories?space=edits&tag.user=ann", lambda _: None)
+        self.assertEqual(sum(each["count"] for each in answers), 350)
+        for server in servers:
+            self.assertEqual(texts(server, "&space=edits"), {id: "once"})
+            self.assertEqual("".join(patiently(server, "GET", path).json["tags"]), "01234567")
+
     def check_whole_note(self, writer, reader):
         note = {"id": 'a/"b" \\ ü', "text": "Hail\n\x01 \U0001F33D", "time": "2026-05-03T14:00:00Z",
                 "place": {"type": "Point", "coordinates": [15.1, 48.66]}, "tags": {"parcel": "17"},

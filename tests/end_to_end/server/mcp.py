@@ -7,6 +7,7 @@ import unittest
 import harness
 
 OLD, NEW = "2025-11-25", "2026-07-28"
+LEGACY = OLD, "2025-06-18", "2025-03-26", "2024-11-05", "2024-10-07"
 VERSION_KEY, CAPABILITIES_KEY = "io.modelcontextprotocol/protocolVersion", "io.modelcontextprotocol/clientCapabilities"
 TOKENS = {"reader": ("read", "default"), "ann": ("write", "ann"), "bob": ("write", "bob"), "many": ("write", "many")}
 server = harness.Server(tokens=TOKENS)
@@ -44,10 +45,23 @@ class Protocol(unittest.TestCase):
         self.assertEqual((answer.status, answer.json["error"]["code"]), (status, code), answer)
 
     def test_initialize_agrees_on_a_revision_that_has_the_handshake(self):
-        for asked, agreed in (OLD, OLD), ("2025-06-18", "2025-06-18"), ("2024-11-05", OLD), (NEW, OLD):
+        for asked, agreed in *zip(LEGACY, LEGACY), ("2023-01-01", OLD), (NEW, OLD), (None, OLD):
             answer = post(message("initialize", protocolVersion=asked, capabilities={}))
             self.assertEqual(answer.json["result"]["protocolVersion"], agreed)
             self.assertNotIn("Mcp-Session-Id", answer.headers)
+            self.assertIn("result", post(message("tools/list"), {"MCP-Protocol-Version": agreed}).json)
+
+    def test_a_batch_answers_its_requests(self):
+        ping, notification = message("ping"), {"jsonrpc": "2.0", "method": "notifications/initialized"}
+        batch = [notification, {**ping, "id": 1}, [ping], notification, message("tools/call", name="recall"), notification]
+        for headers in {}, {"MCP-Protocol-Version": "2025-03-26"}:
+            answer = post(batch, headers)
+            self.assertEqual((answer.status, [(each.get("id"), "result" in each) for each in answer.json]),
+                             (200, [(1, True), (None, False), (7, True)]))
+        answer = post([notification] * 2)
+        self.assertEqual((answer.status, answer.body), (202, b""))
+        for revision in "2025-06-18", NEW:
+            self.assert_error(post([ping], {"MCP-Protocol-Version": revision}), 400, -32600)
 
     def test_the_id_comes_back_as_it_was_sent(self):
         for id in 0, -3, 2**70, "", 'a "b" \\ \0 ü':
@@ -73,7 +87,7 @@ class Protocol(unittest.TestCase):
 
     def test_what_is_not_a_request(self):
         ping = message("ping")
-        for body in [ping], 5, {}, {**ping, "jsonrpc": "1.0"}, {**ping, "id": None}, {**ping, "id": 1.5}, \
+        for body in [], [ping] * 101, 5, {}, {**ping, "jsonrpc": "1.0"}, {**ping, "id": None}, {**ping, "id": 1.5}, \
                 {**ping, "method": 5}, {**ping, "params": []}:
             self.assert_error(post(body), 400, -32600)
 
@@ -113,7 +127,7 @@ class Protocol(unittest.TestCase):
         self.assertEqual(ask_new("tools/list").json["result"]["cacheScope"], "private")
 
     def test_a_call_needs_a_tool_and_an_object(self):
-        for params in {}, {"name": 5}, {"name": "dream"}, {"name": "recall", "arguments": []}:
+        for params in {}, {"name": 5}, {"name": "dream"}, {"name": "recall", "arguments": [1]}:
             self.assert_error(post(message("tools/call", **params)), 200, -32602)
 
     def test_each_damaged_request_gets_a_whole_answer_or_none(self):
@@ -185,10 +199,133 @@ class Tools(unittest.TestCase):
                 ("remember", {"text": "x", "place": "Vienna"}, "place"), ("remember", {"text": "x", "mood": 1}, "mood"),
                 ("recall", {"bbox": [1, 2]}, "bbox"), ("recall", {"limit": "ten"}, "limit"), ("forget", {}, "id"),
                 ("forget", {"id": 5}, "id"), ("forget", {"id": "kept\0"}, "id"), ("forget", {"id": "x" * 999}, "id"),
-                ("forget", {"id": "kept", "tags": {}}, "tags")):
+                ("forget", {"id": "kept", "tags": {"a": "b"}}, "tags")):
             with self.subTest(json.dumps(arguments)):
                 self.assert_mistake(call(tool, arguments), name)
         self.assertEqual(server.ask("GET", "/v1/memories").json["revision"], revision)
+
+
+class InUse(unittest.TestCase):
+    """Each test has a space of its own."""
+    POINT = {"type": "Point", "coordinates": [15.1, 48]}
+    TEA = {"text": "Ann likes tea", "place": POINT, "time": "2026-05-03T14:00:00Z", "tags": {"user": "ann"}}
+
+    def ask(self, method, path, body=None):
+        return server.ask(method, f"{path}?space={self._testMethodName[:50]}", body).json
+
+    def result(self, name, arguments):
+        result = self.ask("POST", "/mcp", message("tools/call", name=name, arguments=arguments))["result"]
+        self.assertLess(len(result["content"][0]["text"].encode()), 31000)
+        return result
+
+    def use(self, name, **arguments):
+        result = self.result(name, arguments)
+        self.assertFalse(result["isError"], result)
+        return result["structuredContent"]
+
+    def stored(self, **arguments):
+        note = self.ask("GET", "/v1/memories/" + self.use("remember", **arguments)["id"])
+        return {name: note[name] for name in self.TEA if name in note}
+
+    def ids(self, **arguments):
+        return "".join(sorted(memory["id"] for memory in self.use("recall", **arguments)["memories"]))
+
+    def pages(self, **arguments):
+        yield (page := self.use("recall", **arguments))
+        while "next_offset" in page:
+            yield (page := self.use("recall", **arguments, offset=page["next_offset"]))
+
+    def test_a_correction_keeps_what_it_is_not_given(self):
+        self.use("remember", id="a", **self.TEA)
+        for number, nothing in enumerate((None, "", {}, [], "null")):
+            self.assertEqual(self.stored(id="a", text=number, place=nothing, time=nothing, tags=nothing),
+                             {**self.TEA, "text": str(number)})
+        self.assertEqual(self.stored(id="a", tags={"kind": ["x", "y"]})["tags"], {"user": "ann", "kind": ["x", "y"]})
+        self.assertEqual(self.stored(id="a", tags={"kind": []}, remove="time"),
+                         {"text": "4", "place": self.POINT, "tags": {"user": "ann"}})
+        self.assertEqual(self.stored(id="a", text="", tags={"b": "c"}, remove=["place", "tags"]),
+                         {"text": "4", "tags": {"b": "c"}})
+        for arguments in {"id": "b", "time": "2026-05"}, {"id": "a", "remove": "text"}, {"text": "x", "remove": "time"}:
+            self.assertTrue(self.result("remember", arguments)["isError"], arguments)
+
+    def test_the_same_memory_is_stored_once(self):
+        tea = {**self.TEA, "tags": {"user": "ann", "kind": ["x", "y"]}}
+        revision = self.ask("PUT", "/v1/memories/a", tea)["revision"]
+        self.ask("PUT", "/v1/memories/other", {"text": "x"})
+        server.stop()
+        server.start()
+        for same in ({}, {"tags": {"kind": ["y", "x"], "user": ["ann"]}}, {"time": "2026-05-03T16:00:00+02:00"},
+                     {"place": '{"coordinates": [15.10, 48.0], "type": "Point"}'}):
+            self.assertEqual(self.use("remember", **{**tea, **same}),
+                             {"id": "a", "revision": revision, "replaced": True, "already_known": True})
+        for other in ({"tags": {"user": "x", "kind": ["ann", "y"]}}, {"time": None}, {"time": tea["time"] + "/.."},
+                      {"place": {"lon": 15.1, "lat": 49}}, {"place": None}):
+            self.assertNotIn("already_known", self.use("remember", **{**tea, **other}))
+        self.use("remember", id="a", text="Ann likes coffee")
+        self.assertEqual(self.use("remember", **{**tea, "text": "Ann likes coffee"})["id"], "a")
+        for _ in range(70):  # so often that the index is compacted
+            again = self.use("remember", **tea)
+            self.assertEqual((again["replaced"], self.use("remember", **tea)["id"]), (False, again["id"]))
+            self.use("forget", id=again["id"])
+        self.assertEqual(self.use("remember", text="x")["id"], "other")
+
+    def test_forgetting_by_filter_takes_no_more_than_is_meant(self):
+        for id, user in ("a", "ann"), ("b", ["bob", "ann"]), ("c", "cy"):
+            self.use("remember", id=id, text="tea", tags={"user": user, "app": "x"})
+        for arguments in ({"tags": {}, "datetime": "", "id": ""}, {"tags": {"app": "x", "user": None}},
+                          {"tags": {"app": "x", "user": []}}, {"tags": {"app": "x"}, "query": "coffee"},
+                          {"tags": {"app": "x"}, "limit": 1}):
+            self.assertTrue(self.result("forget", arguments)["isError"], arguments)
+        self.assertEqual(self.use("forget", created="../2020-01-01")["count"], 0)
+        self.assertEqual(self.use("forget", tags={"user": "ann"})["count"], 2)
+        self.assertEqual(self.ids(), "c")
+
+    def test_arguments_in_other_forms(self):
+        self.use("remember", id="a", **self.TEA)
+        self.use("remember", id="b", text="Room 17", tags=["work", "urgent"])
+        for ids, name, values in (
+                ("a", "tags", ('{"user": "ann"}', ["user=ann"], '["user: ann"]', [{"user": "ann"}],
+                               [{"key": "user", "value": "ann"}])),
+                ("a", "bbox", ("[15, 47, 16, 49]", "15,47,16,49", ["15", "47", "16", "49"])),
+                ("a", "datetime", ("2026-05", 2026, "2026", "2026-05-03T14:00Z")),
+                ("b", "limit", ("1", 1.0, " 1 ")), ("b", "tags", (["work"],)), ("b", "id", (["b"],)),
+                ("ab", "query", ("*", " ", "", [])), ("ab", "bbox", ("", [], "[]", {}, "None")), ("b", "query", (17,))):
+            for value in values:
+                self.assertEqual(self.ids(**{name: value}), ids, value)
+        for arguments in '{"limit": "1"}', "", [], None:
+            self.assertFalse(self.result("recall", arguments)["isError"], arguments)
+        for place in {"lat": "48", "lng": 15.1}, {"type": "Feature", "geometry": self.POINT}:
+            self.assertEqual(self.stored(text="{}", place=place), {"text": "{}", "place": self.POINT})
+        self.assertEqual(self.stored(text="null", tags=["a=1", "12:30", "a=ü", "https://x"])["tags"],
+                         {"a": ["1", "ü"], "tags": ["12:30", "https://x"]})
+        for arguments in {"place": [15, 48]}, {"tags": [["a"]]}, {"tags": '{"a": "b"}, "id": "a"'}:
+            self.assertTrue(self.result("remember", {"text": "x", **arguments})["isError"], arguments)
+
+    def test_pages_have_each_hit_once_and_show_what_was_asked(self):
+        filler = "Nothing of weight was said. " * 300
+        notes = [{"id": f"{number:02}", "text": f"{filler}Drainage {number}. {filler}" if number % 2 else "drainage"}
+                 for number in range(50)]
+        self.ask("POST", "/v1/memories", {"memories": notes})
+        for limit in 7, 100:
+            hits = [hit for page in self.pages(query="Was drainage said?", limit=limit) for hit in page["memories"]]
+            self.assertEqual(sorted(hit["id"] for hit in hits), [note["id"] for note in notes])
+            for hit in hits:
+                self.assertIn("rainage", hit["text"])
+                self.assertEqual("cut" in hit, hit["text"] != notes[int(hit["id"])]["text"])
+        self.assertIn("other words", self.use("recall", query="zebra")["hint"])
+
+    def test_all_that_is_cut_can_be_read(self):
+        line = {"type": "LineString", "coordinates": [[number / 64, 1.5] for number in range(3500)]}
+        for part, value in (("text", 'ü"\x01\n🌽' * 7000), ("place", line), ("tags", {"a": "\\" * 60000, "user": "ann"})):
+            self.ask("PUT", "/v1/memories/a", {"text": "x", part: value})
+            answer = self.use("recall")
+            hit, = answer["memories"]
+            self.assertEqual(hit["cut"], [part])
+            self.assertIn("its id", answer["hint"])
+            pieces = [page.get("json") or page["memories"][0]["text"] for page in self.pages(id="a", part=part)]
+            self.assertEqual("".join(pieces) if part == "text" else json.loads("".join(pieces)), value)
+            self.assertEqual(hit.get("bbox"), [0, 1.5, 3499 / 64, 1.5] if part == "place" else None)
+        self.assertEqual(hit["tags"], {"user": "ann"})
 
 
 if __name__ == "__main__":

@@ -88,6 +88,7 @@ class WithPrimary(Replication):
         self.assertEqual(texts(one), {})
         self.check_conditions(one)
         self.check_whole_note(one, two)
+        self.check_edits_at_once(one, two)
         for number in range(30):
             self.put(two, "own", str(number), 200 if number else 201)
             self.assertEqual(self.expect(two.ask("GET", "/v1/memories/own"), 200)["text"], str(number))
@@ -268,6 +269,17 @@ class WithScriptedPrimary(Replication):
             self.primary.replies["POST"].put(answer)
             self.expect(self.server.ask("PUT", "/v1/memories/a", {"text": "x"}), status, words)
         self.assertEqual(self.primary.requests.count("POST /v1/changes"), len(cases))
+
+    def test_an_edit_does_not_trust_a_replica_that_is_behind(self):
+        self.give_page(1)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            patch = pool.submit(self.server.ask, "PATCH", "/v1/memories/2", {"text": "x"})
+            wait_until(lambda: any("limit=1&" in each for each in self.primary.requests), "the question")
+            change = {"revision": 2, "position": 0, "space": "default", "id": "2", "memory": {"text": "x"}}
+            page = {"changes": [change], "history": "h", "revision": 2, "latest": 2, "has_more": False}
+            for _ in "the poll", "the question":
+                self.primary.replies["GET"].put(reply(200, page))
+            self.assertEqual(self.expect(patch.result(), 200)["revision"], 2)
 
     def test_a_damaged_page_is_not_applied(self):
         self.give_page(1)

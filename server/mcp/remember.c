@@ -1,0 +1,72 @@
+/* remember.c - the tool `remember`: a new memory, unless it is known; or a change to the one that has this id */
+#include <inttypes.h>
+
+#include "common/base/cleanup.h"
+#include "server/api/editing.h"
+#include "server/mcp/tools.h"
+
+/* For a model, null is an argument that it leaves out. So what is to go is named, and becomes a patch of its own. */
+static int write_removals(struct json_span names, struct buffer *patch, struct problem *problem)
+{
+    struct json_reader reader = json_value_reader(names);
+    bool is_given = json_reader_enter(&reader, JSON_KIND_ARRAY);
+    buffer_add(patch, "{");
+    for (struct json_span name; is_given && json_reader_item(&reader);) {
+        if (!json_reader_string(&reader, &name) ||
+            !(json_span_is(name, "place") || json_span_is(name, "time") || json_span_is(name, "tags")))
+            return problem_invalid(problem, "remove",
+                                   "place, time and tags can be removed; for one tag, give \"tags\": {\"NAME\": []}");
+        buffer_printf(patch, "\"%.*s\":null,", SPAN_WHOLE(name));
+    }
+    json_members_end(patch);
+    return patch->failed ? problem_no_memory(problem) : 0;
+}
+
+static int change(struct request *request, const char *id, struct json_span members, struct json_span removed,
+                  struct receipt *receipt)
+{
+    AUTO_BUFFER struct buffer removals = { 0 };
+    if (write_removals(removed, &removals, &request->problem))
+        return request->problem.status;
+    const struct json_span patches[] = { json_value_in(&removals), members };
+    const struct edit edit = { id, patches, ARRAY_COUNT(patches), EXPECT_ANYTHING,
+                               .may_create = json_value_member(members, "text").length };
+    int status = api_edit_note(request, &edit, receipt);
+    if (status != 404)
+        return status;
+    return problem_set(&request->problem, status, "not_found",
+                       "there is no memory \"%s\": recall finds its right id, and a new one needs a text", id);
+}
+
+static int add(struct request *request, struct json_span members, struct receipt *receipt)
+{
+    struct note note;
+    int status = note_parse(members.bytes, members.length, &request->arena, &note, &request->problem);
+    if (status || (status = api_add_note_once(request, &note, receipt)))
+        return status;
+    /* A duplicate may lack this vector. */
+    return receipt->existed && note.vector ? change(request, receipt->id, members, (struct json_span){ 0 }, receipt)
+                                           : 0;
+}
+
+int remember_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
+{
+    enum { ID, REMOVE };
+    struct json_member members[] = { [ID] = { .name = "id" }, [REMOVE] = { .name = "remove" }, { 0 } };
+    struct problem *problem = &request->problem;
+    struct receipt receipt = { 0 };
+    const char *id;
+    if (tool_take_arguments(&arguments, members, &request->arena, problem) ||
+        tool_read_id(members[ID].value, &request->arena, &id, problem))
+        return problem->status;
+    if (!id && members[REMOVE].value.length)
+        return problem_invalid(problem, "remove", "this needs the id of a memory; recall finds it");
+    if (id ? change(request, id, arguments, members[REMOVE].value, &receipt) : add(request, arguments, &receipt))
+        return problem->status;
+
+    buffer_add(result, "{\"id\":");
+    buffer_add_string(result, receipt.id);
+    buffer_printf(result, ",\"revision\":%" PRId64 ",\"replaced\":%s%s}", receipt.revision,
+                  receipt.existed ? "true" : "false", receipt.is_unchanged ? ",\"already_known\":true" : "");
+    return 0;
+}
