@@ -1,7 +1,6 @@
 /* excerpt.c - shortens the JSON of a memory, see excerpt.h */
 #include "server/mcp/excerpt.h"
 
-#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -79,14 +78,10 @@ void excerpt_write_text(struct buffer *result, const char *text, struct excerpt 
 static void add_box(struct buffer *result, struct json_span place)
 {
     AUTO_FREE char *text = strndup(place.bytes, place.length);
-    struct box parts[2];
-    size_t count = text ? place_bounds(text, parts) : 0;
+    struct box box;
     result->failed |= !text;
-    if (!count)
-        return;
-    const struct box *western = &parts[0], *eastern = &parts[count - 1]; /* two of them meet at 180° */
-    buffer_printf(result, "\"bbox\":[%.10g,%.10g,%.10g,%.10g],", eastern->west, fmin(western->south, eastern->south),
-                  western->east, fmax(western->north, eastern->north));
+    if (text && place_box(text, &box))
+        buffer_printf(result, "\"bbox\":[%.10g,%.10g,%.10g,%.10g],", box.west, box.south, box.east, box.north);
 }
 
 static void add_fitting_tags(struct buffer *result, struct json_span tags, size_t room)

@@ -7,7 +7,7 @@
 #define EXCERPT_BYTES_MIN 2000
 
 struct excerpt {
-    size_t bytes;      /* of JSON at most; no less than EXCERPT_BYTES_MIN */
+    size_t bytes;      /* of JSON at most; for a memory, no less than EXCERPT_BYTES_MIN */
     const char *query; /* the text is shown from near the rarest of its words on; or NULL */
     size_t offset;     /* otherwise from this byte on */
     /* The results */

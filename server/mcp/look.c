@@ -4,25 +4,29 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/clock.h"
 #include "common/service/json/json_members.h"
 #include "server/mcp/look_finding.h"
 
-#define RESULT_BYTES ((size_t)48 << 10) /* of features and values: all of it goes into a model's context */
+#define RESULT_BYTES ((size_t)48 << 10) /* all of it goes into a model's context */
+#define SOURCES_MAX 24                  /* in one call, so that the share of each is of use */
 #define HELPER_THREADS_MAX 3
 
 struct survey {
     struct look look;
     struct finding *findings;
     size_t count;
-    atomic_size_t next; /* that no thread has taken */
+    struct buffer unasked; /* the names of further sources, each after a space */
+    atomic_size_t next;    /* that no thread has taken */
 };
 
 static void clear_survey(struct survey *survey)
 {
     for (size_t i = 0; i < survey->count; i++)
         finding_clear(&survey->findings[i]);
+    buffer_clear(&survey->unasked);
     buffer_clear(&survey->look.outline);
 }
 
@@ -69,7 +73,10 @@ static int choose_sources(struct request *request, struct survey *survey)
         struct finding *finding = &survey->findings[survey->count];
         if (wanted && strcmp(wanted, sources[i].name))
             continue;
-        if (finding_init(finding, &survey->look, &sources[i]))
+        bool is_wanted = finding_init(finding, &survey->look, &sources[i]);
+        if (is_wanted && survey->count == SOURCES_MAX)
+            buffer_printf(&survey->unasked, " %s", sources[i].name);
+        if (is_wanted && survey->count < SOURCES_MAX)
             survey->count++;
         else
             finding_clear(finding);
@@ -138,6 +145,30 @@ static void gather_all(struct survey *survey)
         pthread_join(threads[--started], NULL);
 }
 
+static void add_hint(struct buffer *result, const struct survey *survey)
+{
+    AUTO_BUFFER struct buffer hint = { 0 };
+    bool has_more = false, has_cut_feature = false;
+    for (size_t i = 0; i < survey->count; i++) {
+        has_more |= survey->findings[i].has_more;
+        has_cut_feature |= survey->findings[i].has_cut_feature;
+    }
+    if (has_more)
+        buffer_add(&hint,
+                   " Where a source has more, repeat the call with that source and its after; if it names no after, "
+                   "with that source and a lower limit.");
+    if (has_cut_feature)
+        buffer_add(&hint, " Some properties are cut. One source and a lower limit leave room for more of them; long "
+                          "values are whole in GET /v1/sources/SOURCE/items/ID.");
+    if (survey->unasked.length)
+        buffer_printf(&hint, " These sources were not asked; give one as source:%s", survey->unasked.data);
+    result->failed |= hint.failed || survey->unasked.failed;
+    if (!hint.length)
+        return;
+    buffer_add(result, ",\"hint\":");
+    buffer_add_string(result, hint.data + 1);
+}
+
 int look_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
     __attribute__((cleanup(clear_survey))) struct survey survey = {
@@ -147,7 +178,7 @@ int look_call(struct request *request, struct json_span arguments, struct buffer
     if (look_arguments_parse(arguments, &request->arena, &look->arguments, &request->problem) ||
         choose_sources(request, &survey) || find_place(request, look))
         return request->problem.status;
-    look->share_bytes = RESULT_BYTES / survey.count;
+    look->share_bytes = (RESULT_BYTES - MIN(survey.unasked.length, RESULT_BYTES / 2)) / survey.count;
     gather_all(&survey);
 
     const struct box *box = &look->arguments.box;
@@ -159,8 +190,10 @@ int look_call(struct request *request, struct json_span arguments, struct buffer
         if (!png->length && (look->arguments.wants_picture || has_only_picture))
             finding_draw(finding, look, png);
         buffer_add(result, i ? "," : "");
-        finding_write(result, finding);
+        finding_write(result, finding, look);
     }
-    buffer_add(result, "]}");
+    buffer_add(result, "]");
+    add_hint(result, &survey);
+    buffer_add(result, "}");
     return 0;
 }

@@ -13,9 +13,10 @@
 #define RADIUS_MAX_M 100000
 #define METRES_PER_DEGREE 111195.0
 
-enum { POINT, BBOX, FEATURE, MEMORY, RADIUS, DATETIME, SOURCE, MEASURE, PICTURE, LIMIT, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = { "point",    "bbox",   "feature", "memory",  "radius_m",
-                                                        "datetime", "source", "measure", "picture", "limit" };
+enum { POINT, BBOX, FEATURE, MEMORY, RADIUS, DATETIME, SOURCE, MEASURE, PICTURE, LIMIT, AFTER, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "point",    "bbox",     "feature", "memory",
+                                                        "radius_m", "datetime", "source",  "measure",
+                                                        "picture",  "limit",    "after" };
 
 struct reading {
     struct json_reader reader;
@@ -103,7 +104,7 @@ static int read_member(struct reading *reading, size_t member, struct problem *p
     if (member == MEMBER_COUNT)
         return problem_invalid(problem, NULL,
                                "look has no such argument; it has point, bbox, feature, memory, radius_m, datetime, "
-                               "source, measure, picture and limit");
+                               "source, measure, picture, limit and after");
     if (json_reader_null(reader))
         return 0;
     reading->place_count += member == POINT || member == BBOX;
@@ -124,6 +125,8 @@ static int read_member(struct reading *reading, size_t member, struct problem *p
         return read_text(reading, &arguments->source, problem);
     case MEASURE:
         return read_text(reading, &arguments->measure, problem);
+    case AFTER:
+        return read_text(reading, &arguments->after, problem);
     case PICTURE:
         return json_reader_boolean(reader, &arguments->wants_picture) ? 0
                                                                       : member_mismatch(reader, "a boolean", problem);
@@ -148,6 +151,8 @@ int look_arguments_parse(struct json_span object, struct arena *arena, struct lo
         return problem_invalid(problem, NULL,
                                "give either a point, [longitude, latitude], or a bbox, [west, south, east, north], "
                                "or a feature, SOURCE/ID, or the id of a memory");
+    if (arguments->after && !arguments->source)
+        return problem_invalid(problem, "after", "this goes on in one source; give its name as source");
     look_arguments_set_box(arguments, arguments->box);
     return 0;
 }

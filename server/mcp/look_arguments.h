@@ -10,7 +10,7 @@ struct look_arguments {
     double radius_m;
     const char *feature; /* SOURCE/ID */
     const char *memory;
-    const char *datetime, *source, *measure;
+    const char *datetime, *source, *measure, *after;
     bool wants_picture;
     int limit;
 };

@@ -7,8 +7,10 @@
 #include "common/base/clock.h"
 #include "common/base/utf8.h"
 #include "common/service/json/json_members.h"
+#include "server/mcp/excerpt.h"
 
 #define PROPERTY_BYTES_MAX 400
+#define CAPTION_SHARE 8      /* title and description may each take this fraction of a source's bytes */
 #define PICTURE_MARGIN_M 500 /* around a place that is smaller than that */
 #define PICTURE_SIZE "256"
 #define PARAMETERS_MAX 8
@@ -69,6 +71,12 @@ static int ask(struct finding *finding, const struct look *look, const char *rou
 
 /* ---- Features ---- */
 
+/* From this length on, nothing more is added to a list. */
+static size_t list_bytes(const struct look *look)
+{
+    return look->share_bytes - 2 * (look->share_bytes / CAPTION_SHARE) - PROPERTY_BYTES_MAX;
+}
+
 /* A long value becomes a string with its beginning. */
 static void add_value(struct finding *finding, struct json_span value)
 {
@@ -84,6 +92,7 @@ static void add_value(struct finding *finding, struct json_span value)
     bool is_cut = value.length > PROPERTY_BYTES_MAX;
     buffer_add_bytes(&cut, value.bytes, is_cut ? utf8_uncut_bytes(value.bytes, PROPERTY_BYTES_MAX) : value.length);
     buffer_add(&cut, is_cut ? "…" : "");
+    finding->has_cut_feature |= is_cut;
     finding->members.failed |= cut.failed;
     buffer_add_string(&finding->members, cut.data);
 }
@@ -105,13 +114,14 @@ static int add_feature(struct finding *finding, const struct look *look, struct 
     while (is_object && json_reader_member(&reader, &name)) {
         if (json_reader_null(&reader) || !json_reader_skip(&reader, &value))
             continue;
-        if ((is_cut = text->length + name.length > look->share_bytes))
+        if ((is_cut = text->length + name.length > list_bytes(look)))
             break;
         buffer_printf(text, "\"%.*s\":", (int)name.length, name.bytes);
         add_value(finding, value);
         buffer_add(text, ",");
     }
     json_members_end(text);
+    finding->has_cut_feature |= is_cut;
     buffer_add(text, is_cut ? ",\"incomplete\":true}" : "}");
     return 0;
 }
@@ -137,25 +147,12 @@ static void note_if_clearer(struct finding *finding, struct json_span value, dou
 
 /* ---- Both ---- */
 
-static bool has_next_link(const struct json_member *links)
-{
-    struct json_reader reader = json_member_reader(links);
-    if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
-        return false;
-    for (struct json_span link; json_reader_item(&reader) && json_reader_skip(&reader, &link);) {
-        struct json_member members[] = { { .name = "rel" }, { 0 } };
-        if (!json_members_take(link, members, NULL, &(struct problem){ 0 }) && json_member_is(&members[0], "next"))
-            return true;
-    }
-    return false;
-}
-
 static int add_list(struct finding *finding, const struct look *look, const struct buffer *answer)
 {
-    enum { LIST, LINKS };
+    enum { LIST, AFTER };
     bool is_vector = finding->source->is_vector;
     struct json_member members[] = {
-        [LIST] = { .name = is_vector ? "features" : "values" }, [LINKS] = { .name = "links" }, { 0 }
+        [LIST] = { .name = is_vector ? "features" : "values" }, [AFTER] = { .name = "after" }, { 0 }
     };
     if (json_members_take((struct json_span){ answer->data, answer->length }, members, NULL, &finding->problem))
         return worker_sources_misread(&finding->problem);
@@ -169,7 +166,7 @@ static int add_list(struct finding *finding, const struct look *look, const stru
     double best = -1;
     buffer_printf(text, ",\"%s\":[", members[LIST].name);
     for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &item); i++) {
-        if ((is_cut = text->length + (is_vector ? 0 : item.length) > look->share_bytes))
+        if ((is_cut = text->length + (is_vector ? 0 : item.length) > list_bytes(look)))
             break;
         buffer_add(text, i ? "," : "");
         if (!is_vector) {
@@ -179,7 +176,10 @@ static int add_list(struct finding *finding, const struct look *look, const stru
             return finding->problem.status;
         }
     }
-    buffer_printf(text, "],\"more\":%s", is_cut || has_next_link(&members[LINKS]) ? "true" : "false");
+    finding->has_more = is_cut || members[AFTER].value.length;
+    buffer_printf(text, "],\"more\":%s", finding->has_more ? "true" : "false");
+    if (finding->has_more && !is_cut)
+        buffer_printf(text, ",\"after\":%.*s", SPAN_WHOLE(members[AFTER].value));
     return 0;
 }
 
@@ -195,6 +195,7 @@ void finding_gather(struct finding *finding, const struct look *look)
         put_box(&parameters, look->arguments.box);
     snprintf(parameters.limit, sizeof parameters.limit, "%d", look->arguments.limit);
     put(&parameters, "limit", parameters.limit);
+    put(&parameters, "after", look->arguments.after);
     put(&parameters, "datetime", look->arguments.datetime);
     put(&parameters, "measure", finding->measure);
     put(&parameters, "skipGeometry", is_vector ? "true" : NULL);
@@ -243,12 +244,25 @@ static void add_text(struct buffer *result, const char *name, const char *text)
     buffer_add_string(result, text);
 }
 
-void finding_write(struct buffer *result, const struct finding *finding)
+static void add_caption(struct buffer *result, const char *name, const char *text, const struct look *look)
+{
+    struct excerpt excerpt = { .bytes = look->share_bytes / CAPTION_SHARE };
+    if (!text)
+        return;
+    buffer_printf(result, ",\"%s\":", name);
+    excerpt_write_text(result, text, &excerpt);
+    if (excerpt.is_cut) {
+        buffer_truncate(result, result->length - 1);
+        buffer_add(result, "…\"");
+    }
+}
+
+void finding_write(struct buffer *result, const struct finding *finding, const struct look *look)
 {
     buffer_add(result, "{\"source\":");
     buffer_add_string(result, finding->source->name);
-    add_text(result, "title", finding->source->title);
-    add_text(result, "description", finding->source->description);
+    add_caption(result, "title", finding->source->title, look);
+    add_caption(result, "description", finding->source->description, look);
     add_text(result, "measure", finding->measure);
     result->failed |= finding->members.failed;
     buffer_add_bytes(result, finding->members.data, finding->members.length);

@@ -11,7 +11,7 @@ struct look {
     struct look_arguments arguments;
     struct buffer outline; /* of the feature or the memory, if values are over that and not over the box */
     int64_t deadline_ms;   /* of the monotonic clock */
-    size_t share_bytes;    /* for the features or values of one source */
+    size_t share_bytes;    /* for all that one source says */
 };
 
 struct finding {
@@ -22,6 +22,7 @@ struct finding {
     struct buffer members; /* each after a comma */
     struct problem problem;
     const char *clearest_item; /* of the series; or NULL */
+    bool has_more, has_cut_feature;
     struct arena arena;
 };
 
@@ -35,6 +36,6 @@ void finding_gather(struct finding *finding, const struct look *look);
 void finding_draw(struct finding *finding, const struct look *look, struct buffer *png);
 
 /* Adds it as a JSON object. */
-void finding_write(struct buffer *result, const struct finding *finding);
+void finding_write(struct buffer *result, const struct finding *finding, const struct look *look);
 
 #endif

@@ -75,6 +75,22 @@ class Look(unittest.TestCase):
         self.assertTrue(many["more"] and many["features"][-1]["incomplete"])
         self.assertLess(len(json.dumps(many)), 50 << 10)
 
+    def test_a_source_goes_on_where_it_has_ended(self):
+        for name, place, kind in ("wells", "50, 50", "features"), ("sentinel-2", MIDDLE, "values"):
+            asked = {"source": name, "point": place, "picture": "False"}
+            first = self.look(**asked, limit="1")[name]
+            second = self.look(**asked, limit=1, after=first["after"])[name]
+            self.assertEqual(first[kind] + second[kind], self.look(**asked, limit=2)[name][kind])
+            self.assertIn("its after", self.result(**asked, limit=1)["structuredContent"]["hint"])
+
+    def test_many_wordy_sources_stay_within_the_budget(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        file = write(folder, "well", geojson(feature(point(50, 50), **{f"text{n}": "x" * 390 for n in range(30)})))
+        with server_with({"sources": [source(f"s{n}", file, description="d" * 3000) for n in range(26)]}) as server:
+            result = call(server, "tools/call", name="look", arguments={"point": [50, 50]})["result"]
+        self.assertLess(len(result["content"][0]["text"]), 50 << 10)
+        self.assertIn("as source: s24 s25", result["structuredContent"]["hint"])
+
     def test_the_picture_is_of_a_source_that_has_a_scene_there(self):
         result = self.result(point=MIDDLE, picture=True)
         _, image = result["content"]
