@@ -48,9 +48,9 @@ async function useTools(kind) {
   };
   const { id } = await call(writer, "remember", note);
   const question = { query: "What did the hail do?", bbox: [15, 48.6, 15.2, 48.7], datetime: "2026-05-01/.." };
-  const [{ score, ...found }] = (await call(reader, "recall", question)).memories;
+  const [{ score, created, updated, ...found }] = (await call(reader, "recall", question)).memories;
   assert.deepEqual(found, { id, ...note });
-  assert.ok(score > 0);
+  assert.ok(score > 0 && Date.parse(created) === Date.parse(updated));
 
   const mistake = await writer.callTool({ name: "remember", arguments: { text: "Rain", time: "yesterday" } });
   assert.ok(mistake.isError);
