@@ -22,6 +22,7 @@ dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/g
 dist_server_doc_DATA += docs/server/models.md
 dist_server_doc_DATA += docs/server/satellites.md
 dist_server_doc_DATA += docs/server/worker.md
+dist_server_doc_DATA += docs/server/import.md
 dist_server_doc_DATA += docs/server/use-case.md
 application_docdir = $(docdir)/application
 dist_application_doc_DATA = docs/application/build.md docs/application/migrations.md docs/application/database.md

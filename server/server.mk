@@ -1,6 +1,7 @@
 # All of the server but main/, for the program and its tests.
 server_sources =
 include server/api/api.mk
+include server/bulk/bulk.mk
 include server/client/client.mk
 include server/embedding/embedding.mk
 include server/log/log.mk
@@ -25,6 +26,7 @@ server_memories_server_SOURCES = $(server_main_sources)
 server_memories_server_CFLAGS = $(server_cflags)
 server_memories_server_LDADD = $(server_libs)
 dist_man_MANS += docs/man/memories-server.1
+include server/bridge/bridge.mk
 
 # The same server as one static program, which needs nothing on a node.
 # Debian's libmicrohttpd.a can do HTTPS too and refers to gnutls, of which there is no static library. This server speaks

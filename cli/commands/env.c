@@ -4,9 +4,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <memories/care.h>
+
 #include "cli/command.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 
 static void put(const char *text)
@@ -52,6 +56,33 @@ static void advise(const struct program *program, json_object *document)
                   id);
 }
 
+/* As a comment, which eval does not show. The paths are whole, since an assistant has not the shell's variables. */
+static void advise_on_mcp(const struct program *program, json_object *document)
+{
+    if (!json_get_string(json_get(document, "variables"), "MEMORIES_SERVER_URL") || program_has(program, OPTION_QUIET))
+        return;
+    const char *given_dir = program->settings.state_dir;
+    bool is_elsewhere = given_dir || text_of_variable("MEMORIES_STATE_DIR") || text_of_variable("XDG_STATE_HOME");
+    AUTO_FREE char *state_dir = is_elsewhere ? realpath(memories_context_state_dir(program->context), NULL) : NULL;
+    AUTO_FREE char *self = realpath("/proc/self/exe", NULL);
+    AUTO_FREE char *bridge = self ? text_format("%s-mcp", self) : NULL;
+    AUTO_BUFFER struct buffer settings = { 0 };
+    buffer_add(&settings, "{\"mcpServers\": {\"memories\": {\"command\": ");
+    buffer_add_string(&settings, bridge && !access(bridge, X_OK) ? bridge : "memories-mcp");
+    buffer_add(&settings, ", \"args\": [\"--deployment\", ");
+    buffer_add_string(&settings, json_get_string(document, "deployment_id"));
+    if (state_dir) {
+        buffer_add(&settings, ", \"--state-dir\", ");
+        buffer_add_string(&settings, state_dir);
+    }
+    if (settings.failed)
+        return;
+    puts("# For an assistant that speaks MCP by stdio, add to its settings (man memories-mcp):");
+    put("# ");
+    put(settings.data);
+    puts("]}}}");
+}
+
 int run_env(struct program *program)
 {
     memories_error *error = NULL;
@@ -72,6 +103,7 @@ int run_env(struct program *program)
         json_object_object_foreach(variables, name, value) {
             print_variable(name, value ? json_object_get_string(value) : NULL);
         }
+        advise_on_mcp(program, document);
         advise(program, document);
     }
     json_object_put(document);

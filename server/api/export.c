@@ -10,11 +10,19 @@
 #include "server/notes/feature.h"
 
 #define PAGE_NOTES 200
+#define TAG_COLUMNS_MAX 250
+
+static const char *const content_types[] = {
+    [BULK_JSON_LINES] = "application/x-ndjson",
+    [BULK_GEOJSON] = "application/geo+json",
+    [BULK_CSV] = "text/csv; charset=utf-8",
+};
 
 struct stream {
     struct store *store;
     enum bulk_format format;
     struct listing listing;
+    struct tag_columns columns; /* of CSV */
     int64_t sent, wanted;
     bool is_over;
     struct buffer *part;
@@ -28,6 +36,8 @@ static int add_note(const struct note *note, void *context, struct problem *prob
         buffer_add(stream->part, stream->sent ? ",\n{" : "\n{");
         feature_write_members(stream->part, note);
         buffer_add(stream->part, "}");
+    } else if (stream->format == BULK_CSV) {
+        table_write_row(stream->part, &stream->columns, note);
     } else {
         buffer_add(stream->part, "{");
         note_write_members(stream->part, note, VECTOR_AS_NUMBERS);
@@ -57,6 +67,15 @@ static int add_page(struct buffer *part, void *context, struct problem *problem)
     return part->failed ? problem_no_memory(problem) : 0;
 }
 
+static int begin_table(struct request *request, struct stream *stream)
+{
+    int status = store_tag_names(stream->store, request->space, TAG_COLUMNS_MAX, &request->arena,
+                                 &stream->columns.names, &stream->columns.count, &request->problem);
+    if (!status)
+        table_write_header(&request->answer, &stream->columns);
+    return status;
+}
+
 int bulk_export(struct request *request, enum bulk_format format, const struct listing *listing, int64_t count)
 {
     const struct api *api = request->context;
@@ -64,14 +83,16 @@ int bulk_export(struct request *request, enum bulk_format format, const struct l
     if (!stream)
         return problem_no_memory(&request->problem);
     *stream = (struct stream){ .store = api->store, .format = format, .listing = *listing, .wanted = count };
-    stream->listing.with_vectors = true;
+    stream->listing.with_vectors = format != BULK_CSV;
+    if (format == BULK_CSV && begin_table(request, stream))
+        return request->problem.status;
     if (format == BULK_GEOJSON)
         buffer_add(&request->answer, "{\"type\":\"FeatureCollection\",\"features\":[");
     /* The first page is read now, while a problem can still have its status. */
     int status = add_page(&request->answer, stream, &request->problem);
     if (status)
         return status;
-    request->content_type = format == BULK_GEOJSON ? "application/geo+json" : "application/x-ndjson";
+    request->content_type = content_types[format];
     request->produce = stream->is_over ? NULL : add_page;
     request->produce_context = stream;
     return 0;

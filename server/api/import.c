@@ -3,13 +3,16 @@
  *
  * The file is read twice, to check it and to store it, for it may be far larger than the server's memory.
  */
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/fnv.h"
 #include "server/api/bulk.h"
 
+#define COMPARED_IDS_MAX 1000000
 #define BATCH_TRANSACTIONS 10
 #define BATCH_BYTES (4 * TRANSACTION_BYTES_MAX) /* no further transaction is begun beyond them */
 
@@ -27,22 +30,100 @@ struct batch {
     struct buffer scratch;
 };
 
-static struct bulk bulk_of(const struct request *request, enum bulk_format format)
+/* ---- The request ---- */
+
+static struct text_source body_of(const struct request *request)
 {
-    return (struct bulk){ .format = format, .window.source = { request->body, request->body_fd, request->body_bytes } };
+    return (struct text_source){ request->body, request->body_fd, request->body_bytes };
 }
 
-static int check_all(struct request *request, enum bulk_format format, size_t *count)
+bool bulk_is_import(const struct request *request, enum bulk_format *format)
 {
-    AUTO_BULK struct bulk bulk = bulk_of(request, format);
-    for (*count = 0;; ++*count) {
+    *format = BULK_JSON_LINES;
+    return bulk_find_format(request_header(request, "Content-Type"), format) || json_file_is_foreign(body_of(request));
+}
+
+static int read_charset(struct request *request, const char **charset)
+{
+    const char *type = request_header(request, "Content-Type"), *at = type ? strcasestr(type, "charset=") : NULL;
+    if (!at)
+        return 0;
+    at += strlen("charset=");
+    at += *at == '"';
+    char *name = arena_copy(&request->arena, at, strcspn(at, "\"; "));
+    if (!name)
+        return problem_no_memory(&request->problem);
+    for (*charset = name; *name; name++)
+        *name = (char)tolower((unsigned char)*name);
+    return 0;
+}
+
+static int read_options(struct request *request, struct input_options *options)
+{
+    options->text_name = request_parameter(request, "text");
+    if (api_check_parameters(request, (const char *[]){ "text", "dates", "zone", NULL }) ||
+        read_charset(request, &options->charset))
+        return request->problem.status;
+    if (text_equals(options->text_name, ""))
+        return problem_invalid(&request->problem, "text", "name the column or property that has the notes' text");
+    return date_style_parse(request_parameter(request, "dates"), request_parameter(request, "zone"), &options->dates,
+                            &request->problem);
+}
+
+/* ---- Checking ---- */
+
+struct findings {
+    size_t count;
+    size_t repeated;         /* of these, the notes whose id an earlier one has */
+    struct buffer *warnings; /* for the answer */
+};
+
+struct seen_id {
+    uint64_t hash;
+    size_t line;
+};
+
+static int compare_ids(const void *one, const void *other)
+{
+    const struct seen_id *a = one, *b = other;
+    return a->hash != b->hash ? (a->hash > b->hash) - (a->hash < b->hash) : (a->line > b->line) - (a->line < b->line);
+}
+
+static size_t count_repeated(struct seen_id *ids, size_t count, struct input *input)
+{
+    if (count)
+        qsort(ids, count, sizeof *ids, compare_ids);
+    for (size_t i = 1; i < count; i++) {
+        input->line = ids[i].line;
+        if (ids[i].hash == ids[i - 1].hash)
+            input_warn(input, WARNING_SAME_ID, "a note has the same id as one in line %zu, and replaces it",
+                       ids[i - 1].line);
+    }
+    return input->warnings[WARNING_SAME_ID].count;
+}
+
+static int check_all(const struct bulk *unread, struct findings *findings, struct problem *problem)
+{
+    AUTO_BULK struct bulk bulk = *unread;
+    AUTO_BUFFER struct buffer ids = { 0 };
+    for (;; findings->count++) {
         AUTO_ARENA struct arena arena = { 0 };
         struct note note;
-        int status = bulk_next(&bulk, &arena, &note, &request->problem);
-        if (status || !note.text)
-            return status;
+        if (bulk_next(&bulk, &arena, &note, problem))
+            return problem->status;
+        if (!note.text)
+            break;
+        if (note.id && findings->count < COMPARED_IDS_MAX) {
+            struct seen_id id = { fnv1a_64(FNV1A_64_START, note.id, strlen(note.id)), bulk.input.line };
+            buffer_add_bytes(&ids, &id, sizeof id);
+        }
     }
+    findings->repeated = count_repeated((void *)ids.data, ids.length / sizeof(struct seen_id), &bulk.input);
+    input_write_warnings(&bulk.input, findings->warnings);
+    return ids.failed || findings->warnings->failed ? problem_no_memory(problem) : 0;
 }
+
+/* ---- Storing ---- */
 
 static void empty_batch(struct batch *batch)
 {
@@ -95,7 +176,7 @@ static int add_note(struct request *request, struct batch *batch, struct note *n
         at++;
     transaction->count += at == batch->count;
     batch->count += at == batch->count;
-    batch->changes[at] = (struct change){ .note = *note, .expected = EXPECT_ANYTHING };
+    batch->changes[at] = (struct change){ .note = *note, .expected = EXPECT_ANYTHING, .keeps_times = true };
     arena_clear(&batch->arenas[at]);
     batch->arenas[at] = *arena;
     *arena = (struct arena){ 0 };
@@ -105,9 +186,9 @@ static int add_note(struct request *request, struct batch *batch, struct note *n
     return 0;
 }
 
-static int store_all(struct request *request, enum bulk_format format, struct batch *batch)
+static int store_all(struct request *request, const struct bulk *unread, struct batch *batch)
 {
-    AUTO_BULK struct bulk bulk = bulk_of(request, format);
+    AUTO_BULK struct bulk bulk = *unread;
     for (;;) {
         AUTO_ARENA struct arena arena = { 0 };
         struct note note;
@@ -123,21 +204,24 @@ int bulk_import(struct request *request, enum bulk_format format)
 {
     const struct api *api = request->context;
     struct problem *problem = &request->problem;
-    size_t count;
-    int status = check_all(request, format, &count);
-    if (status)
+    struct bulk unread = { .format = format, .input.window.source = body_of(request) };
+    AUTO_BUFFER struct buffer warnings = { 0 };
+    struct findings findings = { .warnings = &warnings };
+    int status = read_options(request, &unread.input.options);
+    if (status || (status = check_all(&unread, &findings, problem)))
         return status;
 
     AUTO_FREE struct batch *batch = calloc(1, sizeof *batch);
     if (!batch)
         return problem_no_memory(problem);
     batch->revision = store_checkpoint(api->store).revision;
-    status = store_all(request, format, batch);
+    status = store_all(request, &unread, batch);
     empty_batch(batch);
     buffer_clear(&batch->scratch);
     if (status) /* 504: the log may have taken the transaction that got no answer */
         return problem_set(problem, status, problem->code, "%sthe first %zu of %zu notes are stored; then: %s",
-                           status == 504 ? "at least " : "", batch->stored, count, problem->message);
-    buffer_printf(&request->answer, "{\"count\":%zu,\"revision\":%" PRId64 "}", count, batch->revision);
+                           status == 504 ? "at least " : "", batch->stored, findings.count, problem->message);
+    buffer_printf(&request->answer, "{\"count\":%zu,\"revision\":%" PRId64 "%s}", findings.count - findings.repeated,
+                  batch->revision, warnings.length ? warnings.data : "");
     return 0;
 }

@@ -181,8 +181,8 @@ static int list_notes(struct request *request)
     const char *name = request_parameter(request, "f");
     int64_t count = INT64_MAX;
     int status;
-    if (name && strcmp(name, "json") && strcmp(name, "jsonl") && strcmp(name, "geojson"))
-        return problem_invalid(&request->problem, "f", "\"%.60s\" is not a format; they are json, jsonl, geojson",
+    if (name && !text_is_listed(name, (const char *[]){ "json", "jsonl", "geojson", "csv", NULL }))
+        return problem_invalid(&request->problem, "f", "\"%.60s\" is not a format; they are json, jsonl, geojson, csv",
                                name);
     if ((status = api_read_filter(request, (const char *[]){ "limit", "after", "f", NULL }, &listing.filter)) ||
         (status = api_read_limit(request, PAGE_NOTES_DEFAULT, &listing.limit)) ||
@@ -190,7 +190,9 @@ static int list_notes(struct request *request)
         return status;
 
     request_add_header(request, "Vary", "Accept");
-    enum bulk_format format = name && !strcmp(name, "geojson") ? BULK_GEOJSON : BULK_JSON_LINES;
+    enum bulk_format format = text_equals(name, "geojson") ? BULK_GEOJSON
+                              : text_equals(name, "csv")   ? BULK_CSV
+                                                           : BULK_JSON_LINES;
     bool is_bulk = name ? strcmp(name, "json") : bulk_find_format(request_header(request, "Accept"), &format);
     return is_bulk ? bulk_export(request, format, &listing, count) : answer_page(request, &listing);
 }
@@ -295,11 +297,18 @@ static int post_transaction(struct request *request)
 static int post_notes(struct request *request)
 {
     enum bulk_format format;
-    int status = api_check_parameters(request, NULL);
-    if (status)
-        return status;
-    return bulk_find_format(request_header(request, "Content-Type"), &format) ? bulk_import(request, format)
-                                                                              : post_transaction(request);
+    if (bulk_is_import(request, &format))
+        return bulk_import(request, format);
+    if (api_check_parameters(request, NULL))
+        return request->problem.status;
+    if (!request->body)
+        return problem_set(&request->problem, 413, "too_large", "the body has more than %zu MiB; " BULK_HINT,
+                           BODY_BYTES_MAX >> 20);
+    int status = post_transaction(request);
+    if (status == 400 && !strchr(request->body, '{'))
+        problem_set(&request->problem, status, request->problem.code, "%s; send a table with Content-Type: text/csv",
+                    request->problem.message);
+    return status;
 }
 
 /* A condition that was ignored would delete more than the client means. */

@@ -1,5 +1,3 @@
-server_sources += %D%/bulk.c
-server_sources += %D%/bulk.h
 server_sources += %D%/duplicate.c
 server_sources += %D%/duplicate.h
 server_sources += %D%/feature.c

@@ -27,6 +27,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <memories/care.h>
 #include <memories/environments.h>
 #include <memories/state.h>
 
@@ -62,6 +63,11 @@ memories_context *memories_context_new(const struct memories_context_options *op
 void memories_context_free(memories_context *context)
 {
     free(context);
+}
+
+const char *memories_context_state_dir(const memories_context *context)
+{
+    return "/";
 }
 
 void memories_cancel(memories_context *context)

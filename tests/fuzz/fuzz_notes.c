@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/base/utf8.h"
-#include "server/notes/bulk.h"
+#include "server/bulk/bulk.h"
 #include "server/notes/feature.h"
 #include "server/notes/filter.h"
 
@@ -42,12 +42,27 @@ static void require_same(const struct note *one, const struct note *other)
     require(!strcmp(first.data, second.data) && utf8_is_valid(first.data, first.length));
 }
 
+static void check_row(struct note note, struct arena *arena)
+{
+    const char *name = note.tag_count ? note.tags[note.tag_count / 2].name : "other";
+    struct tag_columns columns = { &name, 1 };
+    AUTO_BUFFER struct buffer table = { 0 };
+    table_write_header(&table, &columns);
+    table_write_row(&table, &columns, &note);
+    AUTO_BULK struct bulk bulk = { .format = BULK_CSV, .input.window.source = { table.data, -1, table.length } };
+    struct note again;
+    require(!bulk_next(&bulk, arena, &again, &(struct problem){ 0 }) && again.text);
+    note.vector = NULL;
+    require_same(&note, &again);
+}
+
 static void check_note(const struct note *note, struct arena *arena)
 {
     struct problem problem;
     struct note again;
     if (note->place)
         check_place(note->place);
+    check_row(*note, arena);
     for (int as_feature = 0; as_feature < 2; as_feature++) {
         AUTO_BUFFER struct buffer json = { 0 };
         buffer_add(&json, "{");
@@ -74,8 +89,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct box box;
     if (is_taken(note_parse(bytes, size, &arena, &note, &problem), &problem))
         check_note(&note, &arena);
-    for (enum bulk_format format = BULK_JSON_LINES; format <= BULK_GEOJSON; format++) {
-        AUTO_BULK struct bulk bulk = { .format = format, .window.source = { bytes, -1, size } };
+    for (enum bulk_format format = BULK_JSON_LINES; format <= BULK_CSV; format++) {
+        AUTO_BULK struct bulk bulk = { .format = format, .input.window.source = { bytes, -1, size } };
         while (is_taken(bulk_next(&bulk, &arena, &note, &problem), &problem) && note.text)
             check_note(&note, &arena);
     }

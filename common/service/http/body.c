@@ -28,7 +28,8 @@ static int refuse_size(struct exchange *exchange)
     bool could_be_bulk = exchange->route->is_bulk && exchange->body_bytes_max == BODY_BYTES_MAX;
     return problem_set(&exchange->request.problem, 413, "too_large", "the body has more than %zu MiB: %s",
                        exchange->body_bytes_max >> 20,
-                       could_be_bulk ? "send it in parts, or as application/x-ndjson" : "send less at a time");
+                       could_be_bulk ? "send it in parts, or as application/x-ndjson or text/csv"
+                                     : "send less at a time");
 }
 
 int body_expect(struct exchange *exchange)
@@ -37,8 +38,7 @@ int body_expect(struct exchange *exchange)
     const char *encoding = request_header(request, "Content-Encoding");
     if (encoding && strcasecmp(encoding, "identity"))
         return problem_set(&request->problem, 415, "unsupported_encoding", "send the body without Content-Encoding");
-    enum bulk_format format;
-    bool is_bulk = exchange->route->is_bulk && bulk_find_format(request_header(request, "Content-Type"), &format);
+    bool is_bulk = exchange->route->is_bulk && bulk_is_possible(request_header(request, "Content-Type"));
     exchange->body_bytes_max = is_bulk ? BULK_BYTES_MAX : BODY_BYTES_MAX;
     return announced_bytes(request) > exchange->body_bytes_max ? refuse_size(exchange) : 0;
 }

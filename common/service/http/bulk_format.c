@@ -5,6 +5,11 @@
 
 #include "common/base/cleanup.h"
 
+static bool begins_with_type(const char *header, const char *type)
+{
+    return header && strcspn(header, ",; \t") == strlen(type) && !strncasecmp(header, type, strlen(type));
+}
+
 bool bulk_find_format(const char *header, enum bulk_format *format)
 {
     static const struct {
@@ -15,13 +20,22 @@ bool bulk_find_format(const char *header, enum bulk_format *format)
         { "application/ndjson", BULK_JSON_LINES },
         { "application/jsonl", BULK_JSON_LINES },
         { "application/geo+json", BULK_GEOJSON },
+        { "text/csv", BULK_CSV },
+        { "text/tab-separated-values", BULK_CSV },
+        { "application/csv", BULK_CSV },
+        { "application/vnd.ms-excel", BULK_CSV }, /* what browsers on Windows say of a .csv */
     };
-    size_t length = header ? strcspn(header, ",; \t") : 0;
     for (size_t i = 0; i < ARRAY_COUNT(types); i++) {
-        if (length == strlen(types[i].name) && !strncasecmp(header, types[i].name, length)) {
+        if (begins_with_type(header, types[i].name)) {
             *format = types[i].format;
             return true;
         }
     }
     return false;
+}
+
+bool bulk_is_possible(const char *header)
+{
+    enum bulk_format format;
+    return bulk_find_format(header, &format) || begins_with_type(header, "application/json");
 }

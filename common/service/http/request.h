@@ -81,7 +81,7 @@ struct route {
     const char *path; /* may end in "*", which stands for one or more further characters */
     enum right right;
     int (*answer)(struct request *request);
-    bool is_bulk;      /* JSON Lines and GeoJSON may have up to BULK_BYTES_MAX */
+    bool is_bulk;      /* a body of bulk_format.h may have up to BULK_BYTES_MAX */
     bool is_abortable; /* it runs for long, so a gateway tells it when its client closes the connection */
 };
 

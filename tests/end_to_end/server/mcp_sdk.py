@@ -41,5 +41,11 @@ class SDKs(unittest.TestCase):
             self.assertEqual([found["value"] for found in mismatches(schema, [*cases, wrong])], [wrong[1]])
 
 
+class Stdio(unittest.TestCase):
+    def test_the_sdks_start_the_bridge(self):
+        with Gateway() as server:
+            run_node("mcp_stdio.mjs", server.variables())
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -1,7 +1,9 @@
 """Notes as a client stores, lists, finds, imports and exports them (docs/server/api.md)."""
 import base64
 import contextlib
+import csv
 import datetime
+import io
 import json
 import math
 import os
@@ -199,7 +201,7 @@ class Routes(Case):
             self.assertEqual(self.ids(query), list(ids), query)
         for param, words, query in [("parcel", "tag.NAME", "parcel=17"), ("created", "twice", "created=2025&created=2026"),
                                     ("limit", "at least 1", "limit=0"), ("revision", "number", "revision=x"),
-                                    ("bbox", "4 numbers", "bbox=1,2"), ("f", "jsonl", "f=csv"),
+                                    ("bbox", "4 numbers", "bbox=1,2"), ("f", "jsonl", "f=xlsx"),
                                     ("datetime", "%2B", "datetime=2026-05-03T01:00:00+02:00")]:
             self.assert_refused(param, words, "GET", f"/v1/memories?{query}")
 
@@ -282,7 +284,9 @@ class Files(Case):
                          {"type": "FeatureCollection", "features": []})
 
     def test_the_later_of_two_wins(self):
-        self.load(as_lines({"id": number // 2 % 120, "text": str(number)} for number in range(480)))
+        answer = self.load(as_lines({"id": number // 2 % 120, "text": str(number)} for number in range(480)))
+        self.assertEqual(answer["count"], 120)
+        self.assertRegex(answer["warnings"][0], r"^line \d+: a note has the same id .* 359 more")
         self.assertEqual({note["id"]: note["text"] for note in self.export()},
                          {str(id): str(241 + 2 * id) for id in range(120)})
 
@@ -297,6 +301,63 @@ class Files(Case):
             stored = int(re.match(r"the first (\d+) of 1500 notes are stored", error["message"]).group(1))
             self.assertGreater(stored, 0)
             self.assertEqual(self.export(), notes[:stored])
+
+    def test_a_table_goes_in_and_out(self):
+        table = "id;Notiz;time;parcel\r\n" + "".join(f"{id:03};=Dürr;3/5/2026 14:00;004\r\n" for id in range(250))
+        self.assert_refused(None, "text/csv", "POST", "/v1/memories", table.encode())
+        answer = self.ask(200, "POST", "/v1/memories?text=Notiz&dates=dmy&zone=+02:00", table.encode("cp1252"),
+                          {"Content-Type": 'text/csv; charset="Windows-1252"'}).json
+        self.assertEqual((answer["count"], answer.get("warnings")), (250, None))
+        self.assertEqual(self.export()[0], {"id": "000", "text": "=Dürr", "time": "2026-05-03T14:00:00+02:00",
+                                            "tags": {"parcel": "004"}})
+        exported = self.ask(200, "GET", "/v1/memories?f=csv").body.decode("utf-8-sig")
+        rows = csv.DictReader(io.StringIO(exported))
+        self.assertEqual([(row["text"], row["parcel"]) for row in rows], [("'=Dürr", "004")] * 250)
+        self.space += "2"
+        self.load(exported.encode("utf-16"), "text/csv")
+        again = self.ask(200, "GET", "/v1/memories", None, {"Accept": "text/csv"})
+        self.assertEqual(again.body.decode("utf-8-sig"), exported)
+
+    def test_an_array_may_be_larger_than_a_transaction(self):
+        notes = [{"text": "." * 9000}] * 150
+        self.assertEqual(self.load(json.dumps(notes).encode(), "application/json")["count"], 150)
+        self.assert_refused(None, "1 MiB", "POST", "/v1/memories", json.dumps({"memories": notes}).encode(),
+                            {"Content-Type": "application/json"}, status=413)
+
+    def test_an_export_of_mem0(self):
+        memory = {"id": "a", "memory": "Likes tea", "hash": "0f", "user_id": "ann", "categories": ["food"],
+                  "agent_id": None, "metadata": {"user_id": 7, "from": {"app": 1}},
+                  "created_at": "2024-07-01T12:00:00.250000-07:00", "updated_at": None}
+        relation = {"source": "ann", "relationship": "likes", "target": "tea"}
+        answer = self.ask(200, "POST", "/v1/memories", {"next": "?page=2", "results": [memory],
+                                                        "relations": [relation]}).json
+        self.assertIn("another page", answer["warnings"][0])
+        self.assertEqual([note["text"] for note in self.export()], ["Likes tea", "ann likes tea"])
+        note = json.loads(self.ask(200, "GET", "/v1/memories/a").body)
+        self.assertEqual(note["created"], "2024-07-01T19:00:00.250000Z")
+        self.assertEqual(note["tags"], {"user_id": "ann", "categories": ["food"], "metadata.user_id": "7",
+                                        "from": '{"app": 1}'})
+
+    def test_a_graph_of_the_reference_server(self):
+        entities = [{"name": "Ann", "entityType": "person", "observations": ["Likes tea", "Rows"]},
+                    {"name": "Acme", "entityType": "firm", "observations": []}]
+        relation = {"from": "Ann", "to": "Acme", "relationType": "works_at"}
+        self.load(as_lines([*({"type": "entity", **each} for each in entities), {"type": "relation", **relation}]))
+        again = self.ask(200, "POST", "/v1/memories", {"entities": entities, "relations": [relation]}).json
+        self.assertEqual((again["count"], len(self.export())), (4, 4))
+        ann = {"entity": "Ann", "entityType": "person"}
+        self.assertEqual({note["text"]: note["tags"] for note in self.export()},
+                         {"Ann: Likes tea": ann, "Ann: Rows": ann,
+                          "Acme: firm": {"entity": "Acme", "entityType": "firm"},
+                          "Ann works_at Acme": {"entity": ["Ann", "Acme"], "relation": "works_at"}})
+
+    def test_no_feature_lacks_its_text_silently(self):
+        properties = {"Text": "a", "note": "-"}, {"description": "b"}, {"name": "c"}, {"text": "", "note": "d"}
+        body = as_lines({"type": "Feature", "id": id, "properties": each} for id, each in enumerate(properties))
+        self.assertRegex(self.load(body, GEOJSON)["warnings"][1], "^line 3: a feature has no text.* 1 more")
+        self.assertEqual([note["text"] for note in self.export()], ["a", "b", "", ""])
+        self.ask(200, "POST", "/v1/memories?text=name", body, {"Content-Type": GEOJSON})
+        self.assertEqual([note["text"] for note in self.export()], ["", "", "c", ""])
 
     def test_as_windows_saves_it(self):
         text = '{"id": "a", "text": "ä😀"}\r\n\r\n{"id": "b", "text": ""}'

@@ -24,6 +24,8 @@ EXTRA_DIST += %D%/etcd.py %D%/etcd_cluster.py %D%/following.py %D%/linearizabili
 	%D%/replicas.py %D%/tunnel.py
 
 # Other people's clients
+sanitized_tests += %D%/bridge.sh
+EXTRA_DIST += %D%/bridge.py %D%/clients/mcp_stdio.mjs
 sanitized_tests += %D%/mcp.sh %D%/ogc.sh %D%/openapi.sh
 plain_tests += %D%/manual.sh %D%/mcp_sdk.sh %D%/ogc_clients.sh %D%/promtool.sh
 EXTRA_DIST += %D%/client_tools.py %D%/manual.py %D%/mcp.py %D%/mcp_sdk.py %D%/ogc.py %D%/ogc_clients.py %D%/openapi.py \

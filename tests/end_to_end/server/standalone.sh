@@ -62,7 +62,20 @@ with_gateway 0 '{tokens: [{name: field-app}]}'
 connect one
 [ "$MEMORIES_SERVER_TOKEN_FIELD_APP" != "$ann" ] || fail "a revoked token has come back"
 
-echo "a token is revoked while the deployment is stopped, too"
+echo "env tells how to start the bridge for MCP"
+contains "$(memories env one)" "\"args\": [\"--deployment\", \"$MEMORIES_DEPLOYMENT\", \"--state-dir\", \"/"
+mkfifo requests answers
+"$builddir/server/memories-mcp" --deployment one --token-name field-app <requests >answers &
+bridge=$!
+exec 8>requests 9<answers
+bridge_recalls() {
+    echo '{"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "recall"}}' >&8
+    read -r answer <&9
+    contains "$answer" "$1"
+}
+bridge_recalls maize
+
+echo "a token is revoked while the deployment is stopped, too; the bridge finds the new one"
 ann=$MEMORIES_SERVER_TOKEN_FIELD_APP
 expect 0 memories stop one
 with_gateway 0 '{tokens: []}'
@@ -71,6 +84,9 @@ expect 0 memories start one
 connect one
 equal "$(token=$ann call GET /v1/memories/hail)" 401
 equal "$(token=$MEMORIES_SERVER_TOKEN_FIELD_APP call GET /v1/memories/hail)" 200
+bridge_recalls maize
+exec 8>&- 9<&-
+wait "$bridge"
 
 echo "a backup stops nothing"
 pid_of() { pgrep -of "memories-server .*--deployment $MEMORIES_DEPLOYMENT"; }

@@ -3,8 +3,10 @@ check_PROGRAMS += %D%/test_memories_server
 %C%_test_memories_server_LDADD = $(CHECK_LIBS)
 
 # server/notes
-check_PROGRAMS += %D%/notes/test_bulk
-%C%_notes_test_bulk_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/bulk/test_bulk
+%C%_bulk_test_bulk_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/bulk/test_table
+%C%_bulk_test_table_LDADD = $(server_libs) $(CHECK_LIBS)
 check_PROGRAMS += %D%/notes/test_filter
 %C%_notes_test_filter_LDADD = $(server_libs) $(CHECK_LIBS)
 check_PROGRAMS += %D%/notes/test_note

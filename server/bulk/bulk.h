@@ -1,19 +1,18 @@
 /* bulk.h - reads a file of notes, one after the other, in memory that does not grow with the file */
-#ifndef SERVER_NOTES_BULK_H
-#define SERVER_NOTES_BULK_H
+#ifndef SERVER_BULK_BULK_H
+#define SERVER_BULK_BULK_H
 
 #include "common/service/http/bulk_format.h"
-#include "common/service/json/text_window.h"
-#include "server/notes/note.h"
+#include "server/bulk/json_file.h"
+#include "server/bulk/table.h"
 
-/* At first all zero, but for the format and the window's source. */
+/* At first all zero, but for the format, the input's options and its window's source. */
 struct bulk {
     enum bulk_format format;
-    struct text_window window;
+    struct input input;
 
-    struct json_reader reader;
-    bool is_in_features; /* within the array of a FeatureCollection */
-    size_t feature;      /* the index there of the next one */
+    struct json_file json;
+    struct table table;
 };
 
 /* Gives the next note, whose parts lie in the arena. At the end its text is NULL. A problem names the line. */

@@ -3,7 +3,7 @@
 #include <sys/mman.h>
 
 #include "common/base/encoding.h"
-#include "server/notes/bulk.h"
+#include "server/bulk/bulk.h"
 #include "tests/unit/common/service/fixture.h"
 
 #define FEATURE(text) "{'type':'Feature','geometry':null,'properties':{'text':'" text "'}}"
@@ -20,13 +20,13 @@ static void clear(void)
 
 static int read_source(enum bulk_format format, struct text_source source)
 {
-    AUTO_BULK struct bulk bulk = { .format = format, .window.source = source };
+    AUTO_BULK struct bulk bulk = { .format = format, .input.window.source = source };
     clear();
     for (buffer_add(&texts, "");;) {
         AUTO_ARENA struct arena arena = { 0 };
         struct note note;
         int status = bulk_next(&bulk, &arena, &note, &problem);
-        held_bytes = bulk.window.held.capacity;
+        held_bytes = bulk.input.window.held.capacity;
         if (status || !note.text)
             return status;
         buffer_add(&texts, note.text);
@@ -50,6 +50,8 @@ START_TEST(each_layout_gives_the_same_notes)
     static const char *const lines[] = {
         "{'text':'a'}\n{'text':'b'}\n",
         ENCODING_MARK "\r\n{'text':'a'}\r\n \r\n" ENCODING_MARK "{'text':'b'}",
+        "[{'text':'a'},\n{'text':'b'}][]",
+        "{'count':2,'results':[{'memory':'a'}],'relations':null}{'memories':[{'text':'b'}],'links':[]}",
         "{'text':'a'}\r{\n  'text': 'b'\n}\n\n",
     };
     static const char *const geojson[] = {
@@ -72,7 +74,13 @@ START_TEST(errors_name_line_and_feature)
         { "{'text':'a'}\r\n\r\n{'text':'b','time':'soon'}", "time", "line 3, time: \"soon\" is not a time" },
         { "{'text':'a'}\n{'text':'b'\n{'text':'c'}", "", "line 2: the JSON is not valid at line 3, column 1" },
         { "{'text':'a'}\n {'text':'\xE4'}", "", "line 2, column 11: a string is not UTF-8" },
-        { "[{'text':'a'}]", "", "no array" },
+        { "[{'text':'a'},\n{}]", "[1].text", "line 2, [1].text: a note needs a text" },
+        { "[{'text':'a'}", "", "ends too early" },
+        { "{'results':[{'id':'a','user_id':'b'}]}", "results[0].memory", "missing or null" },
+        { "{'results':[],'text':'a'}", "text", "both a note and a list" },
+        { "{'type':'entity','text':'a'}", "type", "no member" },
+        { "{'name':'A','entityType':'b','observations':['c',1]}", "observations", "a string is expected" },
+        { "{'type':'relation','from':'A','relationType':'b'}", "to", "missing" },
     };
     static const struct refusal geojson[] = {
         { "{'features':[\n" FEATURE("a") ",\n{'type':'Feature','geometry':1}]}", "features[1].geometry", "line 3" },

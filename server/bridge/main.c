@@ -1,0 +1,40 @@
+/* main.c - the program memories-mcp: a Memories Server's tools for clients of MCP that start a command */
+#include <curl/curl.h>
+#include <err.h>
+#include <signal.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/program/command_line.h"
+#include "server/bridge/bridge.h"
+
+static const char usage[] =
+    "Usage: memories-mcp [OPTION]...\n"
+    "Passes the Model Context Protocol between standard input and output and a Memories Server.\n"
+    "\n"
+    "  --deployment ID    whose server it is; without this, MEMORIES_SERVER_URL, MEMORIES_SERVER_TOKEN and "
+    "MEMORIES_CA_CERTIFICATE name one\n"
+    "  --state-dir DIR    where the deployment is recorded\n"
+    "  --token-name NAME  a token of server.gateway.tokens, in place of the first one\n"
+    "  --space NAME       the space of the notes, for a token of all spaces\n"
+    "  --help, --version\n";
+
+int main(int count, char **arguments)
+{
+    struct target_options options = { 0 };
+    const struct option_rule rules[] = {
+        { "deployment", .text = &options.deployment },
+        { "state-dir", .text = &options.state_dir },
+        { "token-name", .text = &options.token_name },
+        { "space", .text = &options.space },
+    };
+    command_line_read(&(struct command_line){ "memories-mcp", usage, rules, ARRAY_COUNT(rules) }, count, arguments);
+    signal(SIGPIPE, SIG_IGN);
+    if (curl_global_init(CURL_GLOBAL_DEFAULT))
+        errx(EXIT_FAILURE, "libcurl can't be set up");
+    struct problem problem;
+    int status = bridge_run(&options, &problem);
+    curl_global_cleanup();
+    if (status)
+        warnx("%s", problem.message);
+    return status ? EXIT_FAILURE : EXIT_SUCCESS;
+}

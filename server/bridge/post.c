@@ -1,0 +1,131 @@
+/* post.c - one message on its way to /mcp, see post.h */
+#include "server/bridge/post.h"
+
+#include <memories/version.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/clock.h"
+
+#define ANSWER_BYTES_MAX ((size_t)64 << 20)
+#define CONNECT_TIMEOUT_S 10L
+#define TIMEOUT_S 300L
+
+static size_t collect(char *bytes, size_t size, size_t count, void *context)
+{
+    struct buffer *answer = context;
+    buffer_add_bytes(answer, bytes, size * count);
+    return answer->failed || answer->length > ANSWER_BYTES_MAX ? 0 : size * count;
+}
+
+/* A value that is missing or unfit is left out: the server says so if it needs one. */
+static bool add_header(struct post *post, const char *beginning, const char *value)
+{
+    if (!suits_header(value))
+        return true;
+    AUTO_FREE char *line = text_format("%s %s", beginning, value);
+    struct curl_slist *longer = line ? curl_slist_append(post->headers, line) : NULL;
+    if (longer)
+        post->headers = longer;
+    return longer;
+}
+
+/* From the revision 2026-07-28 on, each request names its revision, and the headers repeat parts of it. */
+static bool add_headers(struct post *post, const char *token, const char *revision)
+{
+    struct json_span params = json_value_member(post->message, "params");
+    const char *own =
+        message_text(json_value_member(params, "_meta"), "io.modelcontextprotocol/protocolVersion", &post->arena);
+    return add_header(post, "Authorization: Bearer", token) && add_header(post, "Content-Type:", "application/json") &&
+           add_header(post, "Accept:", "application/json,text/event-stream") &&
+           add_header(post, "MCP-Protocol-Version:", own ? own : revision) &&
+           (!own || (add_header(post, "Mcp-Method:", message_text(post->message, "method", &post->arena)) &&
+                     add_header(post, "Mcp-Name:", message_text(params, "name", &post->arena))));
+}
+
+static bool aim(CURL *transfer, const struct target *target)
+{
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+    curl_easy_setopt(transfer, CURLOPT_CA_CACHE_TIMEOUT, 0L); /* a rotation rewrites the file */
+#endif
+    if (target->authority)
+        curl_easy_setopt(transfer, CURLOPT_CAPATH, NULL);
+    return !curl_easy_setopt(transfer, CURLOPT_URL, target->url) &&
+           !(target->authority && curl_easy_setopt(transfer, CURLOPT_CAINFO, target->authority)) &&
+           !(target->is_loopback && curl_easy_setopt(transfer, CURLOPT_PROXY, ""));
+}
+
+static void end_attempt(struct post *post)
+{
+    if (post->transfer)
+        curl_multi_remove_handle(post->transfers, post->transfer);
+    curl_easy_cleanup(STEAL(post->transfer));
+    curl_slist_free_all(STEAL(post->headers));
+    buffer_clear(&post->answer);
+}
+
+int post_send(struct post *post, CURLM *transfers, const struct target *target, const char *revision,
+              struct problem *problem)
+{
+    end_attempt(post);
+    post->attempts++;
+    post->begun_ms = clock_monotonic_ms();
+    post->transfers = transfers;
+    CURL *transfer = post->transfer = curl_easy_init();
+    if (!transfer || !aim(transfer, target) || !add_headers(post, target->token, revision))
+        return problem_no_memory(problem);
+    curl_easy_setopt(transfer, CURLOPT_HTTPHEADER, post->headers);
+    curl_easy_setopt(transfer, CURLOPT_USERAGENT, "memories-mcp/" MEMORIES_VERSION);
+    curl_easy_setopt(transfer, CURLOPT_POSTFIELDS, post->message.bytes);
+    curl_easy_setopt(transfer, CURLOPT_POSTFIELDSIZE, (long)post->message.length);
+    curl_easy_setopt(transfer, CURLOPT_WRITEFUNCTION, collect);
+    curl_easy_setopt(transfer, CURLOPT_WRITEDATA, &post->answer);
+    curl_easy_setopt(transfer, CURLOPT_ERRORBUFFER, post->error);
+    curl_easy_setopt(transfer, CURLOPT_CONNECTTIMEOUT, CONNECT_TIMEOUT_S);
+    curl_easy_setopt(transfer, CURLOPT_TIMEOUT, TIMEOUT_S);
+    return curl_multi_add_handle(transfers, transfer) ? problem_no_memory(problem) : 0;
+}
+
+static long number_of(const struct post *post, CURLINFO which)
+{
+    long number = 0;
+    curl_easy_getinfo(post->transfer, which, &number);
+    return number;
+}
+
+bool post_is_misdirected(const struct post *post, CURLcode result)
+{
+    return result ? !number_of(post, CURLINFO_REQUEST_SIZE) : number_of(post, CURLINFO_RESPONSE_CODE) == 401;
+}
+
+static const char *advice_for(const struct post *post, CURLcode result)
+{
+    if (result == CURLE_PEER_FAILED_VERIFICATION || result == CURLE_SSL_CACERT_BADFILE)
+        return "MEMORIES_CA_CERTIFICATE must name the deployment's certificate authority";
+    return post_is_misdirected(post, result) ? "nothing has changed. \"memories status\" tells whether it runs"
+                                             : "a change may have been made";
+}
+
+int post_check(struct post *post, CURLcode result, struct problem *problem)
+{
+    if (result)
+        return problem_set(problem, 502, "no_answer", "the Memories Server gave no answer (%s); %s",
+                           *post->error ? post->error : curl_easy_strerror(result), advice_for(post, result));
+    struct json_span answer = { post->answer.data, post->answer.length };
+    long status = number_of(post, CURLINFO_RESPONSE_CODE);
+    if (status == 202 && !answer.length)
+        return 0;
+    /* A request that the server could not parse gets an error without its id, for which a client would wait in vain. */
+    if (message_is_response(answer) &&
+        (json_value_member(answer, "id").length || !json_value_member(post->message, "id").length))
+        return 0;
+    const char *reason = message_text(json_value_member(answer, "error"), "message", &post->arena);
+    return problem_set(problem, 502, "refused", "the Memories Server answered with status %ld: %s", status,
+                       reason ? reason : "this is not MCP; check the URL, and that the server has started");
+}
+
+void post_clear(struct post *post)
+{
+    end_attempt(post);
+    arena_clear(&post->arena);
+    *post = (struct post){ 0 };
+}

@@ -1,0 +1,194 @@
+/* foreign.c - the records of other memory servers as notes, see foreign.h */
+#include "server/bulk/foreign.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/service/json/json_members.h"
+#include "server/bulk/draft.h"
+#include "server/notes/members.h"
+
+#define ENTITY_BYTES_MAX 1024
+
+static int read_string(struct json_reader reader, const char *name, struct arena *arena, const char **text,
+                       struct problem *problem)
+{
+    if (reader.at == reader.end)
+        return problem_invalid(problem, name, "this member is missing or null; give it a string");
+    return member_read_text(&reader, arena, text, problem) ? problem_within(problem, "%s", name) : 0;
+}
+
+static int read_member(const struct json_member *member, struct arena *arena, const char **text,
+                       struct problem *problem)
+{
+    return read_string(json_member_reader(member), member->name, arena, text, problem);
+}
+
+/* Of two spellings, the one that is there. */
+static const struct json_member *either(const struct json_member *one, const struct json_member *other)
+{
+    return one->value.length || !other->value.length ? one : other;
+}
+
+/* ---- mem0 ---- */
+
+/* The names of a record's tags so far, since its metadata may have them again. */
+struct tag_names {
+    const char *names[NOTE_TAGS_MAX];
+    size_t count;
+};
+
+static int add_tags(struct json_reader reader, struct tag_names *taken, struct arena *arena, struct draft *draft,
+                    struct problem *problem)
+{
+    if (!json_reader_enter(&reader, JSON_KIND_OBJECT))
+        return member_mismatch(&reader, "an object", problem);
+    for (struct json_span member, value; json_reader_member(&reader, &member);) {
+        if (json_reader_null(&reader) || !json_reader_skip(&reader, &value))
+            continue;
+        const char *name = json_span_text(member, arena, NULL);
+        AUTO_FREE char *longer = NULL;
+        if (name && text_is_among(name, taken->names, taken->count))
+            name = longer = text_format("metadata.%s", name);
+        else if (taken->count < ARRAY_COUNT(taken->names))
+            taken->names[taken->count++] = name;
+        if (!name)
+            return problem_no_memory(problem);
+        draft_add_tag(draft, name, value);
+    }
+    return 0;
+}
+
+static int add_instant(const struct json_member *member, const char *name, const struct date_style *style,
+                       struct arena *arena, struct draft *draft, struct problem *problem)
+{
+    const char *text = "";
+    if (member->value.length && read_member(member, arena, &text, problem))
+        return problem->status;
+    return *text && draft_add_instant(draft, name, text, style, problem) ? problem_within(problem, "%s", member->name)
+                                                                         : 0;
+}
+
+int mem0_read(struct json_span record, const struct date_style *style, struct arena *arena, struct note *note,
+              struct problem *problem)
+{
+    enum { ID, MEMORY, METADATA, CREATED, CREATED_JS, UPDATED, UPDATED_JS };
+    struct json_member members[] = {
+        { .name = "id" },
+        { .name = "memory" },
+        { .name = "metadata" },
+        { .name = "created_at" },
+        { .name = "createdAt" },
+        { .name = "updated_at" },
+        { .name = "updatedAt" },
+        /* These are dropped: they follow from the text, its time or a query. */
+        { .name = "hash" },
+        { .name = "structured_attributes" },
+        { .name = "structuredAttributes" },
+        { .name = "score" },
+        { .name = "rerankScore" },
+        { 0 },
+    };
+    AUTO_ARENA struct arena scratch = { 0 };
+    AUTO_BUFFER struct buffer others = { 0 };
+    AUTO_DRAFT struct draft draft = { 0 };
+    struct tag_names taken = { 0 };
+    const char *text = NULL;
+    if (json_members_take(record, members, &others, problem) ||
+        read_member(&members[MEMORY], &scratch, &text, problem) ||
+        add_instant(either(&members[CREATED], &members[CREATED_JS]), "created", style, &scratch, &draft, problem) ||
+        add_instant(either(&members[UPDATED], &members[UPDATED_JS]), "updated", style, &scratch, &draft, problem))
+        return problem->status;
+    buffer_add_string(draft_member(&draft, "text"), text);
+    if (members[ID].value.length)
+        buffer_add_bytes(draft_member(&draft, "id"), members[ID].value.bytes, members[ID].value.length);
+
+    json_members_end(&others);
+    if (others.failed)
+        return problem_no_memory(problem);
+    if (add_tags(json_reader_of(others.data, others.length), &taken, &scratch, &draft, problem))
+        return problem->status;
+    if (members[METADATA].value.length &&
+        add_tags(json_member_reader(&members[METADATA]), &taken, &scratch, &draft, problem))
+        return problem_within(problem, "metadata");
+    return draft_finish(&draft, arena, note, problem);
+}
+
+/* ---- Knowledge graphs ---- */
+
+/* A graph has no ids. These follow from the content, so that a file can be imported again. */
+static int finish_fact(struct draft *draft, const char *kind, const char *subject, const char *text,
+                       struct arena *arena, struct note *note, struct problem *problem)
+{
+    if (!text)
+        return problem_no_memory(problem);
+    uint64_t hash = fnv1a_64(fnv1a_64(FNV1A_64_START, subject, strlen(subject) + 1), text, strlen(text));
+    buffer_printf(draft_member(draft, "id"), "\"%s-%016" PRIx64 "\"", kind, hash);
+    buffer_add_string(draft_member(draft, "text"), text);
+    return draft_finish(draft, arena, note, problem);
+}
+
+int relation_read(struct json_span record, struct arena *arena, struct note *note, struct problem *problem)
+{
+    enum { FROM, SOURCE, TYPE, RELATIONSHIP, TO, TARGET, DESTINATION };
+    struct json_member members[] = {
+        { .name = "from" }, { .name = "source" }, { .name = "relationType" }, { .name = "relationship" },
+        { .name = "to" },   { .name = "target" }, { .name = "destination" },  { 0 },
+    };
+    const char *from = "", *type = "", *to = "";
+    if (json_members_take(record, members, NULL, problem) ||
+        read_member(either(&members[FROM], &members[SOURCE]), arena, &from, problem) ||
+        read_member(either(&members[TYPE], &members[RELATIONSHIP]), arena, &type, problem) ||
+        read_member(either(&members[TO], either(&members[TARGET], &members[DESTINATION])), arena, &to, problem))
+        return problem->status;
+
+    AUTO_DRAFT struct draft draft = { 0 };
+    buffer_add_string(draft_tag(&draft, "relation"), type);
+    struct buffer *ends = draft_tag(&draft, "entity");
+    buffer_add(ends, "[");
+    buffer_add_string(ends, from);
+    buffer_add(ends, ",");
+    buffer_add_string(ends, to);
+    buffer_add(ends, "]");
+    AUTO_FREE char *text = text_format("%s %s %s", from, type, to);
+    return finish_fact(&draft, "relation", from, text, arena, note, problem);
+}
+
+int entity_read(struct entity *entity, struct json_span record, struct arena *arena, struct note *note,
+                struct problem *problem)
+{
+    enum { NAME, TYPE, OBSERVATIONS };
+    struct json_member members[] = { { .name = "name" }, { .name = "entityType" }, { .name = "observations" }, { 0 } };
+    if (json_members_take(record, members, NULL, problem))
+        return problem->status;
+    entity->name = json_member_reader(&members[NAME]);
+    entity->type = json_member_reader(&members[TYPE]);
+    entity->observations = json_member_reader(&members[OBSERVATIONS]);
+    if (!json_reader_enter(&entity->observations, JSON_KIND_ARRAY))
+        return problem_invalid(problem, "observations", "an entity needs an array of strings here");
+    entity->has_more = json_reader_item(&entity->observations);
+    return entity_next(entity, arena, note, problem);
+}
+
+int entity_next(struct entity *entity, struct arena *arena, struct note *note, struct problem *problem)
+{
+    const char *name = "", *type = "", *observation = NULL;
+    if (read_string(entity->name, "name", arena, &name, problem) ||
+        read_string(entity->type, "entityType", arena, &type, problem))
+        return problem->status;
+    /* Each observation repeats them, so long ones would multiply the file's size. */
+    if (strlen(name) + strlen(type) > ENTITY_BYTES_MAX)
+        return problem_invalid(problem, "name", "name and entityType may have %d bytes; shorten them",
+                               ENTITY_BYTES_MAX);
+    if (entity->has_more && member_read_text(&entity->observations, arena, &observation, problem))
+        return problem_within(problem, "observations");
+    entity->has_more = entity->has_more && json_reader_item(&entity->observations);
+
+    AUTO_DRAFT struct draft draft = { 0 };
+    buffer_add_string(draft_tag(&draft, "entity"), name);
+    buffer_add_string(draft_tag(&draft, "entityType"), type);
+    AUTO_FREE char *text = text_format("%s: %s", name, observation ? observation : type);
+    return finish_fact(&draft, "entity", name, text, arena, note, problem);
+}

@@ -1,0 +1,46 @@
+/* input.h - a file that is imported, in any format: its text, what its sender says of it, and the warnings about it */
+#ifndef SERVER_BULK_INPUT_H
+#define SERVER_BULK_INPUT_H
+
+#include "common/service/json/text_window.h"
+#include "server/bulk/dates.h"
+
+struct input_options {
+    const char *text_name; /* of the column or property that has the notes' text; or NULL */
+    const char *charset;   /* in small letters; or NULL */
+    struct date_style dates;
+};
+
+enum warning {
+    WARNING_TITLE,
+    WARNING_TEXT_NAME,
+    WARNING_CHARSET,
+    WARNING_SHORT_ROW,
+    WARNING_NO_TEXT,
+    WARNING_MORE_PAGES,
+    WARNING_SAME_ID,
+    WARNING_KINDS,
+};
+
+struct input {
+    struct text_window window;
+    struct input_options options;
+    size_t line; /* where the note begins that is being read */
+    struct {
+        size_t count;
+        struct problem first;
+    } warnings[WARNING_KINDS];
+};
+
+/* Of each kind the first is kept, with its line, and the others are counted. */
+void input_warn(struct input *input, enum warning kind, const char *format, ...) PRINTF_LIKE(3, 4);
+/* Adds a comma and the member "warnings", if there are any. */
+void input_write_warnings(const struct input *input, struct buffer *answer);
+
+/* Puts the line before a problem's message, and returns its status. */
+int input_locate(const struct input *input, struct problem *problem);
+
+void input_clear(struct input *input);
+#define AUTO_INPUT __attribute__((cleanup(input_clear)))
+
+#endif

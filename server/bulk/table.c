@@ -1,0 +1,322 @@
+/* table.c - reads the rows of a table as notes, see table.h */
+#include "server/bulk/table.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/json/decimal.h"
+#include "server/bulk/draft.h"
+
+#define MINUS_SIGN "\xE2\x88\x92" /* U+2212, of Nordic locales */
+
+/* ---- Rows ---- */
+
+static int read_row(struct table *table, struct input *input, struct arena *arena, struct csv_row *row,
+                    struct problem *problem)
+{
+    input->line = table->next_line;
+    if (csv_read_row(&input->window, table->separator, arena, row, problem))
+        return problem->status;
+    for (size_t i = 0; i < row->count; i++)
+        if (charset_decode(&table->charset, input, arena, &row->cells[i].text, problem))
+            return problem->status;
+    table->next_line += row->lines;
+    return text_window_move(&input->window, row->bytes, problem);
+}
+
+static int assign_role(struct table *table, struct column *column, struct problem *problem)
+{
+    struct column **holder = &table->by_role[column->meaning.role];
+    if (*holder && (*holder)->meaning.rank == column->meaning.rank)
+        return problem_invalid(problem, NULL, "the column \"%.60s\" comes twice; rename one", column->name);
+    struct column *loser = column;
+    if (!*holder || column->meaning.rank < (*holder)->meaning.rank) {
+        loser = *holder;
+        *holder = column;
+    }
+    if (loser)
+        loser->meaning.role = COLUMN_TAG;
+    return 0;
+}
+
+static int read_header(struct table *table, struct input *input, struct problem *problem)
+{
+    struct csv_row row;
+    if (columns_find_header(input, &table->separator, problem))
+        return problem->status;
+    table->next_line = input->line;
+    if (read_row(table, input, &table->arena, &row, problem))
+        return input_locate(input, problem);
+    if (!(table->columns = arena_take(&table->arena, row.count, sizeof *table->columns)))
+        return problem_no_memory(problem);
+    for (size_t i = 0; i < row.count; i++) {
+        struct csv_cell cell = row.cells[i];
+        size_t length = strlen(cell.text);
+        bool is_literal = cell.is_quoted && text_begins_with(cell.text, COLUMN_TAG_PREFIX);
+        const char *name = is_literal ? cell.text : csv_trim(cell.text);
+        table->is_padded |= strlen(name) < length;
+        table->columns[i] = (struct column){ name, column_meaning(name, input->options.text_name) };
+        if (*name)
+            table->column_count = i + 1;
+        if (table->columns[i].meaning.role != COLUMN_TAG && assign_role(table, &table->columns[i], problem))
+            return input_locate(input, problem);
+    }
+    const struct column *text = table->by_role[COLUMN_TEXT];
+    if (text && text->meaning.rank)
+        input_warn(input, WARNING_TEXT_NAME,
+                   "the column \"%s\" is taken as the text; text=COLUMN in the URL names another", text->name);
+    return 0;
+}
+
+static bool is_blank(const char *text)
+{
+    return !text[strspn(text, " \t\r\n")];
+}
+
+/* An empty row, a rule of dashes, or the header of a file that was appended. */
+static bool is_filler(const struct table *table, const struct csv_row *row)
+{
+    bool is_rule = true, is_header = table->column_count > 1 && row->count >= table->column_count;
+    for (size_t i = 0; i < row->count; i++) {
+        const char *text = row->cells[i].text;
+        is_rule &= is_blank(text) || (strlen(text) >= strlen("---") && !text[strspn(text, "-=")]);
+        is_header &= !strcmp(text, i < table->column_count ? table->columns[i].name : "");
+    }
+    return is_rule || is_header;
+}
+
+/* The cell of a time or a coordinate; NULL if it is empty, or says so in the way of R, pandas, SQL or Excel. */
+static const char *value_of(const struct table *table, const struct csv_row *row, enum column_role role)
+{
+    static const char *const nothing[] = { "",    "-",   "NA",   "N/A",  "n/a",  "#N/A", "NaN",
+                                           "nan", "NaT", "NULL", "null", "None", NULL };
+    size_t index = table->by_role[role] ? (size_t)(table->by_role[role] - table->columns) : row->count;
+    const char *text = index < row->count ? csv_trim(row->cells[index].text) : "";
+    return text_is_listed(text, nothing) ? NULL : text;
+}
+
+/* ---- Times ---- */
+
+static bool needs_order(const struct table *table, const struct csv_row *row, enum date_order *order)
+{
+    static const enum column_role roles[] = { COLUMN_TIME, COLUMN_DATE, COLUMN_CREATED, COLUMN_UPDATED };
+    bool needs = false;
+    for (size_t i = 0; i < ARRAY_COUNT(roles) && !*order; i++) {
+        const char *text = value_of(table, row, roles[i]);
+        needs |= text && date_needs_order(text, order);
+    }
+    return needs;
+}
+
+/* Reads the file once more, up to a date such as 20/07/2026, which tells what 03/05/2026 is. */
+static enum date_order seek_order(const struct input *original)
+{
+    AUTO_INPUT struct input input = { .window.source = original->window.source, .options = original->options };
+    struct table table = { 0 };
+    struct problem ignored;
+    enum date_order order = DATE_ORDER_UNKNOWN;
+    int status = read_header(&table, &input, &ignored);
+    while (!status && !order && input.window.at < input.window.end) {
+        AUTO_ARENA struct arena arena = { 0 };
+        struct csv_row row;
+        if (!(status = read_row(&table, &input, &arena, &row, &ignored)))
+            needs_order(&table, &row, &order);
+    }
+    table_clear(&table);
+    return order;
+}
+
+static int blame(const struct table *table, enum column_role role, struct problem *problem)
+{
+    return problem_within(problem, "%s", table->by_role[role]->name);
+}
+
+static int add_time(const struct table *table, const struct csv_row *row, const struct date_style *style,
+                    struct draft *draft, struct problem *problem)
+{
+    const char *time = value_of(table, row, COLUMN_TIME), *date = value_of(table, row, COLUMN_DATE);
+    AUTO_FREE char *joined = NULL;
+    if (time && date && !date_is_clock(time))
+        buffer_add_string(draft_tag(draft, table->by_role[COLUMN_DATE]->name), date);
+    else if (time && date && !(time = joined = text_format("%s %s", date, time)))
+        return problem_no_memory(problem);
+    if ((time || date) && draft_add_time(draft, time ? time : date, style, problem))
+        return blame(table, time ? COLUMN_TIME : COLUMN_DATE, problem);
+    return 0;
+}
+
+static int add_times(const struct table *table, const struct csv_row *row, const struct date_style *style,
+                     struct draft *draft, struct problem *problem)
+{
+    const char *created = value_of(table, row, COLUMN_CREATED), *updated = value_of(table, row, COLUMN_UPDATED);
+    if (created && draft_add_instant(draft, "created", created, style, problem))
+        return blame(table, COLUMN_CREATED, problem);
+    if (updated && draft_add_instant(draft, "updated", updated, style, problem))
+        return blame(table, COLUMN_UPDATED, problem);
+    return add_time(table, row, style, draft, problem);
+}
+
+/* ---- Places ---- */
+
+/* Degrees have no thousands, so a comma is a decimal one. */
+static int add_degrees(struct buffer *json, const char *text, struct problem *problem)
+{
+    size_t start = json->length;
+    const char *at = text_after(text, *text == '-' ? "-" : MINUS_SIGN);
+    buffer_add(json, at ? "-" : "");
+    at = at ? at : text + (*text == '+');
+    while (*at == '0' && isdigit((unsigned char)at[1]))
+        at++;
+    buffer_add(json, *at == '.' || *at == ',' ? "0" : "");
+    for (; *at && strcmp(at, "°"); at++)
+        buffer_add_bytes(json, *at == ',' ? "." : at, 1);
+    if (json->failed)
+        return problem_no_memory(problem);
+    struct decimal number;
+    if (!decimal_scan(json->data + start, json->data + json->length, &number) || start + number.length < json->length)
+        return problem_invalid(problem, NULL, "\"%.60s\" is not a number of degrees, such as -15.25", text);
+    return 0;
+}
+
+static int add_point(const struct table *table, const struct csv_row *row, struct draft *draft, struct problem *problem)
+{
+    const char *longitude = value_of(table, row, COLUMN_LONGITUDE), *latitude = value_of(table, row, COLUMN_LATITUDE);
+    if (!longitude && !latitude)
+        return 0;
+    if (!longitude || !latitude)
+        return problem_invalid(problem, longitude ? "lat" : "lon",
+                               "a place needs both lon and lat; give both or neither");
+    struct buffer *json = draft_member(draft, "place");
+    buffer_add(json, TABLE_POINT_BEGINNING);
+    if (add_degrees(json, longitude, problem))
+        return blame(table, COLUMN_LONGITUDE, problem);
+    buffer_add(json, ",");
+    if (add_degrees(json, latitude, problem))
+        return blame(table, COLUMN_LATITUDE, problem);
+    buffer_add(json, "]}");
+    return 0;
+}
+
+/* ---- The other cells ---- */
+
+static int check_json(const char *text, struct problem *problem)
+{
+    struct json_reader reader = json_reader_of(text, strlen(text));
+    json_reader_skip(&reader, NULL);
+    return json_reader_finish(&reader, 0, problem);
+}
+
+static void add_text(struct buffer *json, const char *text)
+{
+    buffer_add_string(json, text + csv_is_escaped(text));
+}
+
+static void add_tag(struct draft *draft, const char *column, const char *text)
+{
+    const char *name = text_after(column, COLUMN_TAG_PREFIX);
+    name = name && *name ? name : column;
+    if (text_begins_with(text, "[\"") && !check_json(text, &(struct problem){ 0 }))
+        draft_add_tag(draft, name, (struct json_span){ text, strlen(text) });
+    else
+        add_text(draft_tag(draft, name), text);
+}
+
+static int add_tags(struct draft *draft, const char *object, struct problem *problem)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    struct json_reader reader = json_reader_of(object, strlen(object));
+    json_reader_enter(&reader, JSON_KIND_OBJECT);
+    for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);) {
+        const char *text = json_span_text(name, &arena, NULL);
+        if (!text)
+            return problem_no_memory(problem);
+        draft_add_tag(draft, text, value);
+    }
+    return json_reader_finish(&reader, 0, problem);
+}
+
+static int add_cell(const struct column *column, const char *text, struct draft *draft, struct problem *problem)
+{
+    enum column_role role = column->meaning.role;
+    if ((role == COLUMN_PLACE || role == COLUMN_TAGS) && *text != '{')
+        role = COLUMN_TAG; /* the name of a town; keywords */
+    switch (role) {
+    case COLUMN_ID:
+    case COLUMN_TEXT:
+        add_text(draft_member(draft, role == COLUMN_ID ? "id" : "text"), text);
+        return 0;
+    case COLUMN_PLACE:
+        buffer_add(draft_member(draft, "place"), text);
+        return check_json(text, problem);
+    case COLUMN_TAGS:
+        return add_tags(draft, text, problem);
+    case COLUMN_TAG:
+        add_tag(draft, column->name, text);
+        return 0;
+    default:
+        return 0;
+    }
+}
+
+static int add_cells(const struct table *table, const struct csv_row *row, struct draft *draft, struct problem *problem)
+{
+    bool has_text = false;
+    for (size_t i = 0; i < row->count; i++) {
+        const struct column *column = i < table->column_count && *table->columns[i].name ? &table->columns[i] : NULL;
+        bool is_text = column && column->meaning.role == COLUMN_TEXT;
+        struct csv_cell cell = row->cells[i];
+        const char *text = cell.is_quoted || (is_text && !table->is_padded) ? cell.text : csv_trim(cell.text);
+        bool is_row_number = !column && !i && !text[strspn(text, "0123456789")]; /* of pandas and R */
+        if (is_blank(text) || is_row_number)
+            continue;
+        if (!column)
+            return problem_invalid(problem, NULL,
+                                   "column %zu has \"%.60s\", but no name in the header; name it, or "
+                                   "put quotes around a cell that contains the separator",
+                                   i + 1, text);
+        if (add_cell(column, text, draft, problem))
+            return problem_within(problem, "%s", column->name);
+        has_text |= is_text;
+    }
+    return has_text ? 0 : problem_invalid(problem, "text", "the row has no text; fill it in, or delete the row");
+}
+
+static int read_note(struct table *table, struct input *input, struct arena *arena, struct note *note,
+                     struct problem *problem)
+{
+    AUTO_ARENA struct arena cells = { 0 };
+    AUTO_DRAFT struct draft draft = { 0 };
+    struct date_style *style = &input->options.dates;
+    struct csv_row row;
+    int status = read_row(table, input, &cells, &row, problem);
+    if (status || is_filler(table, &row))
+        return status;
+    if (row.count < table->column_count)
+        input_warn(input, WARNING_SHORT_ROW, "the row has only %zu of %zu cells; the last ones are taken as empty",
+                   row.count, table->column_count);
+    if (!table->has_sought_order && needs_order(table, &row, &style->order) && !style->order) {
+        table->has_sought_order = true;
+        style->order = seek_order(input);
+    }
+    if ((status = add_cells(table, &row, &draft, problem)) || (status = add_point(table, &row, &draft, problem)) ||
+        (status = add_times(table, &row, style, &draft, problem)))
+        return status;
+    return draft_finish(&draft, arena, note, problem);
+}
+
+int table_next(struct table *table, struct input *input, struct arena *arena, struct note *note,
+               struct problem *problem)
+{
+    if (!table->columns && read_header(table, input, problem))
+        return problem->status;
+    while (!note->text && input->window.at < input->window.end)
+        if (read_note(table, input, arena, note, problem))
+            return input_locate(input, problem);
+    return 0;
+}
+
+void table_clear(struct table *table)
+{
+    arena_clear(&table->arena);
+}
