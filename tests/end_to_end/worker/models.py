@@ -249,6 +249,8 @@ class Notes(Case):
         self.prompt = answer.json["choices"][0]["message"]["content"]
         lines = self.prompt.splitlines()
         notes = [json.loads(line) for line in lines[2:lines.index("</memories>")]] if "<memories>" in lines else []
+        for note in notes:
+            self.assertRegex(note.pop("updated"), r"^\d{4}-.*Z$")
         for used in answer.json["memories"], json.loads(answer.headers["Memories-Used"]):
             self.assertEqual(used, [note["id"] for note in notes])
         return notes
