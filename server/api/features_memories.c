@@ -9,15 +9,13 @@
 #include "server/api/features.h"
 #include "server/notes/feature.h"
 
-#define TAG_FIELDS_MAX 250 /* with the other fields, as many as a shapefile can have */
 #define PAGE_LIMIT_DEFAULT 100
 #define PAGE_BYTES_MAX ((size_t)4 << 20) /* the store's own limit does not count the empty fields */
 
 struct table {
     struct request *request;
     struct store *store;
-    const char **tag_names;
-    size_t tag_name_count;
+    struct tag_fields fields;
     size_t row_count;
     char last_id[NOTE_ID_BYTES_MAX + 1];
     bool is_cut;
@@ -27,10 +25,12 @@ static int open_table(struct request *request, struct table *table)
 {
     const struct api *api = request->context;
     *table = (struct table){ .request = request, .store = api->store };
-    if (api_catch_up(request))
+    struct tag_fields *fields = &table->fields;
+    if (api_catch_up(request) || store_tag_names(table->store, request->space, TAG_FIELDS_MAX, &request->arena,
+                                                 &fields->names, &fields->count, &request->problem))
         return request->problem.status;
-    return store_tag_names(table->store, request->space, TAG_FIELDS_MAX, &request->arena, &table->tag_names,
-                           &table->tag_name_count, &request->problem);
+    return store_find_lists(table->store, request->space, fields->names, fields->count, fields->are_arrays,
+                            &request->problem);
 }
 
 static int find_extent(struct request *request, const struct collection *collection, struct summary *extent)
@@ -47,14 +47,14 @@ static int add_fields(struct request *request, const struct collection *collecti
     struct summary extent;
     if (open_table(request, &table) || find_extent(request, collection, &extent))
         return request->problem.status;
-    feature_write_flat_schema(&request->answer, table.tag_names, table.tag_name_count, !extent.has_spans);
+    feature_write_flat_schema(&request->answer, &table.fields, !extent.has_spans);
     return 0;
 }
 
 static int add_members(const struct note *note, void *context, struct problem *problem)
 {
     struct table *table = context;
-    feature_write_flat_members(&table->request->answer, note, table->tag_names, table->tag_name_count);
+    feature_write_flat_members(&table->request->answer, note, &table->fields);
     return table->request->answer.failed ? problem_no_memory(problem) : 0;
 }
 

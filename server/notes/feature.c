@@ -13,6 +13,7 @@
 #define TAG_PREFIX "tag."
 /* In OpenAPI's way: GDAL knows no list of types. */
 #define STRING_OR_NULL "\"type\":\"string\",\"nullable\":true"
+#define STRINGS_OR_NULL "\"type\":\"array\",\"items\":{\"type\":\"string\"},\"nullable\":true"
 
 enum { ID, TEXT, TIME, TAGS, VECTOR, MODEL, REVISION, CREATED, UPDATED, PROPERTY_COUNT };
 static const char *const property_names[PROPERTY_COUNT] = { "id",    "text",     "time",    "tags",   "vector",
@@ -223,8 +224,15 @@ static void write_time_field(struct buffer *buffer, size_t property, int64_t ins
     buffer_add_string(buffer, instant_us && instant_write(instant_us, text) ? text : NULL);
 }
 
-void feature_write_flat_members(struct buffer *buffer, const struct note *note, const char *const *tag_names,
-                                size_t tag_name_count)
+static void write_tag_field(struct buffer *buffer, const struct tag *tags, size_t count, bool is_array)
+{
+    if (is_array && !tags->is_listed)
+        tags_write_value(buffer, &(struct tag){ tags->name, tags->value, .is_listed = true }, 1);
+    else
+        tags_write_value(buffer, tags, count);
+}
+
+void feature_write_flat_members(struct buffer *buffer, const struct note *note, const struct tag_fields *fields)
 {
     write_head(buffer, note);
     note_write_members(buffer, &(struct note){ .id = note->id, .text = note->text }, VECTOR_LEFT_OUT);
@@ -233,13 +241,13 @@ void feature_write_flat_members(struct buffer *buffer, const struct note *note, 
     buffer_printf(buffer, ",\"revision\":%" PRId64, note->revision);
     write_time_field(buffer, CREATED, note->created_us);
     write_time_field(buffer, UPDATED, note->updated_us);
-    for (size_t i = 0, own = 0; i < tag_name_count; i++) {
-        while (own < note->tag_count && strcmp(note->tags[own].name, tag_names[i]) < 0)
+    for (size_t i = 0, own = 0; i < fields->count; i++) {
+        while (own < note->tag_count && strcmp(note->tags[own].name, fields->names[i]) < 0)
             own++;
-        bool has_it = own < note->tag_count && !strcmp(note->tags[own].name, tag_names[i]);
-        write_field_name(buffer, tag_names[i]);
+        bool has_it = own < note->tag_count && !strcmp(note->tags[own].name, fields->names[i]);
+        write_field_name(buffer, fields->names[i]);
         if (has_it)
-            tags_write_value(buffer, note->tags + own, note->tag_count - own);
+            write_tag_field(buffer, note->tags + own, note->tag_count - own, fields->are_arrays[i]);
         else
             buffer_add(buffer, "null");
     }
@@ -248,18 +256,17 @@ void feature_write_flat_members(struct buffer *buffer, const struct note *note, 
 
 /* For GDAL's sake "id" and names with a slash are left out. It would have the one twice, and take the others for paths;
  * it finds both in the features. */
-void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count,
-                               bool has_only_instants)
+void feature_write_flat_schema(struct buffer *buffer, const struct tag_fields *fields, bool has_only_instants)
 {
     buffer_printf(buffer, "\"text\":{\"type\":\"string\"},\"time\":{" STRING_OR_NULL "%s},",
                   has_only_instants ? ",\"format\":\"date-time\"" : "");
     buffer_add(buffer, "\"revision\":{\"type\":\"integer\"}");
     for (size_t property = CREATED; property <= UPDATED; property++)
         buffer_printf(buffer, ",\"%s\":{" STRING_OR_NULL ",\"format\":\"date-time\"}", property_names[property]);
-    for (size_t i = 0; i < tag_name_count; i++) {
-        if (strchr(tag_names[i], '/'))
+    for (size_t i = 0; i < fields->count; i++) {
+        if (strchr(fields->names[i], '/'))
             continue;
-        write_field_name(buffer, tag_names[i]);
-        buffer_add(buffer, "{" STRING_OR_NULL "}");
+        write_field_name(buffer, fields->names[i]);
+        buffer_add(buffer, fields->are_arrays[i] ? "{" STRINGS_OR_NULL "}" : "{" STRING_OR_NULL "}");
     }
 }

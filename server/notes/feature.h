@@ -14,14 +14,20 @@ int feature_read(struct json_reader *reader, struct arena *arena, struct note *n
 /* The whole note: its tags are an object, and it has its vector. */
 void feature_write_members(struct buffer *buffer, const struct note *note);
 
-/* As a row of a table, for a GIS. The properties are id, text, time, revision, created, updated and one for each of
- * `tag_names`, which are sorted; null where the note has no value. A tag whose name could be mistaken, such as "time",
- * is "tag.time". */
-void feature_write_flat_members(struct buffer *buffer, const struct note *note, const char *const *tag_names,
-                                size_t tag_name_count);
+#define TAG_FIELDS_MAX 250 /* about as many as a shapefile can have */
+
+/* The tags of a table. A field has one type, so it is an array in all rows or in none. */
+struct tag_fields {
+    const char **names; /* sorted */
+    bool are_arrays[TAG_FIELDS_MAX];
+    size_t count;
+};
+
+/* As a row of a table, for a GIS. The properties are id, text, time, revision, created, updated and the fields; null
+ * where the note has no value. A tag whose name could be mistaken, such as "time", is "tag.time". */
+void feature_write_flat_members(struct buffer *buffer, const struct note *note, const struct tag_fields *fields);
 
 /* The names of those properties with their JSON Schemas, as the members of an object. */
-void feature_write_flat_schema(struct buffer *buffer, const char *const *tag_names, size_t tag_name_count,
-                               bool has_only_instants);
+void feature_write_flat_schema(struct buffer *buffer, const struct tag_fields *fields, bool has_only_instants);
 
 #endif

@@ -255,3 +255,17 @@ int store_spaces(struct store *store, struct space_listing *listing, struct aren
             (struct listed_space){ rows_copy_column(database, rows, 0, arena), sqlite3_column_int64(rows, 1) };
     return database_problem(database, problem);
 }
+
+int store_find_lists(struct store *store, const char *space, const char *const *names, size_t count, bool *has_lists,
+                     struct problem *problem)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(store, &reader, problem))
+        return problem->status;
+    struct database *database = &reader->database;
+    int64_t number = rows_find_space(database, space);
+    for (size_t i = 0; i < count; i++)
+        has_lists[i] = database_run(database, "SELECT 1 FROM listed_tag WHERE space = ? AND name = ? LIMIT 1", "it",
+                                    number, names[i]);
+    return database_problem(database, problem);
+}

@@ -224,11 +224,11 @@ static void add_tags(struct database *database, int64_t space, int64_t number, c
                      struct buffer *packed)
 {
     for (const struct tag *tag = note->tags; tag != note->tags + note->tag_count; tag++) {
-        if (tag != note->tags && !strcmp(tag->name, tag[-1].name)) {
-            database_run(database, "INSERT INTO further_tag VALUES(?, ?, ?, ?)", "itti", space, tag->name, tag->value,
+        if (tag->is_listed)
+            database_run(database, "INSERT INTO listed_tag VALUES(?, ?, ?, ?)", "itti", space, tag->name, tag->value,
                          number);
+        if (tag != note->tags && !strcmp(tag->name, tag[-1].name))
             continue;
-        }
         buffer_add_bytes(packed, tag->name, strlen(tag->name) + 1);
         buffer_add_bytes(packed, tag->value, strlen(tag->value) + 1);
         database_run(database, "INSERT INTO tag VALUES(?, ?, ?, ?)", "itti", space, tag->name, tag->value, number);

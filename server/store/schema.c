@@ -61,18 +61,18 @@ static const char format_2[] =
  * cleans up behind them too. */
 static const char supplements[] =
     /* Each note has a row, unless such a release has written it. A time of 0 is unknown. `tags` is the JSON of all tags
-     * if one is a list: `note` and `tag` have only the first value of each, and `further_tag` has the others. */
+     * if one is a list: `note` and `tag` have only the first value of each, and `listed_tag` has all of a list. */
     "CREATE TABLE supplement(number INTEGER PRIMARY KEY, space INTEGER NOT NULL, created INTEGER NOT NULL,"
     " updated INTEGER NOT NULL, tags TEXT);"
     "CREATE INDEX supplement_by_created ON supplement(space, created);"
     "CREATE INDEX supplement_by_updated ON supplement(space, updated);"
 
-    "CREATE TABLE further_tag(space INTEGER, name TEXT, value TEXT, number INTEGER,"
+    "CREATE TABLE listed_tag(space INTEGER, name TEXT, value TEXT, number INTEGER,"
     " PRIMARY KEY(space, name, value, number)) WITHOUT ROWID;"
-    "CREATE INDEX further_tag_by_number ON further_tag(number);"
+    "CREATE INDEX listed_tag_by_number ON listed_tag(number);"
 
     "CREATE TRIGGER note_deleted AFTER DELETE ON note BEGIN"
-    " DELETE FROM supplement WHERE number = old.number; DELETE FROM further_tag WHERE number = old.number; END;";
+    " DELETE FROM supplement WHERE number = old.number; DELETE FROM listed_tag WHERE number = old.number; END;";
 
 void schema_create(struct database *database)
 {
@@ -99,7 +99,7 @@ void schema_upgrade(struct database *database)
 void schema_check(struct database *database)
 {
     database_script(database,
-                    "SELECT 1 FROM state, history, space, vector, place, period, tag, model, supplement, further_tag,"
+                    "SELECT 1 FROM state, history, space, vector, place, period, tag, model, supplement, listed_tag,"
                     " embedding INDEXED BY embedding_by_revision,"
                     " note INDEXED BY note_by_id, note AS by_revision INDEXED BY note_by_revision,"
                     " deletion INDEXED BY deletion_by_revision LIMIT 0");
@@ -107,7 +107,7 @@ void schema_check(struct database *database)
 
 void schema_empty(struct database *database)
 {
-    database_script(database, "DELETE FROM supplement; DELETE FROM further_tag;"
+    database_script(database, "DELETE FROM supplement; DELETE FROM listed_tag;"
                               "DELETE FROM history; DELETE FROM note; DELETE FROM vector; DELETE FROM place;"
                               "DELETE FROM period; DELETE FROM tag; DELETE FROM deletion; DELETE FROM embedding;"
                               "DELETE FROM model; UPDATE space SET notes = 0");

@@ -62,7 +62,7 @@ static void scan_tag(struct scan *scan, const struct tag *tag)
     sqlite3_stmt *rows =
         database_query(scan->database,
                        "SELECT number FROM tag WHERE space = ?1 AND name = ?2 AND value = ?3"
-                       " UNION ALL SELECT number FROM further_tag WHERE space = ?1 AND name = ?2 AND value = ?3",
+                       " UNION ALL SELECT number FROM listed_tag WHERE space = ?1 AND name = ?2 AND value = ?3",
                        "itt", scan->space, tag->name, tag->value);
     while (next_row(scan, rows))
         keep(scan, sqlite3_column_int64(rows, 0));
@@ -197,7 +197,7 @@ static bool sort_by_bits(struct scan *scan)
     return true;
 }
 
-/* Leaves each number once: a place or a box may have two parts. */
+/* Leaves each number once: a place or a box may have two parts, and the first value of a list is in two indexes. */
 static void sort_numbers(struct scan *scan)
 {
     if (scan->count < 2 || sort_by_bits(scan))

@@ -162,6 +162,9 @@ int store_summarize(struct store *store, const struct filter *filter, bool with_
 /* The names of the tags that notes of this space have, sorted; at most `limit`. They lie in the arena. */
 int store_tag_names(struct store *store, const char *space, size_t limit, struct arena *arena, const char ***names,
                     size_t *count, struct problem *problem);
+/* For each of these names, whether a note of this space has a list under it. */
+int store_find_lists(struct store *store, const char *space, const char *const *names, size_t count, bool *has_lists,
+                     struct problem *problem);
 
 struct listed_space {
     const char *name;

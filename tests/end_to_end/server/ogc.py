@@ -88,7 +88,7 @@ class Features(unittest.TestCase):
         self.assertGreater(len(pages), 1)
         self.assertEqual(pages[0]["numberMatched"], len(notes))
         self.assertEqual([id for page in pages for id in ids(page)], [note["id"] for note in notes])
-        self.assertEqual({len(feature["properties"]) for page in pages for feature in page["features"]}, {4 + 250})
+        self.assertEqual({len(feature["properties"]) for page in pages for feature in page["features"]}, {6 + 250})
 
     def test_filters(self):
         for query, expected in (("bbox=14,40,16,41", ["c"]), ("bbox=10,40.9,11,41", []), ("tag.parcel=17", ["c"]),

@@ -62,8 +62,10 @@ class GDAL(unittest.TestCase):
             self.assertEqual({name: fields[name] for name in note["tags"]}, note["tags"])
 
     def test_where_all_times_are_instants_they_are_typed_and_a_copy_can_be_loaded_again(self):
-        notes = [{**note, "tags": {"parcel": "017", "time": "noon", "who": ["b", "a"]}} for note in NOTES[:3]]
+        notes = [{**note, "tags": {"parcel": "017", "time": "noon", "who": who}}
+                 for note, who in zip(NOTES, ("c", ["b", "a"], ["d"]))]
         server.ask("POST", "/v1/memories?space=instants", {"memories": notes})
+        notes[0]["tags"]["who"] = ["c"]  # a field has one type
         self.assertIn("\ntime: DateTime", self.gdal("ogrinfo", "-ro", "-so", token="instants"))
         copy = {"type": "FeatureCollection", "features": self.copy(token="instants")}
         server.ask("POST", "/v1/memories?space=copy", copy, headers={"Content-Type": "application/geo+json"})

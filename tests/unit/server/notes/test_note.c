@@ -180,13 +180,13 @@ END_TEST
 START_TEST(a_flat_feature_has_all_fields_and_loses_no_tag)
 {
     static const char members[] = "'id':'a','text':'b','tags':{'Time':'1','c':'2','tag.c':'3'}";
-    static const char *const names[] = { "Time", "b", "c", "tag.c", "z" };
+    const char *names[] = { "Time", "b", "c", "tag.c", "z" };
     AUTO_BUFFER struct buffer json = { 0 };
     buffer_printf(&json, "{%s}", members);
     ck_assert(!parse(json.data));
     buffer_clear(&json);
     buffer_add(&json, "{");
-    feature_write_flat_members(&json, &note, names, ARRAY_COUNT(names));
+    feature_write_flat_members(&json, &note, &(struct tag_fields){ names, .count = ARRAY_COUNT(names) });
     buffer_add(&json, "}");
     ck_assert_str_eq(
         json.data,
