@@ -72,6 +72,7 @@ install_all() {
     fi
     # shellcheck disable=SC2086 # a list of words on purpose
     install_packages $packages
+    [ -z "$cross_root" ] || [ -f "$cross_root/usr/include/libstemmer.h" ] || rm -rf "$cross_root" # of an older release
     [ -z "$cross_root" ] || [ -d "$cross_root" ] || logged cross-root "$root/scripts/cross-root.sh" "$cross_root"
     case $tier in
     ci) "$root/scripts/install-clients.sh" "$build/clients" ;;

@@ -25,6 +25,17 @@ static size_t count_rows_in_view(const struct comparison *comparison)
     return count;
 }
 
+/* In blocks, for which compilers use vector instructions. */
+static void add_scaled(double *restrict sum, const int8_t *restrict codes, double scale, size_t count)
+{
+    enum { BLOCK = 16 };
+    for (; count >= BLOCK; count -= BLOCK, sum += BLOCK, codes += BLOCK)
+        for (size_t i = 0; i < BLOCK; i++)
+            sum[i] += scale * codes[i];
+    for (size_t i = 0; i < count; i++)
+        sum[i] += scale * codes[i];
+}
+
 /* Adds up the directions of evenly spread notes, and returns how many they are. */
 static size_t add_directions(const struct comparison *comparison, size_t rows_in_view, double *sum)
 {
@@ -33,9 +44,7 @@ static size_t add_directions(const struct comparison *comparison, size_t rows_in
     for (struct walk walk = { 0 }; walk_on(comparison, &walk);) {
         if (to_skip--)
             continue;
-        const int8_t *codes = vector_codes(set, walk.row);
-        for (size_t i = 0; i < set->dimensions; i++)
-            sum[i] += (double)set->rows[walk.row].coding.scale * codes[i];
+        add_scaled(sum, vector_codes(set, walk.row), set->rows[walk.row].coding.scale, set->dimensions);
         to_skip = stride - 1;
         added++;
     }

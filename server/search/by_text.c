@@ -6,6 +6,7 @@
  */
 #include "server/search/by_text.h"
 
+#include <float.h>
 #include <math.h>
 #include <stdlib.h>
 
@@ -32,14 +33,14 @@
 #define DAYS_BEFORE 1 /* the asker may be in another zone */
 #define DAYS_AFTER 7  /* things are told after they have happened */
 
-#define COMMON_RARITY 1.4f  /* a word of more than one note in four is not lent, */
+#define COMMON_RARITY 2.0f  /* a word of more than one note in seven is not lent, */
 #define COMMON_NOTES_MIN 32 /* unless these are few */
 #define PASSAGE_NOTES 8     /* on each side */
 #define PASSAGE_SHARE 0.2f
 #define PASSAGE_RARITY_MIN 3.5f /* one note in 33 */
 #define BELOW_CEILING 0.9f
 
-#define NOT_IN_VIEW UINT32_MAX
+#define NOT_IN_VIEW NO_SLOT
 
 struct match {
     uint32_t position;
@@ -95,9 +96,12 @@ static bool find_positions(struct scoring *scoring)
 static inline uint32_t next_position(const struct scoring *scoring, struct posting_cursor *cursor)
 {
     while (posting_next_spelled(cursor)) {
-        uint32_t position = scoring->positions ? scoring->positions[cursor->slot] : cursor->slot;
+        if (!scoring->positions)
+            return cursor->slot;
+        uint32_t position = scoring->positions[cursor->slot];
         if (position != NOT_IN_VIEW)
             return position;
+        posting_skip_spelled(cursor, scoring->positions);
     }
     return NOT_IN_VIEW;
 }
@@ -128,11 +132,14 @@ static unsigned fitting_capitals(const struct term *term)
     return term->role == ROLE_SHORT_NAME ? ~(1u << CAPITALS_NONE) : ~0u;
 }
 
-/* Adds the notes that have this stem, and have not had another one of the term. Returns the new count. */
-static size_t add_matches(struct scoring *scoring, const struct term *term, size_t stem, size_t count)
+/* Adds the notes that have this stem, and have not had another one of the term. Returns the new count. It stays
+ * apart from its caller, whose loop would compete for the registers. */
+__attribute__((noinline)) static size_t add_matches(struct scoring *scoring, const struct term *term, size_t stem,
+                                                    size_t count)
 {
     const struct index *index = scoring->view->index;
     unsigned fitting = fitting_capitals(term);
+    const float likenesses[] = { stem ? FOREIGN_STEM : OTHER_SPELLING, stem ? FOREIGN_STEM : 1 };
     struct posting_cursor cursor = open_once(&index->postings, scoring->is_counted, term->stems[stem]);
     for (uint32_t position; (position = next_position(scoring, &cursor)) != NOT_IN_VIEW;) {
         struct tally *tally = &scoring->tallies[position];
@@ -146,30 +153,29 @@ static size_t add_matches(struct scoring *scoring, const struct term *term, size
         }
         if (!has_capitals && term->role == ROLE_STOP_NAME)
             continue;
-        float likeness = stem ? FOREIGN_STEM : has_spelling ? 1 : OTHER_SPELLING, times = (float)cursor.occurrences;
+        float likeness = likenesses[has_spelling], times = (float)cursor.occurrences;
         float damping =
             SATURATION * (1 - LENGTH_WEIGHT) + scoring->damping_per_term * (float)index->entries[cursor.slot].terms;
         scoring->matches[count++] = (struct match){ position, likeness * times / (times + damping), !has_capitals };
         tally->round = scoring->rounds;
-        tally->lent = INFINITY;
+        tally->lent = FLT_MAX;
         tally->terms++;
     }
     return count;
 }
 
-/* A note keeps the most that it is offered for a term. */
+/* A note keeps the most that it is offered for a term. A branch could not be predicted here. */
 static inline void lend(struct tally *tally, uint32_t round, float offer)
 {
-    float before = tally->round == round ? tally->lent : 0;
-    if (offer <= before)
-        return;
-    tally->borrowed += offer - before;
-    tally->lent = offer;
+    float before = tally->lent * (float)(tally->round == round), after = offer > before ? offer : before;
+    tally->borrowed += after - before;
+    tally->lent = after;
     tally->round = round;
 }
 
 /* To the notes before or behind a match, by a `step` of -1 or 1, up to a pause. */
-static inline void lend_to_side(struct scoring *scoring, size_t from, ptrdiff_t step, size_t reach, float score)
+__attribute__((always_inline)) static inline void lend_to_side(struct scoring *scoring, size_t from, ptrdiff_t step,
+                                                               size_t reach, float score)
 {
     const struct view *view = scoring->view;
     const struct entry lender = *view_entry(view, from);
@@ -177,13 +183,15 @@ static inline void lend_to_side(struct scoring *scoring, size_t from, ptrdiff_t 
     float far_offer = score * PASSAGE_SHARE * view->cohesion[lender.has_clock_time].of_all;
     uint32_t round = scoring->rounds;
     reach = reach < available ? reach : available;
-    for (size_t distance = 1; distance <= reach; distance++) {
-        to += (size_t)step;
-        if (!entries_are_near(&lender, view_entry(view, to)))
+    size_t distance = 1;
+#pragma GCC unroll 2
+    for (; distance <= CONTEXT_NOTES; distance++) {
+        if (distance > reach || !entries_are_near(&lender, view_entry(view, to += (size_t)step)))
             return;
-        lend(&scoring->tallies[to], round,
-             distance > CONTEXT_NOTES ? far_offer : score * context_share(view, &lender, step * (ptrdiff_t)distance));
+        lend(&scoring->tallies[to], round, score * context_share(view, &lender, step * (ptrdiff_t)distance));
     }
+    for (; distance <= reach && entries_are_near(&lender, view_entry(view, to += (size_t)step)); distance++)
+        lend(&scoring->tallies[to], round, far_offer);
 }
 
 static void count_in_texts(struct scoring *scoring, const struct term *term)
@@ -311,13 +319,12 @@ static size_t add_up(struct scoring *scoring, float *ceiling)
     }
     for (struct match *hit = scoring->matches; hit < scoring->matches + count; hit++) {
         const struct tally *tally = &scoring->tallies[hit->position];
-        bool is_question = view_entry(view, hit->position)->is_question;
-        float factor = (1 + TAG_GAIN * tally->has_named_tag) * (1 - (1 - QUESTION_FACTOR) * is_question);
-        factor *=
-            1 + STOP_WORD_GAIN * (float)count_bits(scoring->stop_words & view_traits(view, hit->position)->stop_words);
+        const struct entry *entry = view_entry(view, hit->position);
+        float factor = (1 + TAG_GAIN * tally->has_named_tag) * (1 - (1 - QUESTION_FACTOR) * entry->is_question);
+        factor *= 1 + STOP_WORD_GAIN * (float)count_bits(scoring->stop_words & entry->stop_words);
         hit->worth = factor * scoring->scores[hit->position];
         scoring->scores[hit->position] = hit->worth + factor * tally->borrowed;
-        if (tally->terms == scoring->rounds && !is_question && hit->worth < *ceiling)
+        if (tally->terms == scoring->rounds && !entry->is_question && hit->worth < *ceiling)
             *ceiling = hit->worth;
     }
     return count;

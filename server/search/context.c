@@ -9,6 +9,7 @@
 #include <math.h>
 
 #define SAMPLES_MAX 128
+#define SAMPLES_IN_ROW 8 /* they share the notes that have to be read */
 #define SAMPLES_MIN 16
 #define SAMPLES_TO_REFUTE 96
 #define COHESION_MIN 0.02f /* enough to break a tie */
@@ -19,19 +20,15 @@ struct differences {
     int count, sum, squares;
 };
 
-static int common_words(const struct view *view, size_t a, size_t b)
+/* The words that a note has in common with those behind `before`: with two, since speakers take turns. */
+static inline int common_with_next(const struct view *view, size_t position, size_t before)
 {
-    const uint64_t *left = view_traits(view, a)->keywords, *right = view_traits(view, b)->keywords;
+    const struct traits *note = view_traits(view, position);
+    const struct traits *first = view_traits(view, before + 1), *second = view_traits(view, before + 2);
     int count = 0;
     for (size_t i = 0; i < KEYWORD_BITS / 64; i++)
-        count += count_bits(left[i] & right[i]);
+        count += count_bits(note->keywords[i] & (first->keywords[i] | second->keywords[i]));
     return count;
-}
-
-/* With the next two, since speakers take turns. */
-static int common_with_next(const struct view *view, size_t position, size_t before)
-{
-    return common_words(view, position, before + 1) + common_words(view, position, before + 2);
 }
 
 static struct cohesion cohesion_of(struct differences sample, float presumed)
@@ -52,7 +49,7 @@ void context_measure(struct view *view)
     size_t count = half < SAMPLES_MAX ? half : SAMPLES_MAX;
     for (size_t i = 0; i < count; i++) {
         /* Two notes swap their neighbours, so that their lengths cancel out. */
-        size_t a = i * half / count, b = a + half;
+        size_t a = (i - i % SAMPLES_IN_ROW) * half / count + i % SAMPLES_IN_ROW, b = a + half;
         const struct entry *first = view_entry(view, a), *second = view_entry(view, b);
         if (!entries_are_near(first, view_entry(view, a + 1)) && !entries_are_near(second, view_entry(view, b + 1)))
             continue;

@@ -68,7 +68,8 @@ static bool add_term(const struct term *term, void *context)
     struct index *index = context;
     uint32_t slot = (uint32_t)index->count - 1;
     struct traits *traits = &index->traits[slot];
-    traits->stop_words |= term->stop_bit;
+    index->terms++;
+    index->entries[slot].stop_words |= term->stop_bit;
     if (index->entries[slot].terms++ < FILTERED_TERMS_MAX && !term->stop_bit && term->role != ROLE_FOREIGN_STOP_WORD) {
         uint32_t bit = key_fingerprint(term->stems[0]) / (UINT32_MAX / KEYWORD_BITS + 1);
         traits->keywords[bit / 64] |= (uint64_t)1 << bit % 64;
@@ -194,8 +195,10 @@ bool index_compact(struct index *index)
     for (size_t slot = 0; slot < index->count; slot++) {
         bool is_kept = index->entries[slot].removed == NOT_REMOVED;
         new_slots[slot] = is_kept ? kept : NO_SLOT;
-        if (!is_kept)
+        if (!is_kept) {
+            index->terms -= index->entries[slot].terms;
             continue;
+        }
         index->fingerprints[kept] = index->fingerprints[slot];
         index->traits[kept] = index->traits[slot];
         index->entries[kept++] = index->entries[slot];

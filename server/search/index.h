@@ -19,6 +19,7 @@
 struct entry {
     int64_t number;          /* in the store */
     int64_t removed;         /* the store's first generation without it, or NOT_REMOVED */
+    uint64_t stop_words;     /* the `stop_bit` of all its terms */
     uint32_t terms : 30;     /* the length of its text */
     bool is_question : 1;    /* its last sentence is one */
     bool has_clock_time : 1; /* not only a day, or no time at all */
@@ -30,7 +31,6 @@ struct entry {
 /* What ranking needs less often than an entry. */
 struct traits {
     uint64_t keywords[KEYWORD_BITS / 64]; /* a Bloom filter of its first ones */
-    uint64_t stop_words;                  /* the `stop_bit` of all its terms */
     struct day_range days;                /* of its time as it is written, or else of its first writing */
 };
 
@@ -49,6 +49,7 @@ struct index {
     uint32_t *by_number;    /* the slots, by ascending number */
     uint32_t *fingerprints; /* by slot: note_fingerprint */
     size_t count, entries_capacity, traits_capacity, by_number_capacity, fingerprints_capacity;
+    uint64_t terms;        /* of all entries */
     int64_t last_revision; /* of the last note that was added */
     uint32_t last_position;
     size_t removals, dropped_vectors;    /* since the last compaction */

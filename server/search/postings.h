@@ -63,6 +63,17 @@ static inline bool posting_next_spelled(struct posting_cursor *cursor)
     return posting_advance(cursor, true);
 }
 
+/* Quickly passes over some or all of the next notes that have NO_SLOT in this table by slot. */
+static inline void posting_skip_spelled(struct posting_cursor *cursor, const uint32_t *table)
+{
+    const uint8_t *at = cursor->at;
+    uint32_t slot = cursor->slot;
+    for (; at != cursor->end && *at < POSTING_MORE_BIT && table[slot + *at] == NO_SLOT; at += 2)
+        slot += *at;
+    cursor->at = at;
+    cursor->slot = slot;
+}
+
 /* Of one of the present note's occurrences. */
 static inline uint8_t posting_spelling(const struct posting_cursor *cursor, uint32_t occurrence)
 {

@@ -79,9 +79,13 @@ static void rank_by_writing(const struct view *view, struct best *best)
 /* From the last to the first, so that a note with an equal score is turned away at once. */
 static void rank_by_scores(const struct view *view, const float *scores, struct best *best)
 {
-    for (size_t position = view->slots.count; position--;)
-        if (scores[position] > best_threshold(best) && scores[position] > 0)
-            best_offer(best, (struct scored){ .score = scores[position], .position = (uint32_t)position });
+    float threshold = 0;
+    for (size_t position = view->slots.count; position--;) {
+        if (scores[position] <= threshold)
+            continue;
+        best_offer(best, (struct scored){ .score = scores[position], .position = (uint32_t)position });
+        threshold = (float)fmax(0, best_threshold(best));
+    }
 }
 
 static int rank(const struct search *search, const struct visit *visit, const struct view *view,

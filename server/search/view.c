@@ -10,6 +10,7 @@
 
 #include "server/store/select.h"
 
+#define SLOTS_AT_ONCE 8   /* are filled by vector instructions */
 #define NOTES_PER_ROW 256 /* one row of the store's indexes is read for so many notes */
 
 static int compare_slots(const void *left, const void *right)
@@ -48,8 +49,10 @@ static void take_first_slots(struct view *view, struct reader *reader, const str
         ((filter->period && take_few_around(view, reader, filter)) ||
          (filter->box && take_few(view, reader, &(struct filter){ filter->space, .box = filter->box }))))
         return;
-    for (uint32_t slot = 0; slot < count; slot++)
-        view->slots.items[slot] = slot;
+    uint32_t *items = view->slots.items;
+    for (uint32_t first = 0; first < count; first += SLOTS_AT_ONCE, items += SLOTS_AT_ONCE)
+        for (uint32_t i = 0; i < SLOTS_AT_ONCE; i++)
+            items[i] = first + i;
     view->slots.count = count;
 }
 
@@ -90,7 +93,8 @@ static int keep_in_box(struct view *view, struct reader *reader, const struct bo
 int view_init(struct view *view, const struct index *index, struct reader *reader, const struct filter *filter,
               struct problem *problem)
 {
-    *view = (struct view){ .index = index, .slots.items = reallocarray(NULL, index->count + 1, sizeof(uint32_t)) };
+    *view = (struct view){ .index = index,
+                           .slots.items = reallocarray(NULL, index->count + SLOTS_AT_ONCE, sizeof(uint32_t)) };
     if (!view->slots.items)
         return problem_no_memory(problem);
     take_first_slots(view, reader, filter);
@@ -115,8 +119,9 @@ void view_clear(struct view *view)
 
 double view_mean_terms(const struct view *view)
 {
-    uint64_t terms = 0;
-    for (size_t position = 0; position < view->slots.count; position++)
+    bool has_all = view->slots.count == view->index->count;
+    uint64_t terms = has_all ? view->index->terms : 0;
+    for (size_t position = 0; !has_all && position < view->slots.count; position++)
         terms += view_entry(view, position)->terms;
     return terms ? (double)terms / (double)view->slots.count : 1;
 }

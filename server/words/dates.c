@@ -44,7 +44,8 @@ static bool is_one_of(struct key word, const char *list)
 static struct token token_of(const struct word *word, struct key before)
 {
     struct key rest = letters_key(&word->letters);
-    struct token token = { .month = is_one_of(rest, "sept") ? 9 : lexicon_find(rest)->month, .joint = word->joint };
+    struct token token = { .month = key_equals(rest, (struct key){ "sept", 4 }) ? 9 : lexicon_find(rest)->month,
+                           .joint = word->joint };
     token.stands_alone = token.month && is_one_of(before, "in In last this during early mid late of im en em a в");
     for (; rest.length && token.digits < 4 && *rest.bytes >= '0' && *rest.bytes <= '9'; rest.length--, token.digits++)
         token.number = 10 * token.number + *rest.bytes++ - '0';

@@ -152,9 +152,13 @@ static bool take_word(struct splitting *splitting, const struct word *word)
     const struct lexeme *lexeme = lexicon_find(letters);
     bool is_irregular = lexeme->regular.length && strncmp(word->end, "'t", 2) != 0; /* won't */
     struct letters stems[LANGUAGES];
-    if (!find_stem(splitting, ENGLISH, is_irregular ? lexeme->regular : letters, &stems[ENGLISH]))
-        return false;
-    if (!stems[ENGLISH].length)
+    struct key stem = letters;
+    if (!(lexeme->stop_in & LANGUAGE_BIT(ENGLISH))) {
+        if (!find_stem(splitting, ENGLISH, is_irregular ? lexeme->regular : letters, &stems[ENGLISH]))
+            return false;
+        stem = letters_key(&stems[ENGLISH]);
+    }
+    if (!stem.length)
         return true;
 
     struct term term;
@@ -162,7 +166,7 @@ static bool take_word(struct splitting *splitting, const struct word *word)
     term.spelling = (uint8_t)((key_fingerprint(letters) >> 24 & ~SPELLING_CAPITALS) | word->capitals);
     term.role = role_of(splitting, word, lexeme);
     term.stop_bit = lexeme->stop_in & LANGUAGE_BIT(ENGLISH) ? (uint64_t)1 << lexeme->stop_number % 64 : 0;
-    add_stem(&term, letters_key(&stems[ENGLISH]));
+    add_stem(&term, stem);
 
     bool is_guess = splitting->split == SPLIT_NOTE && !splitting->evidence && word->is_ascii;
     for (language_set left = lexeme->stop_in ? 0 : foreign_languages_of(splitting, word); left; left &= left - 1) {

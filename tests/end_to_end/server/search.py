@@ -86,7 +86,8 @@ class Ranking(unittest.TestCase):
             answer = self.server.ask("POST", "/v1/memories" + space, {"memories": notes[at:at + 100]})
             self.assertLess(answer.status, 300, answer)
         answer = self.server.ask("POST", "/v1/search" + space, {"query": query})
-        return [int(hit["id"]) for hit in answer.json["memories"]]
+        self.scores = {int(hit["id"]): hit["score"] for hit in answer.json["memories"]}
+        return list(self.scores)
 
     def test_a_word_as_it_was_typed_comes_first(self):
         for query, *notes in [
@@ -125,6 +126,14 @@ class Ranking(unittest.TestCase):
     def test_an_answer_borrows_from_its_question(self):
         order = self.order("spare key", "Who has the spare?", "Ann has that key in her car", "x", "y", "A key")
         self.assertEqual(order[0], 1)
+
+    def test_the_shares_of_context(self):
+        for between, before, behind in (0, 0.4, 0.5), (1, 0.3, 0.45), (7, 0.2, 0.2), (8, 0, 0):
+            notes = ["spare", *"x" * between, "key", *"x" * 9, "alone"]
+            self.order("spare key alone", *notes, *(f"topic{n // 5}" for n in range(200)))
+            alone = self.scores[len(notes) - 1]
+            self.assertAlmostEqual(self.scores[0] / alone, 1 + before, 4)
+            self.assertAlmostEqual(self.scores[between + 1] / alone, 1 + behind, 4)
 
     def test_context_counts_where_neighbours_share_words(self):
         talk = [f"topic{n // 5} and subject{n // 5}" for n in range(300)]
