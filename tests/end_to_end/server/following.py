@@ -106,7 +106,8 @@ class Case(unittest.TestCase):
 
         call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call",
                 "params": {"name": "remember", "arguments": {"text": "once"}}}
-        id, = {each["result"]["structuredContent"]["id"] for each in at_once("POST", "/mcp?space=edits", lambda _: call)}
+        answers = at_once("POST", "/mcp?space=edits", lambda _: call)
+        id, = {each["result"]["structuredContent"]["id"] for each in answers}
         path = f"/v1/memories/{id}?space=edits"
         at_once("PATCH", path, lambda number: {"tags": {number: "x"}})
 

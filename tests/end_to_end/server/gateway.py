@@ -112,7 +112,7 @@ class Front(unittest.TestCase):
 
         with Server("--gateway", "--write-rate", "2") as server:
             self.assertEqual([fails("recall") for _ in range(3)], [False] * 3)
-            failures = [fails("remember", text="hail") for _ in range(12)]
+            failures = [fails("remember", text=f"hail {number}") for number in range(12)]
             self.assertEqual(failures[:2], [False] * 2)
             self.assertIn("its rate of 2 changes", next(filter(None, failures), ""))
             self.assertFalse(fails("recall"))

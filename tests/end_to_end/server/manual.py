@@ -24,7 +24,7 @@ class Manual(unittest.TestCase):
         answer = self.server.ask("POST", urllib.parse.urlsplit(settings["url"]).path,
                                  {"jsonrpc": "2.0", "id": 1, "method": "tools/list"}, None, settings["headers"])
         self.assertEqual([tool["name"] for tool in answer.json["result"]["tools"]],
-                         re.findall(r"^\| `(\w+)` \|.*\| (?:read|write) \|$", MANUAL, re.M))
+                         re.findall(r"^\| \[`(\w+)`\S+ \|.*\| (?:read|write) \|$", MANUAL, re.M))
 
 
 if __name__ == "__main__":

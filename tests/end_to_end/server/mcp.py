@@ -53,7 +53,8 @@ class Protocol(unittest.TestCase):
 
     def test_a_batch_answers_its_requests(self):
         ping, notification = message("ping"), {"jsonrpc": "2.0", "method": "notifications/initialized"}
-        batch = [notification, {**ping, "id": 1}, [ping], notification, message("tools/call", name="recall"), notification]
+        batch = [notification, {**ping, "id": 1}, [ping], notification, message("tools/call", name="recall"),
+                 notification]
         for headers in {}, {"MCP-Protocol-Version": "2025-03-26"}:
             answer = post(batch, headers)
             self.assertEqual((answer.status, [(each.get("id"), "result" in each) for each in answer.json]),
@@ -316,7 +317,8 @@ class InUse(unittest.TestCase):
 
     def test_all_that_is_cut_can_be_read(self):
         line = {"type": "LineString", "coordinates": [[number / 64, 1.5] for number in range(3500)]}
-        for part, value in (("text", 'ü"\x01\n🌽' * 7000), ("place", line), ("tags", {"a": "\\" * 60000, "user": "ann"})):
+        for part, value in (("text", 'ü"\x01\n🌽' * 7000), ("place", line),
+                            ("tags", {"a": "\\" * 60000, "user": "ann"})):
             self.ask("PUT", "/v1/memories/a", {"text": "x", part: value})
             answer = self.use("recall")
             hit, = answer["memories"]

@@ -117,10 +117,11 @@ class Edits(Case):
 
     def test_deleting_needs_a_filter(self):
         self.load(as_lines([{"id": "a", **HAIL}, {"id": "b", "text": "x", "tags": {"parcel": "17"}}]))
-        for query in "", "revision=1", "limit=1&tag.parcel=17", "parcel=17", "datetime=", "all=false", "all=true&tag.a=b":
+        for query in "", "revision=1", "limit=1&tag.a=b", "parcel=17", "datetime=", "all=false", "all=true&tag.a=b":
             self.ask(400, "DELETE", "/v1/memories?" + query)
         self.ask(400, "DELETE", "/v1/memories?all=true", {"tags": {"parcel": "4"}})
-        for query, count, left in ("tag.parcel=", 0, "ab"), ("tag.parcel=17&bbox=15,48,16,49", 1, "b"), ("all=true", 1, ""):
+        for query, count, left in (("tag.parcel=", 0, "ab"), ("tag.parcel=17&bbox=15,48,16,49", 1, "b"),
+                                   ("all=true", 1, "")):
             self.assertEqual(self.ask(200, "DELETE", "/v1/memories?" + query).json["count"], count)
             self.assertEqual(self.ids(), list(left))
 
@@ -199,7 +200,8 @@ class Routes(Case):
                            ("datetime=2026-05-03T01:00:00%2B02:00/..", "a"), ("tag.parcel=17", "ac"),
                            ("tag.parcel=17&tag.%C3%A4%20b=%26", "c"), ("after=a&limit=1", "b")]:
             self.assertEqual(self.ids(query), list(ids), query)
-        for param, words, query in [("parcel", "tag.NAME", "parcel=17"), ("created", "twice", "created=2025&created=2026"),
+        for param, words, query in [("parcel", "tag.NAME", "parcel=17"),
+                                    ("created", "twice", "created=2025&created=2026"),
                                     ("limit", "at least 1", "limit=0"), ("revision", "number", "revision=x"),
                                     ("bbox", "4 numbers", "bbox=1,2"), ("f", "jsonl", "f=xlsx"),
                                     ("datetime", "%2B", "datetime=2026-05-03T01:00:00+02:00")]:
