@@ -197,19 +197,24 @@ static void write_tags(struct buffer *buffer, const struct note *note)
     }
 }
 
-static void write_time(struct buffer *buffer, const char *label, int64_t instant_us)
+/* An instant needs no escapes. */
+static void write_time(struct buffer *buffer, const char *opening, const char *instant)
 {
-    char text[INSTANT_BYTES];
-    if (instant_us && instant_write(instant_us, text)) {
-        buffer_add(buffer, label);
-        buffer_add_string(buffer, text);
-    }
+    buffer_add(buffer, opening);
+    buffer_add(buffer, instant);
+    buffer_add(buffer, "\"");
 }
 
 void note_write_times(struct buffer *buffer, const struct note *note)
 {
-    write_time(buffer, ",\"created\":", note->created_us);
-    write_time(buffer, ",\"updated\":", note->updated_us);
+    char text[INSTANT_BYTES];
+    bool is_known = note->created_us && instant_write(note->created_us, text);
+    if (is_known)
+        write_time(buffer, ",\"created\":\"", text);
+    if (note->updated_us != note->created_us)
+        is_known = note->updated_us && instant_write(note->updated_us, text);
+    if (is_known)
+        write_time(buffer, ",\"updated\":\"", text);
 }
 
 static void write_model(struct buffer *buffer, const struct note *note)

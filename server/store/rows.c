@@ -123,7 +123,9 @@ struct zones rows_zones(const char *time)
 {
     struct period period;
     struct problem ignored;
-    return time && !period_parse(time, &period, &ignored) ? period.zones : (struct zones){ 0 };
+    if (!time || (strchr(time, 'Z') && !strchr(time, '/'))) /* the usual case */
+        return (struct zones){ 0 };
+    return period_parse(time, &period, &ignored) ? (struct zones){ 0 } : period.zones;
 }
 
 void rows_read_vector(struct database *database, int64_t number, struct arena *arena, struct note *note)

@@ -71,6 +71,9 @@ static const char supplements[] =
     " PRIMARY KEY(space, name, value, number)) WITHOUT ROWID;"
     "CREATE INDEX listed_tag_by_number ON listed_tag(number);"
 
+    /* In a space without such notes, the table `period` alone answers a filter for a day. */
+    "CREATE INDEX note_with_offset ON note(space) WHERE " TIME_HAS_OFFSET ";"
+
     "CREATE TRIGGER note_deleted AFTER DELETE ON note BEGIN"
     " DELETE FROM supplement WHERE number = old.number; DELETE FROM listed_tag WHERE number = old.number; END;";
 

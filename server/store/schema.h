@@ -7,6 +7,9 @@
 #define STORE_APPLICATION_ID 0x4d656d4e /* "MemN" */
 #define STORE_FORMAT 2
 
+/* The condition of an index, which a query has to repeat to the letter. */
+#define TIME_HAS_OFFSET "time GLOB '*[+-]??:??*'"
+
 /* Creates the tables in an empty database. */
 void schema_create(struct database *database);
 bool schema_is_outdated(struct database *database);

@@ -12,11 +12,11 @@
 #include "common/base/cleanup.h"
 #include "server/store/grid.h"
 #include "server/store/rows.h"
+#include "server/store/schema.h"
 
 #define FIRST_BUDGET 512 /* rows of an index */
 #define BUDGET_GROWTH 4
-#define NOTE_COST 16  /* reading a note costs as much as this many rows of an index */
-#define COLUMN_COST 4 /* and reading one of its columns */
+#define NOTE_COST 16 /* reading a note costs as much as this many rows of an index */
 
 /* The reading of one condition's index. */
 struct scan {
@@ -79,11 +79,23 @@ static void scan_writings(struct scan *scan, const char *sql, const struct perio
             keep(scan, sqlite3_column_int64(rows, 0));
 }
 
+static bool has_day(const struct period *period)
+{
+    return period->zones.begin.is_day || period->zones.end.is_day;
+}
+
+static bool has_offsets(struct scan *scan)
+{
+    return database_run(scan->database,
+                        "SELECT 1 FROM note INDEXED BY note_with_offset WHERE space = ? AND " TIME_HAS_OFFSET
+                        " LIMIT 1",
+                        "i", scan->space);
+}
+
 /* For a note near an end of the period, where its zones may decide. */
 static bool time_meets(struct scan *scan, int64_t number, struct period own, const struct period *period)
 {
-    if (own.begins_us != own.ends_us || period->zones.begin.is_day || period->zones.end.is_day) {
-        spend(scan, COLUMN_COST);
+    if (own.begins_us != own.ends_us || has_day(period)) {
         sqlite3_stmt *row = database_query(scan->database, "SELECT time FROM note WHERE number = ?", "i", number);
         own.zones = rows_zones(database_step(scan->database, row) ? database_text(scan->database, row, 0) : NULL);
     }
@@ -92,7 +104,7 @@ static bool time_meets(struct scan *scan, int64_t number, struct period own, con
 
 static void scan_period(struct scan *scan, const struct period *period)
 {
-    struct period_bounds bounds = period_bounds(period, OFFSET_MINUTES_MAX);
+    struct period_bounds bounds = period_bounds(period, has_day(period) && has_offsets(scan) ? OFFSET_MINUTES_MAX : 0);
     for (int64_t level = -1;;) {
         sqlite3_stmt *rows =
             database_query(scan->database, "SELECT level FROM period WHERE space = ? AND level > ? ORDER BY level",

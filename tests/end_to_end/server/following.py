@@ -169,7 +169,8 @@ class Case(unittest.TestCase):
         # The store as an earlier release has copied it.
         one.stop()
         with contextlib.closing(sqlite3.connect(one.data + "/notes/notes.db")) as store:
-            store.executescript("DROP TRIGGER note_deleted; DROP TABLE supplement; DROP TABLE listed_tag")
+            store.executescript("DROP TRIGGER note_deleted; DROP INDEX note_with_offset;"
+                                "DROP TABLE supplement; DROP TABLE listed_tag")
         await_ready(one.start())
         self.assertEqual(read("a", last["revision"]), last)
         one.stop()
