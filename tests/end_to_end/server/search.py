@@ -57,7 +57,7 @@ class Search(unittest.TestCase):
         lines = (json.dumps({"id": str(number % 150), "text": f"round{number // 150}"}) for number in range(1350))
         answer = self.server.ask("POST", "/v1/memories?space=import", "\n".join(lines).encode(),
                                  headers={"Content-Type": "application/x-ndjson"})
-        self.assertEqual(answer.json["count"], 1350)
+        self.assertEqual(answer.json["count"], 150)
         query = {"query": " ".join(f"round{number}" for number in range(9)), "limit": 1000}
         hits = self.server.ask("POST", "/v1/search?space=import", query).json["memories"]
         self.assertEqual([(hit["id"], hit["text"]) for hit in hits], [(str(id), "round8") for id in range(149, -1, -1)])
