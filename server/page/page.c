@@ -17,6 +17,7 @@ EMBED_FILE(page_credentials_js, "server/page/ui/credentials.js");
 EMBED_FILE(page_dom_js, "server/page/ui/dom.js");
 EMBED_FILE(page_editor_js, "server/page/ui/editor.js");
 EMBED_FILE(page_list_js, "server/page/ui/list.js");
+EMBED_FILE(page_local_time_js, "server/page/ui/local_time.js");
 EMBED_FILE(page_main_js, "server/page/ui/main.js");
 EMBED_FILE(page_map_js, "server/page/ui/map.js");
 EMBED_FILE(page_place_js, "server/page/ui/place.js");
@@ -25,6 +26,7 @@ EMBED_FILE(page_scale_js, "server/page/ui/scale.js");
 EMBED_FILE(page_scene_js, "server/page/ui/scene.js");
 EMBED_FILE(page_series_js, "server/page/ui/series.js");
 EMBED_FILE(page_session_js, "server/page/ui/session.js");
+EMBED_FILE(page_tags_js, "server/page/ui/tags.js");
 
 /* A comment stands in for what the build has not found, and the page does without it. */
 #ifndef LEAFLET_SCRIPT
@@ -54,6 +56,7 @@ static struct static_file files[] = {
     STATIC_FILE("dom.js", page_dom_js),
     STATIC_FILE("editor.js", page_editor_js),
     STATIC_FILE("list.js", page_list_js),
+    STATIC_FILE("local_time.js", page_local_time_js),
     STATIC_FILE("main.js", page_main_js),
     STATIC_FILE("map.js", page_map_js),
     STATIC_FILE("place.js", page_place_js),
@@ -62,6 +65,7 @@ static struct static_file files[] = {
     STATIC_FILE("scene.js", page_scene_js),
     STATIC_FILE("series.js", page_series_js),
     STATIC_FILE("session.js", page_session_js),
+    STATIC_FILE("tags.js", page_tags_js),
     STATIC_FILE("leaflet.js", page_leaflet_js),
     STATIC_FILE("leaflet.css", page_leaflet_css),
     STATIC_FILE("leaflet-license.txt", page_leaflet_license),

@@ -1,6 +1,9 @@
 // api.js - requests to the server that the page came from, with the token of this tab
 
+import { tagsOf } from "./tags.js";
+
 const PATIENCE_MS = 60000;
+const IMPORT_TIMEOUT_MS = 30 * 60000;
 
 let credentials = { token: "", space: "" };
 let written = 0; // the revision of this tab's last change; reads wait for it, since a replica may answer them
@@ -49,7 +52,7 @@ export async function ask(method, path, { parameters = {}, body, headers = {}, s
             url.searchParams.set(name, value);
     const [response, answer] = await send(url, {
         method,
-        body: body && JSON.stringify(body),
+        body: body instanceof Blob ? body : body && JSON.stringify(body),
         headers: {
             Authorization: `Bearer ${credentials.token}`,
             ...(body && { "Content-Type": "application/json" }),
@@ -63,7 +66,7 @@ export async function ask(method, path, { parameters = {}, body, headers = {}, s
         return answer;
     if (answer?.error?.code === "behind" && parameters.revision) {
         written = 0; // a restored backup may never get there
-        return ask(method, path, { parameters: { ...parameters, revision: 0 }, body, headers });
+        return ask(method, path, { parameters: { ...parameters, revision: 0 }, body, headers, signal });
     }
     const message = answer?.error?.message ?? `the server answers with HTTP status ${response.status} and no reason`;
     throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z']* )/, letter => letter.toUpperCase()));
@@ -79,9 +82,14 @@ function afterOf({ links }) {
 
 const LIMIT_MAX = 1000;
 const FIRST_MATCHES = 50;
+const MEDIA_TYPES = { csv: "text/csv", tsv: "text/csv", geojson: "application/geo+json",
+                      jsonl: "application/x-ndjson", ndjson: "application/x-ndjson" }; // by a file's ending
+
+const pathOf = id => `/v1/memories/${encodeURIComponent(id)}`;
+const unlessChanged = note => ({ "If-Match": `"${note.revision}"` });
 
 async function list(filter, after, before = []) {
-    const tags = Object.fromEntries([...filter.tags].map(([name, value]) => [`tag.${name}`, value]));
+    const tags = filter.tags.map(([name, value]) => [`tag.${name}`, value]);
     const parameters = { bbox: filter.bbox, datetime: filter.datetime, limit: LIMIT_MAX, after, revision: written };
     const answer = await ask("GET", `/v1/memories?${new URLSearchParams(tags)}`, { parameters });
     const next = afterOf(answer);
@@ -93,7 +101,7 @@ async function list(filter, after, before = []) {
 }
 
 async function search(filter, limit) {
-    const body = { ...filter, tags: filter.tags.size ? Object.fromEntries(filter.tags) : undefined, limit };
+    const body = { ...filter, tags: filter.tags.length ? tagsOf(filter.tags) : undefined, limit };
     const { memories } = await ask("POST", "/v1/search", { body, parameters: { revision: written } });
     const isCut = memories.length === limit;
     return {
@@ -103,22 +111,49 @@ async function search(filter, limit) {
     };
 }
 
-// A filter has query, bbox, datetime and tags. Returns { notes, isCut, more }; more(notes) gives a longer result.
+// A filter has query, bbox, datetime, and tags as pairs.
+// Returns { notes, isCut, more }; more(notes) gives a longer result.
 export function findNotes(filter) {
     return filter.query ? search(filter, FIRST_MATCHES) : list(filter);
 }
 
-// Returns the note with its id and revision.
-export async function addNote(note) {
-    const answer = await ask("POST", "/v1/memories", { body: { memories: [note] } });
-    written = answer.revision;
-    return { ...note, ...answer.memories[0] };
+export function loadNote(id) {
+    return ask("GET", pathOf(id), { parameters: { revision: written } });
 }
 
-// Fails if somebody has changed the note since it was loaded.
-export async function deleteNote(note) {
-    const headers = { "If-Match": `"${note.revision}"` };
-    written = (await ask("DELETE", `/v1/memories/${encodeURIComponent(note.id)}`, { headers })).revision;
+async function write(method, path, options) {
+    const answer = await ask(method, path, options);
+    written = Math.max(written, answer.revision);
+    return answer;
+}
+
+// Returns { id, revision }.
+export async function addNote(note) {
+    return (await write("POST", "/v1/memories", { body: { memories: [note] } })).memories[0];
+}
+
+// Returns { id, revision }. Like deleteNote, it fails if somebody has changed the note since it was loaded.
+export function changeNote(note, patch) {
+    const headers = { ...unlessChanged(note), "Content-Type": "application/merge-patch+json" };
+    return write("PATCH", pathOf(note.id), { body: patch, headers });
+}
+
+export function deleteNote(note) {
+    return write("DELETE", pathOf(note.id), { headers: unlessChanged(note) });
+}
+
+// Returns { count, warnings }.
+export async function importNotes(file) {
+    const headers = { "Content-Type": MEDIA_TYPES[file.name.split(".").at(-1).toLowerCase()] ?? "application/json" };
+    const answer = await write("POST", "/v1/memories",
+                               { body: file, headers, signal: AbortSignal.timeout(IMPORT_TIMEOUT_MS) });
+    return { count: answer.count ?? answer.memories.length, warnings: answer.warnings ?? [] };
+}
+
+// Returns { spaces, after }; `after` is there if the server has more.
+export async function listSpaces() {
+    const answer = await ask("GET", "/v1/spaces");
+    return { spaces: answer.spaces, after: afterOf(answer) };
 }
 
 // ---- Sources ----
@@ -132,12 +167,17 @@ export function findFeatures(source, bbox, limit, signal) {
     return ask("GET", `/v1/sources/${source}/items`, { parameters: { bbox, limit }, signal });
 }
 
+function askForValue(source, parameters, signal) {
+    const revision = parameters.memory && written;
+    return ask("GET", `/v1/sources/${source}/value`, { parameters: { ...parameters, revision }, signal });
+}
+
 // Returns { values, after }, the newest first.
 export async function findValues(source, parameters, signal) {
-    const answer = await ask("GET", `/v1/sources/${source}/value`, { parameters, signal });
+    const answer = await askForValue(source, parameters, signal);
     return { values: answer.values, after: afterOf(answer) };
 }
 
 export async function loadPicture(source, parameters, signal) {
-    return createImageBitmap(await ask("GET", `/v1/sources/${source}/value?f=png`, { parameters, signal }));
+    return createImageBitmap(await askForValue(source, { ...parameters, f: "png" }, signal));
 }

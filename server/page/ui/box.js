@@ -14,12 +14,18 @@ export function boxAround([longitude, latitude], meters) {
     return [wrap(longitude - across), south, wrap(longitude + across), north].map(degrees => +degrees.toFixed(6));
 }
 
-// Those of a GeoJSON geometry's polygons.
-export function ringsOf(geometry) {
+// The rings, lines and points of a GeoJSON geometry, each as a list of positions.
+export function pathsOf(geometry) {
     const { type, coordinates, geometries } = geometry ?? {};
-    return type === "Polygon" ? coordinates : type === "MultiPolygon" ? coordinates.flat()
-        : geometries?.flatMap(ringsOf) ?? [];
+    if (!coordinates?.length)
+        return geometries?.flatMap(pathsOf) ?? [];
+    if (type.startsWith("Multi"))
+        return coordinates.flatMap(part => pathsOf({ type: type.slice("Multi".length), coordinates: part }));
+    return type === "Polygon" ? coordinates : [type === "Point" ? [coordinates] : coordinates];
 }
+
+// Whether it has polygons alone.
+export const isArea = geometry => geometry?.geometries?.every(isArea) ?? /Polygon$/.test(geometry?.type);
 
 // The middle of the first point, line or polygon of a GeoJSON geometry. That of a line is one of its positions.
 export function middleOf({ type, coordinates, geometries }) {
@@ -27,16 +33,20 @@ export function middleOf({ type, coordinates, geometries }) {
         return middleOf(geometries?.[0] ?? { type: type.slice("Multi".length), coordinates: coordinates[0] });
     if (type !== "Polygon")
         return (type === "Point" ? coordinates : coordinates[coordinates.length >> 1]).slice(0, 2);
-    const [west, south, east, north] = boxOfAreas({ type, coordinates });
-    return east - west > 180 ? coordinates[0][0].slice(0, 2) : [(west + east) / 2, (south + north) / 2];
+    const box = boxOf(coordinates[0]), [west, south, , north] = box;
+    return widthOf(box) > 180 ? coordinates[0][0].slice(0, 2) : [wrap(west + widthOf(box) / 2), (south + north) / 2];
 }
 
-// Around a geometry's polygons; null if it has none.
-export function boxOfAreas(geometry) {
-    const positions = ringsOf(geometry).flat();
-    const extreme = (pick, axis) => positions.map(position => position[axis]).reduce((a, b) => pick(a, b));
-    return positions.length ? [extreme(Math.min, 0), extreme(Math.min, 1), extreme(Math.max, 0), extreme(Math.max, 1)]
-        : null;
+// Around positions, of which there is at least one. It goes the short way from the first.
+export function boxOf(positions) {
+    const least = (axis, rank) => positions.map(one => one[axis]).reduce((a, b) => (rank(b) < rank(a) ? b : a));
+    const eastward = longitude => wrap(longitude - positions[0][0]);
+    return [least(0, eastward), least(1, y => y), least(0, x => -eastward(x)), least(1, y => -y)];
+}
+
+// It reaches so far beyond each side.
+export function widen([west, south, east, north], meters) {
+    return [...boxAround([west, south], meters).slice(0, 2), ...boxAround([east, north], meters).slice(2)];
 }
 
 // [width, height]

@@ -3,6 +3,7 @@
 // Thousands stay quick, since notes get their elements block by block, when these come into view.
 
 import { $ } from "./dom.js";
+import { pairsOf } from "./tags.js";
 
 const BLOCK = 40; // notes
 
@@ -37,8 +38,14 @@ export function describePosition([longitude, latitude], decimals) {
     return `${degrees(latitude, "NS")}, ${degrees(longitude, "EW")}`;
 }
 
-function describePlace({ type, coordinates }) {
+export function describePlace({ type, coordinates }) {
     return type === "Point" ? describePosition(coordinates, 3) : SHAPES[type];
+}
+
+// Notes of older servers lack one or both.
+function describeWriting({ created, updated }) {
+    const change = updated && updated !== created && `${created ? "edited" : "Edited"} ${describeMoment(updated)}`;
+    return [created && `Written ${describeMoment(created)}`, change].filter(Boolean).join(", ");
 }
 
 export function makeChip(name, value) {
@@ -67,7 +74,8 @@ export class NoteList {
     #tabStop = null;
     #on;
 
-    // `on` has select(note), look(note), zoom(note), tag(name, value) and, for a token that may write, remove(note).
+    // `on` has select(note), look(note), zoom(note), tag(name, value) and, for a token that may write,
+    // edit(note) and remove(note).
     constructor(on) {
         this.#on = on;
         $("list").addEventListener("click", event => this.#click(event));
@@ -139,9 +147,10 @@ export class NoteList {
         item.firstElementChild.textContent = note.text;
         setFact(item, ".time", note.time && describeTime(note.time));
         setFact(item, ".place", note.place && describePlace(note.place));
-        if (!note.time && !note.place)
+        setFact(item, ".written", describeWriting(note));
+        if (!item.querySelector(".facts > *"))
             item.querySelector(".facts").remove();
-        for (const [name, value] of Object.entries(note.tags ?? {})) {
+        for (const [name, value] of pairsOf(note.tags)) {
             const chip = makeChip(name, value);
             chip.tabIndex = -1;
             chip.title = "Show only notes with this tag";
@@ -155,8 +164,8 @@ export class NoteList {
     #makeDetails(note) {
         const details = copyOf("note-details");
         details.querySelector(".id").textContent = note.id;
-        const { look, zoom, remove } = this.#on;
-        const actions = { ".look": note.place && look, ".zoom": note.place && zoom, ".remove": remove };
+        const { look, zoom, edit, remove } = this.#on;
+        const actions = { ".look": note.place && look, ".zoom": note.place && zoom, ".edit": edit, ".remove": remove };
         for (const [selector, action] of Object.entries(actions)) {
             const button = details.querySelector(selector);
             button.hidden = !action;

@@ -3,16 +3,17 @@
 import { deleteNote, findNotes } from "./api.js";
 import { Backdrop } from "./backdrop.js";
 import { middleOf } from "./box.js";
-import { $ } from "./dom.js";
+import { $, html } from "./dom.js";
 import { Editor } from "./editor.js";
 import { NoteList, makeChip, momentOf } from "./list.js";
+import { withOffset } from "./local_time.js";
 import { NoteMap } from "./map.js";
 import { Place } from "./place.js";
 import { signIn } from "./session.js";
 
 const MAP_REST_MS = 250; // how long the map has to rest before the notes in its view are loaded
 
-const tags = new Map(); // to filter by
+let tags = []; // [name, value] to filter by
 let filter = null; // of what is shown
 let result = { notes: [] };
 let selected = null;
@@ -24,8 +25,8 @@ let list, map, editor, place, backdrop, mayWrite; // set once, after signing in
 
 // The days are those of this time zone.
 function readPeriod() {
-    const instant = (field, time) => (field.value ? new Date(`${field.value}T${time}`).toISOString() : "..");
-    const period = `${instant($("from"), "00:00")}/${instant($("to"), "23:59:59.999")}`;
+    const instant = (field, time) => (field.value ? withOffset(`${field.value}T${time}`) : "..");
+    const period = `${instant($("from"), "00:00:00")}/${instant($("to"), "23:59:59.999")}`;
     return period === "../.." ? undefined : period;
 }
 
@@ -41,22 +42,24 @@ function readFilter() {
         query: $("query").value.trim() || undefined,
         bbox: $("in-view").checked ? map.bbox : undefined,
         datetime: readPeriod(),
-        tags: new Map(tags),
+        tags,
     };
 }
 
 function isNarrowed() {
-    return Boolean(filter.query || filter.bbox || filter.datetime || filter.tags.size);
+    return Boolean(filter.query || filter.bbox || filter.datetime || filter.tags.length);
 }
 
+const tagsWithout = (name, value) => tags.filter(pair => pair[0] !== name || pair[1] !== value);
+
 function showTagFilters() {
-    $("tag-filters").replaceChildren(...[...tags].map(([name, value]) => {
+    $("tag-filters").replaceChildren(...tags.map(([name, value]) => {
         const chip = makeChip(name, value);
         chip.classList.add("active");
         chip.ariaLabel = `Remove the filter ${chip.textContent}`;
         chip.append(" ×");
         chip.addEventListener("click", () => {
-            tags.delete(name);
+            tags = tagsWithout(name, value);
             $("query").focus();
             search();
         });
@@ -92,7 +95,7 @@ function show(summary = summarize()) {
     const hadFocus = $("list").contains(document.activeElement);
     list.show(result.notes);
     map?.show(result.notes);
-    if (!editor.isOpen) // then the mark on the map is the new note's
+    if (!editor.isOpen) // then the mark on the map is the editor's
         select(result.notes.find(note => note.id === selected?.id) ?? null);
     if (hadFocus && result.notes.length)
         list.focus(selected ?? result.notes[0]);
@@ -123,7 +126,7 @@ async function load(find, { keepsNotes }) {
     const request = ++lastRequest;
     $("results").classList.add("loading");
     $("summary").textContent = "Loading…";
-    $("failure-message").textContent = "";
+    $("failure-message").textContent = $("warnings").textContent = "";
     const [found, error] = await find().then(value => [value], reason => [null, reason]);
     if (request !== lastRequest)
         return false;
@@ -175,12 +178,25 @@ async function loadMore() {
 
 // ---- Changes ----
 
-function showAdded(note) {
-    result.notes = [note, ...result.notes];
+function showSaved(note) {
+    const index = result.notes.findIndex(other => other.id === note.id);
+    result.notes = index < 0 ? [note, ...result.notes] : result.notes.with(index, note);
     selected = note;
     show(isNarrowed() ? "Note saved" : `Note saved. ${summarize()}`); // it is shown even if the filter leaves it out
     map?.revealMark();
     list.focus(note);
+}
+
+function returnTo({ id }) {
+    select(result.notes.find(note => note.id === id) ?? null);
+    if (selected)
+        list.focus(selected);
+}
+
+async function showImported({ count, warnings }) {
+    await clear();
+    $("summary").prepend(`${count.toLocaleString()} imported. `);
+    $("warnings").replaceChildren(...warnings.map(warning => html("p", { className: "notice" }, warning)));
 }
 
 function showDeleted(note) {
@@ -262,10 +278,11 @@ function makeList() {
         look: note => look(middleOf(note.place), { note }) && place.focus(),
         zoom: note => map.fit(note),
         tag(name, value) {
-            tags.set(name, value);
+            tags = [...tagsWithout(name, value), [name, value]];
             search();
             $("tag-filters").lastElementChild?.focus();
         },
+        edit: mayWrite ? note => editor.open(note) : null,
         remove: mayWrite ? askToDelete : null,
     });
 }
@@ -311,20 +328,22 @@ function makeEditor() {
             select(null);
             followMap();
         },
-        place(coordinates) {
-            map?.mark(coordinates && { type: "Point", coordinates });
+        place(geometry) {
+            map?.mark(geometry);
             map?.revealMark();
         },
-        saved: showAdded,
+        left: returnTo,
+        saved: showSaved,
+        imported: showImported,
     });
 }
 
 function clear() {
     $("search").reset();
     $("in-view").checked = false;
-    tags.clear();
+    tags = [];
     $("query").focus();
-    search();
+    return search();
 }
 
 function listen() {

@@ -4,7 +4,7 @@
 // middle of the view, so what lies on both sides of 180° is seen side by side.
 
 import { loadBasemap, themeColor } from "./basemap.js";
-import { polygonOf, widthOf, wrap } from "./box.js";
+import { widthOf, wrap } from "./box.js";
 import { $ } from "./dom.js";
 
 const ZOOM_MAX = 17;
@@ -112,7 +112,8 @@ class Shape {
         this.layer = isDot
             ? L.circleMarker([center.lat, center.lng + shift],
                              { ...options, color: halo, weight: radius / 4, fillOpacity: 1, radius, dashArray: null })
-            : (type === "Polygon" ? L.polygon : L.polyline)(toLatLngs(coordinates, shift), options);
+            : (type === "Polygon" ? L.polygon : L.polyline)(toLatLngs(coordinates, shift),
+                                                            { ...options, className: "shape" });
         if (options.onClick)
             this.layer.on("click", options.onClick);
         this.layer.addTo(map);
@@ -136,7 +137,7 @@ function readLooks() {
         marked: { ...plain, color: themeColor("mark-selected"), radius: 8, weight: 3.5, fillOpacity: 0.35 },
         backdrop: { ...plain, color: themeColor("edge"), radius: 2, weight: 1, fillOpacity: 0.1 },
         feature: { ...plain, color: themeColor("text"), radius: 4, weight: 2, fillOpacity: 0 },
-        box: { ...plain, color: themeColor("text"), radius: 0, weight: 1, fillOpacity: 0, dashArray: "3 4" },
+        measured: { ...plain, color: themeColor("text"), radius: 0, weight: 1, fillOpacity: 0, dashArray: "3 4" },
     };
 }
 
@@ -147,7 +148,7 @@ export class NoteMap {
     #shapes = new Map(); // of each note
     #marks = []; // over the selected note or the new one's place, with a renderer of their own: the rest is not redrawn
     #markOptions = { renderer: L.svg({ pane: "markerPane" }), interactive: false };
-    #sourceShapes = { backdrop: [], feature: [], box: [] }; // by their look
+    #sourceShapes = { backdrop: [], feature: [], measured: [] }; // by their look
     #backdropOptions = { renderer: L.canvas({ pane: "backdrop", padding: 0.3 }), interactive: false };
     #overlay = null;
     #labelText = "";
@@ -256,17 +257,18 @@ export class NoteMap {
         this.#replace("backdrop", geometries, this.#backdropOptions);
     }
 
-    // The position that is looked at, the geometries of the features there, and maybe a box; or nothing.
+    // The position that is looked at, the geometries of the features there, and maybe the one that is measured;
+    // or nothing.
     outline(place) {
-        const { position, geometries, box } = place ?? {}, point = { type: "Point", coordinates: position };
-        this.#replace("box", box ? [polygonOf(box)] : [], this.#markOptions);
+        const { position, geometries, measured } = place ?? {}, point = { type: "Point", coordinates: position };
+        this.#replace("measured", [measured], this.#markOptions);
         this.#replace("feature", place ? [...geometries, point] : [], this.#markOptions);
     }
 
-    // Shows the box of the outline, or else all of that.
+    // Shows what is measured, or else all of the outline.
     fitOutline() {
-        const { box, feature } = this.#sourceShapes;
-        this.#fitBounds(enclose((box.length ? box : feature).map(shape => shape.bounds)), ZOOM_MAX);
+        const { measured, feature } = this.#sourceShapes;
+        this.#fitBounds(enclose((measured.length ? measured : feature).map(shape => shape.bounds)), ZOOM_MAX);
     }
 
     fitBox(box) {

@@ -1,7 +1,7 @@
-// place.js - the panel of a place: the features that the vector sources have there, and which box the satellites show
+// place.js - the panel of a place: the features that the vector sources have there, and which area the satellites show
 
 import { findFeatures, listSources } from "./api.js";
-import { boxAround, boxOfAreas, metersOf } from "./box.js";
+import { boxAround, boxOf, isArea, metersOf, pathsOf, polygonOf, widen } from "./box.js";
 import { $, html, makeFailure, makeFields, makeRemark, makeWaiting } from "./dom.js";
 import { describePosition } from "./list.js";
 import { Series } from "./series.js";
@@ -33,18 +33,30 @@ function describeFinding({ features, isNearby, after }) {
             after && makeRemark(`These are the first ${features.length}; there are more.`)].filter(Boolean);
 }
 
-// The smallest area that holds the position, or else a small box around that.
-function chooseArea(position, findings) {
-    const areas = findings.filter(finding => !finding.isNearby).flatMap(({ source, features }) =>
-        features.map(({ geometry }) => ({ source, geometry, box: boxOfAreas(geometry) })));
-    const size = ({ box }) => Math.max(...metersOf(box));
-    const small = areas.filter(area => area.box && size(area) <= AREA_SIDE_M_MAX);
-    return small.sort((a, b) => size(a) - size(b))[0] ?? { box: boxAround(position, POINT_REACH_M) };
+// Its size is that of its largest part. A line or points get some room around them, for the picture.
+function makeArea(geometry, parameters, title) {
+    const paths = pathsOf(geometry), box = boxOf(paths.flat());
+    const sizeM = paths.reduce((most, path) => Math.max(most, ...metersOf(boxOf(path))), 0);
+    return { geometry, parameters, title, sizeM, box: isArea(geometry) ? box : widen(box, POINT_REACH_M) };
 }
 
-function describeArea({ source, box }) {
-    const [width, height] = metersOf(box).map(meters => (+meters.toPrecision(2)).toLocaleString());
-    return `${width} × ${height} m around ${source ? `the area in ${titleOf(source)}` : "the point"}`;
+// The shape of the note, or else the smallest area that holds the position, or else a small box around that. After a
+// click on the map, the note is only one of the areas.
+function chooseArea({ position, note, reachM }, findings) {
+    const ofNote = note && note.place.type !== "Point" && makeArea(note.place, { memory: note.id }, "the note");
+    if (ofNote && !reachM)
+        return ofNote;
+    const areas = findings.filter(finding => !finding.isNearby).flatMap(({ source, features }) =>
+        features.filter(feature => isArea(feature.geometry)).map(({ id, geometry }) =>
+            makeArea(geometry, { feature: `${source.name}/${id}` }, `the area in ${titleOf(source)}`)));
+    const small = [ofNote, ...areas].filter(area => area && area.sizeM <= AREA_SIDE_M_MAX);
+    const box = boxAround(position, POINT_REACH_M);
+    return small.sort((a, b) => a.sizeM - b.sizeM)[0] ?? { box, parameters: { bbox: box } };
+}
+
+function describeArea({ title, box }) {
+    const size = metersOf(box).map(meters => (+meters.toPrecision(2)).toLocaleString()).join(" × ");
+    return title ? `The outline of ${title}, within ${size} m` : `${size} m around the point`;
 }
 
 export class Place {
@@ -55,7 +67,7 @@ export class Place {
     #series;
     #on;
 
-    // `on` has toggle(isOpen), outline({ position, geometries, box } or null), zoom(), and what Series takes.
+    // `on` has toggle(isOpen), outline({ position, geometries, measured } or null), zoom(), and what Series takes.
     constructor(on) {
         this.#on = on;
         this.#series = new Series(on);
@@ -86,9 +98,10 @@ export class Place {
         const findings = await Promise.all(vectors.map(source => this.#showFeatures(source, signal)));
         if (signal.aborted)
             return;
-        const area = chooseArea(asked.position, findings);
+        const area = chooseArea(asked, findings);
         const geometries = findings.flatMap(({ features }) => features.map(feature => feature.geometry));
-        this.#on.outline({ position: asked.position, geometries, box: satellites.length ? area.box : null });
+        const measured = satellites.length ? area.geometry ?? polygonOf(area.box) : null;
+        this.#on.outline({ position: asked.position, geometries, measured });
         if (!satellites.length)
             return;
         $("place-area").textContent = describeArea(area);

@@ -3,7 +3,7 @@
 // The picture needs the token, so it is fetched and painted. No image of the page has to come from a blob's address.
 
 import { loadPicture } from "./api.js";
-import { metersOf, ringsOf, widthOf } from "./box.js";
+import { isArea, metersOf, pathsOf, widthOf, wrap } from "./box.js";
 import { $, html, makeFailure, makeFields, makeWaiting, setOptions } from "./dom.js";
 import { describeMoment } from "./list.js";
 import { describeValue, formatNumber } from "./plot.js";
@@ -35,11 +35,11 @@ function describeReading({ assets, window, mask, scale, offset, offset_from: rea
     ];
 }
 
-function makeEvidence({ mean, minimum, maximum, evidence, error }, box) {
+function makeEvidence({ mean, minimum, maximum, evidence, error }, { box, parameters: { feature, memory } }) {
     return makeFields([
         ["Scene", evidence.item],
         ["Collection", evidence.collection],
-        ["Box", box.map(degrees => +degrees.toFixed(6)).join(", ")],
+        feature ? ["Feature", feature] : memory ? ["Note", memory] : ["Box", box.join(", ")],
         ...mean === null ? [] : [["Range", `${formatNumber(minimum)} to ${formatNumber(maximum)}`]],
         ...error ? [] : describeReading(evidence),
     ]);
@@ -56,15 +56,18 @@ function paint(bitmap, box) {
 
 function addOutline(canvas, { box, geometry }) {
     const context = canvas.getContext("2d"), [west, south, , north] = box;
-    for (const ring of ringsOf(geometry))
-        ring.forEach(([x, y], i) => context[i ? "lineTo" : "moveTo"]((x - west) / widthOf(box) * canvas.width,
-                                                                     (north - y) / (north - south) * canvas.height));
+    const { width, height } = canvas;
+    const toPixel = ([x, y]) => [wrap(x - west) / widthOf(box) * width, (north - y) / (north - south) * height];
+    for (const path of pathsOf(geometry)) {
+        context.moveTo(...toPixel(path[0]));
+        path.forEach(position => context.lineTo(...toPixel(position)));
+    }
     for (const [strokeStyle, lineWidth] of [["#0008", 7], ["#fff", 3]])
-        Object.assign(context, { strokeStyle, lineWidth, lineJoin: "round" }).stroke();
+        Object.assign(context, { strokeStyle, lineWidth, lineJoin: "round", lineCap: "round" }).stroke();
     return canvas;
 }
 
-// A band is drawn from the box's least value to its greatest.
+// A band is drawn from the area's least value to its greatest.
 function showLegend({ formula }, { mean, minimum, maximum }) {
     const [low, high] = formula === "band" ? [minimum, maximum] : DIFFERENCE_RANGE;
     $("legend").hidden = formula === "color";
@@ -94,7 +97,7 @@ export class Scene {
         $("scene-value").textContent = describeValue(value);
         $("scene-pixels").textContent = describePixels(value);
         $("scene-warnings").replaceChildren(...(value.warnings ?? []).map(makeNotice));
-        $("evidence-fields").replaceChildren(makeEvidence(value, area.box));
+        $("evidence-fields").replaceChildren(makeEvidence(value, area));
         setOptions($("picture-kind"), [measure, ...colors].map(name => [name, name]));
         $("scene").hidden = false;
         this.#askForPicture();
@@ -126,11 +129,12 @@ export class Scene {
         const { signal } = this.#requests, { source, area, value } = this.#shown;
         const measure = source.measures.find(({ name }) => name === $("picture-kind").value);
         try {
-            const parameters = { measure: measure.name, bbox: area.box, item: value.evidence.item, size: PICTURE_PX };
+            const place = isArea(area.geometry) ? area.parameters : { bbox: area.box };
+            const parameters = { measure: measure.name, ...place, item: value.evidence.item, size: PICTURE_PX };
             const bitmap = await loadPicture(source.name, parameters, signal);
             signal.throwIfAborted();
             $("picture").replaceChildren(Object.assign(addOutline(paint(bitmap, area.box), area), {
-                role: "img", ariaLabel: `The box in ${measure.name}, ${$("scene-title").textContent}` }));
+                role: "img", ariaLabel: `The area in ${measure.name}, ${$("scene-title").textContent}` }));
             showLegend(measure, value);
             this.#on.overlay(paint(bitmap, area.box), area.box);
         } catch (error) {

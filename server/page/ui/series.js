@@ -1,4 +1,4 @@
-// series.js - a satellite source's measure over a box: the choice of it, and loading its values and the notes there
+// series.js - a satellite source's measure over an area: the choice of it, and loading its values and the notes there
 
 import { findNotes, findValues } from "./api.js";
 import { $, makeFailure, makeRemark, makeWaiting, setOptions } from "./dom.js";
@@ -61,7 +61,7 @@ export class Series {
         $("series-state").replaceChildren(makeWaiting("Loading scenes…"));
     }
 
-    // The area has a box, and may have the geometry that this lies around.
+    // The area has a box and the parameters that name it to the server, and may have a geometry within the box.
     show(area, asked) {
         this.#area = area;
         setOptions($("period"), periodsOf(asked));
@@ -112,7 +112,7 @@ export class Series {
 
     async #loadNotes() {
         const { signal } = this.#requests, datetime = $("period").value || ANY_TIME;
-        const found = await findNotes({ bbox: this.#area.box, datetime, tags: new Map() }).catch(error => error);
+        const found = await findNotes({ bbox: this.#area.box, datetime, tags: [] }).catch(error => error);
         if (signal.aborted)
             return;
         this.#notes = found.notes ?? [];
@@ -122,7 +122,7 @@ export class Series {
 
     async #load(notesLoaded) {
         const { signal } = this.#requests;
-        const question = { measure: $("measure").value, bbox: this.#area.box, datetime: $("period").value };
+        const question = { measure: $("measure").value, ...this.#area.parameters, datetime: $("period").value };
         $("earlier").hidden = true;
         $("series-state").replaceChildren(makeWaiting("Loading scenes…"));
         try {

@@ -1,8 +1,8 @@
-// session.js - signing in and out
+// session.js - signing in and out, and the choice of a space
 
-import { ask, useCredentials } from "./api.js";
+import { ask, listSpaces, useCredentials } from "./api.js";
 import { forgetCredentials, keepCredentials, keptCredentials, takeFragment } from "./credentials.js";
-import { $ } from "./dom.js";
+import { $, html } from "./dom.js";
 
 function showForm({ token = "", space = "" }, message = "") {
     $("token").value = token;
@@ -20,6 +20,25 @@ async function check({ token, space }) {
     return ask("GET", "/v1/token");
 }
 
+// Without the list, or without a second space, the name of this one stays.
+async function offerSpaces(token, current) {
+    const { spaces, after } = await listSpaces().catch(() => ({ spaces: [] }));
+    const others = spaces.filter(({ name }) => name !== current);
+    if (!others.length)
+        return;
+    $("spaces").replaceChildren(
+        new Option(`Space: ${current}`, current),
+        ...others.map(({ name, count }) => new Option(`${name} (${count.toLocaleString()})`, name)));
+    if (after)
+        $("spaces").append(html("option", { disabled: true }, "For others, sign in with their name"));
+    $("spaces").addEventListener("change", () => {
+        keepCredentials({ token, space: $("spaces").value });
+        location.reload();
+    });
+    $("spaces").hidden = false;
+    $("space-name").hidden = true;
+}
+
 // Returns what the token may do, or null after it has told why not.
 async function tryCredentials(credentials) {
     $("sign-in-error").textContent = "";
@@ -27,6 +46,7 @@ async function tryCredentials(credentials) {
     try {
         const grant = await check(credentials);
         keepCredentials(credentials);
+        await offerSpaces(credentials.token, grant.space);
         return grant;
     } catch (error) {
         if (error.status === 401)

@@ -1,5 +1,6 @@
 """The page at /ui, in Chromium."""
 import os
+import tempfile
 import unittest
 import urllib.parse
 
@@ -122,7 +123,7 @@ class Page(PageCase):
         self.assertEqual(self.browser.focused_label(), "Frost in the orchard")
         note, = [note for note in self.stored() if note["text"] == "Frost in the orchard"]
         self.assertEqual([note["place"], note["time"], note["tags"]],
-                         [point(18.4, -33.9), "2026-04-12T03:30:00Z", {"row": "4", "apples": "early"}])
+                         [point(18.4, -33.9), "2026-04-12T05:30:00+02:00", {"row": "4", "apples": "early"}])
 
         self.tab_to("Delete")
         self.browser.press(ENTER + ENTER)  # the harmless answer comes first
@@ -133,6 +134,109 @@ class Page(PageCase):
         self.expect_notes("hail")
         self.assertEqual(len(self.stored()), len(NOTES))
         self.assertEqual(self.browser.focused_label(), NOTES[0]["text"])
+
+    def fill(self, **values):
+        for name, value in values.items():
+            self.browser.value("$(arguments[0]).value = arguments[1]", f"#{name}", value)
+
+    def edit(self, note):
+        self.visit([note])
+        self.browser.click(".note-text")
+        self.browser.click(".edit")
+
+    def save(self):
+        """Returns what the only note has then."""
+        self.browser.click("#save")
+        self.expect_text("#summary", "Note saved. 1 note")
+        note, = self.stored()
+        return {name: note[name] for name in ("id", "text", "place", "time", "tags") if note.get(name)}
+
+    def test_edit_changes_only_what_is_touched(self):
+        odd = {"a=b, c": ' "x", \\y\n', "__proto__": "", "one": ["item"]}
+        note = {**NOTES[2], "id": "a/b?c", "tags": {"crop": ["hay", "clover"], "by": "Marta", **odd}}
+        self.edit({**note, "created": "2020-03-20T09:00:00Z"})
+        self.browser.press(" Reseed." + ESCAPE)
+        self.assertEqual(self.browser.focused_label(), note["text"])
+        self.browser.click("#add")
+        self.assertEqual(self.browser.value("$('#text').value"), "")
+        self.browser.press(ESCAPE)
+        self.browser.click(".note-text")
+        self.browser.click(".edit")
+        if self.has_map:
+            self.browser.click_at("#map")  # it does not replace the area
+        self.picture("edit")
+        note["text"] += " Reseed."
+        self.assertEqual(self.save(), note)
+        self.assertRegex(self.browser.texts(".written")[0], r"^Written Mar 20, 2020, 10:00\sAM, edited ")
+        self.picture("edited")
+
+        self.browser.click(".edit")
+        line = self.browser.value("$('#tags').value")
+        self.fill(time="2026-03-10/..", tags=line.replace("by=Marta", "row=1, row=2").replace("crop=hay", ""))
+        self.browser.click("#keep-shape")
+        self.browser.press(TAB + "48" + TAB + "17")
+        self.assertEqual(self.save(), {**note, "time": "2026-03-10/..", "place": point(17, 48),
+                                       "tags": {"crop": ["clover"], "row": ["1", "2"], **odd}})
+        self.browser.click(".edit")
+        self.fill(time="", tags="", latitude="", longitude="")
+        self.browser.value("$('#latitude').dispatchEvent(new Event('input'))")
+        self.assertEqual(self.save(), {"id": note["id"], "text": note["text"]})
+
+    def test_conflict_shows_the_other_version_and_keeps_both_changes(self):
+        self.expected_complaints = ["412"]
+        note = {**NOTES[0], "text": "Two\r\nlines", "time": "2026-05-03T19:30:45-07:00"}
+        self.edit(note)
+        theirs = {**note, "text": HOSTILE, "tags": {"parcel": "18", "crop": "maize"}}
+        self.store([theirs])
+        self.fill(tags="crop=rye, parcel=17")
+        self.browser.click("#save")
+        self.expect_text("#editor-error", HOSTILE)
+        self.picture("conflict")
+        self.assertEqual(self.stored()[0]["tags"], theirs["tags"])
+        self.assertEqual(self.save(), {**theirs, "tags": {"parcel": "18", "crop": "rye"}})
+        self.assertEqual(self.browser.focused_label(), HOSTILE)
+
+    def test_values_of_one_tag_narrow_the_list(self):
+        notes = [{"id": name, "text": f"Lunch {name}", "tags": {"with": people}}
+                 for name, people in (("a", ["Ann", "Bob"]), ("b", "Ann"), ("c", ["Bob"]))]
+        self.visit(notes)
+        self.expect_text(".written", "Written")
+        self.browser.click(".note .chip")
+        self.expect_notes("a", "b", among=notes)
+        self.browser.click(".note .chip:nth-child(2)")
+        self.expect_notes("a", among=notes)
+        self.search("lunch")
+        self.expect_text("#summary", "1 match")
+        self.browser.click("#tag-filters .chip")
+        self.expect_text("#summary", "2 matches")
+
+    def test_spaces_are_offered(self):
+        self.server.ask("PUT", "/v1/memories/seed?space=zoo", NOTES[4])
+        self.visit()
+        self.expect_text("#spaces", "zoo (1)")
+        self.tab_to("Space")
+        self.browser.press("z")
+        self.expect_notes("seed")
+        self.expect_text("#account", "Space: zoo")
+
+    def test_import_of_a_table(self):
+        def choose(content):
+            with open(path, "w") as file:
+                file.write(content)
+            field = self.browser.devtools("Runtime.evaluate", expression="document.getElementById('import-file')")
+            self.browser.devtools("DOM.setFileInputFiles", files=[path], objectId=field["result"]["objectId"])
+
+        self.expected_complaints = ["400"]
+        path = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "Notes.CSV")
+        self.visit()
+        self.browser.click("#add")
+        choose("text,time\nSown,soon\n")
+        self.expect_text("#editor-error", "soon")
+        choose("id,text,crop\na,Sown,rye\nb,Mown,hay\nb,Mown twice,hay\n")
+        self.expect_text("#summary", "imported. 2 notes")
+        self.expect_text("#warnings", "id")
+        self.assertEqual(sorted(self.browser.texts(".note .chip")), ["crop: hay", "crop: rye"])
+        self.picture("imported")
 
     def test_time_range_is_in_local_days(self):
         night = {"id": "night", "text": "Just after midnight in Vienna", "time": "2026-05-03T22:30:00Z"}
@@ -233,7 +337,7 @@ class Page(PageCase):
         self.browser.click(".note-text")
         self.expect_text("#account", "Read only")
         self.expect_text(".id", "well")
-        self.assertFalse(self.browser.is_shown("#add, .remove"))
+        self.assertFalse(self.browser.is_shown("#add, .edit, .remove, #spaces"))
 
     def test_errors_have_the_servers_message(self):
         self.expected_complaints = ["412", "413", "ERR_INTERNET_DISCONNECTED"]
@@ -275,7 +379,7 @@ class Page(PageCase):
         self.browser.click("#add")
         self.browser.value("$('#text').value = 'Undone'")
         self.browser.click("#save")
-        self.browser.wait_for("!document.querySelector('dialog[open]')")
+        self.expect_text("#summary", "Note saved")
         self.search("insurers")
         self.expect_notes("hail")
 

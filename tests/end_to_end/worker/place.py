@@ -7,14 +7,14 @@ import threading
 import unittest
 import urllib.parse
 
-from fields import COLLECTION, HAIL_DAY, PARCELS, SUMMER, Fields
+from fields import COLLECTION, HAIL_DAY, PARCELS, PLOT, SUMMER, Fields
 from stage import server_with
 from browser import END, ENTER, ESCAPE, HOME, LEFT, RIGHT, TAB, UP
 from harness import PATIENCE_S, TOKEN
 from page_case import HOSTILE, TELEPHONE, PageCase, point
 
 WIDE = (1440, 860)
-PARCEL_17 = [15.096, 48.657, 15.104, 48.663]
+PARCEL_17 = "feature=parcels/1"
 DAYS = list(SUMMER)
 GAPS = [day for day in DAYS if SUMMER[day][-1] == 1]
 HAIL = {"id": "hail", "text": "Hail at about four; a third of the maize is down.", "place": point(15.1, 48.66),
@@ -60,10 +60,10 @@ class PlaceCase(PageCase):
     def wait_for_picture(self, part=""):
         self.browser.wait_for("$('#picture canvas')?.ariaLabel.includes(arguments[0])", part)
 
-    def asked_boxes(self):
+    def asked_places(self):
         """Of the series."""
         queries = [urllib.parse.parse_qs(url.partition("?")[2]) for url in self.requested() if "/value?" in url]
-        return [[float(part) for part in query["bbox"][0].split(",")] for query in queries]
+        return {(name, *query[name]) for query in queries for name in ("bbox", "feature", "memory") if name in query}
 
 
 class Parcels(PlaceCase):
@@ -78,9 +78,9 @@ class Parcels(PlaceCase):
             cls.fields_site.source(title="Sentinel-2", measures=measures)]}))
         cls.start_browser()
 
-    def values(self, box, measure="ndvi"):
+    def values(self, place, measure="ndvi"):
         """What the API says, by day."""
-        path = f"/v1/sources/sentinel-2/value?measure={measure}&limit=50&bbox={','.join(map(str, box))}"
+        path = f"/v1/sources/sentinel-2/value?measure={measure}&limit=50&{place}"
         return {value["datetime"][:10]: value for value in self.server.ask("GET", path).json["values"]}
 
     def test_click_in_a_parcel_shows_its_summer(self):
@@ -92,7 +92,7 @@ class Parcels(PlaceCase):
         self.browser.click_at("#map", 0, 25)
         self.expect_text("#series-state", f"{len(DAYS)} scenes, {len(GAPS)} without a clear pixel · 1 note of other")
         self.assertEqual(self.fields("#features"), {"parcel": "17", "owner": "North farm", "crop": "maize"})
-        self.assertEqual({*map(tuple, self.asked_boxes())}, {tuple(PARCEL_17)})
+        self.assertEqual(self.asked_places(), {("feature", "parcels/1")})
 
         # Each point's height is its mean, by the axis's own labels. A gap has no point, and no line crosses it.
         values = self.values(PARCEL_17)
@@ -133,6 +133,22 @@ class Parcels(PlaceCase):
             self.check_contrast(scheme)
         self.picture("place-dark")
 
+    def test_outline_of_a_note_is_measured(self):
+        self.browser.emulate(*WIDE)
+        track = {"type": "LineString", "coordinates": [[15.092, 48.66], [15.1, 48.66]]}
+        self.visit([{"id": "plot", "text": "The leased plot", "place": PLOT},
+                    {"id": "track", "text": "The track", "place": track}])
+        for number, name in enumerate(("plot", "track"), 1):
+            self.browser.click(f".note:nth-child({number}) .note-text")
+            self.browser.click(".look")
+            value = self.values(f"memory={name}&space={self.space}")[DAYS[-1]]
+            self.expect_text("#scene-pixels", f"of {value['pixels']:,} pixels")
+            self.expect_text("#scene-value", f"{value['mean']:.2f} ±")
+            self.expect_text("#place-area", "The outline of the note")
+            self.wait_for_picture()
+            self.browser.click("#place-zoom")
+            self.picture(f"place-{name}")
+
     def test_keyboard_reaches_scenes_measures_and_notes(self):
         self.visit(NOTES[:2])
         self.search("hail")
@@ -158,7 +174,7 @@ class Parcels(PlaceCase):
             getComputedStyle($('#legend-ramp'), '::before').backgroundImage,
             $$('#legend-ends span').map(span => +span.textContent)]""")
         stops = [json.loads(f"[{stop}]") for stop in re.findall(r"rgb\((.*?)\)", ramp)]
-        mean = self.values([15.1, 48.66] * 2)["2026-05-03"]["mean"]
+        mean = self.values("bbox=15.1,48.66")["2026-05-03"]["mean"]
         index, part = divmod((mean - ends[0]) / (ends[-1] - ends[0]) * (len(stops) - 1), 1)
         for shown, one, other in zip(color, stops[int(index)], stops[int(index) + 1]):
             self.assertAlmostEqual(shown, one + part * (other - one), delta=15)
