@@ -114,7 +114,7 @@ class Machines:
     @staticmethod
     def apply_rules(machines):
         """After every change of machines' addresses or of what is let in."""
-        translations, chains, jumps, marked = [], [], [], []
+        inward, outward, chains, jumps, marked = [], [], [], [], []
         for machine in machines:
             chain = "m_" + machine["id"].replace("-", "_")
             rules = [_rule(rule) for rule in machine["rules"]]
@@ -122,18 +122,25 @@ class Machines:
             jumps.append(f"{machine['address']} : jump {chain}")
             marked.append(f"{forwarding.mark_of(machine['address'])} : jump {chain}")
             if machine["public"]:
-                translations.append(f"{machine['public']} : {machine['address']}")
+                inward.append(f"{machine['public']} : {machine['address']}")
+                outward.append(f"{machine['address']} : {machine['public']}")
         text = "table ip machines {}\ndelete table ip machines\ntable ip machines {\n" + "\n".join(chains)
-        if translations:
+        for hook in ("output", "prerouting") if inward else ():
             text += f"""
-                chain translate {{
-                    type nat hook output priority -100;
-                    dnat to ip daddr map {{ {', '.join(translations)} }}
+                chain inward_{hook} {{
+                    type nat hook {hook} priority -100;
+                    dnat to ip daddr map {{ {', '.join(inward)} }}
                 }}"""
-        for hook in ("output", "forward") if jumps else ():
+        if outward:
             text += f"""
-                chain {hook} {{
-                    type filter hook {hook} priority 0;
+                chain outward {{
+                    type nat hook postrouting priority 100;
+                    ct original ip daddr 198.51.100.0/24 snat to ip saddr map {{ {', '.join(outward)} }}
+                }}"""
+        if jumps:  # after all translation: who connects to a public address is judged by its own public one
+            text += f"""
+                chain firewall {{
+                    type filter hook postrouting priority 110;
                     ct state established,related accept
                     ip daddr vmap {{ {', '.join(jumps)} }}
                     meta mark vmap {{ {', '.join(marked)} }}
