@@ -9,6 +9,7 @@ import http.client
 import json
 import os
 import pwd
+import re
 import shlex
 import shutil
 import signal
@@ -172,13 +173,14 @@ def configure(name: str, address: str) -> dict[str, Any]:
     }
 
 
-def ask(address: str, port: str, *request: Any) -> int:
+def ask(address: str, port: str, *request: Any, having: bytes = b"") -> int:
     context = ssl.create_default_context(cafile=AUTHORITY)
     context.load_cert_chain(CERTIFICATE, KEY)
     with suppress(OSError, http.client.HTTPException):
         server = http.client.HTTPSConnection(address, SETTINGS[port], timeout=3, context=context)
         server.request(*request)
-        return server.getresponse().status
+        response = server.getresponse()
+        return response.status if re.search(having, response.read()) else 0
     return 0
 
 
@@ -189,6 +191,9 @@ def has_majority(address: str) -> bool:
 def await_etcd(address: str) -> None:
     print("memories: waiting for a majority of etcd", flush=True)
     while not has_majority(address):
+        time.sleep(0.3)
+    # Until all founders are up, etcd claims to be 3.0, and Patroni would keep to that API for good.
+    while not ask(address, "etcd_client_port", "GET", "/version", having=rb'"etcdcluster":"(?!3\.0\.)\d'):
         time.sleep(0.3)
 
 
