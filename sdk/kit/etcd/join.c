@@ -100,6 +100,9 @@ static const struct member *find_hopeless(const struct cluster *cluster, json_ob
     *what = "come back";
     const struct member *member =
         elapsed_ms >= (boots ? LATE_PATIENCE_MS : PATIENCE_MS) ? cluster_find_fallen(cluster, list) : NULL;
+    /* A new node that has just come up seems fallen too; it has the time of those that join. */
+    if (member && json_get_bool(cluster_find_listed(list, member), "isLearner", false))
+        member = NULL;
     if (member || elapsed_ms < LATE_PATIENCE_MS)
         return member;
     *what = "join";

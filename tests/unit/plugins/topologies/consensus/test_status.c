@@ -435,11 +435,13 @@ START_TEST(a_member_tells_all_it_knows)
     stage.nodes = nodes;
     ck_assert_int_eq(ops->status(call, request_for("ready ready ready", "status", 0)), MEMORIES_OK);
     json_object *result = fake_call_result(call);
-    ck_assert_str_eq(json_object_to_json_string_ext(json_at(json_get_array(result, "members"), 1),
-                                                    JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
-                     "{\"name\":\"node2\",\"role\":\"leader\",\"healthy\":true,\"bootstrapped\":true,\"address\":\"https://127.9.0.2:2379\","
-                     "\"message\":null,\"voting\":true,\"member_id\":\"9482eb0017e95ced\",\"term\":2,\"committed_index\":9,"
-                     "\"applied_index\":8,\"db_size_bytes\":20480,\"version\":\"3.4.23\"}");
+    ck_assert_str_eq(
+        json_object_to_json_string_ext(json_at(json_get_array(result, "members"), 1),
+                                       JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
+        "{\"name\":\"node2\",\"role\":\"leader\",\"healthy\":true,\"bootstrapped\":true,\"address\":\"https://"
+        "127.9.0.2:2379\","
+        "\"message\":null,\"voting\":true,\"member_id\":\"9482eb0017e95ced\",\"term\":2,\"committed_index\":9,"
+        "\"applied_index\":8,\"db_size_bytes\":20480,\"version\":\"3.4.23\"}");
     ck_assert_int_eq(json_get_int(result, "committed_index", 0), 9);
     ck_assert_int_eq(json_get_int(result, "applied_index", 0), 8);
     ck_assert_str_eq(json_object_to_json_string_ext(json_get(result, "room"), JSON_C_TO_STRING_PLAIN),
@@ -519,16 +521,21 @@ static const struct {
     const char *list;
     int elapsed_ms;
     int waiting_ms;
-    bool leads; /* it does, and only its peers reach it */
+    bool leads;       /* it does, and only its peers reach it */
     const char *what; /* NULL: it is waited for */
 } patience[] = {
     { "resume", SERVED_LIST, 120000, 8000, false, "come back" },
     { "resume", SERVED_LIST, 120000, 8000, true, "come back" },
     { "resume", SERVED_LIST, 119999, 119999, false, NULL },
     { "resume", SERVED_LIST, 120000, 7999, false, NULL }, /* something moves */
-    { "start", SERVED_LIST, 299999, 8000, false, NULL }, /* machines boot */
+    { "start", SERVED_LIST, 299999, 8000, false, NULL },  /* machines boot */
     { "start", SERVED_LIST, 300000, 8000, false, "come back" },
     { "deploy", SERVED_LIST, 500000, 500000, false, NULL }, /* a founder has come up just after its probe */
+    { "heal",                                               /* so has a new node */
+      LIST(SERVED(ID1, "node1") "," SERVED(
+          ID2, "node2") ",{\"ID\":\"" ID3 "\",\"name\":\"node3\",\"isLearner\":true,"
+                        "\"peerURLs\":[\"https://x:2380\"],\"clientURLs\":[\"https://x:2379\"]}"),
+      299999, 8000, false, NULL },
     { "resume", FULL_LIST, 500000, 500000, false, NULL }, /* its machine may be slow to come */
     { "start", LIST(SERVED(ID1, "node1") "," SERVED(ID2, "node2") "," ANNOUNCED(ID3, "127.9.0.3")), 300000, 8000, false,
       "join" },
@@ -550,7 +557,8 @@ START_TEST(a_member_that_does_not_come_back_is_not_waited_for_without_end)
     static const struct script cut_off[] = { GOOD(FOLLOWS(ID1, ID3, "2")), GOOD(FOLLOWS(ID2, ID3, "2")), DOWN };
     stage.nodes = patience[_i].leads ? cut_off : nodes;
     stage.list.body = patience[_i].list;
-    char *request = request_after(patience[_i].reason, "ready ready ready", patience[_i].elapsed_ms, patience[_i].waiting_ms);
+    char *request =
+        request_after(patience[_i].reason, "ready ready ready", patience[_i].elapsed_ms, patience[_i].waiting_ms);
     ck_assert_int_eq(ops->converge(call, request), patience[_i].what ? MEMORIES_FAILED : MEMORIES_OK);
     if (!patience[_i].what)
         return;
@@ -659,12 +667,14 @@ END_TEST
 #define RECORD(revision, more) "{\"lineage\":\"" LINEAGE "\",\"revision\":" revision more "}"
 #define LOST ",\"lost\":true"
 /* A member of the cluster 0x2a. */
-#define STRANGE(id) \
-    "{\"header\":{\"cluster_id\":\"42\",\"member_id\":\"" id "\",\"revision\":\"90\"},\"leader\":\"1\",\"raftIndex\":\"99\"}"
+#define STRANGE(id)                                          \
+    "{\"header\":{\"cluster_id\":\"42\",\"member_id\":\"" id \
+    "\",\"revision\":\"90\"},\"leader\":\"1\",\"raftIndex\":\"99\"}"
 #define STRANGER(id) GOOD(STRANGE(id))
 /* A member that has founded the cluster again, with its id. */
-#define FOUNDER(id) \
-    GOOD("{\"header\":{\"cluster_id\":\"10877577622748254384\",\"member_id\":\"" id "\",\"revision\":\"1\"},\"leader\":\"" ID2 "\"}")
+#define FOUNDER(id)                                                                 \
+    GOOD("{\"header\":{\"cluster_id\":\"10877577622748254384\",\"member_id\":\"" id \
+         "\",\"revision\":\"1\"},\"leader\":\"" ID2 "\"}")
 #define SPLIT STRANGER("1"), STRANGER("2"), BAD(LEADERLESS(ID3, "2"))
 
 static const struct {
@@ -682,7 +692,12 @@ static const struct {
     { { WHOLE }, RECORD("7", LOST), "{}", CLUSTER "! " CLUSTER "! " CLUSTER "! ", "running", 6, 1 },
     { { WHOLE }, RECORD("6", ""), "<html>", "? ? ? ", "running", 6, 1 },
     { { FOUNDER(ID1), FOUNDER(ID2), GOOD(FOLLOWS(ID3, ID2, "2")) },
-      RECORD("7", ""), "{}", CLUSTER "! " CLUSTER "! " LINEAGE " ", "running", 8, 1 },
+      RECORD("7", ""),
+      "{}",
+      CLUSTER "! " CLUSTER "! " LINEAGE " ",
+      "running",
+      8,
+      1 },
     { { DOWN, DOWN, BAD(LEADERLESS(ID3, "2")) }, RECORD("7", ""), NULL, "? ? " LINEAGE " ", "unavailable", 6, 0 },
     { { SPLIT }, NULL, NULL, "2a-" MARK "! 2a-" MARK "! " CLUSTER " ", "unavailable", 6, 1 },
     { { SPLIT }, RECORD("7", ""), NULL, "2a! 2a! " LINEAGE " ", "unavailable", 6, 0 },
@@ -738,7 +753,9 @@ START_TEST(a_backup_comes_from_a_member_with_the_data)
     stage.record = sources[_i].record;
     stage.change = (struct fake_response)REFUSED;
     int32_t code = ops->backup(call, request_for("ready ready ready", "backup", 0));
-    ck_assert_int_eq(code, sources[_i].is_read ? MEMORIES_OK : sources[_i].source ? MEMORIES_TRANSIENT : MEMORIES_CONFLICT);
+    ck_assert_int_eq(code, sources[_i].is_read  ? MEMORIES_OK
+                           : sources[_i].source ? MEMORIES_TRANSIENT
+                                                : MEMORIES_CONFLICT);
     if (sources[_i].source)
         ck_assert_str_eq(code ? fake_call_error(call)->where
                               : json_get_string(json_get(fake_call_result(call), "read"), "node"),
@@ -765,7 +782,8 @@ END_TEST
 START_TEST(only_an_update_brings_the_guard_and_pre_vote)
 {
     char request[128];
-    snprintf(request, sizeof request, "{\"version\":1,\"deployment\":\"x\",\"config\":{}%s}", _i ? "" : ",\"revision\":0");
+    snprintf(request, sizeof request, "{\"version\":1,\"deployment\":\"x\",\"config\":{}%s}",
+             _i ? "" : ",\"revision\":0");
     ck_assert_int_eq(ops->plan(call, request), MEMORIES_OK);
     ck_assert_int_eq(strstr(fake_call_result_text(call), "--pre-vote") != NULL, _i);
     ck_assert_int_eq(strstr(fake_call_result_text(call), "first-start") != NULL, _i);
@@ -800,9 +818,10 @@ START_TEST(converge_ends)
     static const struct script nodes[] = { WHOLE };
     stage.nodes = nodes;
     ck_assert_int_eq(ops->converge(call, request_for("ready ready ready", reasons[_i], 300)), MEMORIES_OK);
-    ck_assert_str_eq(fake_call_result_text(call),
-                     "{\"done\":true,\"result\":{\"leader_node\":\"node2\",\"follower_nodes\":[\"node1\",\"node3\"],"
-                     "\"endpoints\":[\"https://127.9.0.1:2379\",\"https://127.9.0.2:2379\",\"https://127.9.0.3:2379\"]}}");
+    ck_assert_str_eq(
+        fake_call_result_text(call),
+        "{\"done\":true,\"result\":{\"leader_node\":\"node2\",\"follower_nodes\":[\"node1\",\"node3\"],"
+        "\"endpoints\":[\"https://127.9.0.1:2379\",\"https://127.9.0.2:2379\",\"https://127.9.0.3:2379\"]}}");
     /* One batch to all, one to the leader. */
     ck_assert_uint_eq(fake_host_http_batches(), 2);
     ck_assert_uint_eq(stage.asked, 8);
@@ -814,7 +833,8 @@ static const struct {
     const char *message;
 } differences[] = {
     { LIST(ENTRY(ID1, "node1") "," ENTRY(ID2, "node2") "," ENTRY(ID3, "node3") "," ENTRY("7", "node4")),
-      "the running cluster has other members than the configuration: its member node4 is not a node of the deployment" },
+      "the running cluster has other members than the configuration: its member node4 is not a node of the "
+      "deployment" },
 };
 
 START_TEST(other_members_than_nodes_are_an_error)
@@ -830,7 +850,8 @@ END_TEST
 
 /* ---- Members that come ---- */
 
-#define LEARNER(id, name) "{\"ID\":\"" id "\",\"name\":\"" name "\",\"peerURLs\":[\"https://x:2380\"],\"isLearner\":true}"
+#define LEARNER(id, name) \
+    "{\"ID\":\"" id "\",\"name\":\"" name "\",\"peerURLs\":[\"https://x:2380\"],\"isLearner\":true}"
 #define TWO_LIST ENTRY(ID1, "node1") "," ENTRY(ID2, "node2")
 
 static const struct {
@@ -843,21 +864,32 @@ static const struct {
       { 503, "{\"error\":\"etcdserver: unhealthy cluster\",\"code\":14}", 0, NULL },
       "/v3/cluster/member/add {\"peerURLs\":[\"https://127.9.0.3:2380\"],\"isLearner\":true}",
       "node3 joins: HTTP status 503: etcdserver: unhealthy cluster; node2: connection refused" },
-    { LIST(TWO_LIST), { 200, "{}", 0, NULL },
-      "/v3/cluster/member/add {\"peerURLs\":[\"https://127.9.0.3:2380\"],\"isLearner\":true}", "node3 joins" },
-    { LIST(TWO_LIST), { 503, "{\"error\":\"etcdserver: unhealthy cluster\",\"code\":14}", 0, NULL },
+    { LIST(TWO_LIST),
+      { 200, "{}", 0, NULL },
+      "/v3/cluster/member/add {\"peerURLs\":[\"https://127.9.0.3:2380\"],\"isLearner\":true}",
+      "node3 joins" },
+    { LIST(TWO_LIST),
+      { 503, "{\"error\":\"etcdserver: unhealthy cluster\",\"code\":14}", 0, NULL },
       "/v3/cluster/member/add {\"peerURLs\":[\"https://127.9.0.3:2380\"],\"isLearner\":true}",
       "node3 joins: HTTP status 503: etcdserver: unhealthy cluster" },
-    { LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")), { 412, "{\"error\":\"not in sync\"}", 0, NULL },
-      "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}", "node3 gets a vote: HTTP status 412: not in sync" },
-    { LIST(TWO_LIST "," LEARNER(ID3, "node3")), { 200, "{}", 0, NULL },
-      "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}", "node3 gets a vote" },
+    { LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")),
+      { 412, "{\"error\":\"not in sync\"}", 0, NULL },
+      "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}",
+      "node3 gets a vote: HTTP status 412: not in sync" },
+    { LIST(TWO_LIST "," LEARNER(ID3, "node3")),
+      { 200, "{}", 0, NULL },
+      "/v3/cluster/member/promote {\"ID\":\"" ID3 "\"}",
+      "node3 gets a vote" },
     /* It was announced at an address that node3 has not got. */
-    { LIST(TWO_LIST "," ANNOUNCED("7", "127.9.0.77")), { 200, "{}", 0, NULL },
-      "/v3/cluster/member/remove {\"ID\":\"7\"}", "a learner without a node leaves" },
+    { LIST(TWO_LIST "," ANNOUNCED("7", "127.9.0.77")),
+      { 200, "{}", 0, NULL },
+      "/v3/cluster/member/remove {\"ID\":\"7\"}",
+      "a learner without a node leaves" },
     /* One at a time: node3 has to wait until node2 has its vote. */
-    { LIST(ENTRY(ID1, "node1") "," LEARNER(ID2, "node2")), { 200, "{}", 0, NULL },
-      "/v3/cluster/member/promote {\"ID\":\"" ID2 "\"}", "node2 gets a vote" },
+    { LIST(ENTRY(ID1, "node1") "," LEARNER(ID2, "node2")),
+      { 200, "{}", 0, NULL },
+      "/v3/cluster/member/promote {\"ID\":\"" ID2 "\"}",
+      "node2 gets a vote" },
 };
 
 START_TEST(converge_takes_in_nodes_that_are_no_members)
@@ -891,8 +923,14 @@ static char *release_request(const char *states, const char *leaving, const char
     return text;
 }
 
-#define NODE2_DOWN { GOOD(FOLLOWS(ID1, ID1, "2")), DOWN, GOOD(FOLLOWS(ID3, ID1, "2")) }
-#define ALL_UP { GOOD(FOLLOWS(ID1, ID1, "2")), GOOD(FOLLOWS(ID2, ID1, "2")), GOOD(FOLLOWS(ID3, ID1, "2")) }
+#define NODE2_DOWN                                                       \
+    {                                                                    \
+        GOOD(FOLLOWS(ID1, ID1, "2")), DOWN, GOOD(FOLLOWS(ID3, ID1, "2")) \
+    }
+#define ALL_UP                                                                                   \
+    {                                                                                            \
+        GOOD(FOLLOWS(ID1, ID1, "2")), GOOD(FOLLOWS(ID2, ID1, "2")), GOOD(FOLLOWS(ID3, ID1, "2")) \
+    }
 
 static const struct {
     struct script nodes[NODES];
@@ -908,17 +946,28 @@ static const struct {
     { NODE2_DOWN, "\"node2\"", LIST(ENTRY(ID1, "node1") "," ENTRY(ID3, "node3") "," ANNOUNCED("7", "127.9.0.2")),
       "/v3/cluster/member/remove {\"ID\":\"7\"}", "[ ]", "node2 has left" },
     /* It was announced, and never came: the others would go on waiting for it. */
-    { { GOOD(FOLLOWS(ID1, ID1, "2")), GOOD(FOLLOWS(ID2, ID1, "2")), DOWN }, "\"node3\"",
-      LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")), "/v3/cluster/member/remove {\"ID\":\"" ID3 "\"}", "[ ]",
+    { { GOOD(FOLLOWS(ID1, ID1, "2")), GOOD(FOLLOWS(ID2, ID1, "2")), DOWN },
+      "\"node3\"",
+      LIST(TWO_LIST "," ANNOUNCED(ID3, "127.9.0.3")),
+      "/v3/cluster/member/remove {\"ID\":\"" ID3 "\"}",
+      "[ ]",
       "node3 has left" },
     { ALL_UP, "\"node3\"", LIST(TWO_LIST), NULL, "[ \"node3\" ]", NULL },
     { ALL_UP, "\"node3\"", FULL_LIST, "/v3/cluster/member/remove {\"ID\":\"" ID3 "\"}", "[ ]", "node3 has left" },
     { ALL_UP, "\"node1\"", FULL_LIST, "/v3/maintenance/transfer-leadership {\"targetID\":\"" ID2 "\"}", "[ ]",
       "node1 hands over to node2" },
     /* The leader answers its peers alone. */
-    { { GOOD(FOLLOWS(ID1, ID2, "2")), DOWN, GOOD(FOLLOWS(ID3, ID2, "2")) }, "\"node2\"", FULL_LIST,
-      "/v3/cluster/member/remove {\"ID\":\"" ID2 "\"}", "[ ]", "node2 has left" },
-    { { BAD(LEADERLESS(ID1, "2")), DOWN, BAD(LEADERLESS(ID3, "2")) }, "\"node2\"", FULL_LIST, NULL, "[ ]",
+    { { GOOD(FOLLOWS(ID1, ID2, "2")), DOWN, GOOD(FOLLOWS(ID3, ID2, "2")) },
+      "\"node2\"",
+      FULL_LIST,
+      "/v3/cluster/member/remove {\"ID\":\"" ID2 "\"}",
+      "[ ]",
+      "node2 has left" },
+    { { BAD(LEADERLESS(ID1, "2")), DOWN, BAD(LEADERLESS(ID3, "2")) },
+      "\"node2\"",
+      FULL_LIST,
+      NULL,
+      "[ ]",
       "waiting for a leader" },
 };
 
@@ -947,11 +996,21 @@ static const struct {
     { NODE2_DOWN, "\"node2\"", ",\"check\":true", MEMORIES_OK, NULL },
     { NODE2_DOWN, "\"node3\"", ",\"check\":true", MEMORIES_CONFLICT,
       "of 3 members 2 are healthy, 1 of the 2 that would stay: that is not a majority; node2: connection refused" },
-    { { GOOD(FOLLOWS(ID1, ID1, "2")), DOWN, DOWN }, "\"node2\"", ",\"check\":true", MEMORIES_CONFLICT,
+    { { GOOD(FOLLOWS(ID1, ID1, "2")), DOWN, DOWN },
+      "\"node2\"",
+      ",\"check\":true",
+      MEMORIES_CONFLICT,
       "of 3 members 1 are healthy, 1 of the 2 that would stay: that is not a majority; node3: connection refused" },
     /* Those that are left elect: the release waits for that. */
-    { { BAD(LEADERLESS(ID1, "2")), DOWN, BAD(LEADERLESS(ID3, "2")) }, "\"node2\"", ",\"check\":true", MEMORIES_OK, NULL },
-    { { BAD(LEADERLESS(ID1, "2")), DOWN, DOWN }, "\"node2\"", ",\"check\":true", MEMORIES_CONFLICT,
+    { { BAD(LEADERLESS(ID1, "2")), DOWN, BAD(LEADERLESS(ID3, "2")) },
+      "\"node2\"",
+      ",\"check\":true",
+      MEMORIES_OK,
+      NULL },
+    { { BAD(LEADERLESS(ID1, "2")), DOWN, DOWN },
+      "\"node2\"",
+      ",\"check\":true",
+      MEMORIES_CONFLICT,
       "of 3 members 1 are healthy, 1 of the 2 that would stay: that is not a majority; node3: connection refused" },
     { ALL_UP, "\"node1\",\"node2\",\"node3\"", ",\"check\":true", MEMORIES_CONFLICT,
       "no member would stay, and the data would be lost" },
