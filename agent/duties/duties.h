@@ -11,6 +11,7 @@ void health_run(struct visit *visit);
 void alerts_run(struct visit *visit);
 void sites_run(struct visit *visit);
 void jobs_run(struct visit *visit);
+void uses_run(struct visit *visit);
 
 /* In the watch lane. */
 void long_work_run(struct visit *visit);
@@ -20,6 +21,7 @@ void resume_run(struct visit *visit);
 void start_run(struct visit *visit);
 void healing_run(struct visit *visit);
 void former_nodes_run(struct visit *visit);
+void admission_run(struct visit *visit);
 
 /* Those that maintain. */
 void retention_run(struct visit *visit);

@@ -30,9 +30,11 @@ static const struct duty health_duties[] = {
     { "alerts", alerts_run },
     { "sites", sites_run },
     { "jobs", jobs_run },
+    { "uses", uses_run },
 
     { "resume", resume_run },
     { "start", start_run },
+    { "admission", admission_run }, /* no restart heals a program that is shut out */
     { "healing", healing_run },
     { "former_nodes", former_nodes_run },
 

@@ -16,6 +16,8 @@
 #define USES "memories_uses"
 /* So begin the names of the secrets that are copies of the others' tokens. */
 #define USES_SECRET "memories.uses."
+/* The same for one of the others, as a format for its index. */
+#define USES_SECRETS_OF USES_SECRET "%zu."
 
 struct session;
 
@@ -40,7 +42,11 @@ int uses_read(struct blueprint *blueprint, const struct plugin *provider, memori
 /* Steps of the main path: the firewalls of those that are used let the nodes in; those of all others cease to. */
 int uses_enter(struct session *session, memories_error **error);
 int uses_leave(struct session *session, memories_error **error);
-/* Adds to the warnings of a status those that have changed since they were read. */
+/* A step too: names the users that a change, a stop or the deletion cuts off. */
+int uses_warn_of_users(struct session *session, memories_error **error);
+/* Whether the firewall in the other's record lacks one of the nodes' addresses. */
+bool uses_is_shut_out(struct session *session, json_object *other);
+/* Adds "uses" to a status, and warnings of those that the programs may not reach any more. */
 int uses_report(struct session *session, json_object *status, memories_error **error);
 
 #endif

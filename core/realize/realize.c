@@ -203,6 +203,7 @@ static const struct step to_running[] = {
     { server_secrets_drop_revoked, IF_WAITING },
     { note_working, IF_WAITING },
     { uses_leave, IF_WAITING },
+    { uses_warn_of_users, ALWAYS },
     { action_catch_up, IF_WAITING },
     { orphans_remove, ALWAYS },
     { orphans_stop_former, IF_WAITING },
@@ -213,20 +214,16 @@ static const struct step to_running[] = {
 
 static const struct step to_stopped[] = {
     { action_drop_if_moot, ALWAYS }, /* first: it must not come back after a stop that fails */
-    { switch_off_all, ALWAYS },
-    { drop_restart, ALWAYS },
-    { server_secrets_drop_revoked, ALWAYS },
+    { uses_warn_of_users, ALWAYS },  { switch_off_all, ALWAYS },
+    { uses_enter, ALWAYS }, /* a cloud gives the addresses of stopped nodes to strangers */
+    { drop_restart, ALWAYS },        { server_secrets_drop_revoked, ALWAYS },
     { orphans_stop_former, ALWAYS }, /* or a stopped deployment would still run somewhere */
-    { settle_stopped, ALWAYS },
-    { NULL, 0 },
+    { settle_stopped, ALWAYS },      { NULL, 0 },
 };
 
 static const struct step to_deleted[] = {
-    { action_drop_if_moot, ALWAYS },
-    { deletion_remove_resources, ALWAYS },
-    { uses_leave, ALWAYS },
-    { deletion_remove_record, ALWAYS },
-    { NULL, 0 },
+    { action_drop_if_moot, ALWAYS }, { uses_warn_of_users, ALWAYS },     { deletion_remove_resources, ALWAYS },
+    { uses_leave, ALWAYS },          { deletion_remove_record, ALWAYS }, { NULL, 0 },
 };
 
 static int walk(struct session *session, const struct step *path, bool wait, memories_error **error)

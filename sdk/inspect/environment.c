@@ -10,7 +10,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/blueprint/uses.h"
 #include "core/pki/client_links.h"
 #include "core/pki/tokens.h"
 #include "core/session/static_ips.h"
@@ -124,7 +123,7 @@ static int add_for_user(struct environment *environment, struct buffer *text, co
     const char *token = secrets_get(environment->session->secrets, reference, NULL, error);
     if (!token)
         return MEMORIES_FAILED;
-    AUTO_FREE char *name = text_format(USES_SECRET "%d", json_object_object_length(user->secrets) + 1);
+    AUTO_FREE char *name = text_format("%s%d", user->prefix, json_object_object_length(user->secrets) + 1);
     if (!name || json_set_string(user->secrets, name, token))
         return error_no_memory(error);
     buffer_printf(text, "%%{secret:%s}", name);

@@ -45,6 +45,14 @@ static bool needs_change(json_object *record, const char *user, json_object *blo
     return json_count(blocks) ? json_get(spec, "client_ports") && !json_equal(admitted, blocks) : admitted != NULL;
 }
 
+bool uses_is_shut_out(struct session *session, json_object *other)
+{
+    if (blueprint_is_on_this_machine(session->provider) || !json_get(record_spec(other), "client_ports"))
+        return false;
+    AUTO_JSON json_object *blocks = list_blocks(session, NULL);
+    return !json_has_strings(json_get(uses_get(record_spec(other), "users"), session->id), blocks);
+}
+
 static int change(struct session *other, const char *user, json_object *blocks, memories_error **error)
 {
     other->reason = FOR_UPDATE;
@@ -77,8 +85,13 @@ static memories_error *admit(struct session *session, const char *id, json_objec
 {
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *record = context_find_record(session->context, id, &problem);
-    if (!record)
-        return memories_error_code(problem) == MEMORIES_NOT_FOUND ? NULL : STEAL(problem);
+    if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
+        return STEAL(problem);
+    if (!record && json_count(blocks) && store_is_shared(session->store))
+        session_printf(session, MEMORIES_EVENT_WARNING, "admit",
+                       "%s is not on record here, so its firewall stays as it is; if another machine has it, run "
+                       "there: memories state push %s",
+                       id, id);
     if (!text_equals(record_id(record), id) || !needs_change(record, session->id, blocks))
         return NULL;
     session_printf(session, MEMORIES_EVENT_PHASE, "admit", "changing the firewall of %s", id);
@@ -114,7 +127,7 @@ int uses_enter(struct session *session, memories_error **error)
             return refuse(id, problem, error);
         if (problem)
             session_printf(session, MEMORIES_EVENT_WARNING, "admit",
-                           "the firewall of %s can't be opened to the nodes: %s; try again with: memories start %s", id,
+                           "the firewall of %s has not followed the nodes: %s; try again with: memories resume %s", id,
                            memories_error_message(problem), session->id);
     }
     return blocks ? 0 : MEMORIES_FAILED;

@@ -33,8 +33,17 @@ static struct session *open_used(memories_context *context, const char *name, me
         error_move(error, STEAL(problem));
     else
         refuse(MEMORIES_NOT_FOUND, name, "there is no deployment of this name or id",
-               "deploy it first, or name one that `memories list` shows", error);
+               "deploy or recover it first, or name one that `memories list` shows", error);
     return NULL;
+}
+
+/* On a colleague's machine the name may be that of a private deployment, to which the application must not turn. */
+static bool is_namesake(const struct blueprint *blueprint, const struct session *other, const char *name)
+{
+    json_object *before = json_get(blueprint->request, "used");
+    return json_has_string(json_get(before, "names"), name) && !json_has_string(json_get(before, "ids"), other->id) &&
+           !store_is_shared(other->store) &&
+           store_is_shared(context_store_of(blueprint->others, json_get_string(blueprint->request, "deployment")));
 }
 
 static int check_usable(const struct reading *reading, const struct session *other, const char *name,
@@ -42,6 +51,9 @@ static int check_usable(const struct reading *reading, const struct session *oth
 {
     if (json_says(reading->blueprint->request, "deployment", other->id))
         return refuse(MEMORIES_INVALID, name, "it is this deployment", "leave it out", error);
+    if (is_namesake(reading->blueprint, other, name))
+        return refuse(MEMORIES_CONFLICT, name, "here that is the name of another deployment, which is not shared",
+                      "if you mean that one, share it by `memories state push`, or name its id", error);
     if (blueprint_is_on_this_machine(other->provider) && !blueprint_is_on_this_machine(reading->provider))
         return refuse(MEMORIES_INVALID, name, "only this machine reaches its nodes",
                       "deploy both with the same provider", error);
@@ -74,9 +86,10 @@ static int read_one(const struct reading *reading, const char *name, memories_er
         return MEMORIES_FAILED;
     const char *beginning = json_get_string(reading->blueprint->topology->description, "used_files");
     AUTO_FREE char *path = text_format("%s%s.crt", beginning, name);
-    if (!path)
+    AUTO_FREE char *prefix = text_format(USES_SECRETS_OF, json_count(json_get(reading->used, "ids")));
+    if (!path || !prefix)
         return error_no_memory(error);
-    const struct environment_user user = { path, *path == '%', reading->secrets };
+    const struct environment_user user = { path, *path == '%', reading->secrets, prefix };
     AUTO_JSON json_object *variables = environment_for_user(other, &user, error);
     if (!variables || add_variables(json_ensure_object(reading->used, "environment"), variables, name, error))
         return MEMORIES_FAILED;

@@ -20,7 +20,7 @@ write_six() { for n in 1 2 3 4 5 6; do sql "INSERT INTO notes VALUES ('$1 $n') O
 
 sql 'CREATE TABLE notes (step text PRIMARY KEY)'
 write deployed
-equal "$(eval "$(memories env db)" && psql -XAtc 'SELECT count(*) FROM notes')" 6
+equal "$(eval "$(memories env db)"; psql -XAtc 'SELECT count(*) FROM notes')" 6
 
 former=$(postgres_node db primary)
 expect 0 memories action db switchover
@@ -44,4 +44,6 @@ echo '{topology: standalone, provider: local, config: {uses: [db], update: {watc
 expect 0 memories deploy "$test_dir/app.yaml" --name app
 expect 0 memories run app -- psql -XAtc 'SELECT count(*) FROM notes'
 equal "$out" 24
+expect 0 memories delete db
+contains "$err" "app still uses this deployment"
 expect 0 memories delete app

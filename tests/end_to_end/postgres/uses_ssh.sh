@@ -2,6 +2,7 @@
 # uses_ssh.sh - an application on a fourth host gets through the database's firewall only while it has `uses`
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/hosts.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
 . "$srcdir/tests/end_to_end/lib/postgres_data.sh"
 . "$srcdir/tests/end_to_end/lib/uses.sh"
 
@@ -30,6 +31,37 @@ expect 0 memories update shop --set uses=null
 expect 124 knock
 expect 0 memories update shop --rollback
 knock
+equal "$(sql_here 'SELECT pg_postmaster_start_time()')" "$started"
+
+echo "a colleague has the application's record, and a private db"
+db=$(id_of db)
+export MEMORIES_STATE="$test_dir/team" MEMORIES_STATE_PASSPHRASE="the team's passphrase"
+expect 0 memories state init "$MEMORIES_STATE"
+expect 0 memories state push shop
+mv "$MEMORIES_STATE_DIR" former-state
+echo '{name: db, topology: standalone, config: {workload: {command: [sleep, infinity]}}}' >namesake.yaml
+expect 0 memories deploy namesake.yaml --set isolation=process
+expect 0 memories update shop
+contains "$err" "another deployment, which is not shared"
+contains "$err" "memories state push $db"
+expect 0 memories delete db
+
+echo "the agent puts the application back on the record of a recovered database"
+cp -a "former-state/secrets/$db" "$MEMORIES_STATE_DIR/secrets"
+expect 0 memories recover "$db" db.yaml
+expect 0 memories update db db.yaml
+expect 124 knock
+memories status shop 2>&1 | finds "has no firewall rule on record"
+agent_clock 10
+agent_start
+wait_until 90 events_say_over shop "has no firewall rule on record"
+agent_stop
+knock
+
+echo "a new authority names the application, which an update mends"
+expect 0 memories rotate db --ca
+contains "$err" "shop uses this deployment, which has a new certificate authority"
+expect 0 memories update shop
+equal "$(sql_of shop 'SELECT user')" app
 expect 0 memories delete shop
 expect 124 knock
-equal "$(sql_here 'SELECT pg_postmaster_start_time()')" "$started"

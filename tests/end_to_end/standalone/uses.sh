@@ -5,7 +5,7 @@ command -v haproxy >/dev/null || skip "haproxy is not installed"
 command -v curl >/dev/null || skip "curl is not installed"
 
 cd "$test_dir" || exit 1
-echo '{name: notes, topology: standalone, config: {}}' >notes.yaml
+echo '{name: notes, topology: standalone, config: {server: {gateway: {tokens: [{name: extra}]}}}}' >notes.yaml
 cat >app.yaml <<'END'
 name: app
 topology: standalone
@@ -75,6 +75,12 @@ memories status app 2>&1 | finds "has a new certificate authority"
 expect 0 memories update app
 reaches app
 
+echo "so is a revoked token"
+expect 0 memories update notes --set server.gateway.tokens=null
+memories status app 2>&1 | finds "has other passwords or tokens now"
+expect 0 memories update app
+memories status app 2>&1 | lacks "uses as"
+
 echo "its own variables go first; without the key nothing is left; a rollback brings all back"
 expect 0 memories update copy --set workload.environment.MEMORIES_SERVER_TOKEN=own
 equal "$(token_of copy)" own
@@ -82,3 +88,6 @@ expect 0 memories update app --set uses=null --set 'workload.release=["true"]'
 expect 1 token_of app
 expect 0 memories update app --rollback
 reaches app
+
+expect 0 memories stop notes
+memories status app 2>&1 | finds "uses as notes is stopped"
