@@ -37,6 +37,25 @@ restore_green() {
     has_colour green
 }
 
+# follows_primary PORT HOST… - each of them leads to the primary, before and after a switchover
+follows_primary() {
+    former=$(primary_behind "$@")
+    expect 0 memories action one switchover
+    wait_until 30 primary_behind "$@"
+    different "$(primary_behind "$@")" "$former" "the primary has stayed"
+}
+
+# primary_behind PORT HOST… - its address, as a driver gets it that knows nothing of standbys
+primary_behind() (
+    variables=$(memories env one) port=$1
+    eval "$variables"
+    shift
+    for host; do
+        psql -XAtc 'SELECT inet_server_addr() WHERE NOT pg_is_in_recovery()' "host=$host port=$port target_session_attrs=any" |
+            grep . || exit
+    done
+)
+
 need_postgres_on_machines() {
     grep -qx 'Package: patroni' "$MEMORIES_MACHINE_ROOT/srv/packages/Packages" ||
         skip "machines can't install Patroni: memories-machine-root --package postgresql --package patroni --package python3-etcd"

@@ -25,3 +25,9 @@ END
 }
 
 has_visits() { [ "$(sql_here 'SELECT count(*) FROM visits')" -ge "$1" ]; }
+
+# ---- On a simulated cloud ----
+
+public_ip_of() { memories show "$1" --json | jq -er .public_ip; }
+# lets_in ADDRESS True|False
+lets_in() { cloud_is "'$1/32' in str(state)" "$2"; }

@@ -4,10 +4,10 @@ system_tests += %D%/faults.sh
 EXTRA_DIST += %D%/writers.py
 sanitized_tests += %D%/backup.sh %D%/data_loss.sh %D%/restore.sh
 plain_tests += %D%/loader.sh %D%/late_founder.sh %D%/user_data.sh
-system_tests += %D%/hosts_booted.sh
+system_tests += %D%/cloud_booted.sh %D%/hosts_booted.sh
 plain_tests += %D%/balancer.sh
 
 # Applications that use it
 EXTRA_DIST += tests/end_to_end/lib/uses.sh
 plain_tests += %D%/applications.sh
-system_tests += %D%/uses_ssh.sh %D%/uses_swarm.sh
+system_tests += %D%/uses_cloud.sh %D%/uses_ssh.sh %D%/uses_swarm.sh
