@@ -2,7 +2,9 @@
 #include "server/store/rows.h"
 
 #include <endian.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "server/notes/members.h"
@@ -89,14 +91,36 @@ void *rows_copy_column(struct database *database, sqlite3_stmt *row, int column,
     return copy;
 }
 
-static void read_tags(struct database *database, sqlite3_stmt *row, int column, struct arena *arena, struct note *note)
+static void read_tags_with_lists(struct database *database, const char *json, struct arena *arena, struct note *note)
+{
+    struct json_reader reader = json_reader_of(json, strlen(json));
+    struct problem problem;
+    int status = json_reader_finish(&reader, member_read_tags(&reader, arena, &note->tags, &note->tag_count, &problem),
+                                    &problem);
+    if (status)
+        database_fail(database, status >= 500 ? SQLITE_NOMEM : SQLITE_CORRUPT);
+}
+
+/* schema.c has the form. */
+static void read_supplement(struct database *database, const char *text, struct arena *arena, struct note *note)
+{
+    char *rest;
+    note->created_us = strtoll(text, &rest, 10);
+    note->updated_us = strtoll(rest, &rest, 10);
+    if (*rest)
+        read_tags_with_lists(database, rest, arena, note);
+}
+
+static void read_tags_and_supplement(struct database *database, sqlite3_stmt *row, int column, struct arena *arena,
+                                     struct note *note)
 {
     const char *texts = rows_copy_column(database, row, column, arena);
     if (!texts)
         return;
     size_t ends = 0;
-    for (int i = 0, bytes = sqlite3_column_bytes(row, column); i < bytes; i++)
-        ends += !texts[i];
+    const char *end = texts + sqlite3_column_bytes(row, column);
+    for (const char *at = strchr(texts, '\0'); at != end; at = strchr(at + 1, '\0'))
+        ends++;
     struct tag *tags = arena_take(arena, ends / 2, sizeof *tags);
     if (!tags) {
         database_fail(database, SQLITE_NOMEM);
@@ -107,16 +131,7 @@ static void read_tags(struct database *database, sqlite3_stmt *row, int column, 
         tags[note->tag_count] = (struct tag){ .name = texts, .value = value };
         texts = strchr(value, '\0') + 1;
     }
-}
-
-static void read_tags_with_lists(struct database *database, const char *json, struct arena *arena, struct note *note)
-{
-    struct json_reader reader = json_reader_of(json, strlen(json));
-    struct problem problem;
-    int status = json_reader_finish(&reader, member_read_tags(&reader, arena, &note->tags, &note->tag_count, &problem),
-                                    &problem);
-    if (status)
-        database_fail(database, status >= 500 ? SQLITE_NOMEM : SQLITE_CORRUPT);
+    read_supplement(database, texts, arena, note);
 }
 
 struct zones rows_zones(const char *time)
@@ -144,9 +159,8 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
 {
     sqlite3_stmt *row =
         database_query(database,
-                       "SELECT name, id, text, model, place, time, begins, ends, revision, position, note.tags,"
-                       " supplement.tags, created, updated FROM note JOIN space ON space.number = note.space"
-                       " LEFT JOIN supplement ON supplement.number = note.number WHERE note.number = ?",
+                       "SELECT name, id, text, model, place, time, begins, ends, revision, position, tags"
+                       " FROM note JOIN space ON space.number = note.space WHERE note.number = ?",
                        "i", number);
     if (!database_step(database, row))
         return false;
@@ -160,15 +174,9 @@ bool rows_read_note(struct database *database, int64_t number, bool with_vector,
         .period = { .begins_us = sqlite3_column_int64(row, 6), .ends_us = sqlite3_column_int64(row, 7) },
         .revision = sqlite3_column_int64(row, 8),
         .position = (uint32_t)sqlite3_column_int64(row, 9),
-        .created_us = sqlite3_column_int64(row, 12),
-        .updated_us = sqlite3_column_int64(row, 13),
     };
     note->period.zones = rows_zones(note->time);
-    const char *with_lists = database_text(database, row, 11);
-    if (with_lists)
-        read_tags_with_lists(database, with_lists, arena, note);
-    else
-        read_tags(database, row, 10, arena, note);
+    read_tags_and_supplement(database, row, 10, arena, note);
     sqlite3_reset(row);
     if (!note->space || !note->id || !note->text || !note->model)
         database_fail(database, SQLITE_CORRUPT);
@@ -235,19 +243,16 @@ static void add_tags(struct database *database, int64_t space, int64_t number, c
         buffer_add_bytes(packed, tag->value, strlen(tag->value) + 1);
         database_run(database, "INSERT INTO tag VALUES(?, ?, ?, ?)", "itti", space, tag->name, tag->value, number);
     }
-    if (packed->failed)
-        database_fail(database, SQLITE_NOMEM);
 }
 
-static void add_supplement(struct database *database, int64_t space, int64_t number, const struct note *note)
+static void add_supplement(struct database *database, int64_t space, int64_t number, const struct note *note,
+                           struct buffer *packed)
 {
-    AUTO_BUFFER struct buffer tags = { 0 };
+    buffer_printf(packed, "%" PRId64 " %" PRId64, note->created_us, note->updated_us);
     if (note_has_lists(note))
-        tags_write(&tags, note->tags, note->tag_count);
-    if (tags.failed)
-        database_fail(database, SQLITE_NOMEM);
-    database_run(database, "INSERT INTO supplement VALUES(?, ?, ?, ?, ?)", "iiiit", number, space, note->created_us,
-                 note->updated_us, tags.data);
+        tags_write(packed, note->tags, note->tag_count);
+    database_run(database, "INSERT INTO supplement VALUES(?, ?, ?, ?)", "iiii", number, space, note->created_us,
+                 note->updated_us);
 }
 
 static void add_note(struct database *database, int64_t space, int64_t number, const struct note *note)
@@ -257,6 +262,9 @@ static void add_note(struct database *database, int64_t space, int64_t number, c
     struct period period = note->time ? note->period : (struct period){ 0 };
     if (note->tag_count)
         add_tags(database, space, number, note, &tags);
+    add_supplement(database, space, number, note, &tags);
+    if (tags.failed)
+        database_fail(database, SQLITE_NOMEM);
     if (number % RECENT_PLACES_MAX == 0)
         settle_places(database);
     if (note->place)
@@ -266,7 +274,6 @@ static void add_note(struct database *database, int64_t space, int64_t number, c
                      (int64_t)period_level(&period), period.begins_us, number, period.ends_us);
     if (note->vector)
         rows_add_vector(database, number, note);
-    add_supplement(database, space, number, note);
     database_run(database, "INSERT INTO note VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "iitiittiiiibtt",
                  number, space, note->id, note->revision, (int64_t)note->position, note->model ? note->model : "",
                  note->time, period.begins_us, period.ends_us, cells[0], cells[1], tags.data, tags.length, note->place,

@@ -60,10 +60,12 @@ static const char format_2[] =
 /* Releases that don't know these tables go on working with the others, so an update can be rolled back. The trigger
  * cleans up behind them too. */
 static const char supplements[] =
-    /* Each note has a row, unless such a release has written it. A time of 0 is unknown. `tags` is the JSON of all tags
-     * if one is a list: `note` and `tag` have only the first value of each, and `listed_tag` has all of a list. */
+    /* Indexes only: a note is read from its one row. There, behind the last NUL of `tags`, where such a release does
+     * not look, stands "CREATED UPDATED" (0: unknown), and then the JSON of all tags if one is a list. The pairs before
+     * it, and the table `tag`, have only the first value of each. A note that such a release has written has no rows
+     * here. */
     "CREATE TABLE supplement(number INTEGER PRIMARY KEY, space INTEGER NOT NULL, created INTEGER NOT NULL,"
-    " updated INTEGER NOT NULL, tags TEXT);"
+    " updated INTEGER NOT NULL);"
     "CREATE INDEX supplement_by_created ON supplement(space, created);"
     "CREATE INDEX supplement_by_updated ON supplement(space, updated);"
 

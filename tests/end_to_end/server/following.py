@@ -170,7 +170,8 @@ class Case(unittest.TestCase):
         one.stop()
         with contextlib.closing(sqlite3.connect(one.data + "/notes/notes.db")) as store:
             store.executescript("DROP TRIGGER note_deleted; DROP INDEX note_with_offset;"
-                                "DROP TABLE supplement; DROP TABLE listed_tag")
+                                "DROP TABLE supplement; DROP TABLE listed_tag;"
+                                "DELETE FROM tag; UPDATE note SET tags = NULL")
         await_ready(one.start())
         self.assertEqual(read("a", last["revision"]), last)
         one.stop()
