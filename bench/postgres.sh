@@ -153,7 +153,7 @@ pauses_by_hand() {
 listen primary
  bind $here.4:15432
  option httpchk GET /primary
- default-server check port 18008 inter 1s fastinter 250ms downinter 500ms rise 1 fall 3 on-marked-down shutdown-sessions
+ default-server check port 18008 inter 3s fastinter 250ms downinter 500ms rise 1 fall 3 on-marked-down shutdown-sessions
 $(for n in 1 2 3; do echo " server n$n $here.$n:15432"; done)
 END
     measure_pauses by_hand "postgresql://postgres@$here.4:15432/postgres"

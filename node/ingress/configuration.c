@@ -211,18 +211,19 @@ static void write_http_rules(struct buffer *text, const struct ingress_route *ro
 }
 
 /* One connection that fails takes a server out, so that the next attempt goes elsewhere or waits. A primary loses all
- * its connections when it is taken out, so only its checks decide that. Standbys fail theirs all the time. */
+ * its connections when it is taken out, so only its checks decide that. Standbys fail theirs all the time.
+ * `inter` also limits a check's TLS handshake, for which a busy primary may need more than a second. */
 static const char *check_options(enum role role)
 {
     if (role == ROLE_CANDIDATE)
-        return "downinter 500ms fall 3 on-error fastinter on-marked-down shutdown-sessions check-ssl verify none";
-    return "downinter 250ms fall 2 on-error mark-down";
+        return "inter 3s downinter 500ms fall 3 on-error fastinter on-marked-down shutdown-sessions "
+               "check-ssl verify none";
+    return "inter 1s downinter 250ms fall 2 on-error mark-down";
 }
 
 void ingress_write_server(struct buffer *text, const struct server *server)
 {
-    buffer_printf(text,
-                  " %s minconn %d maxconn %d check inter 1s fastinter 250ms rise 1 observe layer4 error-limit 1 %s%s%s",
+    buffer_printf(text, " %s minconn %d maxconn %d check fastinter 250ms rise 1 observe layer4 error-limit 1 %s%s%s",
                   server->address, SERVER_REQUESTS_MAX, SERVER_REQUESTS_MAX, check_options(server->role),
                   server->role & ROLE_FALLBACK ? " backup" : "",
                   server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "");

@@ -136,6 +136,7 @@ class Case(unittest.TestCase):
                 self.assertEqual(session.recv(1), b"")
         pending = self.send("POST")
         gateway.await_route(working=0, held=1)
+        second.handshake_delay_s = 1.2  # a new primary is busy
         second.is_ready = True
         self.assertEqual(pending.answer()["name"], "b")
         self.assertEqual([each.checks for each in targets], [0, 0])

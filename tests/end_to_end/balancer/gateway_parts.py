@@ -147,8 +147,10 @@ class TlsTarget(Target):
         super().__init__(name, host, port)
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.context.load_cert_chain(pair_file)
+        self.handshake_delay_s = 0
 
     def serve(self, connection):
+        time.sleep(self.handshake_delay_s)
         self.connections.discard(connection)
         try:
             super().serve(self.context.wrap_socket(connection, server_side=True))
