@@ -18,6 +18,7 @@ import subprocess
 import sys
 import time
 from contextlib import suppress
+from functools import cache
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -173,9 +174,16 @@ def configure(name: str, address: str) -> dict[str, Any]:
     }
 
 
-def ask(address: str, port: str, *request: Any, having: bytes = b"") -> int:
+@cache
+def credentials() -> ssl.SSLContext:
+    """An update may take the key away before it stops the service."""
     context = ssl.create_default_context(cafile=AUTHORITY)
     context.load_cert_chain(CERTIFICATE, KEY)
+    return context
+
+
+def ask(address: str, port: str, *request: Any, having: bytes = b"") -> int:
+    context = credentials()
     with suppress(OSError, http.client.HTTPException):
         server = http.client.HTTPSConnection(address, SETTINGS[port], timeout=3, context=context)
         server.request(*request)

@@ -17,6 +17,7 @@ expect 0 memories deploy "$test_dir/db.yaml" --name db
 under_load update db --set postgres.parameters.work_mem=9MB --set postgres.parameters.max_connections=120
 contains "$err" "switches over to"
 equal "$(postgres_sql db 'SHOW work_mem') $(postgres_sql db 'SHOW max_connections')" "9MB 120"
+memories logs db --service patroni --lines all | lacks -F 'memories: [Errno'
 
 under_load heal db --node "$(postgres_node db primary)"
 contains "$err" "switches over to"
