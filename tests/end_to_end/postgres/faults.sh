@@ -6,6 +6,7 @@
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/postgres.sh"
 can_isolate || skip "$why_not"
+command -v etcdctl >/dev/null || skip "etcdctl is not installed (apt-get install etcd-client)"
 
 # signal SIGNAL PROGRAM - on the node
 signal() {
@@ -22,6 +23,14 @@ table ip fault {
     chain out { type filter hook output priority -10; ip daddr { $1 } drop; }
 }
 EOF
+}
+
+# The worst case: after an election etcd gives each lease, and so the primary's lock, its whole time again.
+lead_etcd() {
+    tls=$(dirname "$(postgres_output db "$node" data_directory)")/config/tls
+    endpoints=$(postgres_status db '",".join(m["address"].replace(":5432", ":2379") for m in s["members"])')
+    set -- etcdctl --cacert "$tls/ca.crt" --cert "$tls/node.crt" --key "$tls/node.key" --endpoints "$endpoints"
+    expect 0 "$@" move-leader "$("$@" member list | awk -F ', ' -v name="$node" '$3 == name { print $1 }')"
 }
 
 begin() {
@@ -66,6 +75,7 @@ for fault in "$@"; do
     wait_until 60 postgres_is_settled db
     node=$(postgres_node db "${fault#*:}")
     network=$(postgres_output db "$node" instance_id)
+    lead_etcd
     begin "${fault%:*}"
     writers_await url
     end "${fault%:*}"
