@@ -17,6 +17,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/encoding.h"
 #include "common/base/io.h"
 #include "common/base/spawn.h"
 #include "common/base/text.h"
@@ -262,6 +263,7 @@ static void reap(struct run *run)
     if (run->file >= 0)
         take_file(run);
     take(run, MESSAGES);
+    encoding_use_lf(result->words, strlen(result->words)); /* ssh ends its own lines with CR LF */
     /* If the text begins in the middle of a line, that is dropped. */
     char *whole = run->has_lost_words ? strchr(result->words, '\n') : NULL;
     if (whole && whole[1])

@@ -63,16 +63,20 @@ char *encoding_read(const char *bytes, size_t *count)
     return text;
 }
 
-char *encoding_read_lines(const char *bytes, size_t *count)
+size_t encoding_use_lf(char *text, size_t count)
 {
-    char *text = encoding_read(bytes, count);
     size_t length = 0;
-    if (!text)
-        return NULL;
-    for (size_t at = 0; at < *count; at++)
+    for (size_t at = 0; at < count; at++)
         if (text[at] != '\r' || text[at + 1] != '\n')
             text[length++] = text[at];
     text[length] = '\0';
-    *count = length;
+    return length;
+}
+
+char *encoding_read_lines(const char *bytes, size_t *count)
+{
+    char *text = encoding_read(bytes, count);
+    if (text)
+        *count = encoding_use_lf(text, *count);
     return text;
 }

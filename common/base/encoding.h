@@ -20,6 +20,9 @@ uint32_t encoding_unit(const char *at, bool big_endian);
 /* Writes UTF-16 that begins with its mark as UTF-8, and returns the length: at most one and a half times `count`. */
 size_t encoding_put_utf16(char *to, const char *bytes, size_t count);
 
+/* Replaces each CR LF by LF in a text that has a NUL behind it, and returns the new length. */
+size_t encoding_use_lf(char *text, size_t count);
+
 /* The text as UTF-8, without the mark and with a NUL behind it. *count: its length, before and after. Invalid UTF-16
  * becomes a byte that is invalid in UTF-8 too, at the same place. The caller frees it; NULL without memory. */
 char *encoding_read(const char *bytes, size_t *count);

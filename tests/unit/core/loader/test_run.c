@@ -92,6 +92,7 @@ START_TEST(bytes_go_in_and_come_out)
     ck_assert_uint_eq(result->output_bytes, sizeof input);
     ck_assert(!memcmp(result->output, input, sizeof input) && !result->output[sizeof input]);
     ck_assert_str_eq(result->messages, "said\n");
+    ck_assert_str_eq(run(COMMAND(SCRIPT("printf 'as\\r\\nssh\\r\\n' >&2")))->messages, "as\nssh\n");
     ck_assert_int_eq(run(COMMAND(.words = WORDS("true"), .input = input, .input_bytes = sizeof input))->exit_code, 0);
     ck_assert_str_eq(run(COMMAND(.words = WORDS("cat")))->output, "");
 }
