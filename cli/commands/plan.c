@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
+#include <sys/stat.h>
 
 #include "cli/command.h"
 #include "cli/commands/plan.h"
@@ -325,10 +325,12 @@ static int print_calls(struct program *program, json_object *plan)
     return EXIT_OK;
 }
 
-/* Whether a single argument is a file. If it is not, it has to be a deployment. */
+/* Whether a single argument is a file. If it is not, it has to be a deployment, which is often named like a directory
+ * of its application. */
 static bool names_file(const char *word)
 {
-    return !strcmp(word, "-") || strchr(word, '/') || !access(word, F_OK);
+    struct stat file;
+    return !strcmp(word, "-") || strchr(word, '/') || (!stat(word, &file) && !S_ISDIR(file.st_mode));
 }
 
 static int require_deployment(struct program *program, const char *word)

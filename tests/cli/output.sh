@@ -260,7 +260,8 @@ expect 0 "$m" recover --provider local --set empty=1
 equal "$out" "No deployments were found."
 expect 0 "$m" recover x x
 equal "$out" "Recovered deployment consensus-local-20260225-123456: running"
-expect 4 "$m" plan missing
+mkdir "$test_dir/missing"
+expect 4 env -C "$test_dir" "$(realpath "$m")" plan missing
 contains "$err" 'there is neither a file nor a deployment "missing"'
 expect 0 "$m" plan swarm
 contains "$out" ": 0 operations"
