@@ -99,17 +99,24 @@ static int add_copy(const struct postgres *cluster, const struct node *node, jso
     if (!lineage || postgres_position(node) < 0)
         return failed;
     bool is_current = node == cluster->primary || node->is_synchronous;
+    bool streams = cluster->primary && !node->problem;
+    int64_t revision = postgres_position(node);
+    if (is_current || (streams && revision > confirmed_position(cluster)))
+        revision = confirmed_position(cluster);
     failed |= json_set_string(copy, "lineage", lineage);
-    failed |= json_set_int(copy, "revision", is_current ? confirmed_position(cluster) : postgres_position(node));
+    failed |= json_set_int(copy, "revision", revision);
     return failed | json_set_bool(copy, "current", is_current);
 }
 
+/* The core takes the first copy with the highest revision for the one that a backup has. So the primary's goes first,
+ * and no standby that streams from it is ahead. */
 int postgres_tell_data(const struct postgres *cluster, json_object *status)
 {
     json_object *copies = json_set_new_array(json_set_new_object(json_set_new_object(status, "data"), SET), "copies");
-    int failed = 0;
+    int failed = cluster->primary ? add_copy(cluster, cluster->primary, copies) : 0;
     for (size_t i = 0; i < cluster->count; i++)
-        failed |= add_copy(cluster, &cluster->nodes[i], copies);
+        if (&cluster->nodes[i] != cluster->primary)
+            failed |= add_copy(cluster, &cluster->nodes[i], copies);
     return failed;
 }
 

@@ -45,6 +45,23 @@ START_TEST(only_confirmed_writes_can_be_lost)
 }
 END_TEST
 
+START_TEST(the_primary_has_the_best_copy)
+{
+    struct node nodes[] = {
+        { .name = "node1", .patroni = json_tokener_parse(STANDBY(250)) },
+        { .name = "node2", .patroni = json_tokener_parse(STANDBY(200)), .is_synchronous = true },
+        { .name = "node3", .patroni = json_tokener_parse(PRIMARY(7, 300)) },
+    };
+    AUTO_POSTGRES struct postgres cluster = { .request = json_tokener_parse(RECORD), .nodes = nodes, .count = 3 };
+    cluster.primary = &nodes[2];
+    AUTO_JSON json_object *status = json_object_new_object();
+    ck_assert_int_eq(postgres_tell_data(&cluster, status), 0);
+    json_object *copies = json_get(json_get(json_get(status, "data"), "database"), "copies");
+    ck_assert_uint_eq(json_count(copies), 3);
+    ck_assert_str_eq(json_get_string(lineage_best(postgres_data_record(&cluster), copies), "node"), "node3");
+}
+END_TEST
+
 static const struct {
     const char *probed, *best;
 } rescues[] = {
@@ -68,6 +85,7 @@ int main(void)
     TCase *test_case = tcase_create("data");
     tcase_set_timeout(test_case, 60);
     tcase_add_loop_test(test_case, only_confirmed_writes_can_be_lost, 0, (int)COUNT_OF(cases));
+    tcase_add_test(test_case, the_primary_has_the_best_copy);
     tcase_add_loop_test(test_case, the_copy_with_the_latest_log_is_rescued, 0, (int)COUNT_OF(rescues));
     Suite *suite = suite_create("postgres_data");
     suite_add_tcase(suite, test_case);
