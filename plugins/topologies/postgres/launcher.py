@@ -52,6 +52,15 @@ def find_programs() -> str:
     return f"/usr/lib/postgresql/{version}/bin"
 
 
+def check_parameters() -> None:
+    """Patroni would leave out a wrong one, and go on."""
+    wanted = SETTINGS["parameters"] | SETTINGS["shared"]["postgresql"]["parameters"]
+    check = subprocess.run([f"{find_programs()}/postgres", "-Cport", "-D.", "--config-file=/dev/null",
+                            *(f"--{name}={wanted[name]}" for name in wanted)], capture_output=True, text=True)
+    if check.returncode:
+        raise Failure("config.postgres.parameters: " + "; ".join(re.findall(":  (.*)", check.stderr)))
+
+
 def psql(settings: str, **streams: Any) -> Any:
     """The settings override those of ALTER DATABASE and ALTER ROLE."""
     settings += " role=none search_path= statement_timeout=0 lock_timeout=0 default_transaction_read_only=off"
@@ -293,6 +302,7 @@ def serve(name: str, address: str) -> None:
     for directory in Path(), DATA:
         with suppress(FileNotFoundError):
             os.chmod(directory, 0o700)
+    check_parameters()
     use_seed()
     Path("patroni.yml").write_text(json.dumps(configure(name, address), ensure_ascii=False))
     await_etcd(address)

@@ -19,6 +19,11 @@ contains "$err" "switches over to"
 equal "$(postgres_sql db 'SHOW work_mem') $(postgres_sql db 'SHOW max_connections')" "9MB 120"
 memories logs db --service patroni --lines all | lacks -F 'memories: [Errno'
 
+expect 1 memories update db --set postgres.parameters.work_mem=8mb
+contains "$err" 'config.postgres.parameters: invalid value for parameter "work_mem": "8mb"'
+wait_until 60 postgres_is_settled db
+equal "$(postgres_sql db 'SHOW work_mem')" 9MB
+
 under_load heal db --node "$(postgres_node db primary)"
 contains "$err" "switches over to"
 
