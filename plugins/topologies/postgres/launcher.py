@@ -53,12 +53,16 @@ def find_programs() -> str:
 
 
 def check_parameters() -> None:
-    """Patroni would leave out a wrong one, and go on."""
+    """Patroni would leave out a wrong one, or try to start for ever."""
     wanted = SETTINGS["parameters"] | SETTINGS["shared"]["postgresql"]["parameters"]
     check = subprocess.run([f"{find_programs()}/postgres", "-Cport", "-D.", "--config-file=/dev/null",
                             *(f"--{name}={wanted[name]}" for name in wanted)], capture_output=True, text=True)
     if check.returncode:
         raise Failure("config.postgres.parameters: " + "; ".join(re.findall(":  (.*)", check.stderr)))
+    for name in map(str.strip, str(wanted.get("shared_preload_libraries", "")).split(",")):
+        path = Path(find_programs(), f"../lib/{name}.so")
+        if name.isidentifier() and "dynamic_library_path" not in wanted and not path.exists():
+            raise Failure(f"config.postgres.parameters: the node lacks the library {name}")
 
 
 def psql(settings: str, **streams: Any) -> Any:

@@ -114,6 +114,8 @@ static int32_t check_parameter(struct memories_call *call, json_object *paramete
                                "%s can't be set: access, replication or durability depend on it", name);
     if (value && strpbrk(value, "\r\n"))
         return plugin_fail(call, MEMORIES_INVALID, where, "write it in one line", "the value has a line break");
+    if (text_equals(name, "wal_level") && !text_equals(value, "replica") && !text_equals(value, "logical"))
+        return plugin_fail(call, MEMORIES_INVALID, where, "choose one of them", "standbys need replica or logical");
     if (shared && shared->least && json_get_int(parameters, name, 0) < shared->least)
         return plugin_fail(call, MEMORIES_INVALID, where, "raise it, or leave it out",
                            "expected a number of at least %d", shared->least);

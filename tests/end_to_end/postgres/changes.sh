@@ -21,6 +21,8 @@ memories logs db --service patroni --lines all | lacks -F 'memories: [Errno'
 
 expect 1 memories update db --set postgres.parameters.work_mem=8mb
 contains "$err" 'config.postgres.parameters: invalid value for parameter "work_mem": "8mb"'
+expect 1 memories update db --set postgres.parameters.shared_preload_libraries=auto_explain,pg_stat_statement
+contains "$err" "the node lacks the library pg_stat_statement"
 wait_until 60 postgres_is_settled db
 equal "$(postgres_sql db 'SHOW work_mem')" 9MB
 
