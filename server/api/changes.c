@@ -102,7 +102,8 @@ static int get_changes(struct request *request)
     int64_t latest = store_checkpoint(api->store).revision;
     buffer_add(&request->answer, "],");
     if (request->right == RIGHT_REPLICATE && poll.with_embeddings)
-        buffer_printf(&request->answer, "\"lineage\":\"%s\",", store_lineage(api->store, lineage));
+        buffer_printf(&request->answer, "\"lineage\":\"%s\",\"stamped\":%" PRId64 ",",
+                      store_lineage(api->store, lineage), store_stamped_revision(api->store));
     buffer_printf(
         &request->answer, "\"history\":\"%s\",\"revision\":%" PRId64 ",\"latest\":%" PRId64 ",\"has_more\":%s}\n",
         poll.reached.history, poll.reached.revision, latest, checkpoint_is_partial(&poll.reached) ? "true" : "false");

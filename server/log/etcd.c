@@ -21,7 +21,9 @@ static int catch_up(struct log *log, int64_t revision, struct problem *problem)
             return problem->status;
         if (follower_figures(log).is_detached) /* no newer notes will come */
             return follower_await(follower, &(struct goal){ .checkpoint.revision = revision }, deadline_ms, problem);
-        status = follower_await(follower, &(struct goal){ 0 }, deadline_ms, problem);
+        /* An edit must not begin with a copy that follower_check_copy has not passed. */
+        status = follower_await(follower, &(struct goal){ .needs_touch = revision == REVISION_LATEST }, deadline_ms,
+                                problem);
         if (status)
             return status;
         goal = (struct goal){ .checkpoint = follower_reached(follower) };

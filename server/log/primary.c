@@ -23,6 +23,7 @@ struct primary {
      * so only the last page of a series gives a revision that the store really has. */
     struct checkpoint cursor;
     bool has_cursor;
+    int64_t stamped; /* of the last page that the store was compared with */
 };
 
 /* ---- The primary's errors ---- */
@@ -122,6 +123,17 @@ static int begin_load(struct follower *follower, const struct page *first, struc
     return follower_begin_load(follower, problem);
 }
 
+static int check_copy(struct primary *primary, const struct page *page, struct problem *problem)
+{
+    struct follower *follower = &primary->follower;
+    if (page->stamped != primary->stamped && *follower_reached(follower).history) {
+        if (store_compare_stamps(follower->log.store, page->stamped, problem))
+            return problem->status;
+        primary->stamped = page->stamped;
+    }
+    return follower_check_copy(follower, problem);
+}
+
 static int follow(struct follower *follower, struct problem *problem)
 {
     struct primary *primary = (struct primary *)follower;
@@ -131,7 +143,7 @@ static int follow(struct follower *follower, struct problem *problem)
     struct page page = { 0 };
     int status = fetch_page(primary, &page, problem);
     if (!status)
-        status = begins_load ? begin_load(follower, &page, problem) : follower_check_copy(follower, problem);
+        status = begins_load ? begin_load(follower, &page, problem) : check_copy(primary, &page, problem);
     if (!status)
         status = apply_page(primary, &page, problem);
     batch_clear(&page.batch);

@@ -273,6 +273,8 @@ static int read_page_member(struct json_reader *reader, struct json_span name, s
         return read_history(reader, page, page->lineage, problem);
     if (json_span_is(name, "revision"))
         return read_number(reader, 0, INT64_MAX, &page->reached.revision, problem);
+    if (json_span_is(name, "stamped"))
+        return read_number(reader, 0, INT64_MAX, &page->stamped, problem);
     if (json_span_is(name, "latest"))
         return read_number(reader, 0, INT64_MAX, &page->latest, problem);
     if (json_span_is(name, "has_more"))

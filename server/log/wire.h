@@ -28,6 +28,7 @@ struct page {
     struct batch batch;
     struct checkpoint reached;
     char lineage[HISTORY_BYTES]; /* "" from an earlier release */
+    int64_t stamped;             /* store_stamped_revision; 0 from an earlier release */
     int64_t latest;
     bool has_more;
 };

@@ -29,6 +29,7 @@ struct store {
     struct writer writer;
     _Atomic bool refuses_reads_while_loading, is_forked;
     _Atomic bool lacks_supplements;
+    int64_t stamped_revision;
 
     pthread_mutex_t lock;     /* for all below */
     struct state state;       /* as of the last commit that the observer has been told of; only the writer changes it */

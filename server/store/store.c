@@ -48,6 +48,11 @@ static int start(struct store *store, const char *directory, struct problem *pro
     store->lacks_supplements =
         store->role == STORE_REPLICA &&
         database_run(&writer->database, "SELECT count(*) FROM supplement", "") < store->state.notes;
+    if (store->role == STORE_PRIMARY)
+        store->stamped_revision = database_run(
+            &writer->database,
+            "SELECT revision FROM supplement CROSS JOIN note USING (number) WHERE updated ORDER BY number DESC LIMIT 1",
+            "");
     history_read_lineage(&writer->database, &store->state);
     room_open(&writer->room, &writer->database, &store->files, store->role);
     if (files_database_problem(&writer->database, "open", store->files.database_path, problem))
@@ -105,6 +110,23 @@ const char *store_lineage(struct store *store, char lineage[HISTORY_BYTES])
 bool store_lacks_supplements(struct store *store)
 {
     return store->lacks_supplements;
+}
+
+int64_t store_stamped_revision(struct store *store)
+{
+    return store->stamped_revision;
+}
+
+int store_compare_stamps(struct store *store, int64_t stamped_revision, struct problem *problem)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(store, &reader, problem))
+        return problem->status;
+    if (database_run(&reader->database,
+                     "SELECT min(updated = 0) FROM note CROSS JOIN supplement USING (number) WHERE revision = ?", "i",
+                     stamped_revision))
+        store->lacks_supplements = true;
+    return database_problem(&reader->database, problem);
 }
 
 int64_t store_mark(struct store *store)

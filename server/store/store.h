@@ -86,6 +86,10 @@ int store_reset(struct store *store, struct problem *problem);
 /* For a replica: whether it has notes from a release that passed over times of writing and lists, until all are loaded
  * again. */
 bool store_lacks_supplements(struct store *store);
+/* For a primary: the revision of the last note that had times of writing when the store was opened; or 0. */
+int64_t store_stamped_revision(struct store *store);
+/* For its replica, which lacks supplements if it has that note without them: a rolled-back primary has sent it so. */
+int store_compare_stamps(struct store *store, int64_t stamped_revision, struct problem *problem);
 /* For a replica that loads all notes again without giving up those that it has: the mark stands for what it has now. */
 int64_t store_mark(struct store *store);
 /* Deletes the notes that were not written since the mark, and is at `reached` afterwards. */

@@ -1,10 +1,12 @@
 """/v1/changes, and replicas that follow a primary through kills and restores."""
 import concurrent.futures
+import contextlib
 import http.server
 import json
 import os
 import queue
 import shutil
+import sqlite3
 import subprocess
 import tempfile
 import threading
@@ -50,6 +52,26 @@ class WithPrimary(Replication):
 
     def test_times_of_writing_are_the_same_everywhere(self):
         self.check_times_of_writing(self.replica(self.port), self.primary)
+
+    def test_a_copy_from_a_rolled_back_primary_is_loaded_again(self):
+        def restart(tags, updated):
+            self.primary.stop()
+            with contextlib.closing(sqlite3.connect(self.primary.data + "/notes/notes.db")) as store, store:
+                before = store.execute("SELECT tags, updated FROM note JOIN supplement USING (number)").fetchone()
+                store.execute("UPDATE note SET tags = ?", [tags])
+                store.execute("UPDATE supplement SET updated = ?", [updated])
+            self.primary.start(self.port)
+            return before
+
+        path = "/v1/memories/a"
+        self.expect(self.primary.ask("PUT", path, {"text": "", "tags": {"who": ["bob", "ann"]}}), 201)
+        whole = restart(b"who\0bob\0", 0)  # as an earlier release reads it
+        replica = self.replica(self.port)
+        self.assertEqual(patiently(replica, "GET", path).json["tags"], {"who": "bob"})
+        restart(*whole)
+        self.expect(patiently(replica, "PATCH", path, {"text": "x"}), 200)
+        self.assertEqual(self.primary.ask("GET", path).json["tags"], {"who": ["bob", "ann"]})
+        self.assertEqual(replica.log().count("loading all notes"), 1)
 
     def test_only_replicas_get_lists_beside_the_memory(self):
         tags = {"who": ["bob", "ann"]}
