@@ -119,15 +119,17 @@ static int find_original(struct request *request, const struct note *note, int64
 }
 
 /* Several clients may have written the same at once, and no condition of the log can prevent that. Each sees those that
- * came before it, so all but the first withdraw. If that fails, the note stays, and its receipt is true. */
+ * came before it, so all but the first withdraw. A withdrawal that fails may still be made, so the receipt is that of
+ * the first in any case. */
 static void withdraw_if_second(struct request *request, const struct note *note, struct receipt *receipt)
 {
     const struct api *api = request->context;
     struct change deletion = { { .space = note->space, .id = note->id }, true, .expected = receipt->revision };
     struct receipt first = { 0 };
-    if (!find_original(request, note, receipt->revision, &first) && first.id && first.revision < receipt->revision &&
-        !log_change(api->log, &deletion, 1, &(int64_t){ 0 }, &request->problem))
-        *receipt = first;
+    if (find_original(request, note, receipt->revision, &first) || !first.id || first.revision >= receipt->revision)
+        return;
+    log_change(api->log, &deletion, 1, &(int64_t){ 0 }, &request->problem);
+    *receipt = first;
 }
 
 int api_add_note_once(struct request *request, const struct note *note, struct receipt *receipt)
@@ -210,9 +212,20 @@ static int delete_pages(struct request *request, struct purge *purge)
     return too_many_conflicts(&request->problem);
 }
 
+/* "$from/$to" is such a period if a script has set neither. */
+static int check_ends(const struct period *period, const char *name, struct problem *problem)
+{
+    if (period && period->begins_us == INT64_MIN && period->ends_us == INT64_MAX)
+        return problem_invalid(problem, name, "nothing is deleted by a period with two open ends; give at least one");
+    return 0;
+}
+
 int api_delete_notes(struct request *request, const struct filter *filter, int64_t *count, int64_t *revision)
 {
     struct problem *problem = &request->problem;
+    if (check_ends(filter->period, "datetime", problem) || check_ends(filter->created, "created", problem) ||
+        check_ends(filter->updated, "updated", problem))
+        return problem->status;
     struct purge purge = { .listing = { .filter = *filter, .limit = CHANGES_MAX } };
     purge.listing.filter.space = request->space;
     int status = catch_up(request) ? problem->status : delete_pages(request, &purge);

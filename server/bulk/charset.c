@@ -48,6 +48,13 @@ static int convert(struct arena *arena, char **text, struct problem *problem)
     return 0;
 }
 
+/* A byte order mark overrules the Content-Type, to which some clients add ISO-8859-1 by themselves. */
+static bool has_mark(const struct text_window *window)
+{
+    return encoding_is_utf16(window->mark, sizeof window->mark) ||
+           !memcmp(window->mark, ENCODING_MARK, sizeof window->mark);
+}
+
 int charset_decode(enum charset *charset, struct input *input, struct arena *arena, char **text,
                    struct problem *problem)
 {
@@ -56,7 +63,7 @@ int charset_decode(enum charset *charset, struct input *input, struct arena *are
     size_t run = longest_run_beyond_ascii(*text);
     if (!run)
         return 0;
-    if (named && text_is_listed(named, western))
+    if (named && text_is_listed(named, western) && !has_mark(&input->window))
         return convert(arena, text, problem);
 
     enum charset before = *charset;
@@ -65,7 +72,7 @@ int charset_decode(enum charset *charset, struct input *input, struct arena *are
         return refuse(problem);
     if (*charset == CHARSET_UTF8)
         return 0;
-    if (named || run > WESTERN_RUN_MAX || encoding_is_utf16(input->window.mark, sizeof input->window.mark))
+    if (named || run > WESTERN_RUN_MAX || has_mark(&input->window))
         return problem_invalid(problem, NULL, "the text is not UTF-8; save the file as CSV UTF-8");
     int status = convert(arena, text, problem);
     if (!status && !before)

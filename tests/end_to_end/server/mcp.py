@@ -275,7 +275,7 @@ class InUse(unittest.TestCase):
             self.use("remember", id=id, text="tea", tags={"user": user, "app": "x"})
         for arguments in ({"tags": {}, "datetime": "", "id": ""}, {"tags": {"app": "x", "user": None}},
                           {"tags": {"app": "x", "user": []}}, {"tags": {"app": "x"}, "query": "coffee"},
-                          {"tags": {"app": "x"}, "limit": 1}):
+                          {"tags": {"app": "x"}, "limit": 1}, {"created": "../.."}):
             self.assertTrue(self.result("forget", arguments)["isError"], arguments)
         self.assertEqual(self.use("forget", created="../2020-01-01")["count"], 0)
         self.assertEqual(self.use("forget", tags={"user": "ann"})["count"], 2)

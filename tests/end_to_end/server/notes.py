@@ -117,7 +117,8 @@ class Edits(Case):
 
     def test_deleting_needs_a_filter(self):
         self.load(as_lines([{"id": "a", **HAIL}, {"id": "b", "text": "x", "tags": {"parcel": "17"}}]))
-        for query in "", "revision=1", "limit=1&tag.a=b", "parcel=17", "datetime=", "all=false", "all=true&tag.a=b":
+        for query in ("", "revision=1", "limit=1&tag.a=b", "parcel=17", "datetime=", "all=false", "all=true&tag.a=b",
+                      "created=/", "updated=../..", "datetime=/&tag.parcel=17"):
             self.ask(400, "DELETE", "/v1/memories?" + query)
         self.ask(400, "DELETE", "/v1/memories?all=true", {"tags": {"parcel": "4"}})
         for query, count, left in (("tag.parcel=", 0, "ab"), ("tag.parcel=17&bbox=15,48,16,49", 1, "b"),
@@ -367,6 +368,8 @@ class Files(Case):
             self.space += "2"
             self.load(text.encode(encoding), "Application/JSONL; charset=" + encoding)
             self.assertEqual(self.export(), [{"id": "a", "text": "ä😀"}, {"id": "b", "text": ""}])
+            self.load("id,text\na,Müller".encode(encoding), "text/csv; charset=ISO-8859-1")
+            self.assertEqual(self.export()[0]["text"], "Müller")
         self.assert_refused(None, "not UTF-8", "POST", "/v1/memories", text.encode("cp1252", "ignore"),
                             {"Content-Type": LINES})
 
