@@ -129,19 +129,24 @@ char *csv_trim(char *text)
     return text;
 }
 
+bool csv_begins_as_list(const char *text)
+{
+    return *text == '[' && text[1 + strspn(text + 1, " ")] == '"';
+}
+
 /* ---- Writing ---- */
 
 /* A text that begins with apostrophes gets one more, so that it is told from one that was escaped. */
 bool csv_needs_escape(const char *text)
 {
-    static const char *const beginnings[] = { "=", "+", "-", "@", "＝", "＋", "－", "＠", "[\"" };
+    static const char *const beginnings[] = { "=", "+", "-", "@", "＝", "＋", "－", "＠" };
     text += strspn(text, "'");
     while (*text != '\t' && *text != '\r' && space_bytes(text))
         text += space_bytes(text);
     for (size_t i = 0; i < ARRAY_COUNT(beginnings); i++)
         if (text_begins_with(text, beginnings[i]))
             return true;
-    return (unsigned char)*text < ' ';
+    return (unsigned char)*text < ' ' || csv_begins_as_list(text);
 }
 
 bool csv_is_escaped(const char *text)

@@ -36,4 +36,7 @@ void csv_write_text(struct buffer *buffer, const char *text);
 /* Writes a cell that holds a JSON array or object. */
 void csv_write_json(struct buffer *buffer, const char *json);
 
+/* As a JSON array of strings does. GDAL writes a space behind the bracket. */
+bool csv_begins_as_list(const char *text);
+
 #endif

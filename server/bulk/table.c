@@ -216,7 +216,7 @@ static void add_tag(struct draft *draft, const char *column, const char *text)
 {
     const char *name = text_after(column, COLUMN_TAG_PREFIX);
     name = name && *name ? name : column;
-    if (text_begins_with(text, "[\"") && !check_json(text, &(struct problem){ 0 }))
+    if (csv_begins_as_list(text) && !check_json(text, &(struct problem){ 0 }))
         draft_add_tag(draft, name, (struct json_span){ text, strlen(text) });
     else
         add_text(draft_tag(draft, name), text);

@@ -321,6 +321,10 @@ class Files(Case):
         again = self.ask(200, "GET", "/v1/memories", None, {"Accept": "text/csv"})
         self.assertEqual(again.body.decode("utf-8-sig"), exported)
 
+    def test_a_list_as_gdal_writes_it(self):
+        self.load(b'text,crops\nSown,"[ ""rye"", ""oats"" ]"\n', "text/csv")
+        self.assertEqual(self.export()[0]["tags"], {"crops": ["rye", "oats"]})
+
     def test_an_array_may_be_larger_than_a_transaction(self):
         notes = [{"text": "." * 9000}] * 150
         self.assertEqual(self.load(json.dumps(notes).encode(), "application/json")["count"], 150)
