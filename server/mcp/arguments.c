@@ -91,6 +91,24 @@ static bool add_named_position(struct conversion *conversion, struct json_span v
     return true;
 }
 
+/* The same for {"west": 15, "south": 48, "east": 16, "north": 49}. */
+static bool add_named_box(struct conversion *conversion, struct json_span value)
+{
+    static const char *const names[][3] = {
+        { "west", "min_lon" }, { "south", "min_lat" }, { "east", "max_lon" }, { "north", "max_lat" }
+    };
+    struct json_span sides[ARRAY_COUNT(names)];
+    if (json_value_count(value) != ARRAY_COUNT(sides))
+        return false;
+    for (size_t i = 0; i < ARRAY_COUNT(sides); i++)
+        if (!(sides[i] = unquote(conversion, any_member(value, names[i]))).length)
+            return false;
+    for (size_t i = 0; i < ARRAY_COUNT(sides); i++)
+        buffer_printf(conversion->normal, "%c%.*s", i ? ',' : '[', SPAN_WHOLE(sides[i]));
+    buffer_add(conversion->normal, "]");
+    return true;
+}
+
 static void add_place(struct conversion *conversion, struct json_span value)
 {
     struct json_span geometry = json_value_member(value, "geometry");
@@ -176,6 +194,10 @@ static void add_tags(struct conversion *conversion, struct json_span value)
     bool is_list = json_reader_enter(&reader, JSON_KIND_ARRAY);
     for (struct json_span item; is_list && json_reader_item(&reader) && json_reader_skip(&reader, &item);)
         is_list = read_pair(&pairs, item);
+    /* Any other string may be several tags, or broken JSON. */
+    const char *label = text_of(conversion, value);
+    if (label && !strpbrk(label, " ,;&{["))
+        is_list = read_pair(&pairs, value);
     if (!is_list) {
         add(conversion, value);
         return;
@@ -221,7 +243,7 @@ static void add_array(struct conversion *conversion, struct json_span value, str
         buffer_printf(conversion->normal, "[%.*s]", SPAN_WHOLE(value));
     else if (json_value_kind(value) == JSON_KIND_STRING)
         add_joined_numbers(conversion, value);
-    else if (!add_named_position(conversion, value, "", ""))
+    else if (!add_named_position(conversion, value, "", "") && !add_named_box(conversion, value))
         add(conversion, has_type(value, "Point") && coordinates.length ? coordinates : value);
 }
 
@@ -234,6 +256,21 @@ static void add_string(struct conversion *conversion, struct json_span value, bo
         json_reader_skip(&reader, &value);
     const char *quote = json_value_kind(value) == JSON_KIND_NUMBER && !is_id ? "\"" : "";
     buffer_printf(conversion->normal, "%s%.*s%s", quote, SPAN_WHOLE(value), quote);
+}
+
+/* Adds {"start": A, "end": B} as "A/B"; one of them may be missing. */
+static void add_time(struct conversion *conversion, struct json_span value)
+{
+    struct json_span start, end, open = span_of("..");
+    bool has_start =
+        read_scalar(any_member(value, (const char *[]){ "start", "from", "gte", NULL }), &start) && start.length;
+    bool has_end = read_scalar(any_member(value, (const char *[]){ "end", "to", "lte", NULL }), &end) && end.length;
+    start = has_start ? start : open;
+    end = has_end ? end : open;
+    if ((has_start || has_end) && json_value_count(value) == (size_t)has_start + has_end)
+        buffer_printf(conversion->normal, "\"%.*s/%.*s\"", SPAN_WHOLE(start), SPAN_WHOLE(end));
+    else
+        add_string(conversion, value, false);
 }
 
 /* "null" is a good text or id, but no time. */
@@ -252,7 +289,9 @@ static void add_argument(struct conversion *conversion, const char *name, struct
         return;
     buffer_add_string(conversion->normal, name);
     buffer_add(conversion->normal, ":");
-    if (has_type(schema, "string"))
+    if (is_time(name))
+        add_time(conversion, value);
+    else if (has_type(schema, "string"))
         add_string(conversion, value, !strcmp(name, "id"));
     else if (has_type(schema, "array"))
         add_array(conversion, value, schema);

@@ -21,6 +21,7 @@ static const char malformed[] = "write it as 2026-05-03T14:00:00Z or 2026-05-03,
 struct moment {
     enum { IN_FULL, SEVERAL_DAYS, WITHOUT_SECONDS, NOW } form;
     const char *text;
+    const char *offset; /* in the text, if it has a time of day */
     int length;
     int64_t begins_us, ends_us;
     struct zone zone;
@@ -113,9 +114,11 @@ static const char *take_offset(const char **at, int64_t *us)
         return NULL;
     if (**at == ' ' && is_digit((*at)[1]))
         return "its offset has no sign; in a URL, write + as %2B";
-    if (!take(at, "+-") || !take_hours_and_minutes(at, us))
+    int hours, minutes = 0;
+    if (!take(at, "+-") || !take_digits(at, 2, &hours) ||
+        ((take(at, ":") || is_digit(**at)) && !take_digits(at, 2, &minutes)) || hours >= 24 || minutes >= 60)
         return "it must end in its zone: Z for UTC, or an offset such as +02:00";
-    *us = is_behind ? -*us : *us;
+    *us = (hours * 60 + minutes) * (is_behind ? -MINUTE_US : MINUTE_US);
     return NULL;
 }
 
@@ -132,7 +135,10 @@ static const char *take_moment(const char **at, struct moment *moment)
     const char *error = take_days(at, moment);
     if (error || moment->form == SEVERAL_DAYS || !take(at, "Tt "))
         return error;
-    if ((error = take_time_of_day(at, &time_us, &has_seconds)) || (error = take_offset(at, &offset_us)))
+    if ((error = take_time_of_day(at, &time_us, &has_seconds)))
+        return error;
+    moment->offset = *at;
+    if ((error = take_offset(at, &offset_us)))
         return error;
     moment->form = has_seconds ? IN_FULL : WITHOUT_SECONDS;
     moment->begins_us += time_us - offset_us;
@@ -183,16 +189,24 @@ int period_parse(const char *text, struct period *period, struct problem *proble
     return 0;
 }
 
+static void spell_out_instant(struct buffer *buffer, const struct moment *moment)
+{
+    int minutes = abs(moment->zone.offset_minutes);
+    buffer_printf(buffer, "%.*s%s%c", (int)(moment->offset - moment->text), moment->text,
+                  moment->form == WITHOUT_SECONDS ? ":00" : "", *moment->offset);
+    if (strchr("+-", *moment->offset))
+        buffer_printf(buffer, "%02d:%02d", minutes / 60, minutes % 60);
+}
+
 /* `instant_us` is that end of the moment which counts. */
 static void spell_out(struct buffer *buffer, const struct moment *moment, int64_t instant_us)
 {
-    const int day_bytes = sizeof "2026-05-03" - 1, minute_bytes = sizeof "2026-05-03T14:00" - 1;
+    const int day_bytes = sizeof "2026-05-03" - 1;
     char instant[INSTANT_BYTES];
-    if (moment->form == IN_FULL)
+    if (moment->offset)
+        spell_out_instant(buffer, moment);
+    else if (moment->form == IN_FULL)
         buffer_add_bytes(buffer, moment->text, (size_t)moment->length);
-    else if (moment->form == WITHOUT_SECONDS)
-        buffer_printf(buffer, "%.*s:00%.*s", minute_bytes, moment->text, moment->length - minute_bytes,
-                      moment->text + minute_bytes);
     else if (instant_write(instant_us, instant))
         buffer_add_bytes(buffer, instant, moment->form == NOW ? strlen(instant) : (size_t)day_bytes);
 }

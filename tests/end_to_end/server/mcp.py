@@ -289,6 +289,9 @@ class InUse(unittest.TestCase):
                                [{"key": "user", "value": "ann"}])),
                 ("a", "bbox", ("[15, 47, 16, 49]", "15,47,16,49", ["15", "47", "16", "49"])),
                 ("a", "datetime", ("2026-05", 2026, "2026", "2026-05-03T14:00Z")),
+                ("a", "datetime", ({"start": "2026-05", "end": "2026-06"}, '{"from": 2026}')),
+                ("", "datetime", ({"to": "2025"},)), ("a", "tags", ("user=ann",)), ("b", "tags", ("work",)),
+                ("a", "bbox", ({"north": 49, "south": "47", "east": 16, "west": 15},)),
                 ("b", "limit", ("1", 1.0, " 1 ")), ("b", "tags", (["work"],)), ("b", "id", (["b"],)),
                 ("ab", "query", ("*", " ", "", [])), ("ab", "bbox", ("", [], "[]", {}, "None")), ("b", "query", (17,))):
             for value in values:
@@ -299,7 +302,10 @@ class InUse(unittest.TestCase):
             self.assertEqual(self.stored(text="{}", place=place), {"text": "{}", "place": self.POINT})
         self.assertEqual(self.stored(text="null", tags=["a=1", "12:30", "a=ü", "https://x"])["tags"],
                          {"a": ["1", "ü"], "tags": ["12:30", "https://x"]})
-        for arguments in {"place": [15, 48]}, {"tags": [["a"]]}, {"tags": '{"a": "b"}, "id": "a"'}:
+        self.assertEqual(self.stored(text="x", time="2026-05-03T14:00+0530/2026-05-04T14:00:01.5-07")["time"],
+                         "2026-05-03T14:00:00+05:30/2026-05-04T14:00:01.5-07:00")
+        for arguments in ({"place": [15, 48]}, {"tags": [["a"]]}, {"tags": '{"a": "b"}, "id": "a"'}, {"tags": "a,b"},
+                          {"time": {"start": "2026", "until": "2027"}}, {"time": {"start": ""}}):
             self.assertTrue(self.result("remember", {"text": "x", **arguments})["isError"], arguments)
 
     def test_pages_have_each_hit_once_and_show_what_was_asked(self):
