@@ -194,7 +194,8 @@ __attribute__((always_inline)) static inline void lend_to_side(struct scoring *s
         lend(&scoring->tallies[to], round, far_offer);
 }
 
-static void count_in_texts(struct scoring *scoring, const struct term *term)
+/* Returns how many have the term. */
+static size_t count_in_texts(struct scoring *scoring, const struct term *term)
 {
     size_t count = 0, others = 0;
     scoring->rounds++;
@@ -202,7 +203,7 @@ static void count_in_texts(struct scoring *scoring, const struct term *term)
         count = add_matches(scoring, term, stem, count);
     if (!count) {
         scoring->rounds--;
-        return;
+        return 0;
     }
     for (size_t i = 0; term->role == ROLE_SHORT_NAME && i < count; i++)
         others += scoring->matches[i].is_other;
@@ -220,9 +221,11 @@ static void count_in_texts(struct scoring *scoring, const struct term *term)
         lend_to_side(scoring, match->position, -1, reach, score);
         lend_to_side(scoring, match->position, 1, reach, score);
     }
+    return count;
 }
 
-static void count_in_tags(struct scoring *scoring, const struct term *term)
+/* A word counts once for a note, and is no rarer in tags than it is in so many `texts`. */
+static void count_in_tags(struct scoring *scoring, const struct term *term, size_t texts)
 {
     const struct index *index = scoring->view->index;
     struct posting_cursor cursor =
@@ -232,10 +235,14 @@ static void count_in_tags(struct scoring *scoring, const struct term *term)
         scoring->matches[count++].position = position;
     if (!count || count == scoring->view->slots.count)
         return;
-    float score = TAG_WORTH * rarity_of(scoring, count);
+    float score = TAG_WORTH * rarity_of(scoring, count > texts ? count : texts);
+    uint32_t round = texts ? scoring->rounds : UINT32_MAX;
     for (size_t i = 0; i < count; i++) {
-        scoring->scores[scoring->matches[i].position] += score;
-        scoring->tallies[scoring->matches[i].position].has_named_tag = true;
+        uint32_t position = scoring->matches[i].position;
+        struct tally *tally = &scoring->tallies[position];
+        bool text_lacks_it = (tally->round != round) | (tally->lent < FLT_MAX);
+        scoring->scores[position] += score * text_lacks_it;
+        tally->has_named_tag = true;
     }
 }
 
@@ -246,9 +253,9 @@ static bool take_keyword(const struct term *term, void *context)
     if (term->role == ROLE_STOP_WORD)
         return true;
     scoring->has_keyword |= term->role != ROLE_STOP_NAME;
-    count_in_texts(scoring, term);
+    size_t texts = count_in_texts(scoring, term);
     if (term->role != ROLE_FOREIGN_STOP_WORD)
-        count_in_tags(scoring, term);
+        count_in_tags(scoring, term, texts);
     return true;
 }
 
@@ -330,12 +337,14 @@ static size_t add_up(struct scoring *scoring, float *ceiling)
     return count;
 }
 
-/* Borrowed words lift no note over the ceiling. Near it they count less and less, which keeps the order. */
-static float below_ceiling(float score, float own, float ceiling)
+/* Borrowed words and tags lift no note over the ceiling. Near it they count less and less, which keeps the order. */
+static float below_ceiling(const struct scoring *scoring, const struct match *hit, float score, float ceiling)
 {
     float knee = BELOW_CEILING * ceiling;
     if (score <= knee)
         return score;
+    const struct tally *tally = &scoring->tallies[hit->position];
+    float own = tally->has_named_tag && tally->terms < scoring->rounds ? hit->worth / (1 + TAG_GAIN) : hit->worth;
     float bent = knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee);
     return own > bent ? own : bent;
 }
@@ -347,7 +356,7 @@ static bool finish(struct scoring *scoring)
     size_t count = add_up(scoring, &ceiling);
     for (const struct match *hit = scoring->matches; hit < scoring->matches + count; hit++) {
         float *score = &scoring->scores[hit->position];
-        *score = below_ceiling(*score, hit->worth, ceiling);
+        *score = below_ceiling(scoring, hit, *score, ceiling);
         highest = *score > highest ? *score : highest;
     }
     for (size_t i = 0; i < count; i++)

@@ -38,11 +38,15 @@ static size_t decompose(int32_t character, utf8proc_option_t options, int32_t pa
     return count > 0 && count <= PARTS_MAX ? (size_t)count : 0;
 }
 
-/* NFKC would make these a part of the word before them, or leave them there. */
-static int32_t keep_apart(int32_t character)
+/* NFKC would make these a part of the word before them, or not the sign that keyboards have. */
+static int32_t plain_sign(int32_t character)
 {
     if (character == U'’' || character == U'ʼ' || character == U'´')
         return '\'';
+    if (character == U'‐' || character == U'‑' || character == U'−')
+        return '-';
+    if (character == U'♯')
+        return '#';
     return character == U'™' || character == U'℠' || character == U'№' || character == 0x200B ? ' ' : character;
 }
 
@@ -73,7 +77,7 @@ const char *fold_forms(const char *text, struct buffer *copy)
     for (at = text; *at;) {
         int32_t parts[PARTS_MAX];
         size_t count =
-            decompose(keep_apart(read_character(&at)), UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT | UTF8PROC_IGNORE, parts);
+            decompose(plain_sign(read_character(&at)), UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT | UTF8PROC_IGNORE, parts);
         for (size_t i = 0; i < count; i++)
             add_in_canonical_order(copy, parts[i]);
     }
@@ -119,6 +123,20 @@ static void add_plain(struct letters *word, int32_t character)
     while (utf8proc_category(character - digits) == UTF8PROC_CATEGORY_ND)
         digits++;
     add_character(word, digits ? '0' + (digits - 1) % 10 : character);
+}
+
+bool spell_out_umlauts(struct key letters, struct letters *word)
+{
+    bool has_umlaut = false;
+    for (const char *at = letters.bytes; at < letters.bytes + letters.length;) {
+        int32_t letter = read_character(&at);
+        add_character(word, letter);
+        if (letter == U'ä' || letter == U'ö' || letter == U'ü' || letter == U'ø' || letter == U'å') {
+            add_character(word, letter == U'å' ? 'a' : 'e');
+            has_umlaut = true;
+        }
+    }
+    return has_umlaut;
 }
 
 void fold_marks(struct key letters, struct letters *word)

@@ -26,5 +26,8 @@ const char *fold_forms(const char *text, struct buffer *copy);
 void fold_case(int32_t character, struct letters *word);
 /* Adds folded letters without accents, strokes, and the vowel marks that writers may leave out. */
 void fold_marks(struct key letters, struct letters *word);
+/* Adds letters of which fold_marks makes "mueller" for "müller", and "aarhus" for "århus". False if they are the same.
+ */
+bool spell_out_umlauts(struct key letters, struct letters *word);
 
 #endif

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 
 #define LOWER_CASE_BIT 0x20 /* of ASCII; digits have it too */
+#define JOINED_PART_BYTES 2 /* at most, of the shorter part */
 
 /* The letters of scripts without spaces, and Hangul, whose words carry their particles with them. */
 static const struct {
@@ -14,6 +15,7 @@ static const struct {
     { 0x0E01, 0x0EFF },   /* Thai, Lao */
     { 0x1000, 0x109F },   /* Myanmar */
     { 0x1780, 0x17D3 },   /* Khmer */
+    { 0x2600, 0x27BF },   /* the older emoji */
     { 0x3005, 0x3007 },   /* 々, 〆, 〇 */
     { 0x3041, 0x30FA },   /* Hiragana, Katakana */
     { 0x30FC, 0x30FF },   /* Katakana, behind its middle dot */
@@ -94,6 +96,12 @@ static size_t read_initials(struct word *word)
     return count;
 }
 
+static char sign_at(const char *at)
+{
+    bool is_sign = *at == '+' || *at == '#' || *at == '-' || (*at == '*' && at[1] != '*');
+    return is_sign && character_at(at + 1).kind == SEPARATOR ? *at : 0;
+}
+
 bool word_next(struct word *word)
 {
     bool begins_sentence = !word->begin;
@@ -106,6 +114,7 @@ bool word_next(struct word *word)
     }
     word->joint = word->begin && at == word->end + 1 ? *word->end : 0;
     word->begin = at;
+    word->sign = 0;
     word->letters.length = 0;
     word->capitals = CAPITALS_NONE;
     word->is_unspaced = next.kind == UNSPACED;
@@ -121,7 +130,24 @@ bool word_next(struct word *word)
         read_signs(word);
         capitals += capitals && word->letters.length == 1 ? read_initials(word) : 0;
     }
+    word->sign = sign_at(word->end);
     if (capitals)
         word->capitals = capitals > 1 ? CAPITALS_SEVERAL : begins_sentence ? CAPITALS_OF_SENTENCE : CAPITALS_OF_NAME;
     return true;
+}
+
+bool word_join(const struct word *word, struct word *joined)
+{
+    char joint = *word->end;
+    size_t length = word->letters.length;
+    bool is_prefix = joint == '\'' && length == 1;
+    if (!(is_prefix || joint == '-' || joint == '.' || joint == '&' || joint == '/') || word->is_unspaced ||
+        (unsigned char)*word->begin <= '9' || character_at(word->end + 1).kind < (is_prefix ? CAPITAL : SMALL))
+        return false;
+    *joined = *word;
+    joined->begin = word->end + 1;
+    if (read_letters(joined))
+        joined->capitals = word->capitals ? CAPITALS_SEVERAL : CAPITALS_OF_NAME;
+    joined->begin = word->begin;
+    return length <= JOINED_PART_BYTES || joined->letters.length - length <= JOINED_PART_BYTES;
 }

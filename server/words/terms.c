@@ -12,7 +12,8 @@
 #define CACHED_BYTES 22
 #define SAMPLE_WORDS 64 /* the first so many tell a text's language */
 #define DECISIVE_LEAD 3 /* of stop words, by which a text is English */
-#define SHORT_NAME_BYTES 4
+#define SHORT_NAME_BYTES 7
+#define LEADING_NAME_BYTES 4
 #define GUESSED_STEM_BYTES_MIN 4 /* shorter ones join too many words: "car" is German for "cares" */
 
 struct cached_stem {
@@ -135,7 +136,9 @@ static enum role role_of(const struct splitting *splitting, const struct word *w
     }
     if (!is_name && splitting->evidence > 1 && (lexeme->stop_in & splitting->languages))
         return ROLE_FOREIGN_STOP_WORD;
-    return word->capitals && word->letters.length <= SHORT_NAME_BYTES ? ROLE_SHORT_NAME : ROLE_KEYWORD;
+    /* The capital that begins a sentence says less. */
+    size_t longest = is_name || !*word->end ? SHORT_NAME_BYTES : LEADING_NAME_BYTES;
+    return word->capitals && word->letters.length <= longest ? ROLE_SHORT_NAME : ROLE_KEYWORD;
 }
 
 static void add_stem(struct term *term, struct key stem)
@@ -146,12 +149,31 @@ static void add_stem(struct term *term, struct key stem)
     term->stems[term->stem_count++] = stem;
 }
 
+static uint8_t spelling_of(const struct word *word)
+{
+    unsigned fingerprint = key_fingerprint(letters_key(&word->letters)) >> 26 ^ (unsigned)word->sign;
+    return (uint8_t)(fingerprint << 2 | word->capitals);
+}
+
+/* "Müller" is also "Mueller". The term borrows `stem`. */
+static bool add_stem_without_umlauts(struct splitting *splitting, struct term *term, struct key word,
+                                     struct letters *stem)
+{
+    struct letters spelled = { 0 };
+    if (splitting->split == SPLIT_NAME || !spell_out_umlauts(word, &spelled))
+        return true;
+    if (!find_stem(splitting, ENGLISH, letters_key(&spelled), stem))
+        return false;
+    add_stem(term, letters_key(stem));
+    return true;
+}
+
 static bool take_word(struct splitting *splitting, const struct word *word)
 {
     struct key letters = letters_key(&word->letters);
     const struct lexeme *lexeme = lexicon_find(letters);
     bool is_irregular = lexeme->regular.length && strncmp(word->end, "'t", 2) != 0; /* won't */
-    struct letters stems[LANGUAGES];
+    struct letters stems[LANGUAGES], without_umlauts;
     struct key stem = letters;
     if (!(lexeme->stop_in & LANGUAGE_BIT(ENGLISH))) {
         if (!find_stem(splitting, ENGLISH, is_irregular ? lexeme->regular : letters, &stems[ENGLISH]))
@@ -163,10 +185,12 @@ static bool take_word(struct splitting *splitting, const struct word *word)
 
     struct term term;
     term.stem_count = 0;
-    term.spelling = (uint8_t)((key_fingerprint(letters) >> 24 & ~SPELLING_CAPITALS) | word->capitals);
+    term.spelling = spelling_of(word);
     term.role = role_of(splitting, word, lexeme);
     term.stop_bit = lexeme->stop_in & LANGUAGE_BIT(ENGLISH) ? (uint64_t)1 << lexeme->stop_number % 64 : 0;
     add_stem(&term, stem);
+    if (!word->is_ascii && !add_stem_without_umlauts(splitting, &term, letters, &without_umlauts))
+        return false;
 
     bool is_guess = splitting->split == SPLIT_NOTE && !splitting->evidence && word->is_ascii;
     for (language_set left = lexeme->stop_in ? 0 : foreign_languages_of(splitting, word); left; left &= left - 1) {
@@ -207,8 +231,11 @@ bool splitter_split(struct splitter *splitter, const char *text, enum split spli
     if (split != SPLIT_QUERY && pthread_mutex_trylock(&splitter->lock) == 0)
         splitting.cache = splitter->cache;
     bool ok = true;
-    for (struct word word = { .end = text }; ok && word_next(&word);)
+    for (struct word word = { .end = text }, joined; ok && word_next(&word);) {
         ok = word.is_unspaced ? take_unspaced(&splitting, &word) : take_word(&splitting, &word);
+        if (ok && word_join(&word, &joined))
+            ok = take_word(&splitting, &joined);
+    }
     if (splitting.cache)
         pthread_mutex_unlock(&splitter->lock);
     for (size_t language = 0; language < LANGUAGES; language++)

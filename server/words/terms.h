@@ -24,19 +24,20 @@ enum split {
     SPLIT_NAME,  /* as a query, but with one stem for each word */
 };
 
-/* How a word was typed, in a byte: its `enum capitals`, and above them a fingerprint of its accents and ending. */
+/* How a word was typed, in a byte: its `enum capitals`, and above them a fingerprint of its accents, ending and sign.
+ */
 #define SPELLING_CAPITALS 3u
 
 enum role {
     ROLE_KEYWORD,
-    ROLE_SHORT_NAME, /* its capitals may tell it from another word: Go, Will, US */
+    ROLE_SHORT_NAME, /* its capitals may tell it from another word: Go, US, Swift */
     ROLE_STOP_NAME,  /* only they tell it from a stop word: IT, vitamin A */
     ROLE_STOP_WORD,  /* of English */
     ROLE_FOREIGN_STOP_WORD,
 };
 
 struct term {
-    struct key stems[LANGUAGES]; /* all different; but for the first they begin with "~" */
+    struct key stems[LANGUAGES + 1]; /* all different; those of other languages begin with "~" */
     size_t stem_count;
     uint8_t spelling;
     enum role role;

@@ -103,8 +103,19 @@ class Ranking(unittest.TestCase):
             ("flight to Oslo", "flight to Oslo", "flight from Oslo"),
             ("organ", "the organ", "the organization"),
             ("schön", "schön", "schon"),
+            ("Who knows Swift?", "Ann codes in Swift this year", "a swift reply"),
+            ("Apple", "Ann works at Apple this year", "an apple"),
+            ("R&D", "Ann leads R&D in Graz now", "R and D"),
+            ("AB-", "Ann has AB-", "Bob has AB+", "Cy has AB"),
+            ("Notepad++", "Ann uses Notepad++", "Bob uses Notepad"),
         ]:
             self.assertEqual(self.order(query, *notes)[:1], [0], query)
+
+    def test_other_ways_to_write_a_word(self):
+        for one, other in [("Müller", "Mueller"), ("Århus", "Aarhus"), ("Wi-Fi", "wifi"), ("e-mails", "email"),
+                           ("Node.js", "nodejs"), ("COVID-19", "covid19"), ("Ph.D.", "PhD")]:
+            self.assertEqual(self.order(one, other, "zebra"), [0], one)
+            self.assertEqual(self.order(other, one, "zebra"), [0], other)
 
     def test_endings_of_other_languages(self):
         for one, other in [("Häuser", "Haus"), ("Die Kinder sind im Garten", "Kind"), ("Живу в Москве", "Москва"),
@@ -150,6 +161,12 @@ class Ranking(unittest.TestCase):
         self.assertEqual(self.order("What happened in December?", *notes), [2])
         self.assertEqual(self.order("lunch in 2023", *notes)[0], 2)
         self.assertEqual(self.order("port 2022", *notes), [])
+
+    def test_own_words_beat_a_tag(self):
+        told_by_alice = [{"text": text, "tags": {"user": "Alice"}}
+                         for text in ("Alice plays chess", "Bob is allergic to cats")]
+        order = self.order("What is Alice allergic to?", "Alice is allergic to nuts", "Rent is due", *told_by_alice)
+        self.assertEqual(order[0], 0)
 
     def test_a_tag_that_is_named(self):
         notes = [{"text": "Likes tea", "tags": {"who": who, "app": "diary"}} for who in (["Cy", "Zoë Lee"], "Bob")]
