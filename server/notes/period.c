@@ -19,7 +19,7 @@ static const char malformed[] = "write it as 2026-05-03T14:00:00Z or 2026-05-03,
 
 /* What stands on one side of the "/", or alone. */
 struct moment {
-    enum { IN_FULL, SEVERAL_DAYS, WITHOUT_SECONDS, NOW } form;
+    enum { IN_FULL, SEVERAL_DAYS, WITHOUT_SECONDS, SHORT_OFFSET, NOW } form;
     const char *text;
     const char *offset; /* in the text, if it has a time of day */
     int length;
@@ -140,7 +140,9 @@ static const char *take_moment(const char **at, struct moment *moment)
     moment->offset = *at;
     if ((error = take_offset(at, &offset_us)))
         return error;
-    moment->form = has_seconds ? IN_FULL : WITHOUT_SECONDS;
+    size_t offset_bytes = (size_t)(*at - moment->offset);
+    bool has_full_offset = offset_bytes == strlen("Z") || offset_bytes == strlen("+02:00");
+    moment->form = !has_seconds ? WITHOUT_SECONDS : has_full_offset ? IN_FULL : SHORT_OFFSET;
     moment->begins_us += time_us - offset_us;
     moment->ends_us = moment->begins_us;
     moment->zone = (struct zone){ .offset_minutes = (int16_t)(offset_us / MINUTE_US) };
@@ -192,7 +194,8 @@ int period_parse(const char *text, struct period *period, struct problem *proble
 static void spell_out_instant(struct buffer *buffer, const struct moment *moment)
 {
     int minutes = abs(moment->zone.offset_minutes);
-    buffer_printf(buffer, "%.*s%s%c", (int)(moment->offset - moment->text), moment->text,
+    const char *clock = moment->text + strlen("2026-05-03T");
+    buffer_printf(buffer, "%.10sT%.*s%s%c", moment->text, (int)(moment->offset - clock), clock,
                   moment->form == WITHOUT_SECONDS ? ":00" : "", *moment->offset);
     if (strchr("+-", *moment->offset))
         buffer_printf(buffer, "%02d:%02d", minutes / 60, minutes % 60);
@@ -203,7 +206,7 @@ static void spell_out(struct buffer *buffer, const struct moment *moment, int64_
 {
     const int day_bytes = sizeof "2026-05-03" - 1;
     char instant[INSTANT_BYTES];
-    if (moment->offset)
+    if (moment->form == WITHOUT_SECONDS || moment->form == SHORT_OFFSET)
         spell_out_instant(buffer, moment);
     else if (moment->form == IN_FULL)
         buffer_add_bytes(buffer, moment->text, (size_t)moment->length);
