@@ -26,11 +26,14 @@ printf '%s\n' "IdentityFile $PWD/key" "UserKnownHostsFile $PWD/known_hosts" 'Str
 printf '#!/bin/sh\nexec %s -F %s "$@"\n' "$(command -v ssh)" "$PWD/ssh_config" >bin/ssh
 chmod +x bin/ssh
 PATH=$PWD/bin:$PATH
-login=
-[ "$cloud" != gcp ] || login=", ssh_keys: ['root:$(cat key.pub)']"
+login= rule=
+if [ "$cloud" = gcp ]; then
+    login=", ssh_keys: ['root:$(cat key.pub)']"
+    rule=", security: {rules: [{name: ssh, protocol: tcp, ports: ['22'], source_ranges: [0.0.0.0/0]}]}"
+fi
 
 echo "{topology: postgres, provider: $cloud, name: one,
-    config: {region: $cloud_region, network: {load_balancer: true}$login}}" >one.yaml
+    config: {region: $cloud_region, network: {load_balancer: true$rule}$login}}" >one.yaml
 expect 0 memories deploy one.yaml
 say "deployed"
 [ "$cloud" = aws ] || cloud_hides "$(cat "$MEMORIES_STATE_DIR"/secrets/postgres-*/tokens/app)"
