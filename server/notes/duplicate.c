@@ -6,6 +6,25 @@
 #include "common/base/fnv.h"
 #include "common/service/json/decimal.h"
 
+#define SPACE " \t\r\n"
+
+/* The text without the white space around it. */
+static const char *trimmed(const char *text, size_t *length)
+{
+    text += strspn(text, SPACE);
+    *length = strlen(text);
+    while (*length && strchr(SPACE, text[*length - 1]))
+        --*length;
+    return text;
+}
+
+static bool has_same_text(const struct note *one, const struct note *other)
+{
+    size_t length, other_length;
+    const char *text = trimmed(one->text, &length), *other_text = trimmed(other->text, &other_length);
+    return length == other_length && !memcmp(text, other_text, length);
+}
+
 static bool has_tag(const struct note *note, const struct tag *tag)
 {
     for (size_t i = 0; i < note->tag_count; i++)
@@ -51,14 +70,16 @@ static bool is_same_place(const char *one, const char *other)
 
 bool note_is_duplicate(const struct note *one, const struct note *other)
 {
-    return !strcmp(one->text, other->text) && has_same_time(one, other) && has_same_tags(one, other) &&
+    return has_same_text(one, other) && has_same_time(one, other) && has_same_tags(one, other) &&
            is_same_place(one->place, other->place);
 }
 
 /* Of a place only the first number counts, which tells most of them apart. */
 uint32_t note_fingerprint(const struct note *note)
 {
-    uint32_t hash = fnv1a_32(note->text);
+    size_t length;
+    const char *text = trimmed(note->text, &length);
+    uint32_t hash = (uint32_t)fnv1a_64(FNV1A_64_START, text, length);
     for (size_t i = 0; i < note->tag_count; i++)
         hash += fnv1a_32(note->tags[i].value);
     if (note->time)

@@ -256,7 +256,7 @@ class InUse(unittest.TestCase):
         server.stop()
         server.start()
         for same in ({}, {"tags": {"kind": ["y", "x"], "user": ["ann"]}}, {"time": "2026-05-03T16:00:00+02:00"},
-                     {"place": '{"coordinates": [15.10, 48.0], "type": "Point"}'}):
+                     {"place": '{"coordinates": [15.10, 48.0], "type": "Point"}'}, {"text": f" {tea['text']}\n"}):
             self.assertEqual(self.use("remember", **{**tea, **same}),
                              {"id": "a", "revision": revision, "replaced": True, "already_known": True})
         for other in ({"tags": {"user": "x", "kind": ["ann", "y"]}}, {"time": None}, {"time": tea["time"] + "/.."},
