@@ -19,3 +19,5 @@ server_sources += %D%/json_file.h
 server_sources += %D%/table.c
 server_sources += %D%/table.h
 server_sources += %D%/table_write.c
+server_sources += %D%/wkt.c
+server_sources += %D%/wkt.h

@@ -22,7 +22,10 @@ static const char *const *const names[COLUMN_ROLES] = {
     [COLUMN_DATE] = NAMES("date"),
     [COLUMN_LONGITUDE] = NAMES("lon", "longitude", "lng", "long"),
     [COLUMN_LATITUDE] = NAMES("lat", "latitude"),
-    [COLUMN_PLACE] = NAMES("place", "geometry"),
+    [COLUMN_X] = NAMES("x"),
+    [COLUMN_Y] = NAMES("y"),
+    [COLUMN_PLACE] = NAMES("place"),
+    [COLUMN_GEOMETRY] = NAMES("wkt", "wkt_geom", "geometry", "geom", "the_geom"),
     [COLUMN_CREATED] = NAMES("created", "created_at"),
     [COLUMN_UPDATED] = NAMES("updated", "updated_at"),
     [COLUMN_TAGS] = NAMES("tags"),
@@ -62,7 +65,7 @@ static int examine(const struct input *input, struct candidate *candidate, struc
         const char *name = csv_trim(row.cells[i].text);
         struct column_meaning meaning = column_meaning(name, input->options.text_name);
         candidate->filled_cells += *name != '\0';
-        candidate->known_names += meaning.role != COLUMN_TAG;
+        candidate->known_names += meaning.role != COLUMN_TAG && strlen(name) > 1; /* "x" is often a tick */
         candidate->has_text |= meaning.role == COLUMN_TEXT;
         candidate->has_own_text |= meaning.role == COLUMN_TEXT && !meaning.rank;
     }

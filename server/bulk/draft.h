@@ -8,6 +8,7 @@
 /* All zero is an empty one. */
 struct draft {
     struct buffer members, tags;
+    bool has_place; /* for the caller to keep */
 };
 
 /* Both return the buffer to which the caller adds one JSON value. */

@@ -7,8 +7,11 @@
 #include "common/base/cleanup.h"
 #include "common/service/json/decimal.h"
 #include "server/bulk/draft.h"
+#include "server/bulk/wkt.h"
+#include "server/notes/geometry.h"
 
 #define MINUS_SIGN "\xE2\x88\x92" /* U+2212, of Nordic locales */
+#define AXES_ADVICE "if they are no place, name them tag.X and tag.Y"
 
 /* ---- Rows ---- */
 
@@ -40,6 +43,22 @@ static int assign_role(struct table *table, struct column *column, struct proble
     return 0;
 }
 
+/* X and Y, as GDAL and QGIS name them, are coordinates only as a pair, and if no other columns are. */
+static void settle_axes(struct table *table, struct input *input)
+{
+    struct column *x = table->by_role[COLUMN_X], *y = table->by_role[COLUMN_Y];
+    if (x && y && !table->by_role[COLUMN_LONGITUDE] && !table->by_role[COLUMN_LATITUDE]) {
+        table->by_role[COLUMN_LONGITUDE] = x;
+        table->by_role[COLUMN_LATITUDE] = y;
+        input_warn(input, WARNING_AXES, "X and Y are taken as longitude and latitude; " AXES_ADVICE);
+        return;
+    }
+    if (x)
+        x->meaning.role = COLUMN_TAG;
+    if (y)
+        y->meaning.role = COLUMN_TAG;
+}
+
 static int read_header(struct table *table, struct input *input, struct problem *problem)
 {
     struct csv_row row;
@@ -62,6 +81,7 @@ static int read_header(struct table *table, struct input *input, struct problem 
         if (table->columns[i].meaning.role != COLUMN_TAG && assign_role(table, &table->columns[i], problem))
             return input_locate(input, problem);
     }
+    settle_axes(table, input);
     const struct column *text = table->by_role[COLUMN_TEXT];
     if (text && text->meaning.rank)
         input_warn(input, WARNING_TEXT_NAME,
@@ -160,7 +180,7 @@ static int add_times(const struct table *table, const struct csv_row *row, const
 /* ---- Places ---- */
 
 /* Degrees have no thousands, so a comma is a decimal one. */
-static int add_degrees(struct buffer *json, const char *text, struct problem *problem)
+static int add_degrees(struct buffer *json, const char *text, bool is_assumed, struct problem *problem)
 {
     size_t start = json->length;
     const char *at = text_after(text, *text == '-' ? "-" : MINUS_SIGN);
@@ -174,25 +194,36 @@ static int add_degrees(struct buffer *json, const char *text, struct problem *pr
     if (json->failed)
         return problem_no_memory(problem);
     struct decimal number;
-    if (!decimal_scan(json->data + start, json->data + json->length, &number) || start + number.length < json->length)
+    bool is_number =
+        decimal_scan(json->data + start, json->data + json->length, &number) && start + number.length == json->length;
+    if (is_assumed && !(is_number && geometry_fit_degrees(&(double){ decimal_to_double(&number) }, 180)))
+        return problem_invalid(problem, NULL,
+                               "\"%.60s\" is not in degrees; export X and Y in EPSG:4326, or " AXES_ADVICE, text);
+    if (!is_number)
         return problem_invalid(problem, NULL, "\"%.60s\" is not a number of degrees, such as -15.25", text);
     return 0;
 }
 
+/* Beside a geometry, the coordinates are tags. */
 static int add_point(const struct table *table, const struct csv_row *row, struct draft *draft, struct problem *problem)
 {
     const char *longitude = value_of(table, row, COLUMN_LONGITUDE), *latitude = value_of(table, row, COLUMN_LATITUDE);
-    if (!longitude && !latitude)
+    if (draft->has_place && longitude)
+        buffer_add_string(draft_tag(draft, table->by_role[COLUMN_LONGITUDE]->name), longitude);
+    if (draft->has_place && latitude)
+        buffer_add_string(draft_tag(draft, table->by_role[COLUMN_LATITUDE]->name), latitude);
+    if (draft->has_place || (!longitude && !latitude))
         return 0;
     if (!longitude || !latitude)
         return problem_invalid(problem, longitude ? "lat" : "lon",
                                "a place needs both lon and lat; give both or neither");
+    bool is_assumed = table->by_role[COLUMN_LONGITUDE]->meaning.role == COLUMN_X;
     struct buffer *json = draft_member(draft, "place");
     buffer_add(json, TABLE_POINT_BEGINNING);
-    if (add_degrees(json, longitude, problem))
+    if (add_degrees(json, longitude, is_assumed, problem))
         return blame(table, COLUMN_LONGITUDE, problem);
     buffer_add(json, ",");
-    if (add_degrees(json, latitude, problem))
+    if (add_degrees(json, latitude, is_assumed, problem))
         return blame(table, COLUMN_LATITUDE, problem);
     buffer_add(json, "]}");
     return 0;
@@ -236,19 +267,40 @@ static int add_tags(struct draft *draft, const char *object, struct problem *pro
     return json_reader_finish(&reader, 0, problem);
 }
 
-static int add_cell(const struct column *column, const char *text, struct draft *draft, struct problem *problem)
+/* The first cell with a geometry is the place. Others, such as the name of a town, are tags. */
+static int add_geometry(const struct column *column, const char *text, struct input *input, struct draft *draft,
+                        struct problem *problem)
+{
+    AUTO_BUFFER struct buffer json = { 0 };
+    bool is_json = *text == '{';
+    if (!draft->has_place && (is_json || wkt_convert(text, &json))) {
+        if (json.failed)
+            return problem_no_memory(problem);
+        draft->has_place = true;
+        buffer_add(draft_member(draft, "place"), is_json ? text : json.data);
+        return is_json ? check_json(text, problem) : 0;
+    }
+    if (!draft->has_place && column->meaning.role == COLUMN_GEOMETRY)
+        input_warn(input, WARNING_GEOMETRY,
+                   "\"%.40s\" becomes a tag: a place is GeoJSON, or WKT in WGS 84 without curves", text);
+    add_tag(draft, column->name, text);
+    return 0;
+}
+
+static int add_cell(const struct column *column, const char *text, struct input *input, struct draft *draft,
+                    struct problem *problem)
 {
     enum column_role role = column->meaning.role;
-    if ((role == COLUMN_PLACE || role == COLUMN_TAGS) && *text != '{')
-        role = COLUMN_TAG; /* the name of a town; keywords */
+    if (role == COLUMN_TAGS && *text != '{')
+        role = COLUMN_TAG; /* keywords */
     switch (role) {
     case COLUMN_ID:
     case COLUMN_TEXT:
         add_text(draft_member(draft, role == COLUMN_ID ? "id" : "text"), text);
         return 0;
     case COLUMN_PLACE:
-        buffer_add(draft_member(draft, "place"), text);
-        return check_json(text, problem);
+    case COLUMN_GEOMETRY:
+        return add_geometry(column, text, input, draft, problem);
     case COLUMN_TAGS:
         return add_tags(draft, text, problem);
     case COLUMN_TAG:
@@ -259,7 +311,8 @@ static int add_cell(const struct column *column, const char *text, struct draft 
     }
 }
 
-static int add_cells(const struct table *table, const struct csv_row *row, struct draft *draft, struct problem *problem)
+static int add_cells(const struct table *table, const struct csv_row *row, struct input *input, struct draft *draft,
+                     struct problem *problem)
 {
     bool has_text = false;
     for (size_t i = 0; i < row->count; i++) {
@@ -275,7 +328,7 @@ static int add_cells(const struct table *table, const struct csv_row *row, struc
                                    "column %zu has \"%.60s\", but no name in the header; name it, or "
                                    "put quotes around a cell that contains the separator",
                                    i + 1, text);
-        if (add_cell(column, text, draft, problem))
+        if (add_cell(column, text, input, draft, problem))
             return problem_within(problem, "%s", column->name);
         has_text |= is_text;
     }
@@ -299,8 +352,8 @@ static int read_note(struct table *table, struct input *input, struct arena *are
         table->has_sought_order = true;
         style->order = seek_order(input);
     }
-    if ((status = add_cells(table, &row, &draft, problem)) || (status = add_point(table, &row, &draft, problem)) ||
-        (status = add_times(table, &row, style, &draft, problem)))
+    if ((status = add_cells(table, &row, input, &draft, problem)) ||
+        (status = add_point(table, &row, &draft, problem)) || (status = add_times(table, &row, style, &draft, problem)))
         return status;
     return draft_finish(&draft, arena, note, problem);
 }

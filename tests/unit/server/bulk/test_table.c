@@ -49,6 +49,9 @@ START_TEST(each_way_to_save_gives_the_same_note)
         { "Notes;;\nNote;of July\n\ntext;time;lon;lat;parcel\nDürr, 5 €;2026/7/20;-0.5;48.6;004",
           "line 4: this is taken as the header" },
         { "text;time;lon;lat;parcel\nD\xFCrr, 5 \x80;2026-07-20;-0.5;48.6;004", "Windows-1252" },
+        { "X,Y,text,time,parcel,\n-0.5,48.6,'Dürr, 5 €',2026/07/20,'004'", "taken as longitude and latitude" },
+        { "WKT,text,time,parcel\n'POINT (-0.5 48.6)','Dürr, 5 €',2026/07/20,'004'" },
+        { "wkt_geom\ttext\ttime\tparcel\nPointM (-0.5 48.6 7)\tDürr, 5 €\t2026-07-20\t004" },
         { "Comment;time;lon;lat;parcel\nDürr, 5 €;2026-07-20;-0.5;48.6;004", "is taken as the text" },
         { "text;time;lon;lat;parcel;crop\nDürr, 5 €;2026-07-20;-0.5;48.6;004", "only 5 of 6 cells" },
     };
@@ -68,6 +71,30 @@ START_TEST(columns_get_their_roles)
     options.text_name = "Notiz";
     assert_read("text,notiz\na,b", "'text':'b','tags':{'text':'a'}\n", NULL);
     options.text_name = NULL;
+}
+END_TEST
+
+START_TEST(geometries_become_places)
+{
+    assert_read("text,WKT\na,'MULTIPOLYGON (((0 0,1 0,1 1,0 0)), ((2 2,3 2,3 3,2 2)))'\nb,POINT EMPTY",
+                "'text':'a','place':{'type':'MultiPolygon','coordinates':"
+                "[[[[0,0],[1,0],[1,1],[0,0]]],[[[2,2],[3,2],[3,3],[2,2]]]]}\n'text':'b'\n",
+                NULL);
+    assert_read("text,geom\na,'SRID=4326;GEOMETRYCOLLECTION(MULTIPOINT((1 2),3 4),POINT ZM (1 2 3 4))'",
+                "'text':'a','place':{'type':'GeometryCollection','geometries':[{'type':'MultiPoint','coordinates':"
+                "[[1,2],[3,4]]},{'type':'Point','coordinates':[1,2,3]}]}\n",
+                NULL);
+    assert_read("text,place,geometry,lon,lat,x\na,Point Hope,POINT (1 2),3,4,5",
+                "'text':'a','place':{'type':'Point','coordinates':[1,2]},"
+                "'tags':{'lat':'4','lon':'3','place':'Point Hope','x':'5'}\n",
+                NULL);
+    static const char *const others[] = { "POINT (1 2", "POINT (1-2)", "POINT (1 2) x", "SRID=3857;POINT(1 2)",
+                                          "CIRCULARSTRING EMPTY" };
+    for (size_t i = 0; i < ARRAY_COUNT(others); i++) {
+        AUTO_FREE char *table = text_format("text,WKT\na,%s", others[i]);
+        AUTO_FREE char *note = text_format("'text':'a','tags':{'WKT':'%s'}\n", others[i]);
+        assert_read(table, note, "becomes a tag");
+    }
 }
 END_TEST
 
@@ -100,6 +127,8 @@ START_TEST(errors_name_line_and_cause)
         { "text,time\na,2026-05-03 14:00", "time", "zone=UTC" },
         { "text,time\na,46145", "time", "format the column as dates" },
         { "text,time\na,3/5/26", "time", "is not a time" },
+        { "X,Y,text\n500000,5400000,a", "X", "EPSG:4326" },
+        { "WKT,text\nPOINT (500000 5400000),a", "place.coordinates", "EPSG:4326" },
         { "text,lon,lat\na,15,", "lat", "both" },
         { "text,lon,lat\na,15 W,3", "lon", "degrees" },
         { "text,place\na,'{},''id'':1'", "place", "not valid" },
@@ -185,6 +214,7 @@ int main(void)
     tcase_add_checked_fixture(tests, NULL, clear);
     tcase_add_test(tests, each_way_to_save_gives_the_same_note);
     tcase_add_test(tests, columns_get_their_roles);
+    tcase_add_test(tests, geometries_become_places);
     tcase_add_test(tests, dates_are_not_guessed);
     tcase_add_test(tests, errors_name_line_and_cause);
     tcase_add_test(tests, what_is_written_is_no_formula_and_is_read_back);
