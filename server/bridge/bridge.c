@@ -82,6 +82,12 @@ static int advance_posts(struct bridge *bridge, struct problem *problem)
 
 /* ---- Messages ---- */
 
+static bool is_cancellation(struct json_span message)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    return text_equals(message_text(message, "method", &arena), "notifications/cancelled");
+}
+
 /* Over HTTP a request is cancelled by closing its connection. */
 static void cancel(struct bridge *bridge, struct json_span id)
 {
@@ -94,10 +100,9 @@ static void cancel(struct bridge *bridge, struct json_span id)
 
 static int take_message(struct bridge *bridge, struct json_span message, struct post *post, struct problem *problem)
 {
-    AUTO_ARENA struct arena arena = { 0 };
     if (strspn(message.bytes, " \t\r\n") >= message.length)
         return 0;
-    if (text_equals(message_text(message, "method", &arena), "notifications/cancelled")) {
+    if (is_cancellation(message)) {
         cancel(bridge, json_value_member(json_value_member(message, "params"), "requestId"));
         return 0;
     }
@@ -167,8 +172,10 @@ static struct load load_of(struct bridge *bridge)
 static int step(struct bridge *bridge, struct problem *problem)
 {
     struct load load = load_of(bridge);
-    bool has_line = line_bytes(bridge), needs_input = !has_line && !bridge->has_input_ended;
-    if (has_line && load.unused && !load.wait_ms)
+    struct json_span line = { bridge->input.data, line_bytes(bridge) };
+    bool needs_input = !line.length && !bridge->has_input_ended;
+    /* A cancellation needs no post, and must not wait for the answer that it forbids. */
+    if (line.length && ((load.unused && !load.wait_ms) || is_cancellation(line)))
         return take_line(bridge, load.unused, problem);
     struct curl_waitfd input = { .fd = STDIN_FILENO, .events = CURL_WAIT_POLLIN };
     CURLMcode code =

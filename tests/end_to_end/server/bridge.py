@@ -58,6 +58,10 @@ class Bridge(unittest.TestCase):
                                  ("line break", {"MEMORIES_SERVER_TOKEN": "a\nb"})):
             self.assertRaisesRegex(AssertionError, f"(?s)exited with 1.*{words}", self.talk, **variables)
 
+    def test_a_cancellation_does_not_wait_for_the_answer(self):
+        cancel = {"jsonrpc": "2.0", "method": "notifications/cancelled", "params": {"requestId": 1}}
+        self.assertEqual([answer["id"] for answer in self.talk(request(1), cancel, request(2))], [2])
+
     def test_a_slow_request_holds_up_no_other_and_can_be_cancelled(self):
         cancel = {"jsonrpc": "2.0", "method": "notifications/cancelled", "params": {"requestId": 1}}
         with socket.create_server(("127.0.0.1", 0)) as listener:
