@@ -99,6 +99,17 @@ class Edits(Case):
             note = {name: value for name, value in {**note, **change}.items() if value is not None}
             self.assertEqual(self.patched(patch), note)
 
+    def test_tags_are_merged_as_in_appendix_a_of_rfc_7396(self):
+        for tags, patch, result in (({"a": "b"}, {"a": "c"}, {"a": "c"}), ({"a": "b"}, {"a": None}, {}),
+                                    ({"a": "b"}, {"b": "c"}, {"a": "b", "b": "c"}),
+                                    ({"a": "b", "b": "c"}, {"a": None}, {"b": "c"}),
+                                    ({"a": ["b"]}, {"a": "c"}, {"a": "c"}), ({"a": "c"}, {"a": ["b"]}, {"a": ["b"]}),
+                                    ({"a": ["a", "b"]}, {"a": ["c", "d"]}, {"a": ["c", "d"]}),
+                                    ({}, {"a": "b", "c": None}, {"a": "b"})):
+            with self.subTest(tags=tags, patch=patch):
+                self.load(as_lines([{"id": "hail", "text": "x", "tags": tags}]))
+                self.assertEqual(self.patched({"tags": patch}).get("tags", {}), result)
+
     def test_patches_that_change_nothing(self):
         self.ask(404, "PATCH", self.PATH, HAIL)
         self.ask(412, "PATCH", self.PATH, HAIL, {"If-Match": "*"})
