@@ -11,12 +11,14 @@
 
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "server/mcp/arguments.h"
+#include "server/mcp/quota.h"
 #include "server/mcp/tools.h"
 
 #define MODERN_REVISION "2026-07-28"
 #define LAST_REVISION_WITH_BATCHES "2025-03-26"
-#define BATCH_MESSAGES_MAX 100
+#define BATCH_MESSAGES_MAX COUNTED_CALLS_MAX
 
 /* The newest first. Clients of the older ones ignore the members that they don't know. */
 static const char *const legacy_revisions[] = { "2025-11-25", "2025-06-18", "2025-03-26",
@@ -45,7 +47,7 @@ struct call {
     struct json_span id, params;
     const char *method;
     enum era era;
-    bool *has_written; /* a tool that may write has run in this request */
+    struct quota *quota; /* of the whole request */
 };
 
 /* ---- Values in a body whose syntax has been checked ---- */
@@ -199,7 +201,8 @@ static int run_tool(struct call *call, const struct tool *tool, struct json_span
         return problem_set(&request->problem, 429, "rate_limit_exceeded",
                            "this token has reached its rate of %.12s changes; nothing has changed: try again later",
                            rate);
-    *call->has_written |= tool->right == RIGHT_WRITE;
+    if (quota_take(call->quota, tool->right == RIGHT_WRITE, clock_monotonic_ms(), &request->problem))
+        return request->problem.status;
     int status = tool->call(request, arguments, result, png);
     return !status && result->failed ? problem_no_memory(&request->problem) : status;
 }
@@ -359,7 +362,6 @@ static void answer_message(struct call call, struct json_span message)
         dispatch(&call);
 }
 
-/* For the gateway's rates a batch is one request, as a transaction of as many notes is. */
 static void answer_batch(const struct call *call, struct json_span batch)
 {
     struct buffer *answer = &call->request->answer;
@@ -378,8 +380,8 @@ static void answer_batch(const struct call *call, struct json_span batch)
 
 static int answer_post(struct request *request)
 {
-    bool has_written = false;
-    struct call call = { .request = request, .has_written = &has_written };
+    struct quota quota = quota_of(request, clock_monotonic_ms());
+    struct call call = { .request = request, .quota = &quota };
     struct json_reader reader = json_reader_of(request->body, request->body_bytes);
     struct json_span body;
     if (api_check_parameters(request, (const char *[]){ "revision", NULL }))
@@ -391,8 +393,7 @@ static int answer_post(struct request *request)
         answer_message(call, body);
     else if (check_batch(&call, body))
         answer_batch(&call, body);
-    if (has_written)
-        request_add_header(request, WROTE_HEADER, "1");
+    quota_report(&quota, request);
     if (!request->answer.length)
         request->status = 202;
     return 0;

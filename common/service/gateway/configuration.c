@@ -282,6 +282,7 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
         write_other_service(text, settings, circumstances);
     } else {
         write_own_service(text, "service", settings->requests_max);
+        policy_write_call_rates(text, settings);
         write_own_service(text, "anonymous", settings->requests_max / 4);
     }
     for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++)

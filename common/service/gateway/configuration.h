@@ -29,6 +29,8 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
 /* policy.c: the rules of the frontend, those of another service's backend, and the file of tokens. */
 void policy_write_rules(struct buffer *text, const struct gateway_settings *settings);
 void policy_write_forwarding(struct buffer *text, const struct gateway_settings *settings);
+/* For the backend of our own service: HAProxy warns of these rules in a frontend that begins in mode tcp. */
+void policy_write_call_rates(struct buffer *text, const struct gateway_settings *settings);
 void policy_write_tokens(struct buffer *text, const struct tokens *tokens);
 
 /* The answers to HAProxy's own errors. The status is 0 behind the last one. */

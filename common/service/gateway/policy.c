@@ -242,14 +242,32 @@ static void write_rates(struct buffer *text, const struct gateway_settings *sett
                      "    http-request sc-inc-gpc1(0) if writes\n");
 }
 
-/* A request that needs only the right to read may ask for a change in its body. Only the service can tell. */
-static void write_rate_of_changes(struct buffer *text, const struct gateway_settings *settings)
+/* Adds the number in an answer's header to a counter. HAProxy 2.4 can only add 1, so each bit of the number has a rule
+ * that does this as often as the bit is worth, by fetches whose results are thrown away. */
+static void count_by_header(struct buffer *text, const char *header, const char *counter)
 {
-    buffer_printf(text,
-                  "    http-request set-header " WRITE_RATE_HEADER " %ld if !writes { sc0_gpc1_rate ge %ld }\n"
-                  "    http-response sc-inc-gpc1(0) if { res.fhdr(" WROTE_HEADER ") -m found }\n"
-                  "    http-response del-header " WROTE_HEADER "\n",
-                  settings->write_rate, settings->write_rate);
+    buffer_printf(text, "    http-response set-var(txn.%s) res.hdr_val(%s)\n", counter, header);
+    for (int bit = 1; bit <= COUNTED_CALLS_MAX; bit *= 2) {
+        buffer_printf(text, "    http-response set-header %s ", header);
+        for (int i = 0; i < bit; i++)
+            buffer_printf(text, "%%[sc0_inc_%s]", counter);
+        buffer_printf(text, " if { var(txn.%s),and(%d) -m bool }\n", counter, bit);
+    }
+    buffer_printf(text, "    http-response del-header %s\n", header);
+}
+
+/* A request that needs only the right to read may hold many calls, and changes too. Only the service can tell. */
+void policy_write_call_rates(struct buffer *text, const struct gateway_settings *settings)
+{
+    buffer_printf(
+        text,
+        "    http-request set-header " WRITE_RATE_HEADER " %ld if { sc0_gpc1_rate ge %ld }\n"
+        "    http-request set-header " WRITES_LEFT_HEADER " %%[sc0_gpc1_rate,neg,add(%ld)] if { sc0_tracked }\n"
+        "    http-request set-header " CALLS_LEFT_HEADER " %%[sc0_gpc0_rate,neg,add(%ld)] if { sc0_tracked }\n",
+        settings->write_rate, settings->write_rate, settings->write_rate,
+        settings->rate + 1); /* this request is counted already */
+    count_by_header(text, MORE_CALLS_HEADER, "gpc0");
+    count_by_header(text, WROTE_HEADER, "gpc1");
 }
 
 /* One refusal for each limit that occurs, so that its message can name it. */
@@ -326,8 +344,6 @@ void policy_write_rules(struct buffer *text, const struct gateway_settings *sett
         buffer_add(text, "    http-request set-var(txn.key) src\n");
     }
     write_rates(text, settings);
-    if (!settings->server_count)
-        write_rate_of_changes(text, settings);
     write_sizes(text, settings);
     write_scheme(text);
     write_backends(text, settings);

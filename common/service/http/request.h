@@ -17,9 +17,15 @@
 #define BULK_BYTES_MAX ((int64_t)1 << 30)
 
 /* For a route that needs only the right to read, and may still change something. A gateway sets the first in a request
- * to the token's rate of writes, if that is reached. It counts an answer that has the second as a write. */
+ * to the token's rate of writes, if that is reached. An answer's second says how many writes to count. */
 #define WRITE_RATE_HEADER "Memories-Write-Rate-Reached"
 #define WROTE_HEADER "Memories-Wrote"
+/* For a request that holds several calls. A gateway says how many the token's rates still allow, and the answer how
+ * many there were besides the first. */
+#define CALLS_LEFT_HEADER "Memories-Calls-Left"
+#define WRITES_LEFT_HEADER "Memories-Writes-Left"
+#define MORE_CALLS_HEADER "Memories-More-Calls"
+#define COUNTED_CALLS_MAX 100
 
 /* Each includes those before it. */
 enum right {

@@ -118,6 +118,22 @@ class Front(unittest.TestCase):
             self.assertFalse(fails("recall"))
             self.assertEqual(len(server.ask("GET", "/v1/memories").json["memories"]), failures.count(False))
 
+    def test_each_call_of_a_batch_counts(self):
+        def made(count, token, name, **arguments):
+            batch = [{"jsonrpc": "2.0", "id": id, "method": "tools/call",
+                      "params": {"name": name, "arguments": arguments}} for id in range(count)]
+            answer = server.ask("POST", "/mcp", batch, token)
+            self.assertNotIn("Memories-More-Calls", answer.headers)
+            return sum(not each["result"]["isError"] for each in answer.json)
+
+        tokens = {"reader": ("read", "*"), "replica": ("replicate", "*")}
+        with Server("--gateway", "--rate", "90", "--write-rate", "9", tokens=tokens) as server:
+            self.assertEqual(made(70, "reader", "recall"), 70)
+            self.assertIn(made(100, "reader", "recall"), range(20, 80))  # more than 20 once the count fades
+            self.assertEqual(made(12, TOKEN, "remember", **NOTE), 9)
+            self.assertLess(made(12, TOKEN, "remember", **NOTE), 8)
+            self.assertEqual(made(100, "replica", "remember", **NOTE), 100)
+
     def test_stalled_clients_without_a_token_keep_nobody_out(self):
         with Server("--gateway", "--request-timeout", "120") as server, contextlib.ExitStack() as stack:
             stalled = [stack.enter_context(connect(server)) for _ in range(300)]
