@@ -65,11 +65,7 @@ static int32_t answer_lost(const struct postgres *cluster)
 int32_t postgres_converge(struct memories_call *call, const char *request)
 {
     static int32_t (*const steps[])(const struct postgres *, const char **) = {
-        gather_etcd,
-        postgres_begin_again,
-        await_primary,
-        await_standbys,
-        finish_restarts,
+        gather_etcd, postgres_begin_again, await_primary, await_standbys, finish_restarts,
     };
     AUTO_POSTGRES struct postgres cluster;
     int32_t code = postgres_read(&cluster, call, request);
