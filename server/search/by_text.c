@@ -41,11 +41,13 @@
 #define BELOW_CEILING 0.9f
 
 #define NOT_IN_VIEW NO_SLOT
+#define MATCHES_AHEAD 16
 
 struct match {
     uint32_t position;
-    float worth;   /* of the term in this note, apart from its rarity */
-    bool is_other; /* it lacks the capitals of a short name */
+    float worth; /* of the term in this note, apart from its rarity; of a word, also apart from `occurrences` */
+    uint32_t occurrences : 31;
+    bool is_other : 1; /* it lacks the capitals of a short name */
 };
 
 /* What a note has got so far. */
@@ -121,6 +123,17 @@ static float rarity_of(const struct scoring *scoring, size_t count)
     return (float)log(1 + ((double)(scoring->view->slots.count - count) + 0.5) / ((double)count + 0.5));
 }
 
+/* A walk over `count` matches would spend most of its time waiting for their entries, and for those beside them. */
+__attribute__((always_inline)) static inline void fetch_ahead(const struct scoring *scoring, const struct match *match,
+                                                              size_t count)
+{
+    if (scoring->matches + count - match <= MATCHES_AHEAD)
+        return;
+    const struct entry *entry = view_entry(scoring->view, match[MATCHES_AHEAD].position);
+    __builtin_prefetch(&entry[-(entry != scoring->view->index->entries)].minute);
+    __builtin_prefetch(&entry[1].minute);
+}
+
 /* ---- Words ---- */
 
 /* A bit for each `enum capitals` with which a word is the one that is asked for. */
@@ -153,10 +166,8 @@ __attribute__((noinline)) static size_t add_matches(struct scoring *scoring, con
         }
         if (!has_capitals && term->role == ROLE_STOP_NAME)
             continue;
-        float likeness = likenesses[has_spelling], times = (float)cursor.occurrences;
-        float damping =
-            SATURATION * (1 - LENGTH_WEIGHT) + scoring->damping_per_term * (float)index->entries[cursor.slot].terms;
-        scoring->matches[count++] = (struct match){ position, likeness * times / (times + damping), !has_capitals };
+        scoring->matches[count++] =
+            (struct match){ position, likenesses[has_spelling], cursor.occurrences, !has_capitals };
         tally->round = scoring->rounds;
         tally->lent = FLT_MAX;
         tally->terms++;
@@ -212,7 +223,11 @@ static size_t count_in_texts(struct scoring *scoring, const struct term *term)
     float other_weight = rarity_of(scoring, count) * (others < count ? OTHER_CAPITALS : 1);
     bool is_lent = count < COMMON_NOTES_MIN || rarity_of(scoring, count) > COMMON_RARITY;
     for (const struct match *match = scoring->matches; match < scoring->matches + count; match++) {
-        float rarity = match->is_other ? other_weight : weight, score = rarity * match->worth;
+        fetch_ahead(scoring, match, count);
+        float times = (float)match->occurrences, terms = (float)view_entry(scoring->view, match->position)->terms;
+        float damping = SATURATION * (1 - LENGTH_WEIGHT) + scoring->damping_per_term * terms;
+        float rarity = match->is_other ? other_weight : weight;
+        float score = rarity * (match->worth * times / (times + damping));
         scoring->scores[match->position] += score;
         if (!is_lent)
             continue;
@@ -325,6 +340,7 @@ static size_t add_up(struct scoring *scoring, float *ceiling)
         count += scoring->scores[position] > 0;
     }
     for (struct match *hit = scoring->matches; hit < scoring->matches + count; hit++) {
+        fetch_ahead(scoring, hit, count);
         const struct tally *tally = &scoring->tallies[hit->position];
         const struct entry *entry = view_entry(view, hit->position);
         float factor = (1 + TAG_GAIN * tally->has_named_tag) * (1 - (1 - QUESTION_FACTOR) * entry->is_question);
