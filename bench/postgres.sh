@@ -56,7 +56,7 @@ throughput() {
         done >"$hand/rates"
         echo "$script, a bare HAProxy: $(awk '{ print $1 }' "$hand/rates" | median) transactions a second"
         echo "$script, a gateway: $(awk '{ print $2 / $1 }' "$hand/rates" | median) of that"
-        echo "$script, the balancer and the gateways: $(awk '{ print $3 / $1 }' "$hand/rates" | median) of that"
+        echo "$script, the balancer: $(awk '{ print $3 / $1 }' "$hand/rates" | median) of that"
     done
     expect 0 pgbench -i -I d "$url"
     end_all_by_hand

@@ -61,4 +61,10 @@ static inline bool gateway_can_route(const char *path)
     return *path == '/' && !path[bytes] && bytes <= GATEWAY_PATH_BYTES_MAX;
 }
 
+/* HAProxy's options for a server that is used while it is the primary. It loses all its connections when it is taken
+ * out, so only its checks decide that. `inter` also limits a check's TLS handshake, for which a busy primary may need
+ * more than a second. */
+#define GATEWAY_PRIMARY_CHECKS \
+    "inter 3s downinter 500ms fall 3 on-error fastinter on-marked-down shutdown-sessions check-ssl verify none"
+
 #endif

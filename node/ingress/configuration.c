@@ -11,6 +11,7 @@
 
 #include <sys/socket.h>
 
+#include "common/product/gateway.h"
 #include "common/service/gateway/forwarding.h"
 #include "common/service/gateway/haproxy.h"
 #include "node/ingress/figures.h"
@@ -210,15 +211,10 @@ static void write_http_rules(struct buffer *text, const struct ingress_route *ro
         buffer_printf(text, "    http-after-response set-header Strict-Transport-Security max-age=%u\n", route->hsts_s);
 }
 
-/* One connection that fails takes a server out, so that the next attempt goes elsewhere or waits. A primary loses all
- * its connections when it is taken out, so only its checks decide that. Standbys fail theirs all the time.
- * `inter` also limits a check's TLS handshake, for which a busy primary may need more than a second. */
+/* One connection that fails takes a server out, so that the next attempt goes elsewhere or waits. */
 static const char *check_options(enum role role)
 {
-    if (role == ROLE_CANDIDATE)
-        return "inter 3s downinter 500ms fall 3 on-error fastinter on-marked-down shutdown-sessions "
-               "check-ssl verify none";
-    return "inter 1s downinter 250ms fall 2 on-error mark-down";
+    return role == ROLE_CANDIDATE ? GATEWAY_PRIMARY_CHECKS : "inter 1s downinter 250ms fall 2 on-error mark-down";
 }
 
 void ingress_write_server(struct buffer *text, const struct server *server)

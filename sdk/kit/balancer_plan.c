@@ -328,6 +328,11 @@ static int32_t add_port(struct planner *planner, json_object *asked, const char 
     json_object *entry = json_add_new_object(planner->ports);
     spec->failed |= json_set_int(entry, "port", ports[0]) | json_set_int(entry, "node_port", ports[1]);
     spec->failed |= json_set_int(entry, "to", offer->port) | json_set_string(entry, "scheme", scheme_of(asked, offer));
+    if (offer->primary) {
+        json_object *check = json_set_new_object(entry, "primary_check");
+        spec->failed |= json_set_int(check, "port", offer->primary->check_port);
+        spec->failed |= json_set_string(check, "path", offer->check);
+    }
     if (!offer->primary || !open_to_operators(spec, entry, ports, offer->port))
         open_port(spec, entry, ports, sources, false);
     add_route(planner, asked, offer, ports[1]);

@@ -26,6 +26,10 @@ former=$(postgres_node db primary)
 expect 0 memories action db switchover
 different "$(postgres_node db primary)" "$former" "the primary has stayed"
 write switched
+# No gateway stands between this balancer and a known primary.
+nodes=$(postgres_status db '" ".join(m["address"] for m in s["members"])')
+is_direct() { client=$(sql 'SELECT inet_client_addr()') && echo "$nodes 127.0.0.1:" | lacks -F "$client:"; }
+wait_until 20 is_direct
 
 expect 0 memories update db --set postgres.nodes=4
 echo "$err" | lacks "hands over" || fail "new routes have moved the primary: $err"

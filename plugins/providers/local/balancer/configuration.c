@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
+#include "common/product/gateway.h"
 #include "plugins/providers/local/local.h"
 
 #define ADDRESS_CHARACTERS "0123456789abcdefABCDEF.:/"
@@ -58,11 +59,33 @@ static void write_frontend(FILE *out, const char *address, json_object *port, st
     int number = (int)json_get_int(port, "port", 0);
     fprintf(out, "\nfrontend port-%d\n    bind %s:%d\n", number, address, number);
     write_sources(out, json_get(port, "source_ranges"), problem);
+    fprintf(out, "    tcp-request connection set-dst-port int(%d)\n", (int)json_get_int(port, "node_port", 0));
+    if (json_get(port, "primary_check"))
+        fprintf(out, "    use_backend primary-%d if { nbsrv(primary-%d) eq 1 }\n", number, number);
+    fputs("    use_backend everybody if { nbsrv(" BALANCER_BACKEND ") eq 0 }\n"
+          "    default_backend " BALANCER_BACKEND "\n",
+          out);
+}
+
+/* It saves each query a second proxy. While the primary is not known, the gateways hold new connections. */
+static void write_primary(FILE *out, const char *source, json_object *port, json_object *members,
+                          struct problem *problem)
+{
+    json_object *check = json_get(port, "primary_check");
+    if (!check)
+        return;
     fprintf(out,
-            "    tcp-request connection set-dst-port int(%d)\n"
-            "    use_backend everybody if { nbsrv(" BALANCER_BACKEND ") eq 0 }\n"
-            "    default_backend " BALANCER_BACKEND "\n",
-            (int)json_get_int(port, "node_port", 0));
+            "\nbackend primary-%d\n"
+            "    option httpchk GET %s\n"
+            "    http-check connect default port %d linger\n"
+            "    timeout check 5s\n"
+            "    default-server check fastinter 250ms rise 1 observe layer4 error-limit 1 " GATEWAY_PRIMARY_CHECKS "\n",
+            (int)json_get_int(port, "port", 0), word(json_get_string(check, "path"), PATH_CHARACTERS, problem),
+            (int)json_get_int(check, "port", 0));
+    json_object_object_foreach(members, node, address)
+        fprintf(out, "    server %s %s:%d source %s\n", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
+                word(json_object_get_string(address), ADDRESS_CHARACTERS, problem), (int)json_get_int(port, "to", 0),
+                source);
 }
 
 /* check_port 0: the servers are not checked. */
@@ -107,6 +130,8 @@ char *balancer_configuration(json_object *record, struct problem *problem)
     write_servers(out, address, members, (int)json_get_int(inputs, "check_port", 0), problem);
     fputs("\nbackend everybody\n    balance roundrobin\n", out);
     write_servers(out, address, members, 0, problem);
+    for (size_t i = 0; i < json_count(ports); i++)
+        write_primary(out, address, json_at(ports, i), members, problem);
     return finish(out, &text, problem);
 }
 

@@ -3,6 +3,7 @@
  *
  *     frontend port-80  ──┬──> backend members    those that pass their check
  *     frontend port-443 ──┴──> backend everybody  while none does
+ *     frontend port-5432 ────> backend primary-5432, if the port follows a primary and one is known; else as above
  */
 #ifndef LOCAL_BALANCER_CONFIGURATION_H
 #define LOCAL_BALANCER_CONFIGURATION_H

@@ -138,6 +138,8 @@ static int add_port(const struct lowering *lowering, json_object *ports, json_ob
     json_object *port = json_add_new_object(ports);
     int failed = json_set_int(port, "port", json_get_int(wanted, "port", 0));
     failed |= json_set_int(port, "node_port", json_get_int(wanted, "node_port", 0));
+    if (json_get(wanted, "primary_check"))
+        failed |= json_take_members(port, wanted, (const char *const[]){ "to", "primary_check", NULL });
     if (local_has_namespaces(lowering->isolation) && !is_for_operators(lowering, wanted))
         failed |= add_sources(lowering, json_set_new_array(port, "source_ranges"), json_get(wanted, "source_ranges"));
     return failed;
@@ -195,8 +197,14 @@ int balancer_admit(json_object *spec, json_object *choices, json_object *firewal
     failed |= json_set_string(rule, "protocol", "tcp");
     json_object *ports = json_set_new_array(rule, "ports");
     failed |= add_rule_port(ports, json_get_int(wanted, "check_port", 0));
-    for (size_t i = 0; i < json_count(balanced); i++)
-        failed |= add_rule_port(ports, json_get_int(json_at(balanced, i), "node_port", 0));
+    for (size_t i = 0; i < json_count(balanced); i++) {
+        json_object *entry = json_at(balanced, i), *check = json_get(entry, "primary_check");
+        failed |= add_rule_port(ports, json_get_int(entry, "node_port", 0));
+        if (check) {
+            failed |= add_rule_port(ports, json_get_int(entry, "to", 0));
+            failed |= add_rule_port(ports, json_get_int(check, "port", 0));
+        }
+    }
     const char *source = json_get_string(json_get_object(choices, "load_balancer"), "proxy_from");
     return failed | json_add_string(json_set_new_array(rule, "source_ranges"), source);
 }

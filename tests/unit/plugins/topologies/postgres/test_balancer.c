@@ -36,6 +36,7 @@ static const struct {
 } planned[] = {
     { WITH("true"), "/nodes/2/bootstrap/memories_gateway/files/0/content",
       "\"tcp\",\"targets\":[\"%{node1}:5432\",\"%{node2}:5432\",\"%{node3}:5432\"],\"primary_check_port\":8008" },
+    { WITH("true"), "/load_balancer/ports/0/primary_check/port", "8008" },
     { WITH("true"), "/operators/rules", "-5432" },
     { WITH("true"), "/client_ports", "[ 5432, 25432 ]" },
     { DIRECT WITH("true"), "/load_balancer/ports/0", "\"port\": 6432, \"node_port\": 6432, \"to\": 5432" },
