@@ -38,6 +38,7 @@ include sdk/decorators/decorators.mk
 include sdk/inspect/inspect.mk
 include sdk/logs/logs.mk
 include sdk/loops/loops.mk
+include sdk/recover/recover.mk
 include sdk/run/run.mk
 include sdk/trial/trial.mk
 include sdk/uses/uses.mk

@@ -70,11 +70,11 @@ upward_includes() {
     rule "the server reaches its worker only by requests" "$(includes server | grep -v '^server/worker/' | grep '"server/worker/')"
     rule "of the server the worker uses only notes" "$(foreign_includes server/worker 'server/(worker|notes)|common')"
     rule "what the library has of sdk/ uses only the core" \
-        "$(for tool in sdk/compose sdk/decorators sdk/inspect sdk/logs sdk/loops sdk/run sdk/trial; do foreign_includes $tool "$tool|sdk/inspect|core|$base"; done)"
+        "$(for tool in sdk/compose sdk/decorators sdk/inspect sdk/logs sdk/loops sdk/recover sdk/run sdk/trial sdk/uses; do foreign_includes $tool "$tool|sdk/inspect|core|$base"; done)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "a record's members have accessors: core/store/members.h" \
-        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|remote|sdk/inspect|sdk/logs|sdk/loops|sdk/run|sdk/trial)/' | grep -v '^core/store/')"
+        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|remote|sdk/inspect|sdk/logs|sdk/loops|sdk/recover|sdk/run|sdk/trial|sdk/uses)/' | grep -v '^core/store/')"
 }
 exit $failed

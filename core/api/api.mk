@@ -10,7 +10,6 @@ core_sources += \
 	core/api/heal.c \
 	core/api/manage.c \
 	core/api/outcome.c core/api/outcome.h \
-	core/api/recover.c \
 	core/api/releases.c \
 	core/api/restart.c \
 	core/api/restore.c \

@@ -1,0 +1,1 @@
+core_sources += sdk/recover/recover.c
