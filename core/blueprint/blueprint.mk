@@ -6,4 +6,5 @@ core_sources += \
 	core/blueprint/joins.c core/blueprint/joins.h \
 	core/blueprint/secret_values.c core/blueprint/secret_values.h \
 	core/blueprint/text_check.c core/blueprint/text_check.h \
-	core/blueprint/uses.c core/blueprint/uses.h
+	core/blueprint/uses.c core/blueprint/uses.h \
+	core/blueprint/warnings.c core/blueprint/warnings.h
