@@ -61,7 +61,10 @@ static inline bool gateway_can_route(const char *path)
     return *path == '/' && !path[bytes] && bytes <= GATEWAY_PATH_BYTES_MAX;
 }
 
-/* HAProxy's options for a server that is used while it is the primary. It loses all its connections when it is taken
+/* HAProxy's options for a server whose failure, and whose return, is to be seen at once. */
+#define GATEWAY_CHECKS "check fastinter 250ms rise 1 observe layer4 error-limit 1"
+
+/* Further options for a server that is used while it is the primary. It loses all its connections when it is taken
  * out, so only its checks decide that. `inter` also limits a check's TLS handshake, for which a busy primary may need
  * more than a second. */
 #define GATEWAY_PRIMARY_CHECKS \

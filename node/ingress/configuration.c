@@ -219,9 +219,8 @@ static const char *check_options(enum role role)
 
 void ingress_write_server(struct buffer *text, const struct server *server)
 {
-    buffer_printf(text, " %s minconn %d maxconn %d check fastinter 250ms rise 1 observe layer4 error-limit 1 %s%s%s",
-                  server->address, SERVER_REQUESTS_MAX, SERVER_REQUESTS_MAX, check_options(server->role),
-                  server->role & ROLE_FALLBACK ? " backup" : "",
+    buffer_printf(text, " %s minconn %d maxconn %d " GATEWAY_CHECKS " %s%s%s", server->address, SERVER_REQUESTS_MAX,
+                  SERVER_REQUESTS_MAX, check_options(server->role), server->role & ROLE_FALLBACK ? " backup" : "",
                   server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "");
     if (server->role & ROLE_TLS)
         buffer_printf(text, " ssl check-ssl %s", server->role & ROLE_FALLBACK ? VERIFY_FALLBACK : "verify none");

@@ -79,7 +79,7 @@ static void write_primary(FILE *out, const char *source, json_object *port, json
             "    option httpchk GET %s\n"
             "    http-check connect default port %d linger\n"
             "    timeout check 5s\n"
-            "    default-server check fastinter 250ms rise 1 observe layer4 error-limit 1 " GATEWAY_PRIMARY_CHECKS "\n",
+            "    default-server " GATEWAY_CHECKS " " GATEWAY_PRIMARY_CHECKS "\n",
             (int)json_get_int(port, "port", 0), word(json_get_string(check, "path"), PATH_CHARACTERS, problem),
             (int)json_get_int(check, "port", 0));
     json_object_object_foreach(members, node, address)
