@@ -48,13 +48,13 @@ int api_catch_up(struct request *request);
 /* ---- searching.c ---- */
 
 struct searched {
-    int64_t revision;
+    struct search_outcome outcome;
     const char *warning; /* why the search went without the embedding model; or NULL */
 };
 
 /* Catches up, and searches the request's space. A query with a text and no vector gets that of the model. */
 int api_search(struct request *request, struct query query, hit_taker *take, void *context, struct searched *searched);
-/* Adds the member "warnings", with a comma before it, if there is one. */
-void api_add_warnings(struct buffer *answer, const struct searched *searched);
+/* Adds the members "exact" and "warnings" where there is something to say, each with a comma before it. */
+void api_add_caveats(struct buffer *answer, const struct searched *searched);
 
 #endif

@@ -362,8 +362,8 @@ static int search_notes(struct request *request)
         (status = query_parse(request->body, request->body_bytes, &request->arena, &query, &request->problem)) ||
         (status = api_search(request, query, add_hit, &page, &searched)))
         return status;
-    buffer_printf(page.answer, "],\"revision\":%" PRId64, searched.revision);
-    api_add_warnings(page.answer, &searched);
+    buffer_printf(page.answer, "],\"revision\":%" PRId64, searched.outcome.revision);
+    api_add_caveats(page.answer, &searched);
     buffer_add(page.answer, "}");
     return 0;
 }

@@ -17,11 +17,13 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
         if (!(searched->warning = arena_copy(&request->arena, failure.message, strlen(failure.message))))
             return problem_no_memory(&request->problem);
     }
-    return search_run(api->search, &query, take, context, &searched->revision, &request->problem);
+    return search_run(api->search, &query, take, context, &searched->outcome, &request->problem);
 }
 
-void api_add_warnings(struct buffer *answer, const struct searched *searched)
+void api_add_caveats(struct buffer *answer, const struct searched *searched)
 {
+    if (searched->outcome.is_approximate)
+        buffer_add(answer, ",\"exact\":false");
     if (!searched->warning)
         return;
     buffer_add(answer, ",\"warnings\":[");

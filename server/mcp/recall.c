@@ -176,7 +176,7 @@ static void answer_with_hits(struct recall *recall, const struct searched *searc
         cut_count += excerpt.is_cut;
     }
     buffer_add(recall->result, "]");
-    api_add_warnings(recall->result, searched);
+    api_add_caveats(recall->result, searched);
     if (cut_count)
         buffer_printf(&hint, "Cut to fit: %zu of these memories. To read one whole, call recall with only its id. ",
                       cut_count);

@@ -82,9 +82,9 @@ int box_read(struct json_reader *reader, struct arena *arena, struct box *box, s
 
 /* ---- Searches ---- */
 
-enum { QUERY, VECTOR, MODEL, BBOX, DATETIME, CREATED, UPDATED, TAGS, LIMIT, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = { "query",   "vector",  "model", "bbox", "datetime",
-                                                        "created", "updated", "tags",  "limit" };
+enum { QUERY, VECTOR, MODEL, BBOX, DATETIME, CREATED, UPDATED, TAGS, LIMIT, EXACT, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "query",   "vector",  "model", "bbox",  "datetime",
+                                                        "created", "updated", "tags",  "limit", "exact" };
 
 static int read_any_text(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem)
 {
@@ -100,6 +100,16 @@ static int read_limit(struct json_reader *reader, size_t *limit, struct problem 
     if (!json_reader_double(reader, &value) || value < 1 || value != floor(value))
         return problem_invalid(problem, NULL, "a whole number from 1 to %d is expected", LIMIT_MAX);
     *limit = value < LIMIT_MAX ? (size_t)value : LIMIT_MAX;
+    return 0;
+}
+
+static int read_exact(struct json_reader *reader, struct query *query, struct problem *problem)
+{
+    bool is_exact;
+    if (!json_reader_boolean(reader, &is_exact))
+        return member_mismatch(reader, "true or false", problem);
+    query->may_approximate = !is_exact;
+    query->has_exactness = true;
     return 0;
 }
 
@@ -125,7 +135,7 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
     if (member == MEMBER_COUNT)
         return problem_invalid(problem, NULL,
                                "a search has no such member; it has query, vector, model, bbox, datetime, created, "
-                               "updated, tags and limit");
+                               "updated, tags, limit and exact");
     if (json_reader_null(reader))
         return 0;
     switch (member) {
@@ -137,6 +147,8 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
         return member_read_model(reader, arena, &query->model, problem);
     case LIMIT:
         return read_limit(reader, &query->limit, problem);
+    case EXACT:
+        return read_exact(reader, query, problem);
     default:
         return read_condition(member, reader, arena, &query->filter, problem);
     }

@@ -29,8 +29,10 @@ struct query {
     const char *text;    /* any text; or NULL */
     const float *vector; /* or NULL */
     size_t dimensions;
-    const char *model; /* only vectors of this model and length count; "" is a model too */
-    size_t limit;      /* 1 to LIMIT_MAX */
+    const char *model;    /* only vectors of this model and length count; "" is a model too */
+    size_t limit;         /* 1 to LIMIT_MAX */
+    bool may_approximate; /* a few of the nearest vectors may be missed, where that saves time */
+    bool has_exactness;   /* the client has chosen that, so the server's default does not apply */
 };
 
 /* "west,south,east,north", or with heights, as OGC API Features writes it. */
@@ -83,8 +85,8 @@ int64_t instant_now_us(void);
 /* RFC 3339, in UTC. False for an open end, and beyond the years of four digits. */
 bool instant_write(int64_t instant_us, char text[INSTANT_BYTES]);
 
-/* Reads one JSON object with query, vector, model, bbox, datetime, created, updated, tags and limit. The space stays
- * NULL. */
+/* Reads one JSON object with query, vector, model, bbox, datetime, created, updated, tags, limit and exact. The space
+ * stays NULL. */
 int query_parse(const char *json, size_t length, struct arena *arena, struct query *query, struct problem *problem);
 
 #endif

@@ -126,14 +126,14 @@ static int give_hit(struct reader *reader, const struct view *view, const struct
     return status ? status : take(&hit, context, problem);
 }
 
-int search_run(struct search *search, const struct query *query, hit_taker *take, void *context, int64_t *revision,
-               struct problem *problem)
+int search_run(struct search *search, const struct query *query, hit_taker *take, void *context,
+               struct search_outcome *outcome, struct problem *problem)
 {
     AUTO_VISIT struct visit visit = { 0 };
     int status = visit_begin(search->spaces, query->filter.space, &visit, problem);
     if (status)
         return status;
-    *revision = visit.reader->state.checkpoint.revision;
+    *outcome = (struct search_outcome){ .revision = visit.reader->state.checkpoint.revision };
 
     AUTO_VIEW struct view view = { 0 };
     if ((status = view_init(&view, visit.index, visit.reader, &query->filter, problem)))

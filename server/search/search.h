@@ -18,10 +18,15 @@ struct hit {
 
 typedef int hit_taker(const struct hit *hit, void *context, struct problem *problem);
 
-/* Gives the hits, the best first, and the revision that was searched. Without text and vector they are the notes that
- * were written last. Many threads may search at once. */
-int search_run(struct search *search, const struct query *query, hit_taker *take, void *context, int64_t *revision,
-               struct problem *problem);
+struct search_outcome {
+    int64_t revision;    /* that was searched */
+    bool is_approximate; /* the query allowed it, and not every vector was compared */
+};
+
+/* Gives the hits, the best first. Without text and vector they are the notes that were written last. Many threads may
+ * search at once. */
+int search_run(struct search *search, const struct query *query, hit_taker *take, void *context,
+               struct search_outcome *outcome, struct problem *problem);
 
 /* Of the duplicates of this note in its space, the one that was written first; its id is NULL if there is none. It lies
  * in the arena. */

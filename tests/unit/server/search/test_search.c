@@ -203,7 +203,9 @@ static struct answer ask(struct query query)
     query.filter.space = query.filter.space ?: "s";
     query.model = query.model ?: "";
     query.limit = query.limit ?: 10;
-    ck_assert_msg(!search_run(search, &query, keep_hit, &answer, &answer.revision, &failure), "%s", failure.message);
+    struct search_outcome outcome;
+    ck_assert_msg(!search_run(search, &query, keep_hit, &answer, &outcome, &failure), "%s", failure.message);
+    answer.revision = outcome.revision;
     return answer;
 }
 
@@ -525,7 +527,7 @@ START_TEST(an_unknown_model_is_refused_unless_there_is_text)
     put("s", "1", "hail", vector, 2);
     put("s", "1", "hail", vector, 3);
     struct answer answer = { 0 };
-    ck_assert_int_eq(search_run(search, &query, keep_hit, &answer, &answer.revision, &problem), 400);
+    ck_assert_int_eq(search_run(search, &query, keep_hit, &answer, &(struct search_outcome){ 0 }, &problem), 400);
     ck_assert_str_eq(strrchr(problem.message, ':'), ": \"\" with 3");
 
     query.text = "hail";
