@@ -1,7 +1,7 @@
 /* by_vector.c - the notes of a view that are nearest to a vector, see by_vector.h */
 #include "server/search/by_vector.h"
 
-#include "server/search/array.h"
+#include "server/index/array.h"
 #include "server/store/rows.h"
 
 #define BATCH_ROWS 1024

@@ -45,7 +45,7 @@ static struct cohesion cohesion_of(struct differences sample, float presumed)
 void context_measure(struct view *view)
 {
     struct differences samples[2] = { 0 }; /* by has_clock_time */
-    size_t half = view->slots.count > 2 ? view->slots.count / 2 - 1 : 0;
+    size_t half = view->count > 2 ? view->count / 2 - 1 : 0;
     size_t count = half < SAMPLES_MAX ? half : SAMPLES_MAX;
     for (size_t i = 0; i < count; i++) {
         /* Two notes swap their neighbours, so that their lengths cancel out. */

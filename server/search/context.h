@@ -37,7 +37,7 @@ static inline size_t context_begin(size_t position)
 
 static inline size_t context_end(const struct view *view, size_t position)
 {
-    return position + CONTEXT_NOTES < view->slots.count ? position + CONTEXT_NOTES + 1 : view->slots.count;
+    return position + CONTEXT_NOTES < view->count ? position + CONTEXT_NOTES + 1 : view->count;
 }
 
 #endif

@@ -11,7 +11,7 @@
 #include <sys/random.h>
 
 #include "common/base/clock.h"
-#include "server/search/array.h"
+#include "server/index/array.h"
 
 #define BUCKETS_MIN 16
 #define KEYS_MAX ((size_t)1 << 30)

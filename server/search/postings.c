@@ -7,7 +7,7 @@
  */
 #include "server/search/postings.h"
 
-#include "server/search/array.h"
+#include "server/index/array.h"
 
 #define INLINE_BYTES 8u /* most terms are rare, and need no allocation */
 

@@ -4,7 +4,7 @@
 #include <nettle/sha2.h>
 #include <sys/mman.h>
 
-#include "server/search/array.h"
+#include "server/index/array.h"
 
 #define HUGE_PAGE_BYTES ((size_t)2 << 20)
 

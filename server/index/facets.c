@@ -7,7 +7,7 @@
 
 #include <math.h>
 
-#include "server/search/array.h"
+#include "server/index/array.h"
 
 /* They hold the whole place, and do not cross 180°. */
 struct bounds {

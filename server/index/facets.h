@@ -1,6 +1,6 @@
 /* facets.h - what filters ask about: the tags, times and places of one space's notes */
-#ifndef SERVER_SEARCH_FACETS_H
-#define SERVER_SEARCH_FACETS_H
+#ifndef SERVER_INDEX_FACETS_H
+#define SERVER_INDEX_FACETS_H
 
 #include "server/notes/filter.h"
 #include "server/search/postings.h"

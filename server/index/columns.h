@@ -1,0 +1,44 @@
+/* columns.h - what a segment knows of each note, by slot. What is damaged reads as zeros. */
+#ifndef SERVER_INDEX_COLUMNS_H
+#define SERVER_INDEX_COLUMNS_H
+
+#include "server/index/segment.h"
+#include "server/words/dates.h"
+
+#define NO_TIME INT32_MIN
+#define KEYWORD_BITS 128
+
+struct entry {
+    uint64_t stop_words;     /* the `stop_bit` of all its terms */
+    uint32_t terms : 30;     /* the length of its text */
+    bool is_question : 1;    /* its last sentence is one */
+    bool has_clock_time : 1; /* not only a day, or no time at all */
+    int32_t minute;          /* since 1970, in which its time begins; or NO_TIME */
+};
+
+/* What ranking needs less often than an entry. */
+struct traits {
+    uint64_t keywords[KEYWORD_BITS / 64]; /* a Bloom filter of its first ones */
+    struct day_range days;                /* of its time as it is written, or else of its first writing */
+};
+
+static inline const struct entry *segment_entry(const struct segment *segment, uint32_t slot)
+{
+    static const struct entry none;
+    return SECTION_ITEMS(&segment->sections[SECTION_ENTRIES], struct entry, slot, 1) ?: &none;
+}
+
+static inline const struct traits *segment_traits(const struct segment *segment, uint32_t slot)
+{
+    static const struct traits none;
+    return SECTION_ITEMS(&segment->sections[SECTION_TRAITS], struct traits, slot, 1) ?: &none;
+}
+
+/* The note's number in the store. */
+static inline int64_t segment_number(const struct segment *segment, uint32_t slot)
+{
+    const int64_t *number = SECTION_ITEMS(&segment->sections[SECTION_NUMBERS], int64_t, slot, 1);
+    return number ? *number : 0;
+}
+
+#endif
