@@ -33,7 +33,7 @@ enum section_kind {
     SECTION_KINDS
 };
 
-struct summary {
+struct segment_summary {
     uint32_t count;         /* of its slots */
     int32_t offset_minutes; /* no zone is further from UTC */
     uint64_t terms;         /* of all texts */
@@ -41,7 +41,7 @@ struct summary {
 };
 
 struct segment {
-    struct summary summary;
+    struct segment_summary summary;
     struct section sections[SECTION_KINDS]; /* one that was not written is empty */
     struct checks checks;
     atomic_uint references;

@@ -29,6 +29,6 @@ struct sink *sink_new(int file, const atomic_bool *is_cancelled);
 /* Ends the section before. Each kind comes at most once, in any order. */
 void sink_begin(struct sink *sink, enum section_kind kind);
 /* Frees the sink. The segment has one reference; NULL with errno after a failure. */
-struct segment *sink_finish(struct sink *sink, const struct summary *summary);
+struct segment *sink_finish(struct sink *sink, const struct segment_summary *summary);
 
 #endif
