@@ -3,6 +3,7 @@
 #define SERVER_INDEX_ARRAY_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -23,5 +24,23 @@ static inline bool array_reserve(void *pointer, size_t *capacity, size_t wanted,
 }
 
 #define ARRAY_RESERVE(items, capacity, wanted) array_reserve(&(items), &(capacity), wanted, sizeof *(items))
+
+/* As qsort, but quick for an array that is in order already; an empty one may be NULL. */
+static inline void array_sort(void *items, size_t count, size_t item_bytes, int (*compare)(const void *, const void *))
+{
+    for (size_t i = 1; i < count; i++) {
+        const char *item = (const char *)items + i * item_bytes;
+        if (compare(item - item_bytes, item) > 0) {
+            qsort(items, count, item_bytes, compare);
+            return;
+        }
+    }
+}
+
+static inline int compare_uint64(const void *left, const void *right)
+{
+    uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
+    return (a > b) - (a < b);
+}
 
 #endif

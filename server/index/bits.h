@@ -34,6 +34,34 @@ static inline int count_bits(uint64_t bits)
     return (int)(((bits + (bits >> 4)) & 0x0F0F0F0F0F0F0F0F) * 0x0101010101010101 >> 56);
 }
 
+static inline uint32_t bits_count(const uint64_t *bits, size_t slots)
+{
+    uint32_t count = 0;
+    for (size_t word = 0; word < bits_words(slots); word++)
+        count += (uint32_t)count_bits(bits[word]);
+    return count;
+}
+
+/* NULL has all. */
+static inline void bits_copy(uint64_t *copy, const uint64_t *bits, size_t slots)
+{
+    for (size_t word = 0; word < bits_words(slots); word++)
+        copy[word] = bits ? bits[word] : UINT64_MAX;
+    if (slots % 64)
+        copy[slots / 64] &= ((uint64_t)1 << slots % 64) - 1;
+}
+
+/* Tells for each word how many members lie before it. Returns the count of all. */
+static inline uint32_t bits_rank(const uint64_t *bits, size_t slots, uint32_t *ranks)
+{
+    uint32_t count = 0;
+    for (size_t word = 0; word < bits_words(slots); word++) {
+        ranks[word] = count;
+        count += (uint32_t)count_bits(bits[word]);
+    }
+    return count;
+}
+
 /* The first member from `slot` on, or else `count`, the number of slots. NULL has all. */
 static inline uint32_t bits_next(const uint64_t *bits, uint32_t slot, uint32_t count)
 {
@@ -44,5 +72,8 @@ static inline uint32_t bits_next(const uint64_t *bits, uint32_t slot, uint32_t c
     }
     return slot < count ? slot : count;
 }
+
+#define FOR_EACH_SLOT(slot, bits, count) \
+    for (uint32_t slot = bits_next(bits, 0, count); slot < (count); slot = bits_next(bits, slot + 1, count))
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef SERVER_INDEX_COLUMNS_H
 #define SERVER_INDEX_COLUMNS_H
 
-#include "server/index/segment.h"
+#include "server/index/sink.h"
 #include "server/words/dates.h"
 
 #define NO_TIME INT32_MIN
@@ -40,5 +40,24 @@ static inline int64_t segment_number(const struct segment *segment, uint32_t slo
     const int64_t *number = SECTION_ITEMS(&segment->sections[SECTION_NUMBERS], int64_t, slot, 1);
     return number ? *number : 0;
 }
+
+/* The slot of the note with this number, or NO_SLOT. */
+uint32_t segment_find(const struct segment *segment, int64_t number);
+
+/* An item of SECTION_BY_FINGERPRINT, in which they ascend. */
+static inline uint64_t fingerprint_item(uint32_t fingerprint, uint32_t slot)
+{
+    return (uint64_t)fingerprint << 32 | slot;
+}
+
+/* The first slot from this one on whose note has this note_fingerprint, or NO_SLOT. */
+uint32_t segment_find_fingerprint(const struct segment *segment, uint32_t fingerprint, uint32_t slot);
+
+/* The length of these slots' texts together. */
+uint64_t segment_terms(const struct segment *segment, const uint64_t *slots);
+
+/* Writes all columns for `summary->count` notes, and fills in the rest of the summary. Of the sources, which follow one
+ * another, it reads only the sections with an item for each slot, and the fingerprints in any order. */
+void columns_merge(const struct source *sources, size_t count, struct segment_summary *summary, struct sink *sink);
 
 #endif

@@ -1,54 +1,42 @@
-/* facets.h - what filters ask about: the tags, times and places of one space's notes */
+/* facets.h - the columns that filters ask about: the times and places of a segment's notes */
 #ifndef SERVER_INDEX_FACETS_H
 #define SERVER_INDEX_FACETS_H
 
+#include "server/index/sink.h"
 #include "server/notes/filter.h"
-#include "server/search/postings.h"
 
 struct interval {
     int64_t begins_us, ends_us;
 };
 
-/* All zero is an empty one. */
+/* Of a period's begin and end. Unlike struct zones it has no padding, and no invalid values. */
+struct stored_zones {
+    int16_t offset_minutes[2];
+    uint8_t is_day[2];
+};
+
+/* They hold the whole place, and do not cross 180°. */
+struct bounds {
+    float west, south, east, north;
+};
+
+/* One note's item of each column. A period or bounds that it lacks begin behind their end. */
 struct facets {
-    struct postings tags;
-    /* By slot */
-    struct interval *periods;
-    struct zones *zones;       /* of the periods; few searches need them */
-    struct interval *writings; /* from the first to the last; 0: unknown */
-    struct bounds *bounds;
-    size_t count, periods_capacity, zones_capacity, writings_capacity, bounds_capacity;
-    int offset_minutes; /* no zone is further from UTC */
+    struct interval period;
+    struct stored_zones zones;
+    struct interval writings; /* from the first to the last; 0: unknown */
+    struct bounds bounds;
 };
 
-void facets_clear(struct facets *facets);
+struct facets facets_of(const struct note *note);
 
-/* Takes the note for the next slot. False if memory runs out: the facets can only be cleared then. */
-bool facets_add(struct facets *facets, const struct note *note);
+/* The least and greatest values of each run of slots, by which a filter takes or leaves it as a whole. */
+void facets_write_extents(const struct source *sources, size_t count, struct sink *sink);
 
-/* As postings_renumber. */
-bool facets_renumber(struct facets *facets, const uint32_t *new_slots);
-
-/* That of a note without a time begins behind its end. */
-static inline struct period facets_period(const struct facets *facets, uint32_t slot)
-{
-    return (struct period){ facets->periods[slot].begins_us, facets->periods[slot].ends_us, facets->zones[slot] };
-}
-
-/* Ascending. */
-struct slots {
-    uint32_t *items;
-    size_t count;
-};
-
-/* Each keeps the slots whose notes pass. The first gives false if memory runs out. */
-bool facets_keep_tag(const struct facets *facets, const struct tag *tag, struct slots *slots);
-void facets_keep_period(const struct facets *facets, const struct period *period, struct slots *slots);
-void facets_keep_written(const struct facets *facets, const struct filter *filter, struct slots *slots);
-/* Keeps those that may pass: only a place's bounds are here. */
-void facets_keep_near(const struct facets *facets, const struct box *box, struct slots *slots);
+/* Keeps those of these slots that pass the filter's times, and that may pass its box: only a place's bounds are here. */
+void facets_keep(const struct segment *segment, const struct filter *filter, uint64_t *slots);
 
 /* Whether the bounds alone show that the place meets the box. */
-bool facets_is_within(const struct facets *facets, const struct box *box, uint32_t slot);
+bool facets_is_within(const struct segment *segment, const struct box *box, uint32_t slot);
 
 #endif

@@ -24,8 +24,10 @@ bool sink_is_sound(struct sink *sink);
 
 /* ---- For the writer of a segment ---- */
 
-/* Borrows an empty file; -1 stands for the heap. `is_cancelled` may be NULL. NULL if memory runs out. */
-struct sink *sink_new(int file, const atomic_bool *is_cancelled);
+#define ON_HEAP (-1)
+
+/* For a new file below the store's directory, or ON_HEAP. `is_cancelled` may be NULL. NULL if memory runs out. */
+struct sink *sink_new(int directory, const atomic_bool *is_cancelled);
 /* Ends the section before. Each kind comes at most once, in any order. */
 void sink_begin(struct sink *sink, enum section_kind kind);
 /* Frees the sink. The segment has one reference; NULL with errno after a failure. */

@@ -51,7 +51,7 @@ struct view {
     struct arena arena;
 };
 
-/* The view has to be cleared also after a failure. The reader is needed only for a filter with a box. */
+/* The view has to be cleared also after a failure. Without a box in the filter, the reader may be NULL. */
 int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
               struct problem *problem);
 void view_clear(struct view *view);
