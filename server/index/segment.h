@@ -30,6 +30,7 @@ enum section_kind {
     SECTION_WORDS,
     SECTION_TAG_WORDS,
     SECTION_TAGS,
+    SECTION_DAYS,
     /* vectors.h */
     SECTION_VECTORS,
     SECTION_CLUSTERS,

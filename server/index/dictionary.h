@@ -1,6 +1,6 @@
 /* dictionary.h - gives strings of bytes the numbers 0, 1, 2, … in the order in which they come */
-#ifndef SERVER_SEARCH_DICTIONARY_H
-#define SERVER_SEARCH_DICTIONARY_H
+#ifndef SERVER_INDEX_DICTIONARY_H
+#define SERVER_INDEX_DICTIONARY_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -4,7 +4,7 @@
  * Clients choose the keys. So the hash is SipHash-1-3 (Aumasson and Bernstein, 2012) with a random secret, and they
  * can't make keys collide.
  */
-#include "server/search/dictionary.h"
+#include "server/index/dictionary.h"
 
 #include <endian.h>
 #include <pthread.h>

@@ -1,0 +1,47 @@
+/* text_query.h - the words and dates of a query's text, each with its weight and the notes of a view that have it */
+#ifndef SERVER_SEARCH_TEXT_QUERY_H
+#define SERVER_SEARCH_TEXT_QUERY_H
+
+#include "server/search/matches.h"
+
+#define PASSAGE_NOTES 8 /* on each side */
+
+struct weight {
+    float rarity;
+    uint32_t reach; /* to how many notes on each side the word is lent; at most PASSAGE_NOTES */
+};
+
+/* Some note has it, in its text or in a tag. */
+struct query_word {
+    struct matches in_texts, in_tags;
+    struct weight weights[2]; /* by whether a match HAS_CAPITALS */
+    float tag_rarity;
+};
+
+/* Some note is near it. */
+struct query_date {
+    uint64_t *within, *near; /* bitmaps by position; the second includes the first */
+    float rarity;
+    bool is_year; /* or just a number */
+};
+
+struct text_query {
+    const struct view *view;
+    struct query_word *words;
+    size_t word_count, word_capacity;
+    struct query_date dates[DATES_MAX];
+    size_t date_count;
+    uint32_t terms;      /* the dates, and the words that are in a text */
+    uint64_t stop_words; /* as in an entry */
+};
+
+/* A word that the text repeats counts once. False if memory runs out; the query has to be cleared also then. */
+bool text_query_init(struct text_query *query, const struct view *view, struct splitter *splitter, const char *text);
+void text_query_clear(struct text_query *query);
+
+static inline const struct weight *weight_by_likeness(const struct query_word *word, unsigned likeness)
+{
+    return &word->weights[(likeness & HAS_CAPITALS) != 0];
+}
+
+#endif

@@ -1,0 +1,219 @@
+/* text_score.c - the exact scores of a batch of notes, one word after the other, see text_score.h */
+#include "server/search/text_score.h"
+
+#include <math.h>
+
+#define BELOW_CEILING 0.9f
+
+/* What a note has got so far. */
+struct tally {
+    struct spot spot;
+    const struct entry *entry;
+    uint32_t position;
+    uint32_t terms; /* that it has itself */
+    float own, borrowed;
+    const struct query_word *last_word; /* that its text has */
+    bool has_named_tag;
+};
+
+struct batch {
+    const struct text_query *query;
+    size_t count;
+    struct tally tallies[SCORED_AT_ONCE];
+};
+
+/* ---- Tallies ---- */
+
+/* What another note's match offers to this one: nothing across a pause. */
+static float offer_of(const struct view *view, const struct query_word *word, struct match match,
+                      const struct tally *tally)
+{
+    ptrdiff_t offset = (ptrdiff_t)tally->position - (ptrdiff_t)match.position;
+    size_t distance = (size_t)(offset < 0 ? -offset : offset);
+    if (distance > weight_by_likeness(word, match_likeness(match))->reach)
+        return 0;
+    const struct entry *way[PASSAGE_NOTES], *lender = tally->entry;
+    struct spot spot = tally->spot;
+    for (size_t i = 0; i < distance; i++) {
+        way[i] = lender;
+        if (offset < 0)
+            view_next(view, &spot);
+        else
+            view_previous(view, &spot);
+        lender = spot_entry(spot);
+    }
+    for (size_t i = 0; i < distance; i++)
+        if (!entries_are_near(lender, way[i]))
+            return 0;
+    return match_score(view, word, match, lender->terms) * lent_share(view, lender, offset);
+}
+
+/* The most that a note is offered for a word that it lacks. `next` is the first match behind it. */
+static float best_offer_of(const struct view *view, const struct query_word *word, size_t next,
+                           const struct tally *tally)
+{
+    const struct match *items = word->in_texts.items;
+    size_t at = next;
+    while (at && items[at - 1].position + PASSAGE_NOTES >= tally->position)
+        at--;
+    float best = 0;
+    for (; at < word->in_texts.count && items[at].position <= tally->position + PASSAGE_NOTES; at++) {
+        float offer = offer_of(view, word, items[at], tally);
+        best = offer > best ? offer : best;
+    }
+    return best;
+}
+
+/* Whether a match is within reach of the batch. Most words of a long query have none. */
+static bool concerns(const struct batch *batch, const struct matches *matches, size_t *at)
+{
+    uint32_t first = batch->tallies[0].position, last = batch->tallies[batch->count - 1].position;
+    *at = matches_seek(matches, 0, first > PASSAGE_NOTES ? first - PASSAGE_NOTES : 0);
+    return *at < matches->count && matches->items[*at].position <= last + PASSAGE_NOTES;
+}
+
+static void count_in_texts(struct batch *batch, const struct query_word *word)
+{
+    const struct view *view = batch->query->view;
+    size_t at;
+    if (!concerns(batch, &word->in_texts, &at))
+        return;
+    for (struct tally *tally = batch->tallies; tally < batch->tallies + batch->count; tally++) {
+        if (matches_reach(&word->in_texts, &at, tally->position)) {
+            tally->own += match_score(view, word, word->in_texts.items[at], tally->entry->terms);
+            tally->last_word = word;
+            tally->terms++;
+        } else {
+            tally->borrowed += best_offer_of(view, word, at, tally);
+        }
+    }
+}
+
+/* A word counts once for a note. */
+static void count_in_tags(struct batch *batch, const struct query_word *word)
+{
+    size_t at;
+    if (!concerns(batch, &word->in_tags, &at))
+        return;
+    for (struct tally *tally = batch->tallies; tally < batch->tallies + batch->count; tally++) {
+        if (!matches_reach(&word->in_tags, &at, tally->position))
+            continue;
+        if (tally->last_word != word)
+            tally->own += TAG_WORTH * word->tag_rarity;
+        tally->has_named_tag = true;
+    }
+}
+
+/* A date is a term that the notes of its days have. The days around it, and a whole year, add no hits. */
+static void count_date(struct batch *batch, const struct query_date *date)
+{
+    for (struct tally *tally = batch->tallies; tally < batch->tallies + batch->count; tally++) {
+        if (!bits_has(date->near, tally->position))
+            continue;
+        bool is_within = bits_has(date->within, tally->position);
+        if (tally->own > 0 || (is_within && !date->is_year))
+            tally->own += date->rarity * (is_within ? DATE_WORTH : NEAR_DATE_WORTH);
+        tally->terms++;
+    }
+}
+
+static void apply_factors(const struct text_query *query, struct tally *tally)
+{
+    float factor = (1 + TAG_GAIN * tally->has_named_tag) * (tally->entry->is_question ? QUESTION_FACTOR : 1);
+    factor *= stop_word_factor(query->stop_words & tally->entry->stop_words);
+    tally->own *= factor;
+    tally->borrowed *= factor;
+}
+
+static void tally_up(struct batch *batch, const struct text_query *query, const uint32_t *positions, size_t count)
+{
+    batch->query = query;
+    batch->count = count;
+    if (!count)
+        return;
+    for (size_t i = 0; i < count; i++) {
+        struct spot spot = view_spot(query->view, positions[i]);
+        batch->tallies[i] = (struct tally){ .spot = spot, .entry = spot_entry(spot), .position = positions[i] };
+        __builtin_prefetch(batch->tallies[i].entry);
+    }
+    for (size_t i = 0; i < query->word_count; i++) {
+        count_in_texts(batch, &query->words[i]);
+        count_in_tags(batch, &query->words[i]);
+    }
+    for (size_t i = 0; i < query->date_count; i++)
+        count_date(batch, &query->dates[i]);
+    for (size_t i = 0; i < count; i++)
+        apply_factors(query, &batch->tallies[i]);
+}
+
+/* ---- The ceiling ---- */
+
+/* Notes that may lower it. */
+struct suspects {
+    size_t count;
+    uint32_t positions[SCORED_AT_ONCE];
+    float least_scores[SCORED_AT_ONCE];
+};
+
+/* Keeps the statements that have the word, unless their shapes tell that they are not below the ceiling. */
+static void keep_suspects(struct suspects *suspects, const struct view *view, const struct query_word *word,
+                          float ceiling)
+{
+    size_t kept = 0;
+    for (size_t i = 0, at = 0; i < suspects->count; i++) {
+        if (!matches_reach(&word->in_texts, &at, suspects->positions[i]))
+            continue;
+        struct match match = word->in_texts.items[at];
+        float least = suspects->least_scores[i] + match_score(view, word, match, shape_terms_max(match_shape(match)));
+        suspects->positions[kept] = match.position;
+        suspects->least_scores[kept] = least;
+        kept += least < ceiling && !(match_shape(match) & SHAPE_IS_QUESTION);
+    }
+    suspects->count = kept;
+}
+
+static float lower_ceiling(const struct text_query *query, struct suspects *suspects, float ceiling)
+{
+    for (size_t i = 0; i < query->word_count && suspects->count; i++)
+        if (query->words[i].in_texts.count)
+            keep_suspects(suspects, query->view, &query->words[i], ceiling);
+    struct batch batch;
+    tally_up(&batch, query, suspects->positions, suspects->count);
+    for (const struct tally *tally = batch.tallies; tally < batch.tallies + batch.count; tally++)
+        if (tally->terms == query->terms && !tally->entry->is_question && tally->own < ceiling)
+            ceiling = tally->own;
+    return ceiling;
+}
+
+float text_find_ceiling(const struct text_query *query, const uint64_t *complete)
+{
+    float ceiling = INFINITY;
+    uint32_t end = query->view->count;
+    for (uint32_t position = bits_next(complete, 0, end); position < end;) {
+        struct suspects suspects = { 0 };
+        for (; position < end && suspects.count < SCORED_AT_ONCE; position = bits_next(complete, position + 1, end))
+            suspects.positions[suspects.count++] = position;
+        ceiling = lower_ceiling(query, &suspects, ceiling);
+    }
+    return ceiling;
+}
+
+/* Near the ceiling, borrowed words and tags count less and less, which keeps the order. */
+static float below_ceiling(const struct text_query *query, const struct tally *tally, float ceiling)
+{
+    float score = tally->own + tally->borrowed, knee = BELOW_CEILING * ceiling;
+    if (score <= knee)
+        return score;
+    float own = tally->has_named_tag && tally->terms < query->terms ? tally->own / (1 + TAG_GAIN) : tally->own;
+    float bent = knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee);
+    return own > bent ? own : bent;
+}
+
+void text_score_batch(const struct text_query *query, float ceiling, const uint32_t *positions, size_t count,
+                      float *scores)
+{
+    struct batch batch;
+    tally_up(&batch, query, positions, count);
+    for (size_t i = 0; i < count; i++)
+        scores[i] = batch.tallies[i].own > 0 ? below_ceiling(query, &batch.tallies[i], ceiling) : 0;
+}

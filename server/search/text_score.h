@@ -1,0 +1,74 @@
+/*
+ * text_score.h - scores notes by BM25 (Robertson and Zaragoza, 2009), see docs/server/search.md
+ *
+ * A score is a sum over the query's words and dates, times a factor for the tags that it names. For each word that a
+ * note lacks, it borrows from the notes around it. A note that has nothing of its own is no hit.
+ * Whatever can raise a score has its counterpart in text_bounds.c.
+ */
+#ifndef SERVER_SEARCH_TEXT_SCORE_H
+#define SERVER_SEARCH_TEXT_SCORE_H
+
+#include "server/search/context.h"
+#include "server/search/text_query.h"
+
+#define SATURATION 0.9f    /* k1 */
+#define LENGTH_WEIGHT 0.3f /* b */
+
+/* What a word counts that is not as it was typed in the query. */
+#define OTHER_SPELLING 0.9f
+#define FOREIGN_STEM 0.8f
+
+#define STOP_WORD_GAIN 0.02f  /* for each English one that note and query share */
+#define QUESTION_FACTOR 0.85f /* a note that asks is seldom the answer */
+#define PASSAGE_SHARE 0.2f
+
+/* A worth is multiplied by a rarity; a word that a note of mean length has once is worth about 0.5. */
+#define TAG_WORTH 0.5f
+#define TAG_GAIN 0.4f
+#define DATE_WORTH 1.0f
+#define NEAR_DATE_WORTH 0.7f
+
+#define SCORED_AT_ONCE 128
+
+static inline float worth_of(unsigned likeness)
+{
+    return likeness & BY_FOREIGN_STEM ? FOREIGN_STEM : likeness & HAS_SPELLING ? 1 : OTHER_SPELLING;
+}
+
+/* The number of occurrences with which a word has half of its worth, in a note with so many terms. */
+static inline float damping_of(const struct view *view, uint32_t terms)
+{
+    return SATURATION * (1 - LENGTH_WEIGHT) + SATURATION * LENGTH_WEIGHT / (float)view->mean_terms * (float)terms;
+}
+
+/* What a word adds to the sum of a note with so many terms: less than its rarity. */
+static inline float match_score(const struct view *view, const struct query_word *word, struct match match,
+                                uint32_t terms)
+{
+    unsigned likeness = match_likeness(match);
+    float times = (float)match_occurrences(match), damping = damping_of(view, terms);
+    return weight_by_likeness(word, likeness)->rarity * (worth_of(likeness) * times / (times + damping));
+}
+
+/* How much of that is offered to the note that is `offset` behind the lender, within the word's reach. */
+static inline float lent_share(const struct view *view, const struct entry *lender, ptrdiff_t offset)
+{
+    if (offset >= -CONTEXT_NOTES && offset <= CONTEXT_NOTES)
+        return context_share(view, lender, offset);
+    return PASSAGE_SHARE * view->cohesion[lender->has_clock_time].of_all;
+}
+
+static inline float stop_word_factor(uint64_t shared)
+{
+    return 1 + STOP_WORD_GAIN * (float)count_bits(shared);
+}
+
+/* The least score of its own of a statement that has all terms, or else INFINITY. Borrowed words and tags lift no note
+ * over it. `complete` is a bitmap of the hits that have all terms. */
+float text_find_ceiling(const struct text_query *query, const uint64_t *complete);
+
+/* For up to SCORED_AT_ONCE positions, which ascend. */
+void text_score_batch(const struct text_query *query, float ceiling, const uint32_t *positions, size_t count,
+                      float *scores);
+
+#endif
