@@ -4,7 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "server/notes/note.h"
-#include "server/search/codes.h"
+#include "server/index/codes.h"
 #include "tests/unit/server/search/support.h"
 
 #define ROWS 24

@@ -4,7 +4,7 @@
  * A scan waits for memory, not for arithmetic, and a filter leaves gaps that the processor can't foresee. So each
  * kernel asks for a later row while it multiplies one.
  */
-#include "server/search/kernels.h"
+#include "server/index/kernels.h"
 
 #include "common/base/cleanup.h"
 

@@ -1,5 +1,5 @@
 /* codes.c - vectors in 8 bits a number, see codes.h. All sums are doubles, in which no square of a float overflows. */
-#include "server/search/codes.h"
+#include "server/index/codes.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* kernels.h - dot products of 8-bit codes, with the widest instructions that the processor has */
-#ifndef SERVER_SEARCH_KERNELS_H
-#define SERVER_SEARCH_KERNELS_H
+#ifndef SERVER_INDEX_KERNELS_H
+#define SERVER_INDEX_KERNELS_H
 
 #include <stdbool.h>
 #include <stddef.h>

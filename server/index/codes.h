@@ -9,10 +9,10 @@
  * and by the Cauchy-Schwarz inequality this is at most |e| + (1 + |e|) |f| in size. c·d is a sum of integers, and
  * exact.
  */
-#ifndef SERVER_SEARCH_CODES_H
-#define SERVER_SEARCH_CODES_H
+#ifndef SERVER_INDEX_CODES_H
+#define SERVER_INDEX_CODES_H
 
-#include "server/search/kernels.h"
+#include "server/index/kernels.h"
 
 /* Covers the rounding of `residue`, which is below 1, and of the few operations on floats here: each is below 2^-23. */
 #define COSINE_ROUNDING 1e-5f
