@@ -1,4 +1,4 @@
-/* codes.c - vectors in 8 bits a number, see codes.h. All sums are doubles, in which no square of a float overflows. */
+/* codes.c - vectors in 8 bits a number, see codes.h. Squares are doubles, in which that of no float overflows. */
 #include "server/index/codes.h"
 
 #include <math.h>
@@ -30,6 +30,19 @@ struct coding codes_make(const float *vector, size_t dimensions, int8_t *codes)
 
     double scale = 1 / (stretch * sqrt(squares));
     return (struct coding){ .scale = (float)scale, .residue = (float)(scale * sqrt(lost_squares)) };
+}
+
+/* A loop of fixed length, for which compilers use vector instructions. */
+static void add_step(float *restrict sum, const int8_t *restrict codes, float scale)
+{
+    for (size_t i = 0; i < CODE_STEP_BYTES; i++)
+        sum[i] += scale * codes[i];
+}
+
+void codes_add_to(float *sum, struct coded_vector vector, size_t dimensions)
+{
+    for (size_t at = 0; at < dimensions; at += CODE_STEP_BYTES)
+        add_step(sum + at, vector.codes + at, vector.coding->scale);
 }
 
 double exact_cosine(const float *a, const float *b, size_t dimensions)

@@ -30,6 +30,14 @@ static inline size_t codes_bytes(size_t dimensions)
 /* Writes codes_bytes(dimensions) codes. The numbers are finite, and not all zero. */
 struct coding codes_make(const float *vector, size_t dimensions, int8_t *codes);
 
+struct coded_vector {
+    const int8_t *codes;
+    const struct coding *coding;
+};
+
+/* Adds the direction that the codes stand for to codes_bytes(dimensions) numbers. */
+void codes_add_to(float *sum, struct coded_vector vector, size_t dimensions);
+
 /* The true cosine is within `error` of `cosine`. */
 struct estimate {
     float cosine, error;

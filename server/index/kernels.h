@@ -1,4 +1,4 @@
-/* kernels.h - dot products of 8-bit codes, with the widest instructions that the processor has */
+/* kernels.h - the inner loops of a search by vector, with the widest instructions that the processor has */
 #ifndef SERVER_INDEX_KERNELS_H
 #define SERVER_INDEX_KERNELS_H
 
@@ -8,12 +8,21 @@
 
 #define CODE_MAX 127        /* codes lie between its negative and it */
 #define CODE_STEP_BYTES 64u /* a row of codes is filled up with zeros to a multiple of this */
+#define LOOKUP_LANES 32
 
+/* What each half of a byte stands for: at most 127. */
+struct nibble_table {
+    uint8_t low[16], high[16];
+};
+
+/* All kernels give the same numbers. */
 struct kernel {
     const char *name;
     bool (*is_supported)(void);
-    /* The product of the query with each row. All kernels give the same numbers. */
+    /* The product of the query with each row. */
     void (*multiply)(const int8_t *query, const int8_t *const *rows, size_t count, size_t row_bytes, int32_t *products);
+    /* For each table there are LOOKUP_LANES bytes. Adds up what they stand for, lane by lane, modulo 2^16. */
+    void (*look_up)(const struct nibble_table *tables, size_t count, const uint8_t *bytes, uint16_t *sums);
 };
 
 /* The fastest comes first. The last one runs everywhere. */

@@ -34,8 +34,9 @@ static int compare_sets(size_t dimensions, const char *model, size_t other_dimen
 
 /* ---- Reading ---- */
 
-static uint32_t count_sets(const struct section *section)
+uint32_t vectors_count_sets(const struct segment *segment)
 {
+    const struct section *section = &segment->sections[SECTION_VECTORS];
     const uint64_t *count = section->length ? section_read_end(section, sizeof *count) : NULL;
     return count ? (uint32_t)*count : 0;
 }
@@ -43,7 +44,7 @@ static uint32_t count_sets(const struct section *section)
 bool vectors_open(const struct segment *segment, uint32_t number, struct vector_set *set)
 {
     const struct section *section = &segment->sections[SECTION_VECTORS];
-    uint32_t count = count_sets(section);
+    uint32_t count = vectors_count_sets(segment);
     if (number >= count)
         return false;
     size_t from_end = sizeof(uint64_t) + (count - number) * sizeof(struct set_header);
@@ -74,7 +75,7 @@ bool vectors_open(const struct segment *segment, uint32_t number, struct vector_
 
 bool vectors_find(const struct segment *segment, const char *model, size_t dimensions, struct vector_set *set)
 {
-    for (uint32_t begin = 0, end = count_sets(&segment->sections[SECTION_VECTORS]); begin < end;) {
+    for (uint32_t begin = 0, end = vectors_count_sets(segment); begin < end;) {
         uint32_t middle = begin + (end - begin) / 2;
         if (!vectors_open(segment, middle, set))
             return false;

@@ -41,6 +41,7 @@ struct vector_set {
     struct section slots, codings, codes;
 };
 
+uint32_t vectors_count_sets(const struct segment *segment);
 /* The sets have the numbers 0, 1, 2, …, by length and model. Both give false if there is no such set. */
 bool vectors_open(const struct segment *segment, uint32_t number, struct vector_set *set);
 bool vectors_find(const struct segment *segment, const char *model, size_t dimensions, struct vector_set *set);
@@ -70,11 +71,6 @@ uint32_t vector_row(const struct vector_set *set, uint32_t slot);
  * they are: 0 at the end. */
 size_t vector_rows_within(const struct vector_set *set, const uint64_t *slots, uint32_t *next, uint32_t *rows,
                           size_t capacity);
-
-struct coded_vector {
-    const int8_t *codes;
-    const struct coding *coding;
-};
 
 /* What a damaged row reads as: zeros. */
 extern const struct coded_vector no_vector;

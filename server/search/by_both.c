@@ -3,159 +3,262 @@
  *
  * Cosines of different models have different ranges, so they count in standard deviations from their mean. A model that
  * singles out a note moves it to the top; one that can't tell the notes apart changes little.
+ *
+ * The winners are often far down in both lists. So each note that is compared is held against the best so far: first
+ * with bounds for the parts of its score, which are then replaced by their values, the cheapest first.
  */
 #include "server/search/by_both.h"
 
 #include "common/base/cleanup.h"
+#include "server/search/baseline.h"
 #include "server/search/context.h"
+#include "server/search/probe.h"
+#include "server/search/shortlist.h"
 
 #define DEVIATION_WEIGHT 0.125 /* of the best text score, for each standard deviation */
-#define DEVIATION_MIN 0.01     /* cosines that are closer together differ by noise */
 #define CONTEXT_GAIN_MAX 0.4   /* the neighbour of an outstanding note is not outstanding itself */
 #define LENGTH_FACTOR_MIN 0.5
 #define LENGTH_FACTOR_MAX 1.5
-#define CENTRE_NOTES_MAX 1024 /* whose mean stands for that of all */
-#define CENTRE_NOTES_HALF 8   /* the mean of so few is trusted by half */
+#define ESTIMATE_MAX 1.6 /* of a cosine, if 4096 numbers of both vectors are all rounded up */
+#define GROUP_NOTES 64   /* whose text scores are computed together */
 
-static size_t count_rows_in_view(const struct comparison *comparison)
-{
-    size_t count = 0;
-    for (struct walk walk = { 0 }; walk_on(comparison, &walk);)
-        count++;
-    return count;
-}
+/* An approximate search also looks at so many hits of the text beyond the nearest clusters, if this gain would do. */
+#define FAR_HITS_MAX 2048
+#define FAR_GAIN_MAX 0.75
+#define FAR_GAIN_STEP 0.125
 
-/* In blocks, for which compilers use vector instructions. */
-static void add_scaled(double *restrict sum, const int8_t *restrict codes, double scale, size_t count)
-{
-    enum { BLOCK = 16 };
-    for (; count >= BLOCK; count -= BLOCK, sum += BLOCK, codes += BLOCK)
-        for (size_t i = 0; i < BLOCK; i++)
-            sum[i] += scale * codes[i];
-    for (size_t i = 0; i < count; i++)
-        sum[i] += scale * codes[i];
-}
-
-/* Adds up the directions of evenly spread notes, and returns how many they are. */
-static size_t add_directions(const struct comparison *comparison, size_t rows_in_view, double *sum)
-{
-    const struct vector_set *set = comparison->set;
-    size_t stride = rows_in_view / CENTRE_NOTES_MAX + 1, to_skip = 0, added = 0;
-    for (struct walk walk = { 0 }; walk_on(comparison, &walk);) {
-        if (to_skip--)
-            continue;
-        add_scaled(sum, vector_codes(set, walk.row), set->rows[walk.row].coding.scale, set->dimensions);
-        to_skip = stride - 1;
-        added++;
-    }
-    return added;
-}
-
-/* Takes out of the query what all notes have in common, as BM25 discounts the words that all have. Some of it always
- * stays, so the result is not zero. */
-static void remove_centre(const struct comparison *comparison, size_t rows_in_view, double *centre, float *result)
-{
-    size_t dimensions = comparison->set->dimensions;
-    double added = (double)add_directions(comparison, rows_in_view, centre);
-    double product = 0, centre_squares = 0, query_squares = 0;
-    for (size_t i = 0; i < dimensions; i++) {
-        product += centre[i] * comparison->vector[i];
-        centre_squares += centre[i] * centre[i];
-        query_squares += (double)comparison->vector[i] * comparison->vector[i];
-    }
-    double share = centre_squares > 0 ? product / centre_squares * added / (added + CENTRE_NOTES_HALF) : 0;
-    for (size_t i = 0; i < dimensions; i++)
-        result[i] = (float)((comparison->vector[i] - share * centre[i]) / sqrt(query_squares));
-}
-
-struct spread {
-    struct estimate *estimates; /* by position; all zero for a note that is not in the set */
-    double sum, squares;
-    double mean, deviation;
+struct hybrid {
+    struct collector collector;
+    struct comparison *comparison;
+    const struct view *view;
+    const struct text_ranking *text;
+    struct baseline baseline;
+    float text_max; /* of the notes that were not seen yet */
+    double context_max;
+    uint64_t *seen; /* by position */
+    struct shortlist shortlist;
 };
 
-static void keep_samples(const struct sample *samples, size_t count, void *context)
+/* ---- The score ---- */
+
+static bool has_vector(const struct sample *sample)
 {
-    struct spread *spread = context;
-    for (size_t i = 0; i < count; i++) {
-        double cosine = samples[i].estimate.cosine;
-        spread->estimates[samples[i].position] = samples[i].estimate;
-        spread->sum += cosine;
-        spread->squares += cosine * cosine;
-    }
+    return sample->estimate.error > 0;
 }
 
-static bool has_vector(const struct spread *spread, size_t position)
+/* What a note gains for each unit of cosine. */
+static double weight_for(const struct hybrid *hybrid, double length_factor)
 {
-    return spread->estimates[position].error > 0;
+    return length_factor * DEVIATION_WEIGHT / hybrid->baseline.deviation;
 }
 
-/* What a note gains for each unit of cosine. One word in common brings a short note near to a query, and says less. */
-static double weight_of(const struct view *view, const struct spread *spread, size_t position)
+/* One word in common brings a short note near to a query, and says less. */
+static double weight_of(const struct hybrid *hybrid, struct spot spot)
 {
-    double factor = sqrt(view_entry(view, position)->terms / view->mean_terms);
+    double factor = sqrt(spot_entry(spot)->terms / hybrid->view->mean_terms);
     factor = factor < LENGTH_FACTOR_MIN ? LENGTH_FACTOR_MIN : factor > LENGTH_FACTOR_MAX ? LENGTH_FACTOR_MAX : factor;
-    return factor * DEVIATION_WEIGHT / spread->deviation;
+    return weight_for(hybrid, factor);
 }
 
 /* A share of what the best of the notes around it gains. */
-static double gain_from_context(const struct view *view, const struct spread *spread, size_t position)
+static double gain_from_context(const struct hybrid *hybrid, struct spot spot)
 {
-    double best = 0;
-    for (size_t from = context_begin(position); from < context_end(view, position); from++) {
-        const struct entry *lender = view_entry(view, from);
-        double above_mean = spread->estimates[from].cosine - spread->mean;
-        if (from == position || !entries_are_near(lender, view_entry(view, position)) || !has_vector(spread, from) ||
-            above_mean <= 0)
-            continue;
-        double share = context_share(view, lender, (ptrdiff_t)position - (ptrdiff_t)from);
-        double gain = share * weight_of(view, spread, from) * above_mean;
-        best = gain > best ? gain : best;
-    }
-    return best < CONTEXT_GAIN_MAX ? best : CONTEXT_GAIN_MAX;
+    struct coded_vector vectors[2 * CONTEXT_NOTES];
+    double weights[2 * CONTEXT_NOTES], best = 0;
+    size_t count = 0;
+    ptrdiff_t offset = 0;
+    struct spot lender = spot;
+    while (offset < CONTEXT_NOTES && view_previous(hybrid->view, &lender))
+        offset++;
+    do {
+        if (offset && entries_are_near(spot_entry(lender), spot_entry(spot)) &&
+            comparison_find(hybrid->comparison, lender, &vectors[count]))
+            weights[count++] = context_share(hybrid->view, spot_entry(lender), offset) * weight_of(hybrid, lender);
+    } while (--offset >= -CONTEXT_NOTES && view_next(hybrid->view, &lender));
+
+    struct estimate estimates[2 * CONTEXT_NOTES];
+    comparison_estimate(hybrid->comparison, vectors, count, estimates);
+    for (size_t i = 0; i < count; i++)
+        best = fmax(best, weights[i] * (estimates[i].cosine - hybrid->baseline.mean));
+    return fmin(best, CONTEXT_GAIN_MAX);
 }
 
-static int rank(const struct comparison *comparison, const struct spread *spread, const float *text_scores,
-                struct best *best, struct problem *problem)
+static struct formula formula_of(const struct hybrid *hybrid, const struct sample *sample, double text_score)
 {
-    const struct view *view = comparison->view;
-    AUTO_SHORTLIST struct shortlist shortlist = { .certain.limit = best->limit };
-    for (uint32_t position = 0; position < view->slots.count; position++) {
-        double score = text_scores[position];
-        if (!has_vector(spread, position)) {
-            if (score > 0)
-                best_offer(best, (struct scored){ .score = score, .position = position });
+    if (!has_vector(sample))
+        return (struct formula){ .offset = text_score };
+    double weight = weight_of(hybrid, sample->spot);
+    double context = text_score > 0 ? gain_from_context(hybrid, sample->spot) : 0;
+    return (struct formula){ text_score + context - weight * hybrid->baseline.mean, weight };
+}
+
+/* ---- Its bounds ---- */
+
+static double most_from_context(const struct hybrid *hybrid)
+{
+    double cohesion = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(hybrid->view->cohesion); i++)
+        cohesion = fmax(cohesion, fmax(hybrid->view->cohesion[i].of_all, hybrid->view->cohesion[i].of_answers));
+    double gain = weight_for(hybrid, LENGTH_FACTOR_MAX) * (ESTIMATE_MAX - hybrid->baseline.mean);
+    return fmin(ANSWER_SHARE * cohesion * gain, CONTEXT_GAIN_MAX);
+}
+
+/* What a note's own vector has to gain at least, for a place among the best. */
+static double gain_needed(const struct hybrid *hybrid, double text_score)
+{
+    return shortlist_threshold(&hybrid->shortlist) - text_score - (text_score > 0 ? hybrid->context_max : 0);
+}
+
+/* The least cosine that gains so much, whatever the note's length. */
+static double cosine_for(const struct hybrid *hybrid, double gain)
+{
+    double deviations = gain * (gain > 0 ? 1 / LENGTH_FACTOR_MAX : 1 / LENGTH_FACTOR_MIN) / DEVIATION_WEIGHT;
+    return hybrid->baseline.mean + deviations * hybrid->baseline.deviation;
+}
+
+static bool may_win(const struct hybrid *hybrid, const struct sample *sample, double text_score)
+{
+    if (!has_vector(sample))
+        return text_score > 0 && text_score >= shortlist_threshold(&hybrid->shortlist);
+    double needed = gain_needed(hybrid, text_score), highest = sample->estimate.cosine + sample->estimate.error;
+    return highest >= cosine_for(hybrid, needed) &&
+           weight_of(hybrid, sample->spot) * (highest - hybrid->baseline.mean) >= needed;
+}
+
+/* ---- The search ---- */
+
+static int compare_samples(const void *left, const void *right)
+{
+    const struct sample *a = left, *b = right;
+    return (a->position > b->position) - (a->position < b->position);
+}
+
+static void score_group(struct hybrid *hybrid, struct sample *samples, size_t count)
+{
+    if (!count)
+        return;
+    qsort(samples, count, sizeof *samples, compare_samples);
+    uint32_t positions[GROUP_NOTES];
+    float scores[GROUP_NOTES];
+    for (size_t i = 0; i < count; i++)
+        positions[i] = samples[i].position;
+    text_scores(hybrid->text, positions, count, scores);
+    for (size_t i = 0; i < count; i++)
+        if (may_win(hybrid, &samples[i], scores[i]))
+            shortlist_offer(&hybrid->shortlist, &samples[i], formula_of(hybrid, &samples[i], scores[i]));
+}
+
+static void take(struct collector *collector, struct sample *samples, size_t count)
+{
+    struct hybrid *hybrid = (struct hybrid *)collector;
+    size_t grouped = 0;
+    for (size_t i = 0; i < count; i++) {
+        if (bits_has(hybrid->seen, samples[i].position))
             continue;
+        bits_add(hybrid->seen, samples[i].position);
+        float bound = text_bound(hybrid->text, samples[i].position);
+        if (may_win(hybrid, &samples[i], bound < hybrid->text_max ? bound : hybrid->text_max))
+            samples[grouped++] = samples[i];
+        if (grouped == GROUP_NOTES) {
+            score_group(hybrid, samples, grouped);
+            grouped = 0;
         }
-        if (score > 0)
-            score += gain_from_context(view, spread, position);
-        double weight = weight_of(view, spread, position);
-        shortlist_offer(&shortlist, (struct sample){ position, spread->estimates[position] },
-                        (struct formula){ score - weight * spread->mean, weight });
     }
-    return shortlist_check(&shortlist, comparison, best, problem);
+    score_group(hybrid, samples, grouped);
+    collector->floor = cosine_for(hybrid, gain_needed(hybrid, hybrid->text_max));
 }
 
-int rank_by_both(const struct comparison *comparison, const float *text_scores, struct best *best,
+/* Up to GROUP_NOTES, with or without a vector. */
+static void take_positions(struct hybrid *hybrid, const uint32_t *positions, size_t count)
+{
+    struct sample samples[GROUP_NOTES];
+    struct coded_vector vectors[GROUP_NOTES];
+    size_t with_vector = 0, without = count;
+    for (size_t i = 0; i < count; i++) {
+        struct sample sample = { .spot = view_spot(hybrid->view, positions[i]), .position = positions[i] };
+        bool is_found = comparison_find(hybrid->comparison, sample.spot, &vectors[with_vector]);
+        samples[is_found ? with_vector++ : --without] = sample;
+    }
+    struct estimate estimates[GROUP_NOTES];
+    comparison_estimate(hybrid->comparison, vectors, with_vector, estimates);
+    for (size_t i = 0; i < with_vector; i++)
+        samples[i].estimate = estimates[i];
+    take(&hybrid->collector, samples, count);
+}
+
+static void take_best_hits(struct hybrid *hybrid, const struct best *by_text)
+{
+    uint32_t positions[GROUP_NOTES];
+    for (size_t at = 0, count; at < by_text->count; at += count) {
+        for (count = 0; count < GROUP_NOTES && at + count < by_text->count; count++)
+            positions[count] = by_text->notes[at + count].position;
+        take_positions(hybrid, positions, count);
+    }
+    hybrid->text_max = (float)fmax(0, best_threshold(by_text));
+    hybrid->collector.floor = cosine_for(hybrid, gain_needed(hybrid, hybrid->text_max));
+}
+
+/* Takes about `limit` at most of the unseen hits that would win with this gain. Returns how many. */
+static size_t take_hits(struct hybrid *hybrid, double gain, size_t limit)
+{
+    size_t taken = 0;
+    for (uint32_t position = 0, end = hybrid->view->count; position < end && taken < limit;) {
+        float floor = (float)fmax(0, shortlist_threshold(&hybrid->shortlist) - gain);
+        if (floor > hybrid->text_max)
+            break;
+        uint32_t positions[GROUP_NOTES], count = 0;
+        for (; count < GROUP_NOTES && (position = text_next_above(hybrid->text, position, floor)) < end; position++)
+            if (!bits_has(hybrid->seen, position))
+                positions[count++] = position;
+        take_positions(hybrid, positions, count);
+        taken += count;
+    }
+    return taken;
+}
+
+/* The best ones first. */
+static void take_far_hits(struct hybrid *hybrid)
+{
+    size_t taken = 0;
+    for (double gain = FAR_GAIN_STEP; gain <= FAR_GAIN_MAX && taken < FAR_HITS_MAX; gain += FAR_GAIN_STEP)
+        taken += take_hits(hybrid, gain, FAR_HITS_MAX - taken);
+}
+
+static int rank(struct hybrid *hybrid, struct best *best, struct problem *problem)
+{
+    take_best_hits(hybrid, best);
+    if (probe_view(hybrid->comparison, &hybrid->collector, problem))
+        return problem->status;
+    if (hybrid->comparison->is_approximate)
+        take_far_hits(hybrid);
+    if (!comparison_covers_view(hybrid->comparison))
+        take_hits(hybrid, 0, SIZE_MAX);
+    best->count = 0;
+    return shortlist_check(&hybrid->shortlist, hybrid->comparison, best, problem);
+}
+
+int rank_by_both(struct comparison *comparison, const struct text_ranking *text, struct best *best,
                  struct problem *problem)
 {
-    AUTO_FREE double *centre = calloc(comparison->set->dimensions, sizeof *centre);
-    AUTO_FREE float *vector = calloc(comparison->set->dimensions, sizeof *vector);
-    AUTO_FREE struct estimate *estimates = calloc(comparison->view->slots.count, sizeof *estimates);
-    if (!centre || !vector || !estimates)
+    if (!comparison->layer_count)
+        return 0;
+    AUTO_FREE float *centred = calloc(comparison->dimensions, sizeof *centred);
+    AUTO_FREE uint64_t *seen = calloc(bits_words(comparison->view->count), sizeof *seen);
+    struct hybrid hybrid = {
+        .collector.take = take,
+        .comparison = comparison,
+        .view = comparison->view,
+        .text = text,
+        .text_max = 1,
+        .seen = seen,
+        .shortlist.certain.limit = probe_limit(comparison, best->limit),
+    };
+    if (!centred || !seen || !baseline_measure(comparison, centred, &hybrid.baseline))
         return problem_no_memory(problem);
-
-    size_t count = count_rows_in_view(comparison);
-    remove_centre(comparison, count, centre, vector);
-    struct comparison centred = *comparison;
-    centred.vector = vector;
-
-    struct spread spread = { .estimates = estimates };
-    comparison_scan(&centred, keep_samples, &spread);
-    if (count) {
-        spread.mean = spread.sum / (double)count;
-        double variance = spread.squares / (double)count - spread.mean * spread.mean;
-        spread.deviation = sqrt(fmax(variance, DEVIATION_MIN * DEVIATION_MIN));
-    }
-    return rank(&centred, &spread, text_scores, best, problem);
+    hybrid.context_max = most_from_context(&hybrid);
+    int status = rank(&hybrid, best, problem);
+    shortlist_clear(&hybrid.shortlist);
+    for (size_t i = 0; i < best->count; i++)
+        best->notes[i].by_text = text_is_hit(text, best->notes[i].position);
+    return status;
 }

@@ -2,10 +2,12 @@
 #ifndef SERVER_SEARCH_BY_BOTH_H
 #define SERVER_SEARCH_BY_BOTH_H
 
+#include "server/search/by_text.h"
 #include "server/search/by_vector.h"
 
-/* `text_scores` are those of score_by_text. A note without a vector of the set keeps its text score. */
-int rank_by_both(const struct comparison *comparison, const float *text_scores, struct best *best,
+/* `text` and `best` are those of rank_by_text; the notes in `best` are replaced. A note without a vector to compare
+ * keeps its text score. Afterwards the comparison only tells whether it was approximate. */
+int rank_by_both(struct comparison *comparison, const struct text_ranking *text, struct best *best,
                  struct problem *problem);
 
 #endif

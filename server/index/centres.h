@@ -1,0 +1,41 @@
+/* centres.h - divides a set's vectors into clusters around centres, by spherical k-means on their codes */
+#ifndef SERVER_INDEX_CENTRES_H
+#define SERVER_INDEX_CENTRES_H
+
+#include "server/index/vectors.h"
+
+#define CENTRES_MAX 1024
+
+struct centres {
+    size_t count, dimensions;
+    const int8_t *codes;
+    const struct coding *codings;
+};
+
+static inline struct coded_vector centre_at(const struct centres *centres, size_t number)
+{
+    return (struct coded_vector){ centres->codes + number * codes_bytes(centres->dimensions),
+                                  &centres->codings[number] };
+}
+
+/* The vector's cosine with each of them. */
+void centres_compare(const struct centres *centres, struct coded_vector vector, float *cosines);
+
+struct partition {
+    struct centres centres;
+    uint16_t *cluster_of;             /* by row */
+    uint32_t *rows;                   /* cluster by cluster */
+    uint32_t firsts[CENTRES_MAX + 1]; /* where each cluster begins in `rows`, and the last one ends */
+};
+
+/* The result lies in the arena. NULL if the sink has failed, which gets no bytes. */
+struct partition *partition_make(const struct vector_set *set, struct arena *arena, struct sink *sink);
+
+/* The rows for 0, 1, 2, … are scattered over the set, and all come once before one comes again. */
+static inline uint32_t scattered_row(const struct vector_set *set, uint32_t number)
+{
+    const uint64_t prime = 2654435761;
+    return (uint32_t)(number * prime % set->count);
+}
+
+#endif

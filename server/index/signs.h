@@ -1,0 +1,50 @@
+/*
+ * signs.h - a vector in one bit a number, given a centre near it (after RaBitQ: Gao and Long, SIGMOD 2024)
+ *
+ * The vector u, the centre c and the query v have the length 1, and are rotated so that their numbers look random.
+ * Let u = a c + r and v = s c + w, with r and w at right angles to c. Let b be the signs of r, as 1 and -1. Then
+ *
+ *     u·v  =  a s + r·w  ≈  a s + f b·w  =  (a - f b·c) s + f b·v,     where f = r·r / b·r.
+ *
+ * So a note needs b and two factors, and the same tables give b·v for all centres. The error has no bias, and its
+ * standard deviation is f |w| sqrt(1 - 2/π).
+ */
+#ifndef SERVER_INDEX_SIGNS_H
+#define SERVER_INDEX_SIGNS_H
+
+#include "server/index/codes.h"
+#include "server/notes/note.h"
+
+/* Notes with the same centre, each in a lane. */
+struct sign_block {
+    float of_centre[LOOKUP_LANES]; /* a - f b·c */
+    float of_signs[LOOKUP_LANES];  /* f */
+    uint8_t signs[];               /* for each 8 numbers, a byte of each lane; a set bit stands for 1 */
+};
+
+static inline size_t sign_block_bytes(size_t dimensions)
+{
+    return sizeof(struct sign_block) + codes_bytes(dimensions) / 8 * LOOKUP_LANES;
+}
+
+/* Writes codes_bytes(dimensions) numbers, whose squares add up to 1. The rotation is a part of the files' format. */
+void signs_rotate(struct coded_vector vector, size_t dimensions, float *rotated);
+
+void signs_make(struct coded_vector vector, const float *rotated_centre, size_t dimensions, struct sign_block *block,
+                size_t lane);
+
+/* The numbers of v, as whole steps. A table adds up the sizes of those whose signs agree with b. */
+struct sign_query {
+    const struct kernel *kernel;
+    struct nibble_table tables[NOTE_DIMENSIONS_MAX / 8];
+    size_t table_count;
+    float step, sum_of_sizes;
+    float rounding_variance; /* of b·v */
+};
+
+void sign_query_init(struct sign_query *query, struct coded_vector vector, size_t dimensions);
+
+/* A bit for each lane whose cosine is not unlikely to be `floor` or more. `centre_cosine` is s. */
+uint32_t signs_select(const struct sign_query *query, const struct sign_block *block, float centre_cosine, float floor);
+
+#endif
