@@ -91,8 +91,9 @@ static void move_centre(struct training *training, size_t cluster)
         codes_add_to(sum, vector_at(training->set, partition->rows[i]), dimensions);
     if (is_zero(sum, dimensions))
         codes_add_to(sum, vector_at(training->set, draw_row(training)), dimensions);
-    if (!is_zero(sum, dimensions))
-        training->codings[cluster] = codes_make(sum, dimensions, training->codes + cluster * codes_bytes(dimensions));
+    if (is_zero(sum, dimensions))
+        sum[0] = 1; /* that row is damaged */
+    training->codings[cluster] = codes_make(sum, dimensions, training->codes + cluster * codes_bytes(dimensions));
 }
 
 static bool train(struct training *training)

@@ -172,7 +172,7 @@ static void take(struct collector *collector, struct sample *samples, size_t cou
 static void take_positions(struct hybrid *hybrid, const uint32_t *positions, size_t count)
 {
     struct sample samples[GROUP_NOTES];
-    struct coded_vector vectors[GROUP_NOTES];
+    struct coded_vector vectors[GROUP_NOTES] = { 0 };
     size_t with_vector = 0, without = count;
     for (size_t i = 0; i < count; i++) {
         struct sample sample = { .spot = view_spot(hybrid->view, positions[i]), .position = positions[i] };

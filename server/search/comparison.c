@@ -96,13 +96,11 @@ void comparison_estimate(const struct comparison *comparison, const struct coded
 void comparison_offer(const struct comparison *comparison, const struct vector_layer *layer, const uint32_t *rows,
                       size_t count, struct collector *collector)
 {
-    if (!count)
-        return;
     struct coded_vector vectors[BATCH_ROWS];
     struct estimate estimates[BATCH_ROWS];
     for (size_t i = 0; i < count; i++)
         vectors[i] = vector_at(&layer->set, rows[i]);
-    estimate_batch(comparison, vectors, count, estimates);
+    comparison_estimate(comparison, vectors, count, estimates);
 
     struct sample samples[BATCH_ROWS];
     size_t kept = 0;

@@ -9,6 +9,7 @@
 
 #include <math.h>
 
+#include "common/base/cleanup.h"
 #include "server/index/clusters.h"
 
 #define DEPTH_MIN 256
@@ -154,7 +155,7 @@ int probe_view(struct comparison *comparison, struct collector *collector, struc
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct coded_vector query = { comparison->codes, &comparison->coding };
-    struct probe *probes = arena_take(&arena, comparison->layer_count ?: 1, sizeof *probes);
+    AUTO_FREE struct probe *probes = calloc(comparison->layer_count ?: 1, sizeof *probes);
     if (!probes)
         return problem_no_memory(problem);
     for (size_t i = 0; comparison->may_approximate && i < comparison->layer_count; i++) {
