@@ -5,8 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <pthread.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <sys/param.h>
 #include <sys/random.h>
@@ -15,7 +13,6 @@
 #include <sys/statvfs.h>
 
 #include "common/base/cleanup.h"
-#include "common/base/clock.h"
 #include "server/index/array.h"
 
 #define SUFFIX ".segment"
@@ -26,16 +23,6 @@ struct path {
     char text[sizeof INDEX_FOLDER "/0123456789abcdef" SUFFIX];
 };
 
-static pthread_once_t naming = PTHREAD_ONCE_INIT;
-static uint64_t first_name;
-static _Atomic uint64_t names_given;
-
-static void choose_first_name(void)
-{
-    if (getrandom(&first_name, sizeof first_name, 0) != sizeof first_name)
-        first_name = (uint64_t)clock_now_ms() << 20;
-}
-
 static struct path path_of(uint64_t name)
 {
     struct path path;
@@ -45,8 +32,8 @@ static struct path path_of(uint64_t name)
 
 int folder_create(int directory, uint64_t *name)
 {
-    pthread_once(&naming, choose_first_name);
-    *name = first_name + names_given++;
+    if (getrandom(name, sizeof *name, 0) != sizeof *name)
+        return -1;
     if (mkdirat(directory, INDEX_FOLDER, 0700) && errno != EEXIST)
         return -1;
     return openat(directory, path_of(*name).text, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
@@ -93,7 +80,6 @@ uint64_t folder_room(int directory)
 
 void folder_sweep(int directory, uint64_t *kept, size_t count)
 {
-    pthread_once(&naming, choose_first_name);
     AUTO_FD int folder = open_folder(directory);
     DIR *listing = folder < 0 ? NULL : fdopendir(folder);
     if (!listing)
@@ -103,8 +89,7 @@ void folder_sweep(int directory, uint64_t *kept, size_t count)
     for (const struct dirent *entry; (entry = readdir(listing));) {
         char *suffix;
         uint64_t name = strtoull(entry->d_name, &suffix, 16);
-        bool is_own = name - first_name < names_given;
-        if (!strcmp(suffix, SUFFIX) && !is_own && !(count && bsearch(&name, kept, count, sizeof name, compare_uint64)))
+        if (!strcmp(suffix, SUFFIX) && !(count && bsearch(&name, kept, count, sizeof name, compare_uint64)))
             folder_remove(directory, name);
     }
     closedir(listing);

@@ -1,8 +1,7 @@
 /*
  * folder.h - the files of segments, in a folder of the store's directory
  *
- * A file's name is a number. Each process counts on from a random one, so the names that a restored store remembers
- * never lead to other segments.
+ * A file's name is a random number, so the names that a restored store remembers never lead to other segments.
  */
 #ifndef SERVER_INDEX_FOLDER_H
 #define SERVER_INDEX_FOLDER_H
@@ -25,7 +24,7 @@ bool folder_sync(int directory);
 /* How large a new file may be, so that the store still has room. */
 uint64_t folder_room(int directory);
 
-/* Removes the files of former processes, except those with these names, which it sorts. */
+/* Removes all files except those with these names, which it sorts. */
 void folder_sweep(int directory, uint64_t *kept, size_t count);
 
 #endif

@@ -78,6 +78,14 @@ size_t part_bytes(const struct part *part)
     return bytes;
 }
 
+bool part_has_file(const struct part *part)
+{
+    for (size_t i = 0; i < part->layer_count; i++)
+        if (part->layers[i].segment->mapping)
+            return true;
+    return false;
+}
+
 bool part_is_in_files(const struct part *part)
 {
     for (size_t i = 0; i < part->layer_count; i++)
@@ -209,6 +217,14 @@ size_t snapshot_notes(const struct snapshot *snapshot)
     for (size_t i = 0; i < snapshot->count; i++)
         notes += part_notes(&snapshot->parts[i]);
     return notes;
+}
+
+bool snapshot_is_in_files(const struct snapshot *snapshot)
+{
+    for (size_t i = 0; i < snapshot->count; i++)
+        if (!part_is_in_files(&snapshot->parts[i]))
+            return false;
+    return true;
 }
 
 bool snapshot_is_damaged(const struct snapshot *snapshot)

@@ -68,6 +68,7 @@ static inline uint32_t part_notes(const struct part *part)
 }
 
 size_t part_bytes(const struct part *part);
+bool part_has_file(const struct part *part);
 bool part_is_in_files(const struct part *part);
 bool part_is_damaged(const struct part *part);
 /* As segment_scrub. */
@@ -105,6 +106,7 @@ void snapshot_release(struct snapshot **snapshot);
         for (struct layer *layer = (snapshot)->parts[part_].layers, *end_ = layer + (snapshot)->parts[part_].layer_count; layer < end_; layer++)
 
 size_t snapshot_notes(const struct snapshot *snapshot);
+bool snapshot_is_in_files(const struct snapshot *snapshot);
 bool snapshot_is_damaged(const struct snapshot *snapshot);
 /* The part in which the note with this number is live, or NULL. */
 struct part *snapshot_find(const struct snapshot *snapshot, int64_t number, uint32_t *slot);

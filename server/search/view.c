@@ -6,122 +6,233 @@
  */
 #include "server/search/view.h"
 
-#include <stdlib.h>
+#include <sys/param.h>
 
+#include "common/base/cleanup.h"
+#include "server/index/facets.h"
+#include "server/index/inverted.h"
+#include "server/index/snapshot.h"
 #include "server/store/select.h"
 
-#define SLOTS_AT_ONCE 8   /* are filled by vector instructions */
-#define NOTES_PER_ROW 256 /* one row of the store's indexes is read for so many notes */
+#define NOTES_PER_ROW 512 /* one row of the store's indexes is read for so many notes */
 
-static int compare_slots(const void *left, const void *right)
+/* ---- Filtering ---- */
+
+struct sieve {
+    struct reader *reader;
+    const struct filter *filter;
+    const struct selection *few; /* no other notes pass; or NULL */
+};
+
+/* Whether so few notes pass one of the conditions that the store has named them. It would have to read notes for their
+ * zones, which the facets have at hand. */
+static bool select_few(const struct snapshot *snapshot, struct reader *reader, const struct filter *filter, struct selection *few)
 {
-    uint32_t a = *(const uint32_t *)left, b = *(const uint32_t *)right;
-    return (a > b) - (a < b);
+    size_t budget = reader ? snapshot_notes(snapshot) / NOTES_PER_ROW : 0;
+    if (budget && filter->period) {
+        int offset_minutes = 0;
+        for (size_t i = 0; i < snapshot->count; i++)
+            offset_minutes = MAX(offset_minutes, part_segment(&snapshot->parts[i])->summary.offset_minutes);
+        struct period outer = period_bounds(filter->period, offset_minutes).outer;
+        if (select_within(&reader->database, &(struct filter){ filter->space, .period = &outer }, budget, few))
+            return true;
+        selection_clear(few);
+    }
+    return budget && filter->box && select_within(&reader->database, &(struct filter){ filter->space, .box = filter->box }, budget, few);
 }
 
-/* Whether so few notes pass this one condition that the store has named them. */
-static bool take_few(struct view *view, struct reader *reader, const struct filter *condition)
+static void mark_selected(const struct segment *segment, const struct selection *selection, uint64_t *slots)
 {
-    const struct index *index = view->index;
-    AUTO_SELECTION struct selection selection = { 0 };
-    if (!select_within(&reader->database, condition, index->count / NOTES_PER_ROW, &selection))
-        return false;
-    for (size_t i = 0; i < selection.count; i++) {
-        uint32_t slot = index_find(index, selection.numbers[i]);
+    for (size_t i = 0; i < selection->count; i++) {
+        uint32_t slot = segment_find(segment, selection->numbers[i]);
         if (slot != NO_SLOT)
-            view->slots.items[view->slots.count++] = slot;
+            bits_add(slots, slot);
     }
-    qsort(view->slots.items, view->slots.count, sizeof *view->slots.items, compare_slots);
-    return true;
 }
 
-/* The store would have to read notes for their zones, which the facets have at hand. */
-static bool take_few_around(struct view *view, struct reader *reader, const struct filter *filter)
+/* Clears the marks, too. */
+static void keep_marked(uint64_t *slots, uint64_t *marks, size_t words)
 {
-    struct period outer = period_bounds(filter->period, view->index->facets.offset_minutes).outer;
-    return take_few(view, reader, &(struct filter){ filter->space, .period = &outer });
-}
-
-static void take_first_slots(struct view *view, struct reader *reader, const struct filter *filter)
-{
-    size_t count = view->index->count;
-    if (count >= NOTES_PER_ROW &&
-        ((filter->period && take_few_around(view, reader, filter)) ||
-         (filter->box && take_few(view, reader, &(struct filter){ filter->space, .box = filter->box }))))
-        return;
-    uint32_t *items = view->slots.items;
-    for (uint32_t first = 0; first < count; first += SLOTS_AT_ONCE, items += SLOTS_AT_ONCE)
-        for (uint32_t i = 0; i < SLOTS_AT_ONCE; i++)
-            items[i] = first + i;
-    view->slots.count = count;
-}
-
-static void keep_seen(struct view *view, const struct state *state)
-{
-    const struct index *index = view->index;
-    if (!index->count || (!index->removals && entry_is_seen(&index->entries[index->count - 1], state)))
-        return;
-    size_t kept = 0;
-    for (size_t at = 0; at < view->slots.count; at++) {
-        view->slots.items[kept] = view->slots.items[at];
-        kept += entry_is_seen(view_entry(view, at), state);
+    for (size_t word = 0; word < words; word++) {
+        slots[word] &= marks[word];
+        marks[word] = 0;
     }
-    view->slots.count = kept;
 }
 
-static int keep_in_box(struct view *view, struct reader *reader, const struct box *box, struct problem *problem)
+static int keep_in_box(const struct sieve *sieve, const struct segment *segment, uint64_t *slots, struct problem *problem)
 {
-    const struct facets *facets = &view->index->facets;
-    facets_keep_near(facets, box, &view->slots);
-    size_t kept = 0;
-    for (size_t at = 0; at < view->slots.count; at++) {
-        if (!facets_is_within(facets, box, view->slots.items[at])) {
-            AUTO_ARENA struct arena arena = { 0 };
-            struct note note;
-            int status = reader_note(reader, view_entry(view, at)->number, false, &arena, &note, problem);
-            if (status)
-                return status;
-            if (!note.place || !place_meets(note.place, box))
-                continue;
-        }
-        view->slots.items[kept++] = view->slots.items[at];
+    FOR_EACH_SLOT (slot, slots, segment->summary.count) {
+        if (facets_is_within(segment, sieve->filter->box, slot))
+            continue;
+        AUTO_ARENA struct arena arena = { 0 };
+        struct note note;
+        if (reader_note(sieve->reader, segment_number(segment, slot), false, &arena, &note, problem))
+            return problem->status;
+        if (!note.place || !place_meets(note.place, sieve->filter->box))
+            bits_remove(slots, slot);
     }
-    view->slots.count = kept;
     return 0;
 }
 
-int view_init(struct view *view, const struct index *index, struct reader *reader, const struct filter *filter,
+static int sift(const struct sieve *sieve, struct view_part *part, struct arena *arena, struct problem *problem)
+{
+    const struct segment *segment = part->segment;
+    size_t count = segment->summary.count, words = bits_words(count);
+    uint64_t *slots = arena_take(arena, words, sizeof *slots);
+    uint32_t *ranks = arena_take(arena, words, sizeof *ranks);
+    AUTO_FREE uint64_t *marks = calloc(words, sizeof *marks);
+    if (!slots || !ranks || !marks)
+        return problem_no_memory(problem);
+    bits_copy(slots, part->passing, count);
+    if (sieve->few) {
+        mark_selected(segment, sieve->few, marks);
+        keep_marked(slots, marks, words);
+    }
+    for (size_t i = 0; i < sieve->filter->tag_count; i++) {
+        if (!inverted_mark_tag(segment, &sieve->filter->tags[i], marks))
+            return problem_no_memory(problem);
+        keep_marked(slots, marks, words);
+    }
+    facets_keep(segment, sieve->filter, slots);
+    if (sieve->filter->box && keep_in_box(sieve, segment, slots, problem))
+        return problem->status;
+    uint32_t passing = bits_rank(slots, count, ranks);
+    if (passing < part->count)
+        *part = (struct view_part){ segment, slots, ranks, part->first, passing };
+    return 0;
+}
+
+/* ---- Putting it together ---- */
+
+/* False if memory runs out. */
+static bool add_layer(struct view *view, const struct view_part *part, const struct layer *layer)
+{
+    struct view_layer added = { part, layer->segment, part->passing, part->count };
+    if (layer->current && !part->passing) {
+        added.passing = layer->current->bits;
+        added.count = layer->current->count;
+    } else if (layer->current) {
+        size_t count = part->segment->summary.count;
+        uint64_t *both = arena_take(&view->arena, bits_words(count), sizeof *both);
+        if (!both)
+            return false;
+        for (size_t word = 0; word < bits_words(count); word++)
+            both[word] = part->passing[word] & layer->current->bits[word];
+        added.passing = both;
+        added.count = bits_count(both, count);
+    }
+    if (added.count)
+        view->layers[view->layer_count++] = added;
+    return true;
+}
+
+static int add_part(struct view *view, const struct part *part, const struct sieve *sieve, struct problem *problem)
+{
+    struct view_part *added = &view->parts[view->part_count];
+    *added = (struct view_part){ part_segment(part), subset_bits(part->live), part->live ? part->live->ranks : NULL, view->count, part_notes(part) };
+    if (sieve && sift(sieve, added, &view->arena, problem))
+        return problem->status;
+    if (!added->count)
+        return 0;
+    view->part_count++;
+    view->count += added->count;
+    for (size_t i = 0; i < part->layer_count; i++)
+        if (!add_layer(view, added, &part->layers[i]))
+            return problem_no_memory(problem);
+    return 0;
+}
+
+int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
               struct problem *problem)
 {
-    *view = (struct view){ .index = index,
-                           .slots.items = reallocarray(NULL, index->count + SLOTS_AT_ONCE, sizeof(uint32_t)) };
-    if (!view->slots.items)
+    bool is_filtered = filter->tag_count || filter->period || filter->created || filter->updated || filter->box;
+    *view = (struct view){ .snapshot = snapshot, .memo = is_filtered ? NULL : &snapshot->memo };
+    view->parts = arena_take(&view->arena, snapshot->count, sizeof *view->parts);
+    view->layers = arena_take(&view->arena, snapshot->count * LAYERS_MAX, sizeof *view->layers);
+    if (!view->parts || !view->layers)
         return problem_no_memory(problem);
-    take_first_slots(view, reader, filter);
-    if (reader->database.failure)
-        return database_problem(&reader->database, problem);
-
-    for (size_t i = 0; i < filter->tag_count; i++)
-        if (!facets_keep_tag(&index->facets, &filter->tags[i], &view->slots))
-            return problem_no_memory(problem);
-    if (filter->period)
-        facets_keep_period(&index->facets, filter->period, &view->slots);
-    if (filter->created || filter->updated)
-        facets_keep_written(&index->facets, filter, &view->slots);
-    keep_seen(view, &reader->state);
-    return filter->box ? keep_in_box(view, reader, filter->box, problem) : 0;
+    AUTO_SELECTION struct selection few = { 0 };
+    const struct sieve sieve = { reader, filter, select_few(snapshot, reader, filter, &few) ? &few : NULL };
+    int status = reader ? database_problem(&reader->database, problem) : 0;
+    for (size_t i = 0; !status && i < snapshot->count; i++)
+        status = add_part(view, &snapshot->parts[i], is_filtered ? &sieve : NULL, problem);
+    return status;
 }
 
 void view_clear(struct view *view)
 {
-    free(view->slots.items);
+    arena_clear(&view->arena);
 }
 
 double view_mean_terms(const struct view *view)
 {
-    bool has_all = view->slots.count == view->index->count;
-    uint64_t terms = has_all ? view->index->terms : 0;
-    for (size_t position = 0; !has_all && position < view->slots.count; position++)
-        terms += view_entry(view, position)->terms;
-    return terms ? (double)terms / (double)view->slots.count : 1;
+    uint64_t terms = 0;
+    const struct part *whole = view->snapshot->parts;
+    for (const struct view_part *part = view->parts; part < view->parts + view->part_count; part++) {
+        while (part_segment(whole) != part->segment)
+            whole++;
+        terms += part->count == part_notes(whole) ? whole->terms : segment_terms(part->segment, part->passing);
+    }
+    return terms ? (double)terms / view->count : 1;
+}
+
+/* ---- Moving about ---- */
+
+/* The slot before which so many pass. */
+static uint32_t select_slot(const struct view_part *part, uint32_t rank)
+{
+    if (!part->passing)
+        return rank;
+    size_t word = 0;
+    for (size_t left = bits_words(part->segment->summary.count); left > 1; left -= left / 2)
+        word += part->ranks[word + left / 2] <= rank ? left / 2 : 0;
+    uint64_t bits = part->passing[word];
+    uint32_t slot = (uint32_t)word * 64;
+    rank -= part->ranks[word];
+    for (uint32_t width = 32; width >= 8 && rank >= 4; width /= 2) {
+        uint32_t lower = (uint32_t)count_bits(bits & (((uint64_t)1 << width) - 1)), skips = lower <= rank;
+        rank -= skips * lower;
+        slot += skips * width;
+        bits >>= skips * width;
+    }
+    while (rank--)
+        bits &= bits - 1;
+    return slot + (uint32_t)__builtin_ctzll(bits);
+}
+
+struct spot view_spot(const struct view *view, size_t position)
+{
+    const struct view_part *part = view->parts;
+    for (size_t left = view->part_count; left > 1; left -= left / 2)
+        part += part[left / 2].first <= position ? left / 2 : 0;
+    return (struct spot){ part, select_slot(part, (uint32_t)position - part->first) };
+}
+
+static bool jump(const struct view *view, struct spot *spot, int64_t distance)
+{
+    int64_t position = view_position(spot->part, spot->slot) + distance;
+    if (position < 0 || position >= view->count)
+        return false;
+    *spot = view_spot(view, (size_t)position);
+    return true;
+}
+
+bool view_next(const struct view *view, struct spot *spot)
+{
+    const struct view_part *part = spot->part;
+    uint64_t behind = part->passing ? part->passing[spot->slot / 64] >> spot->slot % 64 >> 1 : spot->slot + 1 < part->count;
+    if (!behind)
+        return jump(view, spot, 1);
+    spot->slot += 1 + (uint32_t)__builtin_ctzll(behind);
+    return true;
+}
+
+bool view_previous(const struct view *view, struct spot *spot)
+{
+    const struct view_part *part = spot->part;
+    uint64_t before = (part->passing ? part->passing[spot->slot / 64] : UINT64_MAX) << (63 - spot->slot % 64) << 1;
+    if (!before)
+        return jump(view, spot, -1);
+    spot->slot -= 1 + (uint32_t)__builtin_clzll(before);
+    return true;
 }

@@ -1,0 +1,215 @@
+/* index.c - opens and closes the index, notes the store's changes, and lets searches in; see index.h */
+#include "common/base/clock.h"
+#include "common/base/condition.h"
+#include "server/index/array.h"
+#include "server/index/folder.h"
+#include "server/index/manifest.h"
+#include "server/index/private.h"
+#include "server/store/manifests.h"
+#include "server/store/rows.h"
+
+/* docs/server/storage.md tells users of these. */
+const struct index_settings index_defaults = {
+    .batch_notes = 2048,
+    .segment_notes = SEGMENT_NOTES_MAX,
+    .light_bytes = (size_t)1 << 20,
+    .quiet_ms = 3000,
+    .forget_us = 2000,
+};
+
+/* With the lock. NULL if memory runs out. */
+static struct space *space_of(struct index *index, int64_t number)
+{
+    if (number < 0 || !ARRAY_RESERVE(index->spaces, index->capacity, (size_t)number + 1))
+        return NULL;
+    while (index->count <= (size_t)number)
+        index->spaces[index->count++] = NULL;
+    struct space **space = &index->spaces[number];
+    if (!*space && (*space = malloc(sizeof **space)))
+        **space = (struct space){ .number = number, .drafting = PTHREAD_MUTEX_INITIALIZER, .due_ms = { NEVER, NEVER } };
+    return *space;
+}
+
+static void space_free(struct space *space)
+{
+    if (!space)
+        return;
+    snapshot_release(&space->snapshot);
+    snapshot_release(&space->saved);
+    journal_give_up(&space->journal);
+    buffer_clear(&space->manifest);
+    pthread_mutex_destroy(&space->drafting);
+    free(space);
+}
+
+/* ---- Following the store, with the lock ---- */
+
+static void note_effect(struct index *index, const struct effect *effect, int64_t now_ms)
+{
+    struct space *space = space_of(index, effect->space);
+    if (!space) /* it will begin with a comparison */
+        return;
+    if (effect->removed)
+        journal_add(&space->journal, effect->removed, index->generation);
+    if (effect->added || effect->embedded)
+        journal_add(&space->journal, effect->added ?: effect->embedded, index->generation);
+    space->quiet_at_ms = now_ms + index->workshop.settings.quiet_ms;
+    if (effect->added) {
+        if (effect->note->revision < space->last_revision)
+            space->disordered_until_ms = space->quiet_at_ms;
+        space->last_revision = effect->note->revision;
+    }
+    bool has_batch = space->journal.count >= index->workshop.settings.batch_notes;
+    if (has_batch || space->is_tended)
+        keepers_call(index, space, DUTY_CATCH_UP, has_batch ? now_ms : space->quiet_at_ms);
+}
+
+static void note_reset(struct index *index, int64_t now_ms)
+{
+    for (size_t number = 0; number < index->count; number++)
+        if (index->spaces[number])
+            journal_give_up(&index->spaces[number]->journal);
+    for (struct space *space = index->first_tended; space; space = space->next_tended)
+        keepers_call(index, space, DUTY_CATCH_UP, now_ms);
+}
+
+static void observe(const struct commit *commit, void *context)
+{
+    struct index *index = context;
+    int64_t now_ms = clock_monotonic_ms();
+    pthread_mutex_lock(&index->lock);
+    index->generation = commit->generation;
+    if (commit->is_reset)
+        note_reset(index, now_ms);
+    for (size_t i = 0; i < commit->count; i++)
+        note_effect(index, &commit->effects[i], now_ms);
+    pthread_mutex_unlock(&index->lock);
+}
+
+/* ---- Opening, before any other thread knows the index ---- */
+
+static struct space *tend(struct index *index, int64_t number)
+{
+    struct space *space = space_of(index, number);
+    if (space)
+        keepers_call(index, space, DUTY_CATCH_UP, 0);
+    return space;
+}
+
+static bool take_manifest(const struct manifest *manifest, void *context)
+{
+    struct index *index = context;
+    struct space *space = tend(index, manifest->space);
+    if (!space)
+        return false;
+    space->saved_generation = manifest->generation;
+    space->journal.is_kept = manifest->length && manifest->generation == index->generation;
+    buffer_add_bytes(&space->manifest, manifest->bytes, manifest->length);
+    return !space->manifest.failed;
+}
+
+static int find_large_spaces(struct index *index, struct problem *problem)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(index->workshop.store, &reader, problem))
+        return problem->status;
+    index->generation = reader->state.generation;
+    struct database *database = &reader->database;
+    sqlite3_stmt *rows = database_query(database, "SELECT number FROM space WHERE notes >= ?", "i", (int64_t)index->workshop.settings.batch_notes);
+    while (database_step(database, rows))
+        if (!tend(index, sqlite3_column_int64(rows, 0)))
+            return problem_no_memory(problem);
+    return reader_manifests(reader, take_manifest, index, problem);
+}
+
+static int remove_unnamed_files(const struct index *index, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer names = { 0 };
+    for (const struct space *space = index->first_tended; space; space = space->next_tended)
+        manifest_list(&space->manifest, &names);
+    if (names.failed)
+        return problem_no_memory(problem);
+    folder_sweep(index->workshop.directory, (void *)names.data, names.length / sizeof(uint64_t));
+    return 0;
+}
+
+static int start(struct index *index, struct problem *problem)
+{
+    if (find_large_spaces(index, problem) || remove_unnamed_files(index, problem))
+        return problem->status;
+    store_observe(index->workshop.store, observe, index);
+    int error = keepers_start(index);
+    return error ? problem_set(problem, 500, "store_failed", "cannot start a thread for the index: %s", strerror(error)) : 0;
+}
+
+static void index_free(struct index *index)
+{
+    store_observe(index->workshop.store, NULL, NULL);
+    for (size_t number = 0; number < index->count; number++)
+        space_free(index->spaces[number]);
+    for (size_t duty = 0; duty < DUTIES; duty++)
+        pthread_cond_destroy(&index->keepers[duty].called);
+    pthread_mutex_destroy(&index->lock);
+    free(index->spaces);
+    free(index);
+}
+
+int index_open(struct store *store, struct splitter *splitter, const struct index_settings *settings, struct index **opened, struct problem *problem)
+{
+    struct index *index = malloc(sizeof *index);
+    if (!index)
+        return problem_no_memory(problem);
+    *index = (struct index){
+        .workshop = { .settings = *settings, .store = store, .splitter = splitter, .directory = store_directory(store) },
+        .lock = PTHREAD_MUTEX_INITIALIZER,
+    };
+    for (enum duty duty = 0; duty < DUTIES; duty++) {
+        index->keepers[duty] = (struct keeper){ .index = index, .duty = duty };
+        condition_init(&index->keepers[duty].called);
+    }
+    if (start(index, problem)) {
+        keepers_stop(index);
+        index_free(index);
+        return problem->status;
+    }
+    *opened = index;
+    return 0;
+}
+
+void index_close(struct index *index)
+{
+    if (!index)
+        return;
+    keepers_stop(index);
+    saving_save_all(index);
+    index_free(index);
+}
+
+/* ---- Visiting ---- */
+
+int visit_begin(struct index *index, const char *name, struct visit *visit, struct problem *problem)
+{
+    if (reader_borrow(index->workshop.store, &visit->reader, problem))
+        return problem->status;
+    int64_t number = rows_find_space(&visit->reader->database, name);
+    if (database_problem(&visit->reader->database, problem))
+        return problem->status;
+    if (!number)
+        return (visit->snapshot = snapshot_copy(NULL)) ? 0 : problem_no_memory(problem);
+
+    pthread_mutex_lock(&index->lock);
+    struct space *space = space_of(index, number);
+    pthread_mutex_unlock(&index->lock);
+    if (!space)
+        return problem_no_memory(problem);
+    if ((visit->snapshot = space_snapshot_for(index, space, visit->reader)))
+        return 0;
+    reader_return(&visit->reader);
+    return space_catch_up(index, space, visit, problem);
+}
+
+void visit_end(struct visit *visit)
+{
+    reader_return(&visit->reader);
+    snapshot_release(&visit->snapshot);
+}

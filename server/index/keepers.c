@@ -1,0 +1,112 @@
+/* keepers.c - the index's two threads, see private.h. They are two so that new notes never wait for a long merge. */
+#include <signal.h>
+#include <sys/resource.h>
+
+#include "common/base/clock.h"
+#include "common/base/condition.h"
+#include "server/index/private.h"
+
+#define UPKEEP_NICENESS 5 /* beside a busy thread it gets a quarter of the time */
+#define RETRY_MS 3000
+
+void keepers_call(struct index *index, struct space *space, enum duty duty, int64_t at_ms)
+{
+    if (!space->is_tended) {
+        space->is_tended = true;
+        space->next_tended = index->first_tended;
+        index->first_tended = space;
+    }
+    if (at_ms >= space->due_ms[duty])
+        return;
+    space->due_ms[duty] = at_ms;
+    pthread_cond_signal(&index->keepers[duty].called);
+}
+
+/* Returns when to come again. A failure is left to the searches, which have a client to tell. */
+static int64_t catch_up(struct index *index, struct space *space)
+{
+    pthread_mutex_lock(&index->lock);
+    int64_t orderly_ms = space->disordered_until_ms;
+    pthread_mutex_unlock(&index->lock);
+    if (clock_monotonic_ms() < orderly_ms) /* each batch would undo the segments of the one before */
+        return orderly_ms;
+    struct problem problem;
+    return space_catch_up(index, space, NULL, &problem) ? clock_monotonic_ms() + RETRY_MS : NEVER;
+}
+
+/* With the lock. Waits for the space that has been due the longest; NULL at the end. */
+static struct space *await_space(struct keeper *keeper)
+{
+    struct index *index = keeper->index;
+    while (!index->workshop.is_cancelled) {
+        struct space *first = NULL;
+        for (struct space *space = index->first_tended; space; space = space->next_tended)
+            if (space->due_ms[keeper->duty] < (first ? first->due_ms[keeper->duty] : NEVER))
+                first = space;
+        if (!first) {
+            pthread_cond_wait(&keeper->called, &index->lock);
+            continue;
+        }
+        int64_t wait_ms = first->due_ms[keeper->duty] - clock_monotonic_ms();
+        if (wait_ms <= 0)
+            return first;
+        struct timespec deadline = condition_deadline(wait_ms);
+        pthread_cond_timedwait(&keeper->called, &index->lock, &deadline);
+    }
+    return NULL;
+}
+
+static void *keep(void *context)
+{
+    struct keeper *keeper = context;
+    struct index *index = keeper->index;
+    pthread_setname_np(pthread_self(), keeper->duty == DUTY_UPKEEP ? "index-upkeep" : "index-catch-up");
+    if (keeper->duty == DUTY_UPKEEP) /* on Linux this concerns only the calling thread */
+        setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + UPKEEP_NICENESS);
+    pthread_mutex_lock(&index->lock);
+    for (struct space *space; (space = keeper->present = await_space(keeper)); keeper->present = NULL) {
+        space->due_ms[keeper->duty] = NEVER;
+        pthread_mutex_unlock(&index->lock);
+        int64_t again_ms = keeper->duty == DUTY_UPKEEP ? upkeep_step(index, space) : catch_up(index, space);
+        pthread_mutex_lock(&index->lock);
+        keepers_call(index, space, keeper->duty, again_ms);
+    }
+    pthread_mutex_unlock(&index->lock);
+    return NULL;
+}
+
+int keepers_start(struct index *index)
+{
+    sigset_t blocked, before; /* signals are for other threads, but see mapping.h */
+    sigfillset(&blocked);
+    sigdelset(&blocked, SIGBUS);
+    pthread_sigmask(SIG_SETMASK, &blocked, &before);
+    int error = 0;
+    for (struct keeper *keeper = index->keepers; !error && keeper < index->keepers + DUTIES; keeper++)
+        keeper->is_started = !(error = pthread_create(&keeper->thread, NULL, keep, keeper));
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    return error;
+}
+
+void keepers_stop(struct index *index)
+{
+    pthread_mutex_lock(&index->lock);
+    index->workshop.is_cancelled = true;
+    for (size_t duty = 0; duty < DUTIES; duty++)
+        pthread_cond_signal(&index->keepers[duty].called);
+    pthread_mutex_unlock(&index->lock);
+    for (size_t duty = 0; duty < DUTIES; duty++)
+        if (index->keepers[duty].is_started)
+            pthread_join(index->keepers[duty].thread, NULL);
+    index->workshop.is_cancelled = false;
+}
+
+size_t index_pending(struct index *index)
+{
+    size_t count = 0;
+    pthread_mutex_lock(&index->lock);
+    for (const struct space *space = index->first_tended; space; space = space->next_tended)
+        count += space->is_unsettled || space->due_ms[DUTY_CATCH_UP] != NEVER || index->keepers[DUTY_CATCH_UP].present == space;
+    pthread_mutex_unlock(&index->lock);
+    return count;
+}

@@ -1,0 +1,98 @@
+/*
+ * private.h - an open index, as its searches and its threads share it
+ *
+ * The order of taking is: a space's `drafting`, a reader, the index's `lock`. The store's writer takes only the last,
+ * which nobody holds while reading or writing notes or files.
+ */
+#ifndef SERVER_INDEX_PRIVATE_H
+#define SERVER_INDEX_PRIVATE_H
+
+#include <pthread.h>
+
+#include "server/index/index.h"
+#include "server/index/journal.h"
+
+#define NEVER INT64_MAX
+
+enum duty { DUTY_CATCH_UP, DUTY_UPKEEP, DUTIES };
+
+/* Its times are monotonic. */
+struct space {
+    int64_t number;
+    pthread_mutex_t drafting; /* is held from copying the snapshot to replacing it, and for `manifest` */
+    struct buffer manifest;   /* from the start, until it is opened */
+
+    /* With the index's lock */
+    struct snapshot *snapshot; /* NULL until it is needed */
+    int64_t generation;        /* older readers can't use it; NEVER while it lacks changes that the journal has had */
+    struct journal journal;
+    int64_t last_revision;        /* of the note that has come last */
+    int64_t quiet_at_ms;          /* unless another change comes */
+    int64_t loading_until_ms;     /* unless another batch comes */
+    int64_t disordered_until_ms;  /* unless another note comes that was written before the last one */
+    bool is_tended, is_unsettled; /* it is in the threads' list; upkeep has work to do */
+    struct space *next_tended;
+    int64_t due_ms[DUTIES];
+
+    /* Upkeep's own, once there is a snapshot */
+    struct snapshot *saved;   /* its files are kept; or NULL */
+    int64_t saved_generation; /* of its manifest */
+    bool is_saved_whole;
+    int64_t save_by_ms, rest_until_ms;
+};
+
+/* A thread that does one duty for all spaces. */
+struct keeper {
+    struct index *index;
+    enum duty duty;
+    pthread_t thread;
+    bool is_started;
+    pthread_cond_t called;
+    struct space *present; /* that it works on */
+};
+
+struct index {
+    struct workshop workshop;
+    pthread_mutex_t lock;  /* for all below */
+    struct space **spaces; /* by number; NULL where none was needed yet. A space stays until the end. */
+    size_t count, capacity;
+    struct space *first_tended;
+    int64_t generation; /* the journals have all changes up to it */
+    struct keeper keepers[DUTIES];
+};
+
+/* ---- keepers.c ---- */
+
+/* Returns 0, or an errno. They have to be stopped also after a failure. */
+int keepers_start(struct index *index);
+void keepers_stop(struct index *index);
+/* With the lock: the duty is done for this space at that time, or earlier. */
+void keepers_call(struct index *index, struct space *space, enum duty duty, int64_t at_ms);
+
+/* ---- space.c ---- */
+
+/* Its snapshot, if that has just what the reader sees; or NULL. */
+struct snapshot *space_snapshot_for(struct index *index, struct space *space, const struct reader *reader);
+/* For a thread without a reader: indexes what has changed. With a visit, it goes on until it can begin that. */
+int space_catch_up(struct index *index, struct space *space, struct visit *visit, struct problem *problem);
+/* With `drafting`: the draft takes the snapshot's place. It has the same notes, but may lack the last embeddings of
+ * those that are `outdated`. */
+void space_replace(struct index *index, struct space *space, struct snapshot *draft, const struct numbers *outdated);
+
+/* ---- upkeep.c ---- */
+
+/* Does the most urgent task. Returns when to come again. */
+int64_t upkeep_step(struct index *index, struct space *space);
+
+/* ---- saving.c. Those that work are false, with errno, if they have not done all. ---- */
+
+bool saving_is_worthwhile(const struct index *index, const struct snapshot *snapshot);
+bool saving_is_needed(const struct index *index, const struct space *space, const struct snapshot *snapshot);
+/* Moves what is on the heap to files. */
+bool saving_flush(struct index *index, struct space *space);
+/* Flushes, names the files in the store, and lets those go that it has named before. */
+bool saving_save(struct index *index, struct space *space);
+/* When the keepers have stopped. */
+void saving_save_all(struct index *index);
+
+#endif
