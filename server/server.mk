@@ -4,6 +4,7 @@ include server/api/api.mk
 include server/bulk/bulk.mk
 include server/client/client.mk
 include server/embedding/embedding.mk
+include server/index/index.mk
 include server/log/log.mk
 include server/mcp/mcp.mk
 include server/notes/notes.mk

@@ -111,6 +111,8 @@ static int answer_metrics(struct request *request)
     request->content_type = "text/plain; version=0.0.4; charset=utf-8";
     add_gauge(text, "memories_notes", "Notes in all spaces.", store.notes);
     add_gauge(text, "memories_store_bytes", "Size of the store on disk.", store.bytes);
+    add_gauge(text, "memories_index_pending_tasks", "Spaces whose index has yet to be built, merged or saved.",
+              (int64_t)search_pending(api->search));
     add_gauge(text, "memories_revision", "Revision that the store has reached.", store_checkpoint(api->store).revision);
     add_gauge(text, "memories_lag_revisions", "Revisions that the store is known to be behind its log.", log.lag);
     add_gauge(text, "memories_log_up", "1 if the log of changes has answered lately, else 0.", log.is_in_touch);

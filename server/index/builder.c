@@ -84,7 +84,8 @@ static void write_columns(const struct builder *builder, struct segment_summary 
         slots[slot] = slot;
     struct segment raw = { .summary = *summary };
     for (size_t kind = 0; kind < ARRAY_COUNT(builder->columns); kind++)
-        raw.sections[kind] = (struct section){ (const uint8_t *)builder->columns[kind].data, builder->columns[kind].length, NULL };
+        raw.sections[kind] =
+            (struct section){ (const uint8_t *)builder->columns[kind].data, builder->columns[kind].length, NULL };
     columns_merge(&(struct source){ &raw, slots }, 1, summary, sink);
 }
 

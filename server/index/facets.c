@@ -107,14 +107,14 @@ struct run {
 #define RUN_ITEMS(run, kind, type) SECTION_ITEMS(&(run)->segment->sections[kind], type, (run)->first, (run)->count)
 
 /* Keeps each slot `i` of the run for which the condition holds. */
-#define KEEP_IF(run, i, condition) \
-    for (size_t word = 0; word < bits_words((run)->count); word++) { \
-        uint64_t kept = 0; \
+#define KEEP_IF(run, i, condition)                                         \
+    for (size_t word = 0; word < bits_words((run)->count); word++) {       \
+        uint64_t kept = 0;                                                 \
         for (uint64_t rest = (run)->slots[word]; rest; rest &= rest - 1) { \
-            size_t i = word * 64 + (size_t)__builtin_ctzll(rest); \
-            kept |= rest & -rest & -(uint64_t)(condition); \
-        } \
-        (run)->slots[word] = kept; \
+            size_t i = word * 64 + (size_t)__builtin_ctzll(rest);          \
+            kept |= rest & -rest & -(uint64_t)(condition);                 \
+        }                                                                  \
+        (run)->slots[word] = kept;                                         \
     }
 
 static void keep_none(const struct run *run)
@@ -131,7 +131,8 @@ static bool overlaps(const struct period *period, int64_t begins_us, int64_t end
 
 static bool meets_in_its_zones(const struct period *period, struct interval own, struct stored_zones stored)
 {
-    struct zones zones = { { stored.offset_minutes[0], stored.is_day[0] }, { stored.offset_minutes[1], stored.is_day[1] } };
+    struct zones zones = { { stored.offset_minutes[0], stored.is_day[0] },
+                           { stored.offset_minutes[1], stored.is_day[1] } };
     return period_meets(&(struct period){ own.begins_us, own.ends_us, zones }, period);
 }
 
@@ -151,7 +152,9 @@ static void keep_period(const struct run *run, const struct period *period, cons
     if (outer.begins_us == inner.begins_us && outer.ends_us == inner.ends_us)
         return;
     const struct stored_zones *zones = RUN_ITEMS(run, SECTION_ZONES, struct stored_zones);
-    KEEP_IF(run, i, overlaps(&inner, own[i].begins_us, own[i].ends_us) || (zones && meets_in_its_zones(period, own[i], zones[i])));
+    KEEP_IF(run, i,
+            overlaps(&inner, own[i].begins_us, own[i].ends_us) ||
+                (zones && meets_in_its_zones(period, own[i], zones[i])));
 }
 
 static void keep_written(const struct run *run, const struct period *period, bool is_last_writing)
@@ -215,7 +218,8 @@ void facets_keep(const struct segment *segment, const struct filter *filter, uin
 
 bool facets_is_within(const struct segment *segment, const struct box *box, uint32_t slot)
 {
-    const struct bounds *bounds = SECTION_ITEMS(&segment->sections[SECTION_BOUNDS], struct bounds, slot, 1) ?: &no_bounds;
+    const struct bounds *bounds =
+        SECTION_ITEMS(&segment->sections[SECTION_BOUNDS], struct bounds, slot, 1) ?: &no_bounds;
     bool is_east = bounds->west >= box->west, is_west = bounds->east <= box->east;
     bool crosses_180 = box->west > box->east;
     return (crosses_180 ? is_east || is_west : is_east && is_west) && bounds->south >= box->south &&

@@ -33,7 +33,8 @@ struct facets facets_of(const struct note *note);
 /* The least and greatest values of each run of slots, by which a filter takes or leaves it as a whole. */
 void facets_write_extents(const struct source *sources, size_t count, struct sink *sink);
 
-/* Keeps those of these slots that pass the filter's times, and that may pass its box: only a place's bounds are here. */
+/* Keeps those of these slots that pass the filter's times, and that may pass its box: only a place's bounds are here.
+ */
 void facets_keep(const struct segment *segment, const struct filter *filter, uint64_t *slots);
 
 /* Whether the bounds alone show that the place meets the box. */

@@ -34,8 +34,8 @@ static void space_free(struct space *space)
 {
     if (!space)
         return;
-    snapshot_release(&space->snapshot);
-    snapshot_release(&space->saved);
+    snapshot_let_go(&space->snapshot);
+    snapshot_let_go(&space->saved);
     journal_give_up(&space->journal);
     buffer_clear(&space->manifest);
     pthread_mutex_destroy(&space->drafting);
@@ -115,7 +115,8 @@ static int find_large_spaces(struct index *index, struct problem *problem)
         return problem->status;
     index->generation = reader->state.generation;
     struct database *database = &reader->database;
-    sqlite3_stmt *rows = database_query(database, "SELECT number FROM space WHERE notes >= ?", "i", (int64_t)index->workshop.settings.batch_notes);
+    sqlite3_stmt *rows = database_query(database, "SELECT number FROM space WHERE notes >= ?", "i",
+                                        (int64_t)index->workshop.settings.batch_notes);
     while (database_step(database, rows))
         if (!tend(index, sqlite3_column_int64(rows, 0)))
             return problem_no_memory(problem);
@@ -139,7 +140,8 @@ static int start(struct index *index, struct problem *problem)
         return problem->status;
     store_observe(index->workshop.store, observe, index);
     int error = keepers_start(index);
-    return error ? problem_set(problem, 500, "store_failed", "cannot start a thread for the index: %s", strerror(error)) : 0;
+    return error ? problem_set(problem, 500, "store_failed", "cannot start a thread for the index: %s", strerror(error))
+                 : 0;
 }
 
 static void index_free(struct index *index)
@@ -154,13 +156,17 @@ static void index_free(struct index *index)
     free(index);
 }
 
-int index_open(struct store *store, struct splitter *splitter, const struct index_settings *settings, struct index **opened, struct problem *problem)
+int index_open(struct store *store, struct splitter *splitter, const struct index_settings *settings,
+               struct index **opened, struct problem *problem)
 {
     struct index *index = malloc(sizeof *index);
     if (!index)
         return problem_no_memory(problem);
     *index = (struct index){
-        .workshop = { .settings = *settings, .store = store, .splitter = splitter, .directory = store_directory(store) },
+        .workshop = { .settings = *settings,
+                      .store = store,
+                      .splitter = splitter,
+                      .directory = store_directory(store) },
         .lock = PTHREAD_MUTEX_INITIALIZER,
     };
     for (enum duty duty = 0; duty < DUTIES; duty++) {
@@ -211,5 +217,5 @@ int visit_begin(struct index *index, const char *name, struct visit *visit, stru
 void visit_end(struct visit *visit)
 {
     reader_return(&visit->reader);
-    snapshot_release(&visit->snapshot);
+    snapshot_let_go(&visit->snapshot);
 }

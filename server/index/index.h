@@ -14,8 +14,10 @@
 
 struct index;
 
-/* The store and the splitter have to outlive it. Nobody changes the store during this call, which reads no note and no segment. */
-int index_open(struct store *store, struct splitter *splitter, const struct index_settings *settings, struct index **index, struct problem *problem);
+/* The store and the splitter have to outlive it. Nobody changes the store during this call, which reads no note and no
+ * segment. */
+int index_open(struct store *store, struct splitter *splitter, const struct index_settings *settings,
+               struct index **index, struct problem *problem);
 /* Saves what the next start would have to build. */
 void index_close(struct index *index);
 

@@ -24,7 +24,8 @@ void journal_give_up(struct journal *journal)
 
 void journal_add(struct journal *journal, int64_t number, int64_t generation)
 {
-    if (journal->is_kept && journal->count < TOUCHES_MAX && ARRAY_RESERVE(journal->touches, journal->capacity, journal->count + 1))
+    if (journal->is_kept && journal->count < TOUCHES_MAX &&
+        ARRAY_RESERVE(journal->touches, journal->capacity, journal->count + 1))
         journal->touches[journal->count] = (struct touch){ number, generation };
     else
         journal_give_up(journal);

@@ -106,7 +106,8 @@ size_t index_pending(struct index *index)
     size_t count = 0;
     pthread_mutex_lock(&index->lock);
     for (const struct space *space = index->first_tended; space; space = space->next_tended)
-        count += space->is_unsettled || space->due_ms[DUTY_CATCH_UP] != NEVER || index->keepers[DUTY_CATCH_UP].present == space;
+        count += space->is_unsettled || space->due_ms[DUTY_CATCH_UP] != NEVER ||
+                 index->keepers[DUTY_CATCH_UP].present == space;
     pthread_mutex_unlock(&index->lock);
     return count;
 }

@@ -29,8 +29,11 @@ static size_t bitmap_bytes(const struct record *record)
 
 static void write_part(const struct part *part, struct buffer *manifest)
 {
-    struct record record = { .layer_count = part->layer_count, .terms = part->terms, .stale_since_ms = part->stale_since_ms,
-                             .slots = part_slots(part), .notes = part_notes(part) };
+    struct record record = { .layer_count = part->layer_count,
+                             .terms = part->terms,
+                             .stale_since_ms = part->stale_since_ms,
+                             .slots = part_slots(part),
+                             .notes = part_notes(part) };
     for (size_t i = 0; i < part->layer_count; i++)
         record.names[i] = part->layers[i].segment->name;
     buffer_add_bytes(manifest, &record, sizeof record);
@@ -129,7 +132,7 @@ bool manifest_open(const struct buffer *manifest, int directory, struct snapshot
         for (size_t i = 0; i < record->layer_count; i++)
             folder_remove(directory, record->names[i]);
     }
-    FOR_EACH_LAYER (layer, draft)
+    FOR_EACH_LAYER(layer, draft)
         layer->segment->is_kept = true;
     return has_all && !rest.length;
 }

@@ -52,7 +52,7 @@ static bool add_layer(struct merge *merge, const struct layer *layer, const uint
         if (!current)
             return false;
         memset(current, 0xFF, count * sizeof *current); /* NO_SLOT */
-        FOR_EACH_SLOT (slot, subset_bits(layer->current), count)
+        FOR_EACH_SLOT(slot, subset_bits(layer->current), count)
             current[slot] = new_slots ? new_slots[slot] : slot;
         new_slots = current;
     }
@@ -85,7 +85,8 @@ struct segment *merge_parts(const struct workshop *workshop, const struct part *
     return workshop_make(workshop, medium, merge.bytes, write_merged, &merge);
 }
 
-bool merge_in_draft(const struct workshop *workshop, struct snapshot *draft, size_t first, size_t count, enum medium medium)
+bool merge_in_draft(const struct workshop *workshop, struct snapshot *draft, size_t first, size_t count,
+                    enum medium medium)
 {
     struct segment *merged = merge_parts(workshop, &draft->parts[first], count, medium);
     if (!merged)

@@ -12,9 +12,11 @@
 #define MERGED_PARTS_MAX 32
 
 /* One segment with the live notes of these neighbours, and their current vectors. */
-struct segment *merge_parts(const struct workshop *workshop, const struct part *parts, size_t count, enum medium medium);
+struct segment *merge_parts(const struct workshop *workshop, const struct part *parts, size_t count,
+                            enum medium medium);
 /* The same in their place in a draft, which stays as it is after a failure. */
-bool merge_in_draft(const struct workshop *workshop, struct snapshot *draft, size_t first, size_t count, enum medium medium);
+bool merge_in_draft(const struct workshop *workshop, struct snapshot *draft, size_t first, size_t count,
+                    enum medium medium);
 
 /* Makes one patch of a draft's layers from `first` on. After a failure the draft can only be released. */
 bool merge_patches(const struct workshop *workshop, struct part *part, size_t first, enum medium medium);

@@ -74,7 +74,8 @@ size_t policy_patch_merge(const struct part *part)
 }
 
 /* How many of these parts, from the first on, are best merged. */
-static size_t longest_merge(const struct index_settings *settings, const struct part *parts, size_t count, bool is_loading)
+static size_t longest_merge(const struct index_settings *settings, const struct part *parts, size_t count,
+                            bool is_loading)
 {
     size_t longest = 0, notes = 0, bytes = 0, largest = 0;
     for (size_t i = 0; i < MIN(count, MERGED_PARTS_MAX); i++) {
@@ -105,7 +106,8 @@ struct span policy_merge(const struct index_settings *settings, const struct sna
 }
 
 /* The time grows with the work, so that steady deletions take a small and fixed share of a processor. */
-struct span policy_purge(const struct index_settings *settings, const struct snapshot *snapshot, int64_t now_ms, int64_t *wait_ms)
+struct span policy_purge(const struct index_settings *settings, const struct snapshot *snapshot, int64_t now_ms,
+                         int64_t *wait_ms)
 {
     struct span span = { 0 };
     for (size_t i = 0; i < snapshot->count; i++) {

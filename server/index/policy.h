@@ -21,7 +21,8 @@ size_t policy_patch_merge(const struct part *part);
 /* While notes are being loaded, it waits until a merge gains much. */
 struct span policy_merge(const struct index_settings *settings, const struct snapshot *snapshot, bool is_loading);
 /* The file that is next to be rid of what was deleted, and how long that may wait. `now_ms` counts from 1970. */
-struct span policy_purge(const struct index_settings *settings, const struct snapshot *snapshot, int64_t now_ms, int64_t *wait_ms);
+struct span policy_purge(const struct index_settings *settings, const struct snapshot *snapshot, int64_t now_ms,
+                         int64_t *wait_ms);
 struct span policy_clusters(const struct snapshot *snapshot);
 
 #endif

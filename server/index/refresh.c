@@ -67,7 +67,8 @@ static int64_t read_stamp(struct reader *reader, int64_t number)
 static struct order read_order(struct reader *reader, int64_t number)
 {
     struct order order = { 0 };
-    sqlite3_stmt *row = database_query(&reader->database, "SELECT revision, position FROM note WHERE number = ?", "i", number);
+    sqlite3_stmt *row =
+        database_query(&reader->database, "SELECT revision, position FROM note WHERE number = ?", "i", number);
     if (database_step(&reader->database, row))
         order = (struct order){ sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1), number };
     sqlite3_reset(row);
@@ -81,7 +82,9 @@ static bool list_stored(struct refresh *refresh, struct numbers *stored)
     char after[NOTE_ID_BYTES_MAX + 1] = "";
     for (size_t count = READS_PER_READER; count == READS_PER_READER;) {
         struct database *database = &refresh->reader->database;
-        sqlite3_stmt *rows = database_query(database, "SELECT number, id FROM note WHERE space = ? AND id > ? ORDER BY id", "it", refresh->space, after);
+        sqlite3_stmt *rows =
+            database_query(database, "SELECT number, id FROM note WHERE space = ? AND id > ? ORDER BY id", "it",
+                           refresh->space, after);
         for (count = 0; count < READS_PER_READER && database_step(database, rows); count++)
             if (!numbers_add(stored, sqlite3_column_int64(rows, 0)))
                 database_fail(database, SQLITE_NOMEM);
@@ -107,14 +110,16 @@ static size_t find_number(const struct numbers *numbers, int64_t number, size_t 
 }
 
 /* Marks in `indexed` which of the stored notes the part has. */
-static bool compare_part(struct refresh *refresh, const struct part *part, const struct numbers *stored, uint64_t *indexed, struct numbers *differing)
+static bool compare_part(struct refresh *refresh, const struct part *part, const struct numbers *stored,
+                         uint64_t *indexed, struct numbers *differing)
 {
     bool has_embeddings = database_run(&refresh->reader->database, "SELECT 1 FROM embedding LIMIT 1", "");
     size_t at = 0;
-    FOR_EACH_SLOT (slot, subset_bits(part->live), part_slots(part)) {
+    FOR_EACH_SLOT(slot, subset_bits(part->live), part_slots(part)) {
         int64_t number = segment_number(part_segment(part), slot);
         bits_add(indexed, at = find_number(stored, number, at + 1));
-        bool agrees = at < stored->count && part_stamp(part, slot) == (has_embeddings ? read_stamp(refresh->reader, number) : 0);
+        bool agrees =
+            at < stored->count && part_stamp(part, slot) == (has_embeddings ? read_stamp(refresh->reader, number) : 0);
         if (!has_memory(refresh, agrees || numbers_add(differing, number)) || !count_reads(refresh, 1))
             return false;
     }
@@ -174,7 +179,8 @@ static bool examine(struct refresh *refresh, int64_t number, struct work *work)
         return true;
     if (!part->stale_since_ms)
         part->stale_since_ms = refresh->changed_ms;
-    return order.number ? numbers_add(&work->outdated, (part - refresh->draft->parts) * SEGMENT_NOTES_MAX + slot) : part_remove(part, slot);
+    return order.number ? numbers_add(&work->outdated, (part - refresh->draft->parts) * SEGMENT_NOTES_MAX + slot)
+                        : part_remove(part, slot);
 }
 
 static bool is_full(const struct refresh *refresh, const struct builder *builder, size_t notes)
@@ -194,7 +200,8 @@ static bool add_embedding(struct reader *reader, struct builder *builder, uint32
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct change embedding;
-    return !embeddings_read(&reader->database, number, &arena, &embedding) || builder_embed(builder, slot, &embedding.note);
+    return !embeddings_read(&reader->database, number, &arena, &embedding) ||
+           builder_embed(builder, slot, &embedding.note);
 }
 
 /* Makes one patch of the outdated notes from *next on. */
@@ -206,10 +213,13 @@ static bool patch_some(struct refresh *refresh, const struct numbers *outdated, 
     AUTO_FREE uint64_t *slots = calloc(bits_words(part_slots(part)), sizeof *slots);
     if (!has_memory(refresh, slots))
         return false;
-    for (size_t first = *next; *next < outdated->count && outdated->items[*next] / SEGMENT_NOTES_MAX == at && !is_full(refresh, &builder, *next - first); ++*next) {
+    for (size_t first = *next; *next < outdated->count && outdated->items[*next] / SEGMENT_NOTES_MAX == at &&
+                               !is_full(refresh, &builder, *next - first);
+         ++*next) {
         uint32_t slot = (uint32_t)(outdated->items[*next] % SEGMENT_NOTES_MAX);
         bits_add(slots, slot);
-        if (!has_memory(refresh, add_embedding(refresh->reader, &builder, slot, segment_number(part_segment(part), slot))) ||
+        if (!has_memory(refresh,
+                        add_embedding(refresh->reader, &builder, slot, segment_number(part_segment(part), slot))) ||
             !count_reads(refresh, READS_PER_NOTE))
             return false;
     }
@@ -217,7 +227,8 @@ static bool patch_some(struct refresh *refresh, const struct numbers *outdated, 
     if (!has_memory(refresh, patch && part_patch(part, patch, slots)))
         return false;
     size_t first = policy_patch_merge(part);
-    return has_memory(refresh, first == part->layer_count - 1 || merge_patches(refresh->workshop, part, first, MEDIUM_ANY));
+    return has_memory(refresh,
+                      first == part->layer_count - 1 || merge_patches(refresh->workshop, part, first, MEDIUM_ANY));
 }
 
 /* ---- Adding ---- */
@@ -234,8 +245,9 @@ static bool make_way(struct refresh *refresh, struct work *work)
             end--;
         if (part_notes(part) && (!end || order_compare(&work->missing[end - 1], &segment->summary.first) < 0))
             continue;
-        FOR_EACH_SLOT (slot, subset_bits(part->live), part_slots(part))
-            if (!has_memory(refresh, add_missing(work, read_order(refresh->reader, segment_number(segment, slot)))) || !count_reads(refresh, 1))
+        FOR_EACH_SLOT(slot, subset_bits(part->live), part_slots(part))
+            if (!has_memory(refresh, add_missing(work, read_order(refresh->reader, segment_number(segment, slot)))) ||
+                !count_reads(refresh, 1))
                 return false;
         snapshot_drop(refresh->draft, i, 1);
     }
@@ -279,8 +291,11 @@ static bool add_some(struct refresh *refresh, const struct work *work, size_t *n
     while (at && is_before_part(draft, &work->missing[*next], at - 1))
         at--;
     AUTO_BUILDER struct builder builder = { 0 };
-    for (; *next < work->count && is_before_part(draft, &work->missing[*next], at) && !is_full(refresh, &builder, builder.summary.count); ++*next)
-        if (!has_memory(refresh, add_note(refresh, &builder, work->missing[*next].number)) || !count_reads(refresh, READS_PER_NOTE))
+    for (; *next < work->count && is_before_part(draft, &work->missing[*next], at) &&
+           !is_full(refresh, &builder, builder.summary.count);
+         ++*next)
+        if (!has_memory(refresh, add_note(refresh, &builder, work->missing[*next].number)) ||
+            !count_reads(refresh, READS_PER_NOTE))
             return false;
     if (!builder.summary.count)
         return true;

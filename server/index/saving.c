@@ -19,7 +19,7 @@
 
 bool saving_is_worthwhile(const struct index *index, const struct snapshot *snapshot)
 {
-    FOR_EACH_LAYER (layer, snapshot)
+    FOR_EACH_LAYER(layer, snapshot)
         if (layer->segment->mapping)
             return true;
     return snapshot_notes(snapshot) >= index->workshop.settings.batch_notes;
@@ -37,7 +37,8 @@ static bool flush_draft(const struct workshop *workshop, struct snapshot *draft)
         size_t first = 0;
         while (first < part->layer_count && part->layers[first].segment->mapping)
             first++;
-        if (first < part->layer_count && !(first ? merge_patches(workshop, part, first, MEDIUM_FILE) : merge_in_draft(workshop, draft, i, 1, MEDIUM_FILE)))
+        if (first < part->layer_count && !(first ? merge_patches(workshop, part, first, MEDIUM_FILE)
+                                                 : merge_in_draft(workshop, draft, i, 1, MEDIUM_FILE)))
             return false;
     }
     return true;
@@ -76,7 +77,7 @@ static int64_t exact_generation(struct index *index, const struct space *space)
 static bool sync_new_files(int directory, const struct snapshot *snapshot)
 {
     bool has_new = false;
-    FOR_EACH_LAYER (layer, snapshot) {
+    FOR_EACH_LAYER(layer, snapshot) {
         struct segment *segment = layer->segment;
         if (!segment->mapping || segment->is_kept)
             continue;
@@ -106,7 +107,7 @@ static int name_in_store(struct index *index, struct space *space, const struct 
 
 static void keep_files(const struct snapshot *snapshot, bool are_kept)
 {
-    FOR_EACH_LAYER (layer, snapshot)
+    FOR_EACH_LAYER(layer, snapshot)
         layer->segment->is_kept = are_kept;
 }
 
@@ -123,7 +124,7 @@ bool saving_save(struct index *index, struct space *space)
     if (space->saved)
         keep_files(space->saved, false);
     keep_files(snapshot, true);
-    snapshot_release(&space->saved);
+    snapshot_let_go(&space->saved);
     space->saved = snapshot;
     space->is_saved_whole = !error;
     errno = error;
@@ -133,7 +134,8 @@ bool saving_save(struct index *index, struct space *space)
 static bool is_nearly_indexed(struct index *index, const struct space *space)
 {
     pthread_mutex_lock(&index->lock);
-    bool is_near = space->journal.is_kept && space->journal.count <= LAST_BATCHES_MAX * index->workshop.settings.batch_notes &&
+    bool is_near = space->journal.is_kept &&
+                   space->journal.count <= LAST_BATCHES_MAX * index->workshop.settings.batch_notes &&
                    clock_monotonic_ms() >= space->disordered_until_ms;
     pthread_mutex_unlock(&index->lock);
     return is_near;
@@ -155,7 +157,8 @@ void saving_save_all(struct index *index)
         if (space->snapshot && saving_is_needed(index, space, space->snapshot))
             saving_save(index, space);
         int64_t generation = exact_generation(index, space);
-        if (space->is_saved_whole && generation > space->saved_generation && ARRAY_RESERVE(confirmed, capacity, count + 1))
+        if (space->is_saved_whole && generation > space->saved_generation &&
+            ARRAY_RESERVE(confirmed, capacity, count + 1))
             confirmed[count++] = (struct manifest){ .space = space->number, .generation = generation };
     }
     store_save_manifests(index->workshop.store, confirmed, count, &problem);

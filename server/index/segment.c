@@ -8,8 +8,7 @@
 #include "server/index/checksum.h"
 #include "server/index/folder.h"
 #include "server/index/mapping.h"
-
-#define OFFSET_MINUTES_MAX (24 * 60)
+#include "server/notes/filter.h"
 
 int order_compare(const void *left, const void *right)
 {

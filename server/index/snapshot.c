@@ -130,7 +130,7 @@ bool part_patch(struct part *part, struct segment *patch, const uint64_t *slots)
     uint32_t count = part_slots(part);
     bool is_sound = true;
     for (size_t i = part->layer_count; i--;) {
-        FOR_EACH_SLOT (slot, slots, count)
+        FOR_EACH_SLOT(slot, slots, count)
             is_sound &= subset_remove(&part->layers[i].current, count, slot);
         if (i && !part->layers[i].current->count)
             drop_layer(part, i);
@@ -156,7 +156,7 @@ struct snapshot *snapshot_copy(const struct snapshot *snapshot)
         draft->parts[draft->count] = snapshot->parts[draft->count];
         subset_hold(draft->parts[draft->count].live);
     }
-    FOR_EACH_LAYER (layer, draft) {
+    FOR_EACH_LAYER(layer, draft) {
         segment_hold(layer->segment);
         subset_hold(layer->current);
     }
@@ -200,7 +200,7 @@ struct snapshot *snapshot_hold(struct snapshot *snapshot)
     return snapshot;
 }
 
-void snapshot_release(struct snapshot **held)
+void snapshot_let_go(struct snapshot **held)
 {
     struct snapshot *snapshot = STEAL(*held);
     if (!snapshot || --snapshot->references)

@@ -98,12 +98,14 @@ void snapshot_seal(struct snapshot *draft);
 
 /* These two do nothing for NULL. */
 struct snapshot *snapshot_hold(struct snapshot *snapshot);
-void snapshot_release(struct snapshot **snapshot);
-#define AUTO_SNAPSHOT __attribute__((cleanup(snapshot_release), unused))
+void snapshot_let_go(struct snapshot **snapshot);
+#define AUTO_SNAPSHOT __attribute__((cleanup(snapshot_let_go), unused))
 
-#define FOR_EACH_LAYER(layer, snapshot) \
-    for (size_t part_ = 0; part_ < (snapshot)->count; part_++) \
-        for (struct layer *layer = (snapshot)->parts[part_].layers, *end_ = layer + (snapshot)->parts[part_].layer_count; layer < end_; layer++)
+#define FOR_EACH_LAYER(layer, snapshot)                                         \
+    for (size_t part_ = 0; part_ < (snapshot)->count; part_++)                  \
+        for (struct layer *layer = (snapshot)->parts[part_].layers,             \
+                          *end_ = layer + (snapshot)->parts[part_].layer_count; \
+             layer < end_; layer++)
 
 size_t snapshot_notes(const struct snapshot *snapshot);
 bool snapshot_is_in_files(const struct snapshot *snapshot);

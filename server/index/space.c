@@ -54,7 +54,10 @@ static void give_up_journal(struct index *index, struct space *space)
 
 static void report_loss(const struct space *space, const char *how)
 {
-    fprintf(stderr, "memories-server: a part of the index of space number %" PRId64 " is %s; it is built again from the notes\n", space->number, how);
+    fprintf(stderr,
+            "memories-server: a part of the index of space number %" PRId64
+            " is %s; it is built again from the notes\n",
+            space->number, how);
 }
 
 static void open_manifest(struct index *index, struct space *space, struct snapshot *draft)
@@ -153,16 +156,19 @@ static int refresh_space(struct index *index, struct space *space, struct refres
 }
 
 /* Begins the visit if the result fits the last reader. */
-static int run_round(struct index *index, struct space *space, bool is_pinned, struct visit *visit, struct problem *problem)
+static int run_round(struct index *index, struct space *space, bool is_pinned, struct visit *visit,
+                     struct problem *problem)
 {
-    struct refresh refresh = { .workshop = &index->workshop, .space = space->number, .is_pinned = is_pinned, .problem = problem };
+    struct refresh refresh = {
+        .workshop = &index->workshop, .space = space->number, .is_pinned = is_pinned, .problem = problem
+    };
     int status = prepare(index, space, problem) ?: refresh_space(index, space, &refresh);
     if (status)
         give_up_journal(index, space);
     else if (visit && refresh.reader && (visit->snapshot = space_snapshot_for(index, space, refresh.reader)))
         visit->reader = STEAL(refresh.reader);
     reader_return(&refresh.reader);
-    snapshot_release(&refresh.draft);
+    snapshot_let_go(&refresh.draft);
     return status;
 }
 

@@ -37,12 +37,13 @@ struct task {
 /* ---- Rewriting ---- */
 
 /* `merged` has the live notes of `then` from `new_slot` on. False if memory runs out. */
-static bool carry_over(const struct part *then, const struct part *now, struct part *merged, uint32_t new_slot, struct numbers *outdated)
+static bool carry_over(const struct part *then, const struct part *now, struct part *merged, uint32_t new_slot,
+                       struct numbers *outdated)
 {
     if (now->live == then->live && now->layer_count == 1)
         return true;
     bool is_sound = true;
-    FOR_EACH_SLOT (slot, subset_bits(then->live), part_slots(then)) {
+    FOR_EACH_SLOT(slot, subset_bits(then->live), part_slots(then)) {
         if (!subset_has(now->live, slot))
             is_sound &= part_remove(merged, new_slot);
         else if (!subset_has(now->layers[0].current, slot) && part_stamp(now, slot) != part_stamp(then, slot))
@@ -130,7 +131,7 @@ static bool rewrite(const struct upkeep *upkeep, const struct task *task)
 
 static struct segment *find_unverified(const struct snapshot *snapshot)
 {
-    FOR_EACH_LAYER (layer, snapshot)
+    FOR_EACH_LAYER(layer, snapshot)
         if (!layer->segment->checks.is_verified)
             return layer->segment;
     return NULL;
@@ -205,7 +206,10 @@ static void rest(const struct upkeep *upkeep)
     if (errno == ECANCELED || errno == EBADMSG)
         return;
     if (!upkeep->space->rest_until_ms)
-        fprintf(stderr, "memories-server: can't save the index of space number %" PRId64 ": %m; searches go on, but need more memory and time until that is mended\n", upkeep->space->number);
+        fprintf(stderr,
+                "memories-server: can't save the index of space number %" PRId64
+                ": %m; searches go on, but need more memory and time until that is mended\n",
+                upkeep->space->number);
     upkeep->space->rest_until_ms = clock_monotonic_ms() + REST * upkeep->index->workshop.settings.quiet_ms;
 }
 
@@ -226,7 +230,9 @@ int64_t upkeep_step(struct index *index, struct space *space)
 {
     pthread_mutex_lock(&index->lock);
     AUTO_SNAPSHOT struct snapshot *snapshot = snapshot_hold(space->snapshot);
-    const struct upkeep upkeep = { index, space, snapshot, clock_monotonic_ms(), space->quiet_at_ms, space->loading_until_ms };
+    const struct upkeep upkeep = {
+        index, space, snapshot, clock_monotonic_ms(), space->quiet_at_ms, space->loading_until_ms
+    };
     bool is_damaged = snapshot_is_damaged(snapshot);
     if (is_damaged)
         keepers_call(index, space, DUTY_CATCH_UP, upkeep.now_ms);

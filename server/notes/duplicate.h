@@ -7,7 +7,7 @@
 /* A time may be written in another way, and the values of a tag in another order. */
 bool note_is_duplicate(const struct note *one, const struct note *other);
 
-/* A hash that duplicates have in common. It is stored nowhere. */
+/* A hash that duplicates have in common. The index stores it: see SEGMENT_FORMAT. */
 uint32_t note_fingerprint(const struct note *note);
 
 #endif

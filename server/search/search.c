@@ -2,26 +2,28 @@
 #include "server/search/search.h"
 
 #include "common/base/cleanup.h"
+#include "server/index/array.h"
+#include "server/index/index.h"
 #include "server/notes/duplicate.h"
 #include "server/search/by_both.h"
-#include "server/search/by_text.h"
 #include "server/search/context.h"
-#include "server/search/spaces.h"
 
 #define MODELS_NAMED_MAX 4
+#define ATTEMPTS_MAX 3 /* each after the first has an index that was mended */
 
 struct search {
     struct splitter *splitter;
-    struct spaces *spaces;
+    struct index *index;
 };
 
-int search_open(struct store *store, struct search **result, struct problem *problem)
+int search_open_with(struct store *store, const struct index_settings *settings, struct search **result,
+                     struct problem *problem)
 {
     struct search *search = calloc(1, sizeof *search);
     if (!search)
         return problem_no_memory(problem);
     int status = splitter_open(&search->splitter, problem);
-    if (status || (status = spaces_open(store, search->splitter, &search->spaces, problem))) {
+    if (status || (status = index_open(store, search->splitter, settings, &search->index, problem))) {
         search_close(search);
         return status;
     }
@@ -29,146 +31,215 @@ int search_open(struct store *store, struct search **result, struct problem *pro
     return 0;
 }
 
+int search_open(struct store *store, struct search **search, struct problem *problem)
+{
+    return search_open_with(store, &index_defaults, search, problem);
+}
+
 void search_close(struct search *search)
 {
     if (!search)
         return;
-    spaces_close(search->spaces);
+    index_close(search->index);
     splitter_close(search->splitter);
     free(search);
 }
 
-static bool set_is_seen(const struct visit *visit, const struct vector_set *set)
+size_t search_pending(struct search *search)
 {
-    for (size_t row = set->count; row--;)
-        if (!set->rows[row].is_dropped &&
-            entry_is_seen(&visit->index->entries[set->rows[row].slot], &visit->reader->state))
-            return true;
-    return false;
+    return index_pending(search->index);
+}
+
+static int refuse_damage(struct problem *problem)
+{
+    return problem_set(
+        problem, 500, "store_damaged",
+        "the index of this space is damaged again each time it is built; check the server's disk and memory");
+}
+
+/* ---- A vector that finds nothing ---- */
+
+struct known_model {
+    const char *name;
+    size_t dimensions;
+};
+
+static int compare_models(const void *left, const void *right)
+{
+    const struct known_model *a = left, *b = right;
+    return strcmp(a->name, b->name) ?: (a->dimensions > b->dimensions) - (a->dimensions < b->dimensions);
+}
+
+/* Sorted, and once for each layer that has it. False if memory runs out. */
+static bool list_models(const struct view *view, struct known_model **models, size_t *count)
+{
+    size_t capacity = 0;
+    for (const struct view_layer *layer = view->layers; layer < view->layers + view->layer_count; layer++) {
+        struct vector_set set;
+        for (uint32_t number = 0; vectors_open(layer->segment, number, &set); number++) {
+            if (!ARRAY_RESERVE(*models, capacity, *count + 1))
+                return false;
+            if (vector_set_meets(&set, layer->passing))
+                (*models)[(*count)++] = (struct known_model){ set.model, set.dimensions };
+        }
+    }
+    array_sort(*models, *count, sizeof **models, compare_models);
+    return true;
 }
 
 /* An empty answer would hide a misspelt model. A space without vectors has nothing to be mistaken for, though. */
-static int refuse_model(const struct visit *visit, const struct query *query, struct problem *problem)
+static int check_model(const struct visit *visit, const struct query *query, struct problem *problem)
 {
+    AUTO_VIEW struct view whole = { 0 };
+    AUTO_FREE struct known_model *models = NULL;
+    size_t count = 0, distinct = 0;
+    if (view_init(&whole, visit->snapshot, NULL, &(struct filter){ 0 }, problem) ||
+        !list_models(&whole, &models, &count))
+        return problem_no_memory(problem);
+    const struct known_model asked = { query->model, query->dimensions };
+    if (!count || bsearch(&asked, models, count, sizeof asked, compare_models))
+        return 0;
     AUTO_BUFFER struct buffer known = { 0 };
-    const struct vectors *vectors = &visit->index->vectors;
-    size_t count = 0;
-    for (size_t i = 0; i < vectors->count; i++) {
-        const struct vector_set *set = &vectors->sets[i];
-        if (set_is_seen(visit, set) && ++count <= MODELS_NAMED_MAX)
-            buffer_printf(&known, "%s\"%s\" with %zu", count > 1 ? ", " : "", set->model, set->dimensions);
-    }
-    if (count > MODELS_NAMED_MAX)
-        buffer_printf(&known, ", and %zu more", count - MODELS_NAMED_MAX);
+    for (size_t i = 0; i < count; i++)
+        if ((!i || compare_models(&models[i - 1], &models[i])) && ++distinct <= MODELS_NAMED_MAX)
+            buffer_printf(&known, "%s\"%s\" with %zu", i ? ", " : "", models[i].name, models[i].dimensions);
+    if (distinct > MODELS_NAMED_MAX)
+        buffer_printf(&known, ", and %zu more", distinct - MODELS_NAMED_MAX);
     if (known.failed)
         return problem_no_memory(problem);
-    if (!count)
-        return 0;
     return problem_invalid(problem, "vector",
                            "no note in this space has a vector of the model \"%s\" with %zu numbers; send a query "
                            "text, or a vector of a model that they have: %s",
                            query->model, query->dimensions, known.data);
 }
 
+/* ---- Searching ---- */
+
+struct findings {
+    struct best best;
+    int64_t numbers[LIMIT_MAX]; /* of the best, once they are sorted */
+    bool is_approximate;
+};
+
 static void rank_by_writing(const struct view *view, struct best *best)
 {
-    for (size_t position = view->slots.count; position && best->count < best->limit; position--)
-        best_offer(best, (struct scored){ .position = (uint32_t)position - 1 });
+    for (uint32_t position = view->count; position && best->count < best->limit; position--)
+        best_offer(best, (struct scored){ .position = position - 1 });
 }
 
-/* From the last to the first, so that a note with an equal score is turned away at once. */
-static void rank_by_scores(const struct view *view, const float *scores, struct best *best)
+/* `text` is NULL if no note has a word of the query. */
+static int rank_with_vector(struct reader *reader, const struct view *view, const struct query *query,
+                            const struct text_ranking *text, struct findings *findings, struct problem *problem)
 {
-    float threshold = 0;
-    for (size_t position = view->slots.count; position--;) {
-        if (scores[position] <= threshold)
-            continue;
-        best_offer(best, (struct scored){ .score = scores[position], .position = (uint32_t)position });
-        threshold = (float)fmax(0, best_threshold(best));
-    }
-}
-
-static int rank(const struct search *search, const struct visit *visit, const struct view *view,
-                const struct query *query, struct best *best, struct problem *problem)
-{
-    bool has_text = query->text && *query->text;
-    if (!has_text && !query->vector) {
-        rank_by_writing(view, best);
-        return 0;
-    }
-    AUTO_FREE float *text_scores = NULL;
-    int status = has_text ? score_by_text(view, search->splitter, query->text, &text_scores, problem) : 0;
-    if (status)
-        return status;
-
-    struct comparison comparison = { .reader = visit->reader, .view = view, .vector = query->vector };
-    if (query->vector)
-        comparison.set = vectors_find(&visit->index->vectors, query->model, query->dimensions);
-    if (comparison.set && set_is_seen(visit, comparison.set))
-        status = text_scores ? rank_by_both(&comparison, text_scores, best, problem)
-                             : rank_by_vector(&comparison, best, problem);
-    else if (text_scores)
-        rank_by_scores(view, text_scores, best);
-    else if (!has_text)
-        status = refuse_model(visit, query, problem);
-
-    for (size_t i = 0; text_scores && i < best->count; i++)
-        best->notes[i].by_text = text_scores[best->notes[i].position] > 0;
+    AUTO_COMPARISON struct comparison comparison = { 0 };
+    if (comparison_init(&comparison, reader, view, query, problem))
+        return problem->status;
+    int status = text ? rank_by_both(&comparison, text, &findings->best, problem)
+                      : rank_by_vector(&comparison, &findings->best, problem);
+    findings->is_approximate = comparison.is_approximate;
     return status;
 }
 
-static int give_hit(struct reader *reader, const struct view *view, const struct scored *scored, hit_taker *take,
-                    void *context, struct problem *problem)
+static int rank_with_text(const struct search *search, struct reader *reader, struct view *view,
+                          const struct query *query, struct findings *findings, struct problem *problem)
+{
+    view->mean_terms = view_mean_terms(view);
+    context_measure(view);
+    struct text_ranking *text = NULL;
+    int status = rank_by_text(view, search->splitter, query->text, &findings->best, &text, problem);
+    for (size_t i = 0; i < findings->best.count; i++)
+        findings->best.notes[i].by_text = true;
+    if (!status && query->vector)
+        status = rank_with_vector(reader, view, query, text, findings, problem);
+    text_ranking_free(text);
+    return status;
+}
+
+static int find(const struct search *search, const struct visit *visit, const struct query *query,
+                struct findings *findings, struct problem *problem)
+{
+    struct best *best = &findings->best;
+    AUTO_VIEW struct view view = { 0 };
+    int status = view_init(&view, visit->snapshot, visit->reader, &query->filter, problem);
+    if (status)
+        return status;
+    if (query->text && *query->text)
+        status = rank_with_text(search, visit->reader, &view, query, findings, problem);
+    else if (!query->vector)
+        rank_by_writing(&view, best);
+    else if (!(status = rank_with_vector(visit->reader, &view, query, NULL, findings, problem)) && !best->count)
+        status = check_model(visit, query, problem);
+    scored_sort(best->notes, best->count);
+    for (size_t i = 0; i < best->count; i++)
+        findings->numbers[i] = view_number(&view, best->notes[i].position);
+    return status;
+}
+
+static int give_hit(struct reader *reader, int64_t number, const struct scored *scored, hit_taker *take, void *context,
+                    struct problem *problem)
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct hit hit = { .score = scored->score, .by_text = scored->by_text, .by_vector = scored->by_vector };
-    int status = reader_note(reader, view_entry(view, scored->position)->number, false, &arena, &hit.note, problem);
+    int status = reader_note(reader, number, false, &arena, &hit.note, problem);
     return status ? status : take(&hit, context, problem);
 }
 
 int search_run(struct search *search, const struct query *query, hit_taker *take, void *context,
                struct search_outcome *outcome, struct problem *problem)
 {
-    AUTO_VISIT struct visit visit = { 0 };
-    int status = visit_begin(search->spaces, query->filter.space, &visit, problem);
-    if (status)
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        AUTO_VISIT struct visit visit = { 0 };
+        if (visit_begin(search->index, query->filter.space, &visit, problem))
+            return problem->status;
+        struct findings findings = { .best.limit = query->limit };
+        int status = find(search, &visit, query, &findings, problem);
+        if (snapshot_is_damaged(visit.snapshot))
+            continue;
+        *outcome = (struct search_outcome){ visit.reader->state.checkpoint.revision, findings.is_approximate };
+        for (size_t i = 0; !status && i < findings.best.count; i++)
+            status = give_hit(visit.reader, findings.numbers[i], &findings.best.notes[i], take, context, problem);
         return status;
-    *outcome = (struct search_outcome){ .revision = visit.reader->state.checkpoint.revision };
-
-    AUTO_VIEW struct view view = { 0 };
-    if ((status = view_init(&view, visit.index, visit.reader, &query->filter, problem)))
-        return status;
-    if (query->text) {
-        view.mean_terms = view_mean_terms(&view);
-        context_measure(&view);
     }
-    struct best best = { .limit = query->limit };
-    status = rank(search, &visit, &view, query, &best, problem);
-    scored_sort(best.notes, best.count);
-    for (size_t i = 0; !status && i < best.count; i++)
-        status = give_hit(visit.reader, &view, &best.notes[i], take, context, problem);
-    return status;
+    return refuse_damage(problem);
+}
+
+/* ---- Duplicates ---- */
+
+/* *found stays 0 if the part has none. */
+static int find_duplicate(struct reader *reader, const struct part *part, const struct note *note, int64_t *found,
+                          struct problem *problem)
+{
+    const struct segment *segment = part_segment(part);
+    uint32_t fingerprint = note_fingerprint(note);
+    for (uint32_t slot = 0; !*found && (slot = segment_find_fingerprint(segment, fingerprint, slot)) != NO_SLOT;
+         slot++) {
+        if (!subset_has(part->live, slot))
+            continue;
+        AUTO_ARENA struct arena arena = { 0 };
+        struct note candidate;
+        int64_t number = segment_number(segment, slot);
+        if (reader_note(reader, number, false, &arena, &candidate, problem))
+            return problem->status;
+        if (note_is_duplicate(note, &candidate))
+            *found = number;
+    }
+    return 0;
 }
 
 int search_duplicate(struct search *search, const struct note *note, struct arena *arena, struct note *first,
                      struct problem *problem)
 {
-    AUTO_VISIT struct visit visit = { 0 };
-    if (visit_begin(search->spaces, note->space, &visit, problem))
-        return problem->status;
-    const struct index *index = visit.index;
-    uint32_t fingerprint = note_fingerprint(note);
-    for (size_t slot = 0; slot < index->count; slot++) {
-        if (index->fingerprints[slot] != fingerprint || !entry_is_seen(&index->entries[slot], &visit.reader->state))
-            continue;
-        AUTO_ARENA struct arena scratch = { 0 };
-        struct note candidate;
-        int64_t number = index->entries[slot].number;
-        if (reader_note(visit.reader, number, false, &scratch, &candidate, problem))
-            return problem->status;
-        if (note_is_duplicate(note, &candidate))
-            return reader_note(visit.reader, number, false, arena, first, problem);
-    }
     *first = (struct note){ 0 };
-    return 0;
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        AUTO_VISIT struct visit visit = { 0 };
+        if (visit_begin(search->index, note->space, &visit, problem))
+            return problem->status;
+        int status = 0;
+        int64_t found = 0;
+        for (size_t i = 0; !status && !found && i < visit.snapshot->count; i++)
+            status = find_duplicate(visit.reader, &visit.snapshot->parts[i], note, &found, problem);
+        if (!snapshot_is_damaged(visit.snapshot))
+            return found ? reader_note(visit.reader, found, false, arena, first, problem) : status;
+    }
+    return refuse_damage(problem);
 }

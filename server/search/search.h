@@ -2,13 +2,20 @@
 #ifndef SERVER_SEARCH_SEARCH_H
 #define SERVER_SEARCH_SEARCH_H
 
+#include "server/index/settings.h"
 #include "server/store/store.h"
 
 struct search;
 
-/* The search follows the store's changes until it is closed, which has to be before the store. */
+/* The search follows the store's changes until it is closed, which has to be before the store. Nobody changes the store
+ * while it is opened. */
 int search_open(struct store *store, struct search **search, struct problem *problem);
+int search_open_with(struct store *store, const struct index_settings *settings, struct search **search,
+                     struct problem *problem);
 void search_close(struct search *search);
+
+/* How many spaces are not yet searched, or started, as fast as they will be. */
+size_t search_pending(struct search *search);
 
 struct hit {
     struct note note; /* without its vector */

@@ -26,7 +26,8 @@ struct sieve {
 
 /* Whether so few notes pass one of the conditions that the store has named them. It would have to read notes for their
  * zones, which the facets have at hand. */
-static bool select_few(const struct snapshot *snapshot, struct reader *reader, const struct filter *filter, struct selection *few)
+static bool select_few(const struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
+                       struct selection *few)
 {
     size_t budget = reader ? snapshot_notes(snapshot) / NOTES_PER_ROW : 0;
     if (budget && filter->period) {
@@ -38,7 +39,8 @@ static bool select_few(const struct snapshot *snapshot, struct reader *reader, c
             return true;
         selection_clear(few);
     }
-    return budget && filter->box && select_within(&reader->database, &(struct filter){ filter->space, .box = filter->box }, budget, few);
+    return budget && filter->box &&
+           select_within(&reader->database, &(struct filter){ filter->space, .box = filter->box }, budget, few);
 }
 
 static void mark_selected(const struct segment *segment, const struct selection *selection, uint64_t *slots)
@@ -59,9 +61,10 @@ static void keep_marked(uint64_t *slots, uint64_t *marks, size_t words)
     }
 }
 
-static int keep_in_box(const struct sieve *sieve, const struct segment *segment, uint64_t *slots, struct problem *problem)
+static int keep_in_box(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
+                       struct problem *problem)
 {
-    FOR_EACH_SLOT (slot, slots, segment->summary.count) {
+    FOR_EACH_SLOT(slot, slots, segment->summary.count) {
         if (facets_is_within(segment, sieve->filter->box, slot))
             continue;
         AUTO_ARENA struct arena arena = { 0 };
@@ -129,7 +132,8 @@ static bool add_layer(struct view *view, const struct view_part *part, const str
 static int add_part(struct view *view, const struct part *part, const struct sieve *sieve, struct problem *problem)
 {
     struct view_part *added = &view->parts[view->part_count];
-    *added = (struct view_part){ part_segment(part), subset_bits(part->live), part->live ? part->live->ranks : NULL, view->count, part_notes(part) };
+    *added = (struct view_part){ part_segment(part), subset_bits(part->live), part->live ? part->live->ranks : NULL,
+                                 view->count, part_notes(part) };
     if (sieve && sift(sieve, added, &view->arena, problem))
         return problem->status;
     if (!added->count)
@@ -145,7 +149,7 @@ static int add_part(struct view *view, const struct part *part, const struct sie
 int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
               struct problem *problem)
 {
-    bool is_filtered = filter->tag_count || filter->period || filter->created || filter->updated || filter->box;
+    bool is_filtered = filter_conditions(filter);
     *view = (struct view){ .snapshot = snapshot, .memo = is_filtered ? NULL : &snapshot->memo };
     view->parts = arena_take(&view->arena, snapshot->count, sizeof *view->parts);
     view->layers = arena_take(&view->arena, snapshot->count * LAYERS_MAX, sizeof *view->layers);
@@ -220,7 +224,8 @@ static bool jump(const struct view *view, struct spot *spot, int64_t distance)
 bool view_next(const struct view *view, struct spot *spot)
 {
     const struct view_part *part = spot->part;
-    uint64_t behind = part->passing ? part->passing[spot->slot / 64] >> spot->slot % 64 >> 1 : spot->slot + 1 < part->count;
+    uint64_t behind =
+        part->passing ? part->passing[spot->slot / 64] >> spot->slot % 64 >> 1 : spot->slot + 1 < part->count;
     if (!behind)
         return jump(view, spot, 1);
     spot->slot += 1 + (uint32_t)__builtin_ctzll(behind);

@@ -130,6 +130,21 @@ tests_fuzz_fuzz_words_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_words_LDADD = $(server_libs)
 endif
 
+# The files and manifests of the server's index
+EXTRA_DIST += tests/fuzz/corpus-segment
+check_PROGRAMS += tests/fuzz/replay_segment
+tests_fuzz_replay_segment_SOURCES = tests/fuzz/fuzz_segment.c tests/fuzz/replay.c
+tests_fuzz_replay_segment_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-segment"'
+tests_fuzz_replay_segment_CFLAGS = $(server_cflags)
+tests_fuzz_replay_segment_LDADD = $(server_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_segment
+tests_fuzz_fuzz_segment_SOURCES = tests/fuzz/fuzz_segment.c
+tests_fuzz_fuzz_segment_CFLAGS = $(server_cflags)
+tests_fuzz_fuzz_segment_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_segment_LDADD = $(server_libs)
+endif
+
 # The arguments of the tool look
 EXTRA_DIST += tests/fuzz/corpus-look
 check_PROGRAMS += tests/fuzz/replay_look

@@ -38,6 +38,15 @@ check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_w
 %C%_search_test_words_LDADD = $(server_libs) $(CHECK_LIBS)
 EXTRA_DIST += %D%/search/support.h
 
+# server/index
+check_PROGRAMS += %D%/index/test_index %D%/index/test_recovery
+%C%_index_test_index_SOURCES = %D%/index/test_index.c %D%/index/world.c %D%/index/world.h
+%C%_index_test_index_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_index_test_recovery_SOURCES = %D%/index/test_recovery.c %D%/index/world.c %D%/index/world.h
+%C%_index_test_recovery_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=write_all,--wrap=folder_create,--wrap=folder_remove \
+	-Wl,--wrap=folder_sync_file,--wrap=store_save_manifests
+%C%_index_test_recovery_LDADD = $(server_libs) $(CHECK_LIBS)
+
 # server/client, server/log
 check_PROGRAMS += %D%/client/test_client %D%/client/test_reply %D%/log/test_follower %D%/log/test_wire
 %C%_client_test_client_LDADD = $(server_libs) $(CHECK_LIBS)

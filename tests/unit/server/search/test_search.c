@@ -8,7 +8,6 @@
 
 #include "common/base/cleanup.h"
 #include "server/search/search.h"
-#include "server/search/vectors.h"
 #include "server/store/private.h"
 #include "tests/unit/server/search/support.h"
 
@@ -420,9 +419,10 @@ START_TEST(a_copy_in_another_order_gives_the_same_answers)
 }
 END_TEST
 
-#define MANY_NOTES (BLOCK_ROWS + 300)
+#define SEGMENT_NOTES 4096
+#define MANY_NOTES (SEGMENT_NOTES + 300)
 
-/* So many that their codes take two blocks, and that the store's indexes are asked for narrow filters. */
+/* So many that they take two segments, and that the store's indexes are asked for narrow filters. */
 START_TEST(a_large_space_is_searched_to_its_end)
 {
     static const char *const places[] = {
@@ -449,7 +449,7 @@ START_TEST(a_large_space_is_searched_to_its_end)
     commit(changes, MANY_NOTES);
 
     struct query query = { .dimensions = 3 };
-    for (int id = BLOCK_ROWS - 2; id < (int)BLOCK_ROWS + 2; id++) {
+    for (int id = SEGMENT_NOTES - 2; id < SEGMENT_NOTES + 2; id++) {
         query.vector = vectors[id];
         ck_assert_int_eq(ask(query).hits[0].id, id);
     }
@@ -541,15 +541,21 @@ static atomic_bool holds_build;
 
 static int hold_build(unsigned event, void *context, void *statement, void *row)
 {
-    if (strstr(sqlite3_sql(statement), "ORDER BY +revision") && atomic_exchange(&holds_build, false)) {
+    if (strstr(sqlite3_sql(statement), "SELECT number, id FROM note") && atomic_exchange(&holds_build, false)) {
         sem_post(&build_has_begun);
         sem_wait(&build_may_go_on);
     }
     return 0;
 }
 
+static void *search_once(void *unused)
+{
+    ask((struct query){ .text = "w1" });
+    return NULL;
+}
+
 /* Returns when the index of the first space is being built, and has stopped at its first note. */
-static void reopen_and_hold_build(void)
+static void reopen_and_hold_build(pthread_t *builder)
 {
     search_close(search);
     struct reader *readers[READERS_MAX];
@@ -563,22 +569,17 @@ static void reopen_and_hold_build(void)
     sem_init(&build_may_go_on, 0, 0);
     holds_build = true;
     ck_assert_int_eq(search_open(store, &search, &problem), 0);
+    ck_assert_int_eq(pthread_create(builder, NULL, search_once, NULL), 0);
     sem_wait(&build_has_begun);
 }
 
-static void *search_once(void *unused)
-{
-    ask((struct query){ .text = "w1" });
-    return NULL;
-}
-
-/* With a backlog that is applied with the lock, one that is applied without it, and one that a reset makes void. */
+/* With few changes meanwhile, with many, and with a reset. */
 START_TEST(only_its_own_searches_wait_for_an_index_that_is_built)
 {
     change_some();
-    reopen_and_hold_build();
-    pthread_t threads[READERS_MAX];
-    for (size_t i = 0; i < ARRAY_COUNT(threads); i++)
+    pthread_t threads[1 + READERS_MAX];
+    reopen_and_hold_build(&threads[0]);
+    for (size_t i = 1; i < ARRAY_COUNT(threads); i++)
         ck_assert_int_eq(pthread_create(&threads[i], NULL, search_once, NULL), 0);
     for (int round = 0; round < (_i ? 6 : 1); round++)
         change_some();
