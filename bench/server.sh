@@ -3,7 +3,7 @@
 #
 #     cd build && ../bench/server.sh [--notes 1000000] [--help]
 #
-# PostgreSQL's programs are taken from PATH, or from $POSTGRES_BIN.
+# It needs python3-numpy. PostgreSQL's programs are taken from PATH, or from $POSTGRES_BIN.
 srcdir=${srcdir:-$(dirname "$0")/..}
 may_fail=yes
 . "$srcdir/tests/env.sh"

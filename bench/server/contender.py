@@ -12,6 +12,7 @@ LIMIT = 10
 PATIENCE_S = 3600
 
 Hits = list[tuple[str, float]]
+Call = Callable[[], list[str]]  # a search that is ready to be sent; it gives the ids of its hits
 
 
 def rfc3339(time_s: int) -> str:
@@ -20,7 +21,7 @@ def rfc3339(time_s: int) -> str:
 
 class Contender(abc.ABC):
     def __init__(self, directory: Path) -> None:
-        directory.mkdir()
+        directory.mkdir(parents=True, exist_ok=True)
         self.directory = directory
         self.log = directory / "log"
         self.input = directory / "input"
@@ -42,6 +43,9 @@ class Contender(abc.ABC):
     def search(self, query: Query) -> Hits:
         ...
 
+    def prepare(self, query: Query) -> Call:
+        return lambda: [note for note, _ in self.search(query)]
+
     def stop(self) -> None:
         if self.process:
             self.process.send_signal(signal.SIGINT)
@@ -53,7 +57,7 @@ class Contender(abc.ABC):
         while not is_ready(self.log.read_text()):
             if self.process.poll() is not None:
                 raise SystemExit(f"a server did not start:\n{self.log.read_text()}")
-            time.sleep(0.001)
+            time.sleep(0.0002)
 
     def pids(self) -> list[int]:
         assert self.process

@@ -1,4 +1,4 @@
-"""PostgreSQL with pgvector and PostGIS as a contender: exact, in one session, by a socket in its own directory."""
+"""PostgreSQL with pgvector and PostGIS as a contender: in one session, by a socket in its own directory."""
 import json
 import os
 import shutil
@@ -8,9 +8,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from contender import LIMIT, Contender, Hits, rfc3339
-from workload import DIMENSIONS, Note, Query, as_numbers
+from workload import DIMENSIONS, Note, Query, as_numbers, skip
 
-SKIPPED = 77
 EPOCH_S = 946684800  # of its timestamps
 SETTINGS = ["listen_addresses=", "shared_buffers=512MB", "maintenance_work_mem=512MB", "max_wal_size=16GB", "jit=off",
             "checkpoint_timeout=1d", "autovacuum=off", "max_parallel_workers_per_gather=0",
@@ -37,20 +36,15 @@ def quote(text: str) -> str:
 def text_row(note: Note) -> bytes:
     text = note.text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t")
     return "\t".join([note.id, text, f"SRID=4326;POINT({note.longitude} {note.latitude})", rfc3339(note.time_s),
-                      json.dumps({"kind": note.tag}), as_numbers(note.pieces)]).encode() + b"\n"
+                      json.dumps(note.tags), as_numbers(note.vector)]).encode() + b"\n"
 
 
 def binary_row(note: Note) -> bytes:
     fields = [note.id.encode(), note.text.encode(),
               struct.pack("<BIIdd", 1, 0x20000001, 4326, note.longitude, note.latitude),  # EWKB
-              struct.pack(">q", (note.time_s - EPOCH_S) * 1000000), b"\1" + json.dumps({"kind": note.tag}).encode(),
-              struct.pack(">hh", DIMENSIONS, 0) + b"".join(piece.big_endian for piece in note.pieces)]
+              struct.pack(">q", (note.time_s - EPOCH_S) * 1000000), b"\1" + json.dumps(note.tags).encode(),
+              struct.pack(">hh", DIMENSIONS, 0) + note.vector.astype(">f4").tobytes()]
     return struct.pack(">h", len(fields)) + b"".join(struct.pack(">i", len(field)) + field for field in fields)
-
-
-def skip(reason: str) -> None:
-    print("skipped:", reason)
-    raise SystemExit(SKIPPED)
 
 
 class Postgres(Contender):
@@ -63,6 +57,8 @@ class Postgres(Contender):
         if self.user:
             shutil.chown(directory, self.user)
         directory.chmod(0o700)
+        if (directory / "data").exists():
+            return
         subprocess.run(["initdb", "-D", "data", "-A", "trust", "-U", "bench", "-E", "UTF8", "--locale=C", "--no-sync"],
                        cwd=directory, user=self.user, stdout=subprocess.DEVNULL, check=True)
 
@@ -107,6 +103,14 @@ class Postgres(Contender):
     def load(self, is_binary: bool) -> None:
         self.run(f"\\copy note FROM {quote(str(self.input))} (FORMAT {'binary' if is_binary else 'text'})\n{INDEXES}")
 
+    def build_hnsw(self) -> None:
+        """Without an iterative scan, a filter would leave few of the hits."""
+        self.run("""SET maintenance_work_mem = '4GB'; SET hnsw.iterative_scan = relaxed_order;
+            CREATE INDEX IF NOT EXISTS graph ON note USING hnsw(vector vector_cosine_ops); CHECKPOINT;""")
+
+    def set_ef(self, ef: int) -> None:
+        self.run(f"SET hnsw.ef_search = {ef};")
+
     def search(self, query: Query) -> Hits:
         conditions = ["true"]
         if query.box:
@@ -114,13 +118,14 @@ class Postgres(Contender):
         if query.period_s:
             conditions.append("time BETWEEN '{}' AND '{}'".format(*map(rfc3339, query.period_s)))
         if query.tag:
-            conditions.append(f"tags @> '{json.dumps({'kind': query.tag})}'")
+            conditions.append(f"tags @> '{json.dumps(dict([query.tag]))}'")
         if query.text:  # any of the words, as the other server takes them
             words = self.run(f"SELECT replace(plainto_tsquery('english', {quote(query.text)})::text, '&', '|');")[0]
             conditions.append(f"words @@ {quote(words)}::tsquery")
             score = f"ts_rank(words, {quote(words)}::tsquery)"
         else:
             score = f"1 - (vector <=> '{query.vector}')"
+        order = "score DESC" if query.is_exact else f"vector <=> '{query.vector}'"  # only this form uses the index
         rows = self.run(f"SELECT id, {score} AS score, to_json(text), time, tags FROM note"
-                        f" WHERE {' AND '.join(conditions)} ORDER BY score DESC LIMIT {LIMIT};")
+                        f" WHERE {' AND '.join(conditions)} ORDER BY {order} LIMIT {LIMIT};")
         return [(row.split("|")[0], float(row.split("|")[1])) for row in rows]

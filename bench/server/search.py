@@ -1,0 +1,330 @@
+"""Measures the Memories Server's search beside indexes that are made for nothing else, and holds it to its goals."""
+import argparse
+import contextlib
+import json
+import os
+import shutil
+import statistics
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from contender import Contender
+from libraries import Fts5, Hnswlib, cached, scan
+from memories_server import MemoriesServer, line_of
+from postgres import Postgres
+from trials import RECALL_GOAL, Answers, Trial, interleave, recall, tune_ef
+from workload import DIMENSIONS, STOP_WORDS, VERSION, Query, Workload
+
+PARTS = ["vector", "filters", "exact", "text", "hybrid", "start"]
+QUERIES_MAX = 500
+SCANNING_SHARE, FTS5_SHARE = 10, 25  # slow searches get one in so many of the queries
+RESTARTS = 9
+FILTERS: dict[str, dict[str, Any]] = {
+    "in a period of 50 %": {"period": 0.5},
+    "in a box of 10 %": {"box": 0.1},
+    "with a tag of 10 %": {"tag": "kind"},
+    "with a tag of 10 %, near the query": {"tag": "own subject"},
+    "with a tag of 10 %, far from the query": {"tag": "other subject"},
+    "in a box of 1 %": {"box": 0.01},
+    "in a period of 0.1 %": {"period": 0.001},
+}
+
+TRIVIAL, VECTOR, EXACT, TEXT = "a trivial request", "by vector, approximate", "by vector, exact", "by text"
+HYBRID, EXACT_HYBRID = "hybrid, approximate", "hybrid, exact"
+FORMER, HNSWLIB, PGVECTOR = "by vector, the former server", "by vector, hnswlib", "by vector, pgvector"
+METHOD = """
+CPU is the mean for a search, with a server's HTTP and its reading of ten notes, but without its client. Latencies
+include the client, which is in Python. Libraries are called within that client, and give only ids. Nothing is
+subtracted, but in the column "net": there each of our times is less that of a trivial request (GET /healthz)."""
+
+
+@dataclass
+class Load:
+    answered_s: float
+    answered_cpu_s: float
+    settled_s: float
+    settled_cpu_s: float
+    peak_mb: float
+
+
+def heading(*columns: str) -> None:
+    print("\n|", " | ".join(columns), "|\n|---|" + "--:|" * (len(columns) - 1))
+
+
+def row(*cells: str | float) -> None:
+    print("|", " | ".join(cell if isinstance(cell, str) else f"{cell:,.0f}" if cell >= 99.5 else f"{cell:#.3g}"
+                          for cell in cells), "|", flush=True)
+
+
+@contextlib.contextmanager
+def memory_samples(server: MemoriesServer) -> Iterator[list[float]]:
+    """The kernel keeps a peak only of all resident memory, with mapped files."""
+    samples, has_ended = [server.anonymous_mb()], threading.Event()
+
+    def sample() -> None:
+        while not has_ended.wait(0.02):
+            samples.append(server.anonymous_mb())
+
+    (thread := threading.Thread(target=sample)).start()
+    try:
+        yield samples
+    finally:
+        has_ended.set()
+        thread.join()
+
+
+def load(server: MemoriesServer, workload: Workload) -> Load:
+    print(f"loading {server.directory}", file=sys.stderr)
+    began_s = time.perf_counter()
+    with memory_samples(server) as samples:
+        server.import_lines(line_of(note, True) for note in workload.notes())
+        answered = time.perf_counter() - began_s, server.processor_s()
+        server.search(Query(text="ready"))
+        server.settle()
+    return Load(*answered, time.perf_counter() - began_s, server.processor_s(), max(samples))
+
+
+def restart_ms(server: MemoriesServer, query: Query, *arguments: str) -> float:
+    """From the signal that stops it to the first answer of its successor."""
+    call, began_s = server.prepare(query), time.perf_counter()
+    server.stop()
+    server.start(*arguments)
+    call()
+    return (time.perf_counter() - began_s) * 1000
+
+
+class Benchmark:
+    def __init__(self, options: argparse.Namespace, stack: contextlib.ExitStack) -> None:
+        self.options, self.stack = options, stack
+        self.workload = Workload(options.notes, options.locomo)
+        self.scratch = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="bench.")))
+        os.chmod(self.scratch, 0o711)  # PostgreSQL may have another user
+        self.vector_cache: Path = (options.cache or self.scratch).resolve() / f"v{VERSION}-{options.notes}"
+        self.cache = self.vector_cache / ("locomo" if options.locomo else "zipf")
+        self.cache.mkdir(parents=True, exist_ok=True)
+        self.trials: dict[str, Trial] = {}
+        self.truths: dict[str, Answers] = {}
+        self.remarks: dict[str, str] = {}
+        self.loads: dict[str, Load] = {}
+        self.goals: list[tuple[str, float, float | str, str]] = []  # what, as measured, net, the goal
+        self.server = self.loaded("this server", options.program, options.store or self.cache / "memories")
+        self.former = options.former and self.loaded("the former", options.former, self.cache / "former")
+
+    # ---- Contenders ----
+
+    def started(self, program: str, directory: Path) -> MemoriesServer:
+        server = MemoriesServer(directory, program)
+        self.stack.callback(server.stop)
+        server.start()
+        return server
+
+    def loaded(self, name: str, program: str, directory: Path) -> MemoriesServer:
+        if self.options.reload:
+            shutil.rmtree(directory / "data", ignore_errors=True)
+        server = self.started(program, directory)
+        if not server.gauge("memories_notes"):
+            self.loads[name] = load(server, self.workload)
+        if server.gauge("memories_notes") != self.workload.count:
+            raise SystemExit(f"{directory} has another number of notes; remove it, or say --reload")
+        server.search(Query(text="ready"))
+        server.settle()
+        return server
+
+    def loaded_postgres(self) -> Postgres:
+        postgres = Postgres(self.cache / "postgres")
+        self.stack.callback(postgres.stop)
+        postgres.start()
+        if not postgres.run("SELECT 1 FROM note LIMIT 1;"):
+            postgres.write_input(self.workload.notes(), True)
+            postgres.load(True)
+            postgres.input.unlink()
+        postgres.build_hnsw()
+        return postgres
+
+    # ---- Searches ----
+
+    def queries(self, share: int = 1, **kind: Any) -> list[Query]:
+        return list(self.workload.queries(max(self.options.queries // share, 10), **kind))
+
+    def truth(self, name: str = "") -> Answers:
+        def build(path: Path) -> None:
+            path.write_text(json.dumps(scan(self.workload, {
+                name: list(self.workload.queries(QUERIES_MAX, vector=True, **conditions))
+                for name, conditions in {"": {}, **FILTERS}.items()})))
+
+        return list(json.loads(cached(self.vector_cache / "truth.json", build).read_text())[name])
+
+    def add(self, name: str, contender: Contender | Hnswlib | Fts5, queries: list[Query],
+            truth: Answers | None = None) -> None:
+        clock = contender.processor_s if isinstance(contender, Contender) else time.thread_time
+        self.trials[name] = Trial(list(map(contender.prepare, queries)), clock)
+        if truth:
+            self.truths[name] = truth
+
+    def add_graph(self, name: str, graph: Hnswlib | Postgres) -> None:
+        self.add(name, graph, self.queries(vector=True, is_exact=False), self.truth())
+        self.remarks[name] = f", ef {tune_ef(graph.set_ef, self.trials[name].calls, self.truth())}"
+
+    def add_vector_trials(self, parts: set[str]) -> None:
+        postgres = self.loaded_postgres() if self.options.pgvector else None
+        if parts & {"vector", "hybrid"}:
+            self.add(VECTOR, self.server, self.queries(vector=True, is_exact=False), self.truth())
+        if "vector" in parts and not self.options.alone:
+            self.add_graph(HNSWLIB, Hnswlib(self.workload, self.vector_cache / "hnswlib"))
+        if postgres:
+            self.add_graph(PGVECTOR, postgres)
+        for name, conditions in FILTERS.items() if "filters" in parts else []:
+            queries = self.queries(2, vector=True, is_exact=False, **conditions)
+            self.add(name, self.server, queries, self.truth(name))
+            if postgres:
+                self.add(f"{name}, pgvector", postgres, queries[:len(queries) // 5], self.truth(name))
+        if parts & {"exact", "hybrid"}:
+            self.add(EXACT, self.server, self.queries(SCANNING_SHARE, vector=True), self.truth())
+        if "exact" in parts and self.former:
+            self.add(FORMER, self.former, self.queries(SCANNING_SHARE, vector=True), self.truth())
+
+    def add_text_trials(self, parts: set[str]) -> None:
+        if parts & {"text", "hybrid"}:
+            self.add(TEXT, self.server, self.queries(text=True))
+        if "text" in parts:
+            self.add("by text, with a tag of 10 %", self.server, self.queries(5, text=True, tag="kind"))
+            self.add("by text, in a box of 1 %", self.server, self.queries(5, text=True, box=0.01))
+        if "text" in parts and not self.options.alone:
+            fts5, whole = Fts5(self.workload, self.cache / "fts5.db"), self.queries(FTS5_SHARE, text=True)
+            stripped = [Query(" ".join(word for word in str(query.text).split() if word.lower() not in STOP_WORDS))
+                        for query in whole]
+            for name, queries in ("whole queries", whole), ("without stop words", stripped):
+                self.add(f"by text, {name}", self.server, queries)
+                self.add(f"by text, {name}, FTS5", fts5, queries)
+        if "hybrid" in parts:
+            truth = [self.server.prepare(query)() for query in self.queries(4, text=True, vector=True)]
+            self.add(HYBRID, self.server, self.queries(text=True, vector=True, is_exact=False), truth)
+            self.add(EXACT_HYBRID, self.server, self.queries(SCANNING_SHARE, text=True, vector=True))
+
+    def measure_searches(self, parts: set[str]) -> None:
+        def trivial() -> list[str]:
+            return [self.server.request("/healthz").decode()]
+
+        self.trials[TRIVIAL] = Trial([trivial] * self.options.queries, self.server.processor_s)
+        self.add_vector_trials(parts)
+        self.add_text_trials(parts)
+        with memory_samples(self.server) as samples:
+            interleave(self.trials.values(), self.options.passes)
+        recalls = {name: recall(self.trials[name].answers, truth) for name, truth in self.truths.items()}
+        heading("", "queries", "CPU, ms", "median latency, ms", "95th percentile", "recall@10")
+        for name, trial in self.trials.items():
+            row(name + self.remarks.get(name, ""), str(len(trial.calls)), trial.cpu_ms(), trial.latency_ms(0.5),
+                trial.latency_ms(0.95), f"{recalls[name]:.4f}" if name in recalls else "")
+        self.judge_times()
+        self.judge_recalls(recalls)
+        self.goals.append(("memory that is not of files, MB: settled", samples[0], "", "≤ 150"))
+        self.goals.append(("the same, at the peak of the searches", max(samples), "", "≤ 150"))
+
+    def judge_times(self) -> None:
+        whole = {name: trial.cpu_ms() for name, trial in self.trials.items()}
+        net = {name: ms if name.endswith(("hnswlib", "pgvector", "FTS5")) else ms - whole[TRIVIAL]
+               for name, ms in whole.items()}
+        for what, ours, others, goal in [
+            ("approximate vector search / hnswlib", VECTOR, [HNSWLIB], "≤ 1"),
+            ("approximate vector search / pgvector", VECTOR, [PGVECTOR], ""),
+            ("text search / FTS5", "by text, whole queries", ["by text, whole queries, FTS5"], "≤ 0.01"),
+            ("the same without stop words", "by text, without stop words", ["by text, without stop words, FTS5"], ""),
+            ("approximate hybrid / (text + vector)", HYBRID, [TEXT, VECTOR], "≤ 1.5"),
+            ("exact hybrid / (text + vector)", EXACT_HYBRID, [TEXT, EXACT], "≤ 1.5"),
+            ("exact vector search / the former server's", EXACT, [FORMER], "≤ 1"),
+        ]:
+            if {ours, *others} <= whole.keys():
+                ratio, net_ratio = (times[ours] / sum(times[name] for name in others) for times in (whole, net))
+                self.goals.append((what, ratio, "" if PGVECTOR in others else net_ratio, goal))
+
+    def judge_recalls(self, recalls: dict[str, float]) -> None:
+        for what, names, goal in [("recall of approximate vector search", [VECTOR], RECALL_GOAL),
+                                  ("the same under the worst filter", list(FILTERS), RECALL_GOAL),
+                                  ("recall of approximate hybrid, against exact hybrid", [HYBRID], 0.97)]:
+            if names[0] in recalls:
+                self.goals.append((what, min(recalls[name] for name in names), "", f"≥ {goal}"))
+
+    # ---- Loading and starting ----
+
+    def report_loads(self) -> None:
+        if self.loads:
+            heading("loading", "to the last answer, s", "CPU, s", "until it is idle, s", "CPU, s", "peak memory, MB")
+        for name, figures in self.loads.items():
+            row(name, *vars(figures).values())
+        ours, former = self.loads.get("this server"), self.loads.get("the former")
+        if ours and former:
+            self.goals.append(("loading / the former server's", ours.answered_s / former.answered_s, "", "≤ 1"))
+            self.goals.append(("the same in CPU time, until idle", ours.settled_cpu_s / former.settled_cpu_s, "", ""))
+        if ours:
+            self.goals.append(("memory that is not of files, MB: at the peak of loading", ours.peak_mb, "", "≤ 150"))
+
+    def measure_restarts(self) -> None:
+        servers = self.server, self.started(self.options.program, self.scratch / "empty")
+        kinds = {TEXT: self.queries(text=True), VECTOR: self.queries(vector=True, is_exact=False)}
+        heading("from a stop's signal to the first answer, with cached files", "median, ms", "empty server, ms")
+        ways = {"the bare server": [], **({"with its gateway": ["--gateway"]} if shutil.which("haproxy") else {})}
+        for way, arguments in ways.items():
+            medians = []
+            for name, queries in kinds.items():
+                times = [[restart_ms(server, query, *arguments) for server in servers] for query in queries[:RESTARTS]]
+                medians.append([statistics.median(column) for column in zip(*times)])
+                row(f"{way}, {name}", *medians[-1])
+            full_ms, empty_ms = max(medians)
+            self.goals.append((f"restart / an empty server's: {way}", full_ms / empty_ms, "", "≤ 1.5"))
+            self.goals.append(("the same in seconds", full_ms / 1000, "", "≤ 0.3"))
+
+    def report_goals(self) -> None:
+        def meets(value: float | str, goal: str) -> bool:
+            return isinstance(value, float) and (value <= float(goal[1:]) if "≤" in goal else value >= float(goal[1:]))
+
+        heading("", "measured", "net", "goal", "met")
+        for what, value, net, goal in self.goals:
+            met = [meets(figure, goal) for figure in (value, net) if goal and figure != ""]
+            verdict = "yes" if all(met) else "NO" if not any(met) else "net only" if met[1] else "not net"
+            row(what, value, net, goal, verdict if goal else "")
+        print(METHOD)
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", help="memories-server")
+    parser.add_argument("--notes", type=int, default=200000)
+    parser.add_argument("--queries", type=int, default=QUERIES_MAX, help="of the fast kinds; at most %(default)s")
+    parser.add_argument("--passes", type=int, default=3, help="through the queries")
+    parser.add_argument("--only", nargs="*", choices=PARTS, default=PARTS, help="without a part, it only loads")
+    parser.add_argument("--locomo", type=Path, help="for real texts: has *.notes.jsonl and *.questions.jsonl")
+    parser.add_argument("--alone", action="store_true", help="without hnswlib and FTS5")
+    parser.add_argument("--pgvector", action="store_true", help="with PostgreSQL: two minutes for 100,000 notes")
+    parser.add_argument("--former", metavar="SERVER", help="an earlier memories-server, for loading and exact search")
+    parser.add_argument("--cache", type=Path, help="keeps the stores, the true answers and the others' indexes")
+    parser.add_argument("--store", type=Path, help="a directory for this server, in place of that in the cache")
+    parser.add_argument("--reload", action="store_true", help="deletes the cached stores, to measure loading")
+    options = parser.parse_args()
+    if options.notes < 100 or options.passes < 1 or not 10 <= options.queries <= QUERIES_MAX:
+        parser.error(f"it takes at least 100 notes, one pass, and 10 to {QUERIES_MAX} queries")
+    if options.store and options.reload:
+        parser.error("--reload deletes only stores of the cache; give --store a new directory")
+    return options
+
+
+def main() -> None:
+    options = parse_options()
+    print(f"{options.notes:,} notes of {DIMENSIONS} numbers, with {'real' if options.locomo else 'invented'} texts")
+    with contextlib.ExitStack() as stack:
+        benchmark = Benchmark(options, stack)
+        benchmark.report_loads()
+        if set(options.only) - {"start"}:
+            benchmark.measure_searches(set(options.only))
+        if "start" in options.only:
+            benchmark.measure_restarts()
+        benchmark.report_goals()
+
+
+if __name__ == "__main__":
+    main()
