@@ -222,7 +222,7 @@ static int ensure_database(const struct files *files, enum store_role role, stru
 
 /* ---- Opening ---- */
 
-static void check_pages(struct database *database)
+void files_check_pages(struct database *database)
 {
     sqlite3_stmt *row = database_query(database, "PRAGMA quick_check(1)", "");
     const char *verdict = database_step(database, row) ? database_text(database, row, 0) : NULL;
@@ -231,10 +231,28 @@ static void check_pages(struct database *database)
     sqlite3_reset(row);
 }
 
-static void check_content(struct database *database, struct state *state)
+void files_suspect(const struct files *files)
 {
-    check_pages(database);
+    if ((mknodat(files->directory, SUSPECT_FILE, S_IFREG | 0600, 0) && errno != EEXIST) || fsync(files->directory))
+        fprintf(stderr, "memories-server: can't create the file " SUSPECT_FILE " beside %s: %m\n",
+                files->database_path);
+}
+
+/* A database that comes without SQLite's other files is a copy, and a restore has to fail if that is damaged. */
+static bool may_check_later(const struct files *files)
+{
+    return files_bytes(files, DATABASE_FILE) > CHECKED_AT_ONCE_BYTES &&
+           !faccessat(files->directory, INDEX_FILE, F_OK, 0) && faccessat(files->directory, SUSPECT_FILE, F_OK, 0);
+}
+
+static void check_content(struct files *files, struct database *database, struct state *state)
+{
     bool is_outdated = schema_is_outdated(database);
+    files->is_checked |= is_outdated;
+    if (files->is_checked)
+        files_check_pages(database);
+    if (database->failure == SQLITE_CORRUPT)
+        files_suspect(files);
     if (is_outdated) {
         database_script(database, "PRAGMA synchronous = FULL; BEGIN IMMEDIATE");
         schema_upgrade(database);
@@ -266,7 +284,7 @@ static void configure(struct database *database, enum store_role role)
     sqlite3_db_release_memory(database->sqlite);
 }
 
-static int try_database(const struct files *files, enum store_role role, struct database *database, struct state *state,
+static int try_database(struct files *files, enum store_role role, struct database *database, struct state *state,
                         struct problem *problem)
 {
     const char *path = files->database_path;
@@ -274,16 +292,18 @@ static int try_database(const struct files *files, enum store_role role, struct 
         return problem->status;
     if (faccessat(files->directory, DATABASE_FILE, R_OK | W_OK, AT_EACCESS)) /* SQLite would open it to read only */
         return files_problem(problem, "open", path);
+    files->is_checked = !may_check_later(files);
     database_open(database, path, SQLITE_OPEN_READWRITE);
     if (files_check_format(database, path, problem))
         return problem->status;
     bool is_outdated = database_run(database, "PRAGMA user_version", "") < STORE_FORMAT;
     if (is_outdated && role == STORE_REPLICA) /* it has passed over the embeddings in its log */
         return problem_set(problem, 500, "store_outdated", "%s has an earlier format", path);
-    check_content(database, state);
+    check_content(files, database, state);
     configure(database, role);
     if (database->failure)
         return files_database_problem(database, "open", path, problem);
+    unlinkat(files->directory, SUSPECT_FILE, 0);
     if (fsync(files->directory) || files_sync_parent(files->directory))
         return files_problem(problem, "sync the directory of", path);
     return 0;
@@ -316,7 +336,7 @@ static bool clear_the_way(const struct files *files, enum store_role role, const
     return set_aside(files, problem);
 }
 
-int files_open_database(const struct files *files, enum store_role role, struct database *database, struct state *state,
+int files_open_database(struct files *files, enum store_role role, struct database *database, struct state *state,
                         struct problem *problem)
 {
     if (!try_database(files, role, database, state, problem))

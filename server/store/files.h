@@ -13,11 +13,14 @@
 #define SQLITE_FILES 3
 #define RESERVE_FILE "reserve"
 #define FORKED_FILE "forked"
+#define SUSPECT_FILE "suspect"          /* see checker.h */
+#define CHECKED_AT_ONCE_BYTES (4 << 20) /* a few milliseconds */
 
 struct files {
     int directory; /* open and locked; or -1 */
     int freeze;    /* see freeze.h; or -1 */
     char database_path[PATH_MAX];
+    bool is_checked; /* the pages of the database, when it was opened */
 
     struct {
         dev_t device;
@@ -36,8 +39,8 @@ int64_t files_bytes(const struct files *files, const char *name);
 /* Cuts the reserve down to this size. Returns whether it was larger. */
 bool files_cut_reserve(const struct files *files, int64_t bytes);
 
-/* Opens the database for the writer, after checking it, or creates it. It has to be closed also after a failure. */
-int files_open_database(const struct files *files, enum store_role role, struct database *database, struct state *state,
+/* Opens the database for the writer, or creates it. It has to be closed also after a failure. */
+int files_open_database(struct files *files, enum store_role role, struct database *database, struct state *state,
                         struct problem *problem);
 
 /* Once the database is open: notes which files it has. */
@@ -47,6 +50,10 @@ bool files_are_in_place(struct files *files);
 
 /* Whether the open database, which messages call `path`, is a store of the format that this program knows. */
 int files_check_format(struct database *database, const char *path, struct problem *problem);
+/* Reads the whole database, and fails it if its structure is damaged. */
+void files_check_pages(struct database *database);
+/* From now on the database is opened only after it has passed that check. */
+void files_suspect(const struct files *files);
 
 /* The absolute path, without symbolic links, of a file in a directory. These two return 0, or -1 with errno. */
 int files_path(const char *directory, const char *name, char path[PATH_MAX]);

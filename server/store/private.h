@@ -4,9 +4,8 @@
 
 #include <pthread.h>
 
+#include "server/store/checker.h"
 #include "server/store/room.h"
-
-#define READERS_MAX 8
 
 struct reader_slot {
     struct reader reader; /* its database is opened when it is first lent */
@@ -27,6 +26,7 @@ struct store {
     enum store_role role;
     struct files files;
     struct writer writer;
+    struct checker checker;
     _Atomic bool refuses_reads_while_loading, is_forked;
     _Atomic bool lacks_supplements;
     int64_t stamped_revision;

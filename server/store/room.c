@@ -110,7 +110,7 @@ static bool checkpoint(struct room *room, int mode, int patience_ms)
         return false;
     sqlite3_busy_timeout(sqlite, 0);
     while ((code = sqlite3_wal_checkpoint_v2(sqlite, "main", mode, NULL, NULL)) == SQLITE_BUSY &&
-           clock_monotonic_ms() < deadline_ms)
+           !room->has_long_reader && clock_monotonic_ms() < deadline_ms)
         sqlite3_sleep(READER_PAUSE_MS);
     sqlite3_busy_timeout(sqlite, DATABASE_PATIENCE_MS);
     freeze_end_checkpoint(room->files);

@@ -17,6 +17,7 @@ struct room {
     bool needs_reserve, is_growth_barred;
     int wal_pages, wal_pages_max; /* at the maximum the log is copied to the database */
     int wal_pages_to_wait;        /* at this length the writer waits for readers that keep it from that */
+    _Atomic bool has_long_reader; /* the checker, for which no write waits; its thread sets this */
 };
 
 void room_open(struct room *room, struct database *database, const struct files *files, enum store_role role);

@@ -56,6 +56,11 @@ int64_t rows_find_note(struct database *database, int64_t space, const char *id)
     return database_run(database, "SELECT number FROM note WHERE space = ? AND id = ?", "it", space, id);
 }
 
+bool rows_lack_supplements(struct database *database, const struct state *state)
+{
+    return database_run(database, "SELECT count(*) FROM supplement", "") < state->notes && !database->failure;
+}
+
 size_t rows_note_bytes(const struct note *note)
 {
     size_t bytes = strlen(note->id) + (note->text ? strlen(note->text) : 0) + (note->place ? strlen(note->place) : 0);

@@ -34,4 +34,7 @@ struct effect rows_write_change(struct database *database, struct state *state, 
 #define PAGE_BYTES ((size_t)4 << 20) /* a page of notes or changes ends when their sizes have reached this */
 size_t rows_note_bytes(const struct note *note);
 
+/* See store_lacks_supplements. It takes time for each note. */
+bool rows_lack_supplements(struct database *database, const struct state *state);
+
 #endif

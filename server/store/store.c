@@ -10,14 +10,17 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "server/store/history.h"
+#include "server/store/rows.h"
 #include "server/store/writer.h"
 
 static void free_store(struct store *store)
 {
+    checker_stop(store);
     for (size_t i = 0; i < READERS_MAX; i++)
         database_close(&store->readers[i].reader.database);
     database_close(&store->writer.database); /* the last connection empties the log */
     files_close(&store->files);
+    pthread_cond_destroy(&store->checker.changed);
     pthread_cond_destroy(&store->reader_returned);
     pthread_cond_destroy(&store->job_done);
     pthread_cond_destroy(&store->job_added);
@@ -34,6 +37,24 @@ static int watch_files(struct store *store, struct problem *problem)
     return reader_borrow(store, &reader, problem);
 }
 
+/* What an earlier release has written is the newest, so in a large store the last notes tell. The checker counts all.
+ */
+static void read_supplements(struct store *store)
+{
+    struct database *database = &store->writer.database;
+    if (store->role == STORE_PRIMARY)
+        store->stamped_revision =
+            database_run(database,
+                         "SELECT revision FROM note WHERE number = (SELECT number FROM"
+                         " (SELECT number, updated FROM supplement ORDER BY number DESC LIMIT 10000) WHERE updated)",
+                         "");
+    else if (store->files.is_checked)
+        store->lacks_supplements = rows_lack_supplements(database, &store->state);
+    else
+        store->lacks_supplements = database_run(
+            database, "SELECT (SELECT max(number) FROM note) IS NOT (SELECT max(number) FROM supplement)", "");
+}
+
 static int start(struct store *store, const char *directory, struct problem *problem)
 {
     struct writer *writer = &store->writer;
@@ -45,21 +66,16 @@ static int start(struct store *store, const char *directory, struct problem *pro
     if (store->role == STORE_PRIMARY)
         history_make_whole(&writer->database, &store->state);
     store->is_forked = !faccessat(store->files.directory, FORKED_FILE, F_OK, 0);
-    store->lacks_supplements =
-        store->role == STORE_REPLICA &&
-        database_run(&writer->database, "SELECT count(*) FROM supplement", "") < store->state.notes;
-    if (store->role == STORE_PRIMARY)
-        store->stamped_revision = database_run(
-            &writer->database,
-            "SELECT revision FROM supplement CROSS JOIN note USING (number) WHERE updated ORDER BY number DESC LIMIT 1",
-            "");
+    read_supplements(store);
     history_read_lineage(&writer->database, &store->state);
     room_open(&writer->room, &writer->database, &store->files, store->role);
     if (files_database_problem(&writer->database, "open", store->files.database_path, problem))
         return problem->status;
     if (store->role == STORE_PRIMARY && watch_files(store, problem))
         return problem->status;
-    errno = writer_start(store);
+    errno = store->files.is_checked ? 0 : checker_start(store);
+    if (!errno)
+        errno = writer_start(store);
     return errno ? files_problem(problem, "start a thread for the store in", directory) : 0;
 }
 
@@ -74,6 +90,7 @@ int store_open(const char *directory, enum store_role role, struct store **opene
     condition_init(&store->job_added);
     condition_init(&store->job_done);
     condition_init(&store->reader_returned);
+    condition_init(&store->checker.changed);
     if (start(store, directory, problem)) {
         free_store(store);
         return problem->status;
@@ -210,5 +227,6 @@ struct store_figures store_figures(struct store *store)
     int64_t notes = store->state.notes;
     pthread_mutex_unlock(&store->lock);
     return (struct store_figures){ notes,
-                                   files_bytes(&store->files, DATABASE_FILE) + files_bytes(&store->files, WAL_FILE) };
+                                   files_bytes(&store->files, DATABASE_FILE) + files_bytes(&store->files, WAL_FILE),
+                                   store->checker.is_pending };
 }

@@ -8,6 +8,8 @@
 
 #include "server/notes/filter.h"
 
+#define READERS_MAX 24 /* reads at one time; further ones wait */
+
 struct store;
 
 enum store_role {
@@ -18,6 +20,8 @@ enum store_role {
 /* Opens the store in this directory, or creates it there. */
 int store_open(const char *directory, enum store_role role, struct store **store, struct problem *problem);
 void store_close(struct store *store);
+/* A large store is checked after it is opened. If it fails that, close it: opening it again deals with the damage. */
+bool store_is_suspect(struct store *store);
 
 /* For a primary: 503 from the moment at which its files are found removed or replaced. It takes no more changes then,
  * and reads from the files that it still has open. */
@@ -191,6 +195,7 @@ int store_spaces(struct store *store, struct space_listing *listing, struct aren
 
 struct store_figures {
     int64_t notes, bytes;
+    bool is_checking; /* the check after opening has not ended */
 };
 
 struct store_figures store_figures(struct store *store);

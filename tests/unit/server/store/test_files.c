@@ -61,6 +61,65 @@ START_TEST(a_primary_leaves_a_bad_file_alone_and_a_replica_begins_again)
     store_close(store);
 }
 
+static void create_large_store(void)
+{
+    create_store();
+    run_sql("INSERT INTO vector VALUES(1000, zeroblob(5 << 20))");
+    store_close(open_store("store", STORE_PRIMARY)); /* leaves SQLite's other files */
+}
+
+/* A second call mends it. */
+static void spoil_page(const char *path)
+{
+    AUTO_BUFFER struct buffer content = { 0 };
+    read_file(path, &content);
+    content.data[CHECKED_AT_ONCE_BYTES] ^= 0x55;
+    write_file(path, content.data, content.length);
+}
+
+static bool passes_check(struct store *store)
+{
+    while (store_figures(store).is_checking)
+        usleep(1000);
+    bool passes = !store_is_suspect(store);
+    store_close(store);
+    return passes;
+}
+
+START_TEST(a_large_store_is_checked_after_opening_and_then_refused_until_it_is_sound)
+{
+    struct store *store;
+    create_large_store();
+    spoil_page(DATABASE);
+    ck_assert(!passes_check(open_store("store", STORE_PRIMARY)));
+    FAILS(store_open("store", STORE_PRIMARY, &store, &problem), 500, "notes.db is damaged");
+    spoil_page(DATABASE);
+    ck_assert(passes_check(open_store("store", STORE_PRIMARY)));
+    store = open_store("store", STORE_PRIMARY);
+    ck_assert(!store->files.is_checked && passes_check(store));
+}
+
+START_TEST(a_large_copy_is_checked_before_it_is_opened)
+{
+    struct store *store;
+    create_large_store();
+    OK(store_snapshot("store", "copy", &problem));
+    spoil_page("copy/" DATABASE_FILE);
+    for (int start = 0; start < 2; start++)
+        FAILS(store_open("copy", STORE_PRIMARY, &store, &problem), 500, "notes.db is damaged");
+}
+
+START_TEST(a_large_replica_knows_at_once_that_an_earlier_release_has_written)
+{
+    create_large_store();
+    if (_i)
+        run_sql("DELETE FROM supplement");
+    store_close(open_store("store", STORE_REPLICA));
+    struct store *store = open_store("store", STORE_REPLICA);
+    ck_assert(!store->files.is_checked && store_lacks_supplements(store) == _i);
+    store_close(store);
+}
+
 START_TEST(a_lost_database_is_not_taken_for_a_new_store)
 {
     create_store();
@@ -251,6 +310,9 @@ int main(void)
         return 99;
     TCase *tests = new_case();
     tcase_add_loop_test(tests, a_primary_leaves_a_bad_file_alone_and_a_replica_begins_again, 0, ARRAY_COUNT(harms));
+    tcase_add_test(tests, a_large_store_is_checked_after_opening_and_then_refused_until_it_is_sound);
+    tcase_add_test(tests, a_large_copy_is_checked_before_it_is_opened);
+    tcase_add_loop_test(tests, a_large_replica_knows_at_once_that_an_earlier_release_has_written, 0, 2);
     tcase_add_test(tests, a_lost_database_is_not_taken_for_a_new_store);
     tcase_add_test(tests, one_server_at_a_time_has_a_directory);
     tcase_add_test(tests, the_files_are_their_owners_alone);
