@@ -196,6 +196,8 @@ void server_add_gateway_options(const struct server_plan *plan, json_object *com
         SPEC_ADD_WORDS(spec, command, "--proxy-port",
                        plugin_format(spec->call, "%d", spec_inner_port(spec, SERVER_PROXY_PORT)));
     server_add_hold_option(spec, command);
+    if (!json_get_bool(json_get_object(spec->config, "server"), "exact_search", true))
+        spec->failed |= json_add_string(command, "--approximate-search");
 }
 
 void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role)

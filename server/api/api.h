@@ -2,6 +2,7 @@
 #ifndef SERVER_API_API_H
 #define SERVER_API_API_H
 
+#include "server/api/search_queue.h"
 #include "server/embedding/embedder.h"
 #include "server/log/log.h"
 #include "server/notes/parameters.h"
@@ -15,11 +16,13 @@ struct api {
     const char *deployment, *node, *role; /* NULL where unknown */
     const char *data;                     /* the data directory, or NULL */
     int64_t started_ms;                   /* of the monotonic clock */
+    bool may_approximate;                 /* for searches that don't say */
     const char *missing;                  /* NULL, or why this server keeps no notes: it has only health_routes then */
     bool awaits_notes;        /* a primary has none, and begins none by itself; the members below are NULL then */
     _Atomic bool is_replaced; /* somebody has ordered that replicas drop their notes for those of this server */
     struct store *store;
     struct search *search;
+    struct search_queue *searches;
     struct log *log;
     struct relay *relay;       /* NULL without a worker */
     struct embedder *embedder; /* the same */
@@ -54,6 +57,8 @@ struct searched {
 
 /* Catches up, and searches the request's space. A query with a text and no vector gets that of the model. */
 int api_search(struct request *request, struct query query, hit_taker *take, void *context, struct searched *searched);
+/* search_duplicate, when it is its turn among the searches. */
+int api_find_duplicate(struct request *request, const struct note *note, struct note *first);
 /* Adds the members "exact" and "warnings" where there is something to say, each with a comma before it. */
 void api_add_caveats(struct buffer *answer, const struct searched *searched);
 

@@ -8,6 +8,8 @@ server_sources += %D%/export.c
 server_sources += %D%/import.c
 server_sources += %D%/memories.c
 server_sources += %D%/revision.c
+server_sources += %D%/search_queue.c
+server_sources += %D%/search_queue.h
 server_sources += %D%/searching.c
 server_sources += %D%/spaces.c
 

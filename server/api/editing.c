@@ -111,8 +111,7 @@ static int find_original(struct request *request, const struct note *note, int64
 {
     const struct api *api = request->context;
     struct note original;
-    if (log_catch_up(api->log, revision, &request->problem) ||
-        search_duplicate(api->search, note, &request->arena, &original, &request->problem))
+    if (log_catch_up(api->log, revision, &request->problem) || api_find_duplicate(request, note, &original))
         return request->problem.status;
     *receipt = (struct receipt){ original.id, original.revision, .existed = true, .is_unchanged = true };
     return 0;

@@ -7,6 +7,7 @@
 
 #define REQUESTS "memories_http_requests_total"
 #define DURATION "memories_http_request_duration_seconds"
+#define REFUSED "memories_searches_refused_total"
 #define CALLS "memories_worker_calls_total"
 #define FAILURES "memories_worker_failures_total"
 
@@ -72,6 +73,15 @@ static void add_requests(struct buffer *text, const struct tally_row *rows, size
     }
 }
 
+static void add_searches(struct buffer *text, struct search_queue *queue)
+{
+    struct queue_figures searches = search_queue_figures(queue);
+    add_gauge(text, "memories_searches_running", "Searches that are running.", searches.running);
+    add_gauge(text, "memories_searches_waiting", "Searches that wait for others to end.", searches.waiting);
+    add_heading(text, REFUSED, "counter", "Searches that got 503, since too many were waiting.");
+    buffer_printf(text, REFUSED " %" PRIu64 "\n", searches.refused);
+}
+
 static void add_worker(struct buffer *text, struct relay *relay)
 {
     struct relay_figures worker = relay_figures(relay);
@@ -109,6 +119,7 @@ static int answer_metrics(struct request *request)
     struct store_figures store = store_figures(api->store);
     struct log_figures log = log_figures(api->log);
     request->content_type = "text/plain; version=0.0.4; charset=utf-8";
+    add_gauge(text, "memories_store_checking", "1 until the check after a start has ended, else 0.", store.is_checking);
     add_gauge(text, "memories_notes", "Notes in all spaces.", store.notes);
     add_gauge(text, "memories_store_bytes", "Size of the store on disk.", store.bytes);
     add_gauge(text, "memories_revision", "Revision that the store has reached.", store_checkpoint(api->store).revision);
@@ -119,6 +130,7 @@ static int answer_metrics(struct request *request)
     if (api->relay)
         add_worker(text, api->relay);
     add_embeddings(text, api->embedder);
+    add_searches(text, api->searches);
     add_requests(text, rows, count);
     return 0;
 }

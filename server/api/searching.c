@@ -11,13 +11,31 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
     if (api_catch_up(request))
         return request->problem.status;
     query.filter.space = request->space;
+    if (!query.has_exactness)
+        query.may_approximate = api->may_approximate;
     if (embedder_complete_query(api->embedder, &query, &request->arena, &failure)) {
         problem_set(&failure, failure.status, failure.code,
                     "this search was full-text only, since the embedding model gave no vector: %s", failure.message);
         if (!(searched->warning = arena_copy(&request->arena, failure.message, strlen(failure.message))))
             return problem_no_memory(&request->problem);
     }
-    return search_run(api->search, &query, take, context, &searched->outcome, &request->problem);
+    struct search_ticket ticket;
+    if (search_queue_enter(api->searches, request->space, &ticket, &request->problem))
+        return request->problem.status;
+    int status = search_run(api->search, &query, take, context, &searched->outcome, &request->problem);
+    search_queue_leave(api->searches, &ticket);
+    return status;
+}
+
+int api_find_duplicate(struct request *request, const struct note *note, struct note *first)
+{
+    const struct api *api = request->context;
+    struct search_ticket ticket;
+    if (search_queue_enter(api->searches, note->space, &ticket, &request->problem))
+        return request->problem.status;
+    int status = search_duplicate(api->search, note, &request->arena, first, &request->problem);
+    search_queue_leave(api->searches, &ticket);
+    return status;
 }
 
 void api_add_caveats(struct buffer *answer, const struct searched *searched)

@@ -95,9 +95,8 @@ static bool is_displaced(const struct api *api)
     return api->store && store_check_files(api->store, &(struct problem){ 0 });
 }
 
-int64_t guard_tend(void *context)
+int64_t guard_tend(struct guard *guard)
 {
-    struct guard *guard = context;
     struct api *api = guard->api;
     if (api->awaits_notes)
         return data_has_order(api->data) || data_has_store_at_rest(api->data) ? -1 : AWAITING_PAUSE_MS;

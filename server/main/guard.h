@@ -17,7 +17,7 @@ int guard_judge(struct guard *guard, const struct options *options, const struct
                 struct problem *problem);
 
 /* For daemon.tend. It ends the run when the server has to begin again, because it can have notes now. */
-int64_t guard_tend(void *guard);
+int64_t guard_tend(struct guard *guard);
 /* Before the store is closed. */
 void guard_end(struct guard *guard);
 

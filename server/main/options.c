@@ -31,6 +31,8 @@ static const char usage[] =
     "  --witness FILE       the same, unless FILE can be created, as at the first start\n"
     "  --request-timeout SECONDS\n"
     "                       how long a request may take to arrive (default: 10)\n"
+    "  --approximate-search\n"
+    "                       a search by vector is exact only if it says \"exact\": true\n"
     "\n"
     "Tokens ($MEMORIES_SERVER_TOKEN is one more, which writes in all spaces):\n"
     "  --tokens FILE        lines NAME read|write|replicate SPACE|* [SHA256]\n"
@@ -100,6 +102,7 @@ static void read_arguments(int count, char **arguments, struct options *options)
         { "role", .text = &options->role },
         { "data", .text = &options->data },
         { "request-timeout", .number = &options->request_timeout_s, .least = 1, .most = 86400 },
+        { "approximate-search", .flag = &options->approximate_search },
         { "tokens", .text = &options->tokens },
         { "digests", .text = &options->digests },
         { "plain", .flag = &options->plain },
@@ -117,7 +120,7 @@ static void read_arguments(int count, char **arguments, struct options *options)
         { "primary-token", .text = &options->primary_token },
         { "etcd", .text = &options->etcd },
         { "etcd-quota-mib", .number = &options->etcd_quota_mib, .least = 1, .most = 1 << 20 },
-        { "authority", .text = &options->authority },
+        { "authority", .text = &options->authority, .abbreviation = "a" },
         { "upstream-name", .text = &options->upstream_name },
         { "client-certificate", .text = &options->client_certificate },
         { "client-key", .text = &options->client_key },

@@ -11,7 +11,7 @@ struct options {
     long port, request_timeout_s;
     const char *deployment, *node, *role, *data;
     const char *tokens, *digests;
-    bool plain;
+    bool plain, approximate_search;
     bool check, probe, count, snapshot, drop_snapshot, begin, lineage;
     const char *output;
 

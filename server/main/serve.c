@@ -20,12 +20,14 @@
 #include "server/main/routes.h"
 
 #define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
+#define REPLICA_TEND_PAUSE_MS 1000
 
 struct server {
     const struct options *options;
     struct daemon daemon;
     char *primary_token;
     struct api api;
+    struct search_queue searches;
     struct guard guard;
 };
 
@@ -97,11 +99,13 @@ static int find_store(struct server *server, struct finding *finding, struct pro
     return 0;
 }
 
-static int post_guard(struct server *server, const struct finding *finding, struct problem *problem)
+/* A store that has failed its check is opened again, which refuses it or sets it aside. */
+static int64_t tend_store(void *context)
 {
-    server->daemon.tend = guard_tend;
-    server->daemon.context = &server->guard;
-    return guard_judge(&server->guard, server->options, finding, &server->daemon.arena, problem);
+    struct server *server = context;
+    if (server->api.store && store_is_suspect(server->api.store))
+        return -1;
+    return options_upstream(server->options) ? REPLICA_TEND_PAUSE_MS : guard_tend(&server->guard);
 }
 
 static int open_store(struct server *server, struct problem *problem)
@@ -109,8 +113,12 @@ static int open_store(struct server *server, struct problem *problem)
     struct api *api = &server->api;
     enum store_role role = options_upstream(server->options) ? STORE_REPLICA : STORE_PRIMARY;
     struct finding finding = { 0 };
-    if (find_store(server, &finding, problem) || (role == STORE_PRIMARY && post_guard(server, &finding, problem)))
+    if (find_store(server, &finding, problem) ||
+        (role == STORE_PRIMARY &&
+         guard_judge(&server->guard, server->options, &finding, &server->daemon.arena, problem)))
         return problem->status;
+    server->daemon.tend = tend_store;
+    server->daemon.context = server;
     if (api->awaits_notes)
         return 0;
     if (store_open(finding.store, role, &api->store, problem))
@@ -229,10 +237,13 @@ static int serve_once(struct options *options, int *received, struct problem *pr
         .api = { .deployment = options->deployment,
                  .node = options->node,
                  .role = options->role,
-                 .data = options->data },
+                 .data = options->data,
+                 .may_approximate = options->approximate_search,
+                 .searches = &server.searches },
         .guard.api = &server.api,
     };
     daemon_init(&server.daemon);
+    search_queue_init(&server.searches, SEARCH_BURST_MS);
     int status = start(&server, problem);
     if (!status) {
         announce(&server);

@@ -12,6 +12,10 @@ all_recall() { for url in $(servers); do recalls "$1" "$2"; done; url=; }
 expect 3 memories validate three.yaml --set consensus.client_port=8000
 contains "$err" "port 8000 belongs to config.server"
 expect 3 memories validate three.yaml --set server.replicas=2
+for topology in consensus standalone swarmed; do
+    memories plan three.yaml -t $topology --spec --set server.exact_search=false | finds approximate-search
+    memories plan three.yaml -t $topology --spec --set server.exact_search=true | lacks approximate-search
+done
 
 echo "what one has acknowledged, all have"
 expect 0 memories deploy three.yaml --name three

@@ -50,6 +50,8 @@ check_PROGRAMS += %D%/api/test_openapi
 %C%_api_test_openapi_SOURCES = %D%/api/test_openapi.c server/main/routes.c
 %C%_api_test_openapi_CFLAGS = $(server_cflags) $(CHECK_CFLAGS)
 %C%_api_test_openapi_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/api/test_searching
+%C%_api_test_searching_LDADD = $(server_libs) $(CHECK_LIBS)
 
 # Each file here finds the headers of the server's libraries.
 %D%/%.o: AM_CFLAGS += $(MICROHTTPD_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS)

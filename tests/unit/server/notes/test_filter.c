@@ -113,6 +113,7 @@ START_TEST(wrong_searches_are_refused)
 {
     static const struct refusal refusals[] = {
         { "{'q':'a'}", "q", "query, vector, model" },
+        { "{'exact':0}", "exact", "true or false" },
         { "{'limit':0}", "limit", "whole number" },
         { "{'limit':1.5}", "limit", "whole number" },
         { "{'bbox':[1,2,3]}", "bbox", "4 numbers" },

@@ -1,0 +1,125 @@
+/* search_queue.c - shares the slots for searches among the spaces, see search_queue.h */
+#include "server/api/search_queue.h"
+
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "common/base/condition.h"
+#include "common/service/http/service.h"
+#include "server/store/store.h"
+
+_Static_assert(SEARCHES_RUNNING_MAX < READERS_MAX, "other reads need readers too");
+_Static_assert(SEARCHES_RUNNING_MAX + SEARCHES_WAITING_MAX < SERVICE_REQUESTS_MAX / 2, "and threads");
+
+void search_queue_init(struct search_queue *queue, int64_t burst_ms)
+{
+    *queue = (struct search_queue){ .burst_ms = burst_ms, .lock = PTHREAD_MUTEX_INITIALIZER };
+    TAILQ_INIT(&queue->running);
+    TAILQ_INIT(&queue->waiting);
+}
+
+/* ---- With the lock ---- */
+
+/* What is ahead of a ticket in a list; all of the list, if the ticket is not in it. */
+struct ahead {
+    int all, own;          /* the latter are of its space */
+    int64_t own_oldest_ms; /* the first arrival among these and itself */
+};
+
+static struct ahead look_ahead(const struct search_tickets *list, const struct search_ticket *ticket)
+{
+    struct ahead ahead = { .own_oldest_ms = ticket->arrived_ms };
+    for (struct search_ticket *other = TAILQ_FIRST(list); other && other != ticket; other = TAILQ_NEXT(other, link)) {
+        ahead.all++;
+        if (!strcmp(other->space, ticket->space) && !ahead.own++)
+            ahead.own_oldest_ms = other->arrived_ms;
+    }
+    return ahead;
+}
+
+/* The first search of the spaces that run the fewest, if it may run. */
+static struct search_ticket *choose_next(const struct search_queue *queue)
+{
+    struct search_ticket *chosen = NULL;
+    int fewest = SEARCHES_RUNNING_MAX - queue->figures.running;
+    for (struct search_ticket *next = TAILQ_FIRST(&queue->waiting); next && fewest; next = TAILQ_NEXT(next, link)) {
+        int running = look_ahead(&queue->running, next).own;
+        if (running < fewest) {
+            fewest = running;
+            chosen = next;
+        }
+    }
+    return chosen;
+}
+
+static void admit(struct search_queue *queue)
+{
+    for (struct search_ticket *ticket; (ticket = choose_next(queue));) {
+        TAILQ_REMOVE(&queue->waiting, ticket, link);
+        TAILQ_INSERT_TAIL(&queue->running, ticket, link);
+        queue->figures.waiting--;
+        queue->figures.running++;
+        ticket->is_running = true;
+        pthread_cond_signal(&ticket->admitted);
+    }
+}
+
+/* Beyond its share a search stays only while its space's queue moves fast. */
+static bool await_admission(struct search_queue *queue, struct search_ticket *ticket)
+{
+    while (!ticket->is_running) {
+        struct ahead ahead = look_ahead(&queue->waiting, ticket);
+        int64_t left_ms = ahead.own_oldest_ms + queue->burst_ms - clock_monotonic_ms();
+        if (ahead.own < SEARCHES_WAITING_MAX - ahead.all) {
+            pthread_cond_wait(&ticket->admitted, &queue->lock);
+        } else if (left_ms > 0) {
+            struct timespec deadline = condition_deadline(left_ms);
+            pthread_cond_timedwait(&ticket->admitted, &queue->lock, &deadline);
+        } else {
+            TAILQ_REMOVE(&queue->waiting, ticket, link);
+            queue->figures.waiting--;
+            queue->figures.refused++;
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- Without it ---- */
+
+int search_queue_enter(struct search_queue *queue, const char *space, struct search_ticket *ticket,
+                       struct problem *problem)
+{
+    *ticket = (struct search_ticket){ .space = space, .arrived_ms = clock_monotonic_ms() };
+    condition_init(&ticket->admitted);
+    pthread_mutex_lock(&queue->lock);
+    TAILQ_INSERT_TAIL(&queue->waiting, ticket, link);
+    queue->figures.waiting++;
+    admit(queue);
+    bool is_admitted = await_admission(queue, ticket);
+    pthread_mutex_unlock(&queue->lock);
+    pthread_cond_destroy(&ticket->admitted);
+    if (is_admitted)
+        return 0;
+    return problem_set(problem, 503, "busy",
+                       "the search in the space \"%s\" was not begun, since too many others are waiting; try again, "
+                       "and send fewer at once",
+                       space);
+}
+
+void search_queue_leave(struct search_queue *queue, struct search_ticket *ticket)
+{
+    pthread_mutex_lock(&queue->lock);
+    TAILQ_REMOVE(&queue->running, ticket, link);
+    queue->figures.running--;
+    admit(queue);
+    pthread_mutex_unlock(&queue->lock);
+}
+
+struct queue_figures search_queue_figures(struct search_queue *queue)
+{
+    pthread_mutex_lock(&queue->lock);
+    struct queue_figures figures = queue->figures;
+    pthread_mutex_unlock(&queue->lock);
+    return figures;
+}
