@@ -350,7 +350,7 @@ static void check_both(void)
 {
     float vector[DIMENSIONS];
     invent_vector(vector);
-    struct query query = { invent_filter(), "w3 w20", vector, DIMENSIONS, "m", NOTES };
+    struct query query = { invent_filter(), "w3 w20", vector, DIMENSIONS, "m", .limit = NOTES };
     struct answer all = ask(query);
     for (size_t i = 0; i < all.count; i++) {
         const struct record *record = &records[all.hits[i].id];
