@@ -6,39 +6,39 @@
 #include "server/index/centres.h"
 
 #include <errno.h>
-#include <math.h>
+#include <float.h>
 #include <string.h>
+#include <sys/param.h>
 
-#include "server/notes/note.h"
+#define CLUSTER_ROWS_MIN 64 /* on average: the last block of each is half empty */
+#define ROUNDS 4
+#define SAMPLES_PER_CENTRE 20
+#define CEILING_DEVIATIONS 1.5f
 
-#define CLUSTER_ROWS_MIN 128 /* on average: the last block of each is half empty */
-#define ROUNDS 6
-#define SAMPLES_PER_CENTRE 24
-
-void centres_compare(const struct centres *centres, struct coded_vector vector, float *cosines)
+float centre_cosine(const struct centres *centres, size_t number, struct coded_vector vector)
 {
-    const int8_t *codes[CENTRES_MAX];
-    int32_t products[CENTRES_MAX];
-    for (size_t i = 0; i < centres->count; i++)
-        codes[i] = centre_at(centres, i).codes;
-    kernel_best()->multiply(vector.codes, codes, centres->count, codes_bytes(centres->dimensions), products);
-    struct coding coding = *vector.coding;
-    for (size_t i = 0; i < centres->count; i++)
-        cosines[i] = codes_estimate(centres->codings[i], coding, products[i]).cosine;
+    struct coded_vector centre = centre_at(centres, number);
+    int32_t product;
+    kernel_best()->multiply(vector.codes, &centre.codes, 1, codes_bytes(centres->dimensions), &product);
+    return codes_estimate(*centre.coding, *vector.coding, product).cosine;
 }
 
-static uint16_t nearest_centre(const struct centres *centres, struct coded_vector vector)
+struct near_centre centres_nearest(const struct centres *centres, const struct sign_query *query, float *ceilings)
 {
-    float cosines[CENTRES_MAX], highest = -INFINITY;
-    centres_compare(centres, vector, cosines);
-    size_t nearest = 0;
-    for (size_t i = 0; i < centres->count; i++) {
-        if (__builtin_expect(cosines[i] > highest, false)) {
-            highest = cosines[i];
-            nearest = i;
+    float mean_cosine = centre_cosine(centres, centres->count, query->vector);
+    signs_estimate(query, centres->blocks, centres->count / LOOKUP_LANES, mean_cosine, CEILING_DEVIATIONS, ceilings);
+    struct near_centre nearest = { .cosine = -1 };
+    for (uint32_t first = 0; first < centres->count; first += LOOKUP_LANES) {
+        for (uint32_t lanes = lanes_reaching(ceilings + first, nearest.cosine); lanes; lanes &= lanes - 1) {
+            uint32_t number = first + (uint32_t)__builtin_ctz(lanes);
+            if (ceilings[number] <= nearest.cosine)
+                continue;
+            float cosine = centre_cosine(centres, number, query->vector);
+            if (cosine > nearest.cosine)
+                nearest = (struct near_centre){ number, cosine };
         }
     }
-    return (uint16_t)nearest;
+    return nearest;
 }
 
 struct training {
@@ -47,6 +47,7 @@ struct training {
     struct partition *partition;
     int8_t *codes; /* of the centres */
     struct coding *codings;
+    uint8_t *blocks;
     uint32_t *sample;
     uint32_t drawn;
 };
@@ -61,11 +62,18 @@ static bool assign(struct training *training, uint32_t count)
 {
     struct partition *partition = training->partition;
     memset(partition->firsts, 0, sizeof partition->firsts);
+    memset(partition->tightness, 0, sizeof partition->tightness);
     for (uint32_t i = 0; i < count; i++) {
         if (i % 64 == 0 && !sink_is_sound(training->sink))
             return false;
-        partition->cluster_of[i] = nearest_centre(&partition->centres, vector_at(training->set, training->sample[i]));
-        partition->firsts[partition->cluster_of[i]]++;
+        struct sign_query query;
+        float ceilings[CENTRES_MAX];
+        sign_query_init(&query, vector_at(training->set, training->sample[i]), training->set->dimensions);
+        struct near_centre nearest = centres_nearest(&partition->centres, &query, ceilings);
+        partition->cluster_of[i] = (uint16_t)nearest.number;
+        uint32_t members = ++partition->firsts[nearest.number];
+        partition->tightness[nearest.number] +=
+            (nearest.cosine - partition->tightness[nearest.number]) / (float)members;
     }
     for (size_t cluster = 0; cluster < partition->centres.count; cluster++)
         partition->firsts[cluster + 1] += partition->firsts[cluster];
@@ -74,34 +82,49 @@ static bool assign(struct training *training, uint32_t count)
     return true;
 }
 
-static bool is_zero(const float *numbers, size_t count)
+static void set_centre(struct training *training, size_t number, float *sum)
 {
-    while (count && numbers[count - 1] == 0)
-        count--;
-    return !count;
+    size_t dimensions = training->set->dimensions;
+    if (sum[0] == 0)
+        sum[0] = FLT_MIN; /* vectors may cancel out */
+    training->codings[number] = codes_make(sum, dimensions, training->codes + number * codes_bytes(dimensions));
 }
 
-/* To the mean of its cluster; without one, to some vector of the set. */
+/* To the mean of its cluster; if that is empty, to some vector of the set. */
 static void move_centre(struct training *training, size_t cluster)
 {
+    const struct vector_set *set = training->set;
     const struct partition *partition = training->partition;
-    size_t dimensions = training->set->dimensions;
     float sum[NOTE_DIMENSIONS_MAX] = { 0 };
     for (uint32_t i = partition->firsts[cluster]; i < partition->firsts[cluster + 1]; i++)
-        codes_add_to(sum, vector_at(training->set, partition->rows[i]), dimensions);
-    if (is_zero(sum, dimensions))
-        codes_add_to(sum, vector_at(training->set, draw_row(training)), dimensions);
-    if (is_zero(sum, dimensions))
-        sum[0] = 1; /* that row is damaged */
-    training->codings[cluster] = codes_make(sum, dimensions, training->codes + cluster * codes_bytes(dimensions));
+        codes_add_to(sum, vector_at(set, partition->rows[i]), set->dimensions);
+    if (partition->firsts[cluster] == partition->firsts[cluster + 1])
+        codes_add_to(sum, vector_at(set, draw_row(training)), set->dimensions);
+    set_centre(training, cluster, sum);
+}
+
+static void move_centres(struct training *training)
+{
+    const struct centres *centres = &training->partition->centres;
+    struct coded_vector moved[CENTRES_MAX];
+    float sum[NOTE_DIMENSIONS_MAX] = { 0 };
+    for (size_t i = 0; i < centres->count; i++) {
+        move_centre(training, i);
+        moved[i] = centre_at(centres, i);
+        codes_add_to(sum, moved[i], centres->dimensions);
+    }
+    set_centre(training, centres->count, sum);
+    uint8_t *block = training->blocks;
+    for (size_t first = 0; first < centres->count;
+         first += LOOKUP_LANES, block += sign_block_bytes(centres->dimensions))
+        signs_make(moved + first, LOOKUP_LANES, centre_at(centres, centres->count), centres->dimensions, block);
 }
 
 static bool train(struct training *training)
 {
     uint32_t count = (uint32_t)training->partition->centres.count;
     for (int round = 0;; round++) {
-        for (uint32_t cluster = 0; cluster < count; cluster++)
-            move_centre(training, cluster);
+        move_centres(training);
         if (round == ROUNDS)
             return true;
         for (uint32_t i = 0; i < count * SAMPLES_PER_CENTRE; i++)
@@ -113,23 +136,25 @@ static bool train(struct training *training)
 
 struct partition *partition_make(const struct vector_set *set, struct arena *arena, struct sink *sink)
 {
-    size_t count = (size_t)fmin(CENTRES_MAX, fmin(2 * sqrt(set->count), (double)set->count / CLUSTER_ROWS_MIN));
+    size_t blocks = sign_blocks_for(MIN(set->count / CLUSTER_ROWS_MIN, CENTRES_MAX)), count = blocks * LOOKUP_LANES;
     struct training training = {
         .set = set,
         .sink = sink,
         .partition = arena_take(arena, 1, sizeof(struct partition)),
-        .codes = arena_take(arena, count, codes_bytes(set->dimensions)),
-        .codings = arena_take(arena, count, sizeof(struct coding)),
+        .codes = arena_take(arena, count + 1, codes_bytes(set->dimensions)),
+        .codings = arena_take(arena, count + 1, sizeof(struct coding)),
+        .blocks = arena_take(arena, blocks, sign_block_bytes(set->dimensions)),
         .sample = arena_take(arena, set->count, sizeof(uint32_t)),
     };
     uint16_t *cluster_of = arena_take(arena, set->count, sizeof *cluster_of);
     uint32_t *rows = arena_take(arena, set->count, sizeof *rows);
-    if (!training.partition || !training.codes || !training.codings || !training.sample || !cluster_of || !rows) {
+    if (!training.partition || !training.codes || !training.codings || !training.blocks || !training.sample ||
+        !cluster_of || !rows) {
         sink_fail(sink, ENOMEM);
         return NULL;
     }
     *training.partition = (struct partition){
-        .centres = { count, set->dimensions, training.codes, training.codings },
+        .centres = { count, set->dimensions, training.codes, training.codings, training.blocks },
         .cluster_of = cluster_of,
         .rows = rows,
     };

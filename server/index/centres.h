@@ -2,14 +2,17 @@
 #ifndef SERVER_INDEX_CENTRES_H
 #define SERVER_INDEX_CENTRES_H
 
+#include "server/index/signs.h"
 #include "server/index/vectors.h"
 
-#define CENTRES_MAX 1024
+#define CENTRES_MAX 2048
 
+/* They have signs themselves, around their mean, which is behind the last one in `codes` and `codings`. */
 struct centres {
-    size_t count, dimensions;
+    size_t count, dimensions; /* the count is a multiple of LOOKUP_LANES */
     const int8_t *codes;
     const struct coding *codings;
+    const uint8_t *blocks;
 };
 
 static inline struct coded_vector centre_at(const struct centres *centres, size_t number)
@@ -18,14 +21,23 @@ static inline struct coded_vector centre_at(const struct centres *centres, size_
                                   &centres->codings[number] };
 }
 
-/* The vector's cosine with each of them. */
-void centres_compare(const struct centres *centres, struct coded_vector vector, float *cosines);
+/* By their codes. */
+float centre_cosine(const struct centres *centres, size_t number, struct coded_vector vector);
+
+struct near_centre {
+    uint32_t number;
+    float cosine;
+};
+
+/* Seldom it is only nearly the nearest. `ceilings` gets for each centre a cosine that it is unlikely to exceed. */
+struct near_centre centres_nearest(const struct centres *centres, const struct sign_query *query, float *ceilings);
 
 struct partition {
     struct centres centres;
     uint16_t *cluster_of;             /* by row */
     uint32_t *rows;                   /* cluster by cluster */
     uint32_t firsts[CENTRES_MAX + 1]; /* where each cluster begins in `rows`, and the last one ends */
+    float tightness[CENTRES_MAX];     /* the mean cosine of a cluster's vectors with its centre */
 };
 
 /* The result lies in the arena. NULL if the sink has failed, which gets no bytes. */

@@ -3,29 +3,24 @@
  *
  *     for each large set:
  *         for each cluster: its slots, filled up to 64 bytes | its blocks
- *         the centres' codes | their codings | a `struct cluster_extent` for each
- *     a `struct clusters_header` for each set, large or not, from the last to the first
+ *         the centres' blocks | their codes | their codings | a `struct cluster_header` for each
+ *     a `struct set_header` for each set, large or not, from the last to the first
  */
 #include "server/index/clusters.h"
 
 #include <errno.h>
-#include <math.h>
-#include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 
 #define ALIGNMENT 64
-#define TRIALS 128
+#define TRIALS 192
 #define TRIAL_NEIGHBOURS 10
-#define TRIAL_RECALL 0.99
+#define TRIAL_RECALL 0.997
+#define CHANCE_DEVIATIONS 4.5f /* of the cosine of two random directions: the least share */
 
-struct clusters_header {
-    uint64_t centres_offset;
-    uint32_t count, depth;
-};
-
-struct cluster_extent {
-    uint32_t offset, count;
+struct set_header {
+    uint32_t centres_offset, count;
 };
 
 /* ---- Reading ---- */
@@ -33,35 +28,34 @@ struct cluster_extent {
 bool clusters_open(const struct segment *segment, const struct vector_set *set, struct clusters *clusters)
 {
     const struct section *section = &segment->sections[SECTION_CLUSTERS];
-    const struct clusters_header *header =
+    const struct set_header *header =
         section->length ? section_read_end(section, (set->number + 1) * sizeof *header) : NULL;
-    if (!header || !header->count || header->count > CENTRES_MAX)
+    if (!header || !header->count || header->count > CENTRES_MAX || header->count % LOOKUP_LANES)
         return false;
-    size_t codings = header->centres_offset + header->count * codes_bytes(set->dimensions);
-    size_t extents = codings + header->count * sizeof(struct coding);
+    size_t codes = header->centres_offset + header->count / LOOKUP_LANES * sign_block_bytes(set->dimensions);
+    size_t codings = codes + (header->count + 1) * codes_bytes(set->dimensions);
+    size_t headers = codings + (header->count + 1) * sizeof(struct coding);
     *clusters = (struct clusters){
         .centres.count = header->count,
         .centres.dimensions = set->dimensions,
-        .centres.codes = section_read(section, header->centres_offset, codings - header->centres_offset),
-        .centres.codings = section_read(section, codings, extents - codings),
-        .depth = header->depth,
-        .extents = section_slice(section, extents, header->count * sizeof(struct cluster_extent)),
-        .members = *section,
+        .centres.blocks = section_read(section, header->centres_offset, codes - header->centres_offset),
+        .centres.codes = section_read(section, codes, codings - codes),
+        .centres.codings = section_read(section, codings, headers - codings),
+        .headers = section_read(section, headers, header->count * sizeof(struct cluster_header)),
+        .section = section,
     };
-    return clusters->centres.codes && clusters->centres.codings;
+    return clusters->centres.blocks && clusters->centres.codes && clusters->centres.codings && clusters->headers;
 }
 
 struct cluster clusters_at(const struct clusters *clusters, uint32_t number)
 {
-    const struct cluster_extent *extent = SECTION_ITEMS(&clusters->extents, struct cluster_extent, number, 1);
-    if (!extent)
-        return (struct cluster){ 0 };
-    size_t count = extent->count, slots_bytes = (count * sizeof(uint32_t) + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-    size_t blocks_bytes = (count + LOOKUP_LANES - 1) / LOOKUP_LANES * sign_block_bytes(clusters->centres.dimensions);
-    const void *bytes = section_read(&clusters->members, extent->offset, slots_bytes + blocks_bytes);
+    const struct cluster_header *header = &clusters->headers[number];
+    size_t slots_bytes = roundup(header->count * sizeof(uint32_t), ALIGNMENT);
+    size_t blocks_bytes = sign_blocks_for(header->count) * sign_block_bytes(clusters->centres.dimensions);
+    const void *bytes = section_read(clusters->section, header->offset, slots_bytes + blocks_bytes);
     if (!bytes)
         return (struct cluster){ 0 };
-    return (struct cluster){ extent->count, bytes, (const uint8_t *)bytes + slots_bytes };
+    return (struct cluster){ header->count, bytes, (const uint8_t *)bytes + slots_bytes };
 }
 
 /* ---- Calibration: some of the vectors serve as queries ---- */
@@ -69,7 +63,7 @@ struct cluster clusters_at(const struct clusters *clusters, uint32_t number)
 struct trial {
     uint32_t row;
     struct neighbour {
-        float nearness;
+        float nearness; /* the cosine, but for the scale of the query */
         uint32_t row;
     } neighbours[TRIAL_NEIGHBOURS]; /* the farthest first */
 };
@@ -101,78 +95,84 @@ static void find_neighbours(const struct vector_set *set, struct trial *trials, 
     }
 }
 
-/* How many notes a search goes through until it has seen this row's cluster. */
-static uint32_t depth_of(const struct partition *partition, const float *centre_cosines, uint32_t row)
+/* The share with which the reach of this neighbour's cluster is that of the farthest neighbour. */
+static float share_needed(const struct vector_set *set, const struct partition *partition, const struct trial *trial,
+                          uint32_t row)
 {
-    uint32_t depth = 0;
-    for (size_t cluster = 0; cluster < partition->centres.count; cluster++)
-        if (centre_cosines[cluster] >= centre_cosines[partition->cluster_of[row]])
-            depth += partition->firsts[cluster + 1] - partition->firsts[cluster];
-    return depth;
+    size_t cluster = partition->cluster_of[row];
+    if (cluster == partition->cluster_of[trial->row])
+        return 0; /* the nearest cluster is read anyway */
+    struct coded_vector query = vector_at(set, trial->row);
+    float tightness = partition->tightness[cluster], cosine = centre_cosine(&partition->centres, cluster, query);
+    float lacking = trial->neighbours[0].nearness * query.coding->scale - tightness * cosine;
+    return fminf(1, lacking / (sine_for(tightness) * sine_for(fminf(cosine, tightness))));
 }
 
-static int compare_depths(const void *left, const void *right)
+static int compare_shares(const void *left, const void *right)
 {
-    const uint32_t *a = left, *b = right;
+    const float *a = left, *b = right;
     return (*a > *b) - (*a < *b);
 }
 
-static uint32_t calibrate(const struct vector_set *set, const struct partition *partition, struct sink *sink)
+/* Returns the share for `spread`. */
+static float calibrate(const struct vector_set *set, const struct partition *partition, struct sink *sink)
 {
     struct trial trials[TRIALS];
     find_neighbours(set, trials, sink);
-    uint32_t depths[TRIALS * TRIAL_NEIGHBOURS], count = 0;
-    for (const struct trial *trial = trials; trial < trials + TRIALS; trial++) {
-        float cosines[CENTRES_MAX];
-        centres_compare(&partition->centres, vector_at(set, trial->row), cosines);
+    float shares[TRIALS * TRIAL_NEIGHBOURS];
+    size_t count = 0;
+    for (const struct trial *trial = trials; trial < trials + TRIALS; trial++)
         for (size_t i = 0; i < TRIAL_NEIGHBOURS; i++)
-            depths[count++] = depth_of(partition, cosines, trial->neighbours[i].row);
-    }
-    qsort(depths, count, sizeof *depths, compare_depths);
-    return depths[(size_t)(TRIAL_RECALL * count)];
+            shares[count++] = share_needed(set, partition, trial, trial->neighbours[i].row);
+    qsort(shares, count, sizeof *shares, compare_shares);
+    return fmaxf(shares[(size_t)(TRIAL_RECALL * (double)count)], CHANCE_DEVIATIONS / sqrtf((float)set->dimensions));
 }
 
 /* ---- Writing ---- */
 
-static struct cluster_extent write_cluster(const struct vector_set *set, const struct partition *partition,
+static struct cluster_header write_cluster(const struct vector_set *set, const struct partition *partition,
                                            size_t number, struct sign_block *block, struct sink *sink)
 {
     const uint32_t *rows = partition->rows + partition->firsts[number];
     uint32_t count = partition->firsts[number + 1] - partition->firsts[number];
     sink_align(sink, ALIGNMENT);
-    struct cluster_extent extent = { (uint32_t)sink_offset(sink), count };
+    struct cluster_header header = { (uint32_t)sink_offset(sink), count, .tightness = partition->tightness[number] };
     for (uint32_t i = 0; i < count; i++)
         sink_write(sink, &(uint32_t){ vector_slot(set, rows[i]) }, sizeof(uint32_t));
     sink_align(sink, ALIGNMENT);
 
-    float centre[NOTE_DIMENSIONS_MAX];
-    signs_rotate(centre_at(&partition->centres, number), set->dimensions, centre);
     for (uint32_t first = 0; first < count && sink_is_sound(sink); first += LOOKUP_LANES) {
-        memset(block, 0, sign_block_bytes(set->dimensions));
-        for (uint32_t lane = 0; lane < LOOKUP_LANES && first + lane < count; lane++)
-            signs_make(vector_at(set, rows[first + lane]), centre, set->dimensions, block, lane);
+        struct coded_vector vectors[LOOKUP_LANES];
+        size_t lanes = MIN(LOOKUP_LANES, count - first);
+        for (size_t lane = 0; lane < lanes; lane++)
+            vectors[lane] = vector_at(set, rows[first + lane]);
+        signs_make(vectors, lanes, centre_at(&partition->centres, number), set->dimensions, block);
         sink_write(sink, block, sign_block_bytes(set->dimensions));
     }
-    return extent;
+    return header;
 }
 
-static struct clusters_header write_set(const struct vector_set *set, struct sink *sink)
+static struct set_header write_set(const struct vector_set *set, struct sink *sink)
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct sign_block *block = arena_take(&arena, 1, sign_block_bytes(set->dimensions));
     const struct partition *partition = block ? partition_make(set, &arena, sink) : NULL;
     if (!partition) {
         sink_fail(sink, ENOMEM);
-        return (struct clusters_header){ 0 };
+        return (struct set_header){ 0 };
     }
     const struct centres *centres = &partition->centres;
-    struct cluster_extent extents[CENTRES_MAX];
-    for (size_t i = 0; i < centres->count; i++)
-        extents[i] = write_cluster(set, partition, i, block, sink);
-    struct clusters_header header = { sink_offset(sink), (uint32_t)centres->count, calibrate(set, partition, sink) };
-    sink_write(sink, centres->codes, centres->count * codes_bytes(set->dimensions));
-    sink_write(sink, centres->codings, centres->count * sizeof *centres->codings);
-    sink_write(sink, extents, centres->count * sizeof *extents);
+    float share = calibrate(set, partition, sink);
+    struct cluster_header headers[CENTRES_MAX];
+    for (size_t i = 0; i < centres->count; i++) {
+        headers[i] = write_cluster(set, partition, i, block, sink);
+        headers[i].spread = share * sine_for(headers[i].tightness);
+    }
+    struct set_header header = { (uint32_t)sink_offset(sink), (uint32_t)centres->count };
+    sink_write(sink, centres->blocks, centres->count / LOOKUP_LANES * sign_block_bytes(set->dimensions));
+    sink_write(sink, centres->codes, (centres->count + 1) * codes_bytes(set->dimensions));
+    sink_write(sink, centres->codings, (centres->count + 1) * sizeof *centres->codings);
+    sink_write(sink, headers, centres->count * sizeof *headers);
     return header;
 }
 
@@ -190,7 +190,7 @@ bool clusters_are_wanted(const struct segment *segment)
 void clusters_write(const struct segment *segment, struct sink *sink)
 {
     uint32_t count = vectors_count_sets(segment);
-    AUTO_FREE struct clusters_header *headers = calloc(count ?: 1, sizeof *headers);
+    AUTO_FREE struct set_header *headers = calloc(count ?: 1, sizeof *headers);
     if (!headers) {
         sink_fail(sink, ENOMEM);
         return;

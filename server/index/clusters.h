@@ -2,8 +2,9 @@
 #ifndef SERVER_INDEX_CLUSTERS_H
 #define SERVER_INDEX_CLUSTERS_H
 
+#include <math.h>
+
 #include "server/index/centres.h"
-#include "server/index/signs.h"
 
 #define CLUSTERED_ROWS_MIN 2048
 
@@ -12,11 +13,30 @@ bool clusters_are_wanted(const struct segment *segment);
 /* Writes SECTION_CLUSTERS for the segment's SECTION_VECTORS. It takes seconds for a large one. */
 void clusters_write(const struct segment *segment, struct sink *sink);
 
+struct cluster_header {
+    uint32_t offset, count;
+    float tightness; /* the mean cosine of its vectors with the centre */
+    float spread;    /* the sine that goes with it, times a share that trial queries have shown to be enough */
+};
+
+static inline float sine_for(float cosine)
+{
+    return sqrtf(fabsf(1 - cosine * cosine));
+}
+
+/* A cosine with the query that hardly any note of the cluster exceeds: in the terms of signs.h, a s and a share of
+ * |r| |w|. It rises with s, the centre's cosine. */
+static inline float cluster_reach(const struct cluster_header *header, float cosine)
+{
+    return header->tightness * cosine +
+           header->spread * sine_for(cosine < header->tightness ? cosine : header->tightness);
+}
+
 /* Those of one set. It points into the segment. */
 struct clusters {
     struct centres centres;
-    uint32_t depth; /* so many notes of the nearest clusters have held nearly all neighbours of trial queries */
-    struct section extents, members;
+    const struct cluster_header *headers;
+    const struct section *section;
 };
 
 /* False if the set has none. */

@@ -1,13 +1,19 @@
 /* signs.c - vectors in one bit a number, see signs.h. Inner loops have a fixed length, so that they are vectorized. */
 #include "server/index/signs.h"
 
+#include <float.h>
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
-#define RUN 16
+#define RUN 32
 #define ROTATION_ROUNDS 2
-#define QUERY_STEPS_MAX 31     /* four of them fit into an entry of a table */
-#define MARGIN_DEVIATIONS 2.7f /* of notes that only just reach the floor, one in 300 is lost */
+#define QUERY_STEPS_MAX 31 /* four of them fit into an entry of a table */
+
+/* SSE2 can't shift each number by another count. */
+#define FOUR_BITS(first) 1u << (first), 2u << (first), 4u << (first), 8u << (first)
+static const uint32_t single_bits[32] = { FOUR_BITS(0),  FOUR_BITS(4),  FOUR_BITS(8),  FOUR_BITS(12),
+                                          FOUR_BITS(16), FOUR_BITS(20), FOUR_BITS(24), FOUR_BITS(28) };
 
 static float dot(const float *a, const float *b, size_t count)
 {
@@ -22,13 +28,11 @@ static float dot(const float *a, const float *b, size_t count)
 
 static void flip_signs(float *numbers, size_t count, uint64_t *state)
 {
-    static const uint32_t masks[RUN] = { 0x1,   0x2,   0x4,   0x8,   0x10,   0x20,   0x40,   0x80,
-                                         0x100, 0x200, 0x400, 0x800, 0x1000, 0x2000, 0x4000, 0x8000 };
     for (size_t at = 0; at < count; at += RUN) {
         *state = *state * 6364136223846793005u + 1442695040888963407u; /* Knuth's generator for MMIX */
         uint32_t bits = (uint32_t)(*state >> (64 - RUN));
         for (size_t i = 0; i < RUN; i++)
-            numbers[at + i] = bits & masks[i] ? -numbers[at + i] : numbers[at + i];
+            numbers[at + i] = bits & single_bits[i] ? -numbers[at + i] : numbers[at + i];
     }
 }
 
@@ -43,7 +47,8 @@ static void mix_halves(const float *restrict from, float *restrict to, size_t co
     }
 }
 
-void signs_rotate(struct coded_vector vector, size_t dimensions, float *rotated)
+/* Writes codes_bytes(dimensions) numbers, whose squares add up to 1. The rotation is a part of the format. */
+static void rotate(struct coded_vector vector, size_t dimensions, float *rotated)
 {
     size_t count = codes_bytes(dimensions);
     float buffers[2][NOTE_DIMENSIONS_MAX];
@@ -65,12 +70,12 @@ void signs_rotate(struct coded_vector vector, size_t dimensions, float *rotated)
 
 /* ---- Notes ---- */
 
-void signs_make(struct coded_vector vector, const float *rotated_centre, size_t dimensions, struct sign_block *block,
-                size_t lane)
+static void fill_lane(struct coded_vector vector, const float *rotated_centre, size_t dimensions,
+                      struct sign_block *block, size_t lane)
 {
     size_t count = codes_bytes(dimensions);
     float rest[NOTE_DIMENSIONS_MAX], signs[NOTE_DIMENSIONS_MAX];
-    signs_rotate(vector, dimensions, rest);
+    rotate(vector, dimensions, rest);
     float along = dot(rest, rotated_centre, count);
     for (size_t at = 0; at < count; at += 8) {
         for (size_t i = 0; i < 8; i++) {
@@ -87,56 +92,77 @@ void signs_make(struct coded_vector vector, const float *rotated_centre, size_t 
     block->of_centre[lane] = along - factor * dot(signs, rotated_centre, count);
 }
 
+void signs_make(const struct coded_vector *vectors, size_t count, struct coded_vector centre, size_t dimensions,
+                void *block)
+{
+    float rotated_centre[NOTE_DIMENSIONS_MAX];
+    rotate(centre, dimensions, rotated_centre);
+    memset(block, 0, sign_block_bytes(dimensions));
+    for (size_t lane = 0; lane < count; lane++)
+        fill_lane(vectors[lane], rotated_centre, dimensions, block, lane);
+}
+
 /* ---- Queries ---- */
 
 /* For four numbers. Returns the sum of their sizes. */
-static int fill_table(uint8_t table[16], const float *numbers, float step)
+static int fill_table(uint8_t *restrict table, const int *restrict steps)
 {
-    int steps[4];
-    table[0] = 0;
-    for (int i = 0; i < 4; i++) {
-        steps[i] = (int)lrintf(numbers[i] / step);
-        table[0] += steps[i] < 0 ? -steps[i] : 0;
-    }
-    for (unsigned bits = 1; bits < 16; bits++)
-        table[bits] = (uint8_t)(table[bits & (bits - 1)] + steps[__builtin_ctz(bits)]);
-    return table[0] + table[15];
+    /* All ones for the entries that have this bit. */
+    static const int8_t with_bit[4][16] = {
+        { 0, -1, 0, -1, 0, -1, 0, -1, 0, -1, 0, -1, 0, -1, 0, -1 },
+        { 0, 0, -1, -1, 0, 0, -1, -1, 0, 0, -1, -1, 0, 0, -1, -1 },
+        { 0, 0, 0, 0, -1, -1, -1, -1, 0, 0, 0, 0, -1, -1, -1, -1 },
+        { 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -1, -1, -1, -1, -1, -1 },
+    };
+    int sizes = abs(steps[0]) + abs(steps[1]) + abs(steps[2]) + abs(steps[3]);
+    int of_negative = (sizes - steps[0] - steps[1] - steps[2] - steps[3]) / 2;
+    for (size_t i = 0; i < 16; i++)
+        table[i] = (uint8_t)(of_negative + (steps[0] & with_bit[0][i]) + (steps[1] & with_bit[1][i]) +
+                             (steps[2] & with_bit[2][i]) + (steps[3] & with_bit[3][i]));
+    return sizes;
 }
 
 void sign_query_init(struct sign_query *query, struct coded_vector vector, size_t dimensions)
 {
     size_t count = codes_bytes(dimensions);
-    float rotated[NOTE_DIMENSIONS_MAX], largest = 0;
-    signs_rotate(vector, dimensions, rotated);
+    float rotated[NOTE_DIMENSIONS_MAX], largest = FLT_EPSILON;
+    rotate(vector, dimensions, rotated);
     for (size_t i = 0; i < count; i++)
         largest = fabsf(rotated[i]) > largest ? fabsf(rotated[i]) : largest;
 
     query->kernel = kernel_best();
+    query->vector = vector;
     query->table_count = count / 8;
     query->step = largest / fminf(QUERY_STEPS_MAX, (float)(UINT16_MAX / count));
     query->rounding_variance = (float)count * query->step * query->step / 12;
     int sizes = 0;
     for (size_t i = 0; i < query->table_count; i++) {
-        sizes += fill_table(query->tables[i].low, rotated + 8 * i, query->step);
-        sizes += fill_table(query->tables[i].high, rotated + 8 * i + 4, query->step);
+        int steps[8];
+        for (size_t at = 0; at < 8; at++)
+            steps[at] = (int)(rotated[8 * i + at] / query->step + (QUERY_STEPS_MAX + 0.5f)) - QUERY_STEPS_MAX;
+        sizes += fill_table(query->tables[i].low, steps) + fill_table(query->tables[i].high, steps + 4);
     }
     query->sum_of_sizes = (float)sizes * query->step;
 }
 
-uint32_t signs_select(const struct sign_query *query, const struct sign_block *block, float centre_cosine, float floor)
+void signs_estimate(const struct sign_query *query, const uint8_t *blocks, size_t count, float centre_cosine,
+                    float margin, float *restrict cosines)
 {
-    uint16_t agreeing[LOOKUP_LANES];
-    query->kernel->look_up(query->tables, query->table_count, block->signs, agreeing);
-
     float variance = (float)(1 - M_2_PI) * fabsf(1 - centre_cosine * centre_cosine) + query->rounding_variance;
-    float offset = MARGIN_DEVIATIONS * sqrtf(variance) - query->sum_of_sizes;
-    uint32_t reaches[LOOKUP_LANES], any = 0, lanes = 0;
-    for (size_t i = 0; i < LOOKUP_LANES; i++) {
-        float product = 2 * query->step * agreeing[i] + offset;
-        reaches[i] = block->of_centre[i] * centre_cosine + block->of_signs[i] * product >= floor;
-        any |= reaches[i];
+    float scale = 2 * query->step, offset = margin * sqrtf(variance) - query->sum_of_sizes;
+    for (; count--; blocks += sign_block_bytes(8 * query->table_count), cosines += LOOKUP_LANES) {
+        const struct sign_block *block = (const void *)blocks;
+        uint16_t agreeing[LOOKUP_LANES];
+        query->kernel->look_up(query->tables, query->table_count, block->signs, agreeing);
+        for (size_t i = 0; i < LOOKUP_LANES; i++)
+            cosines[i] = block->of_centre[i] * centre_cosine + block->of_signs[i] * (scale * agreeing[i] + offset);
     }
-    for (size_t i = LOOKUP_LANES; any && i--;)
-        lanes = 2 * lanes + reaches[i];
+}
+
+uint32_t lanes_reaching(const float *cosines, float floor)
+{
+    uint32_t lanes = 0;
+    for (size_t i = 0; i < LOOKUP_LANES; i++)
+        lanes |= single_bits[i] & -(uint32_t)(cosines[i] >= floor);
     return lanes;
 }

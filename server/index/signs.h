@@ -27,15 +27,19 @@ static inline size_t sign_block_bytes(size_t dimensions)
     return sizeof(struct sign_block) + codes_bytes(dimensions) / 8 * LOOKUP_LANES;
 }
 
-/* Writes codes_bytes(dimensions) numbers, whose squares add up to 1. The rotation is a part of the files' format. */
-void signs_rotate(struct coded_vector vector, size_t dimensions, float *rotated);
+static inline size_t sign_blocks_for(size_t vectors)
+{
+    return (vectors + LOOKUP_LANES - 1) / LOOKUP_LANES;
+}
 
-void signs_make(struct coded_vector vector, const float *rotated_centre, size_t dimensions, struct sign_block *block,
-                size_t lane);
+/* Fills one block with up to LOOKUP_LANES vectors. */
+void signs_make(const struct coded_vector *vectors, size_t count, struct coded_vector centre, size_t dimensions,
+                void *block);
 
 /* The numbers of v, as whole steps. A table adds up the sizes of those whose signs agree with b. */
 struct sign_query {
     const struct kernel *kernel;
+    struct coded_vector vector;
     struct nibble_table tables[NOTE_DIMENSIONS_MAX / 8];
     size_t table_count;
     float step, sum_of_sizes;
@@ -44,7 +48,11 @@ struct sign_query {
 
 void sign_query_init(struct sign_query *query, struct coded_vector vector, size_t dimensions);
 
-/* A bit for each lane whose cosine is not unlikely to be `floor` or more. `centre_cosine` is s. */
-uint32_t signs_select(const struct sign_query *query, const struct sign_block *block, float centre_cosine, float floor);
+/* For the lanes of so many blocks: their estimated cosines, plus `margin` standard deviations. `centre_cosine` is s. */
+void signs_estimate(const struct sign_query *query, const uint8_t *blocks, size_t count, float centre_cosine,
+                    float margin, float *restrict cosines);
+
+/* A bit for each of LOOKUP_LANES cosines that is `floor` or more. */
+uint32_t lanes_reaching(const float *cosines, float floor);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "server/search/comparison.h"
 
-/* How many notes a collector has to keep for so many hits. That fewer get no better may be chance. */
+/* How many notes a collector has to keep for so many hits. Clusters are calibrated for the tenth. */
 static inline size_t probe_limit(const struct comparison *comparison, size_t limit)
 {
     return comparison->may_approximate && limit < 10 ? 10 : limit;

@@ -3,8 +3,8 @@
 #include <stdio.h>
 
 #include "common/base/cleanup.h"
-#include "server/notes/note.h"
 #include "server/index/codes.h"
+#include "server/notes/note.h"
 #include "tests/unit/server/search/support.h"
 
 #define ROWS 24
