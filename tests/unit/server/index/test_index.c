@@ -1,0 +1,157 @@
+/* test_index.c - the index has just the store's notes, whatever is written, merged or restarted meanwhile */
+#include <pthread.h>
+#include <stdatomic.h>
+
+#include "common/base/cleanup.h"
+#include "server/index/checksum.h"
+#include "tests/unit/server/index/world.h"
+
+static void restart(size_t changes_meanwhile)
+{
+    close_all();
+    open_store();
+    while (changes_meanwhile--)
+        change_notes();
+    open_search();
+}
+
+static void take_a_step(void)
+{
+    size_t lot = random_below(&world.seed, 100);
+    if (lot < 65)
+        change_notes();
+    else if (lot < 85)
+        judge(random_bits(&world.seed));
+    else if (lot < 90)
+        await_settling();
+    else if (lot < 96)
+        restart(lot % 2 * 3);
+    else if (lot < 99)
+        copy_notes(random_below(&world.seed, WORLD_NOTES), 30);
+    else if (!random_below(&world.seed, 3))
+        reset_notes();
+}
+
+START_TEST(searches_agree_with_the_notes_and_with_one_new_segment)
+{
+    world.seed = (uint64_t)_i;
+    if (_i % 2)
+        world.settings.forget_us = 10;
+    open_search();
+    write_notes(0, WORLD_NOTES / 2);
+    for (int step = 0; step < 200; step++)
+        take_a_step();
+    uint64_t digest = digest_answers();
+    close_search();
+    const glob_t *files = list_files();
+    for (size_t i = 0; i < files->gl_pathc; i++)
+        unlink(files->gl_pathv[i]);
+    world.settings = index_defaults;
+    open_search();
+    ck_assert_uint_eq(digest_answers(), digest);
+}
+END_TEST
+
+static atomic_bool is_written;
+
+static void *judge_until_written(void *unused)
+{
+    for (uint64_t seed = 0; !is_written; seed++)
+        judge(seed);
+    return NULL;
+}
+
+START_TEST(searches_are_right_while_others_write_and_merge)
+{
+    world.settings.forget_us = 0;
+    open_search();
+    write_notes(0, WORLD_NOTES);
+    pthread_t threads[2];
+    for (size_t i = 0; i < ARRAY_COUNT(threads); i++)
+        ck_assert_int_eq(pthread_create(&threads[i], NULL, judge_until_written, NULL), 0);
+    for (uint64_t step = 0; step < 150; step++) {
+        change_notes();
+        if (step % 5 == 0)
+            judge(step);
+    }
+    is_written = true;
+    for (size_t i = 0; i < ARRAY_COUNT(threads); i++)
+        pthread_join(threads[i], NULL);
+}
+END_TEST
+
+START_TEST(a_small_space_has_no_file)
+{
+    world.settings = index_defaults;
+    open_search();
+    write_notes(0, WORLD_NOTES);
+    judge(0);
+    ck_assert_uint_eq(search_pending(world.search), 0);
+    close_search();
+    ck_assert_uint_eq(list_files()->gl_pathc, 0);
+}
+END_TEST
+
+START_TEST(notes_that_nobody_searches_end_in_few_files)
+{
+    open_search();
+    for (size_t first = 0; first < WORLD_NOTES; first += 20) {
+        write_notes(first, 20);
+        await_settling();
+    }
+    ck_assert(files_have_note(WORLD_NOTES - 1));
+    ck_assert_uint_le(list_files()->gl_pathc, 6);
+}
+END_TEST
+
+/* While it runs, with a restart before its time has come, and behind its back. Nobody searches. */
+START_TEST(a_deleted_note_leaves_the_files)
+{
+    if (_i == 0)
+        world.settings.forget_us = 100;
+    write_notes(0, WORLD_NOTES);
+    open_search();
+    await_settling();
+    ck_assert(files_have_note(123));
+    if (_i == 2)
+        close_search();
+    delete_notes(123, 1);
+    if (_i == 1) {
+        close_search();
+        ck_assert(files_have_note(123));
+        world.settings.forget_us = 100;
+    }
+    if (_i)
+        open_search();
+    AWAIT(!files_have_note(123));
+    await_settling();
+    ck_assert(files_have_note(124));
+    reset_notes();
+    AWAIT(!list_files()->gl_pathc);
+}
+END_TEST
+
+START_TEST(the_checksum_is_crc32c)
+{
+    ck_assert_uint_eq(checksum_plain("123456789", 9), 0xE3069283);
+    uint8_t bytes[100];
+    for (size_t i = 0; i < sizeof bytes; i++)
+        bytes[i] = (uint8_t)random_bits(&world.seed);
+    for (size_t i = 0; i <= sizeof bytes; i++)
+        ck_assert_uint_eq(checksum(bytes + i, sizeof bytes - i), checksum_plain(bytes + i, sizeof bytes - i));
+}
+END_TEST
+
+int main(void)
+{
+    TCase *tests = tcase_create("index");
+    tcase_add_checked_fixture(tests, world_begin, world_end);
+    tcase_add_loop_test(tests, searches_agree_with_the_notes_and_with_one_new_segment, 0,
+                        getenv("MEMORIES_TEST_EXHAUSTIVE") ? 60 : 4);
+    tcase_add_test(tests, searches_are_right_while_others_write_and_merge);
+    tcase_add_test(tests, a_small_space_has_no_file);
+    tcase_add_test(tests, notes_that_nobody_searches_end_in_few_files);
+    tcase_add_loop_test(tests, a_deleted_note_leaves_the_files, 0, 3);
+    tcase_add_test(tests, the_checksum_is_crc32c);
+    return run_tests("index", tests);
+}
