@@ -42,7 +42,7 @@ int reader_manifests(struct reader *reader, manifest_taker *take, void *context,
     if (database_run(database, "SELECT 1 FROM sqlite_schema WHERE name = 'manifest'", ""))
         rows =
             database_query(database, "SELECT space, generation, bytes FROM manifest JOIN space ON number = space", "");
-    while (database_step(database, rows)) {
+    while (rows && database_step(database, rows)) {
         struct manifest manifest = { .space = sqlite3_column_int64(rows, 0),
                                      .generation = sqlite3_column_int64(rows, 1),
                                      .bytes = sqlite3_column_blob(rows, 2) };
