@@ -6,6 +6,7 @@
 #include "server/index/inverted.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <time.h>
 
 #include "server/index/bits.h"
@@ -31,7 +32,7 @@ void inverted_clear(struct inverted_builder *builder)
     postings_clear(&builder->tag_words);
     postings_clear(&builder->tags);
     postings_clear(&builder->days);
-    builder->count = 0;
+    *builder = (struct inverted_builder){ 0 };
 }
 
 static int32_t minute_of(const struct note *note)
@@ -89,6 +90,7 @@ static bool add_text(struct addition *addition, struct splitter *splitter, const
     size_t first = words->count;
     if (!splitter_split(splitter, text, SPLIT_NOTE, add_term, addition))
         return false;
+    addition->builder->terms += addition->entry->terms;
     unsigned shape = shape_of(addition->entry); /* only now is its length known */
     for (size_t i = first; i < words->count; i++)
         words->occurrences[i].posting |= shape;
@@ -143,20 +145,44 @@ size_t inverted_bytes(const struct inverted_builder *builder)
            postings_bytes(&builder->days);
 }
 
+static bool open_grader(struct grader *grader, uint32_t slots, uint64_t terms, struct sink *sink)
+{
+    if (grader_init(grader, slots, terms ? (float)terms / (float)slots : 1))
+        return true;
+    sink_fail(sink, ENOMEM);
+    return false;
+}
+
 void inverted_write(const struct inverted_builder *builder, struct sink *sink)
 {
-    postings_write(&builder->words, SECTION_WORDS, sink);
-    postings_write(&builder->tag_words, SECTION_TAG_WORDS, sink);
-    postings_write(&builder->tags, SECTION_TAGS, sink);
-    postings_write(&builder->days, SECTION_DAYS, sink);
+    struct grader grader;
+    if (!open_grader(&grader, builder->count, builder->terms, sink))
+        return;
+    postings_write(&builder->words, SECTION_WORDS, &grader, sink);
+    postings_write(&builder->tag_words, SECTION_TAG_WORDS, &grader, sink);
+    postings_write(&builder->tags, SECTION_TAGS, &grader, sink);
+    postings_write(&builder->days, SECTION_DAYS, &grader, sink);
+    grader_clear(&grader);
 }
 
 void inverted_merge(const struct source *sources, size_t count, struct sink *sink)
 {
-    postings_merge(sources, count, SECTION_WORDS, sink);
-    postings_merge(sources, count, SECTION_TAG_WORDS, sink);
-    postings_merge(sources, count, SECTION_TAGS, sink);
-    postings_merge(sources, count, SECTION_DAYS, sink);
+    uint32_t slots = 0;
+    uint64_t terms = 0;
+    for (const struct source *source = sources; source < sources + count; source++)
+        for (uint32_t slot = 0; slot < source->segment->summary.count; slot++)
+            if (source->new_slots[slot] != NO_SLOT) {
+                slots++;
+                terms += segment_entry(source->segment, slot)->terms;
+            }
+    struct grader grader;
+    if (!open_grader(&grader, slots, terms, sink))
+        return;
+    postings_merge(sources, count, SECTION_WORDS, &grader, sink);
+    postings_merge(sources, count, SECTION_TAG_WORDS, &grader, sink);
+    postings_merge(sources, count, SECTION_TAGS, &grader, sink);
+    postings_merge(sources, count, SECTION_DAYS, &grader, sink);
+    grader_clear(&grader);
 }
 
 bool inverted_mark_tag(const struct segment *segment, const struct tag *tag, uint64_t *slots)
@@ -166,9 +192,7 @@ bool inverted_mark_tag(const struct segment *segment, const struct tag *tag, uin
     if (!key.bytes)
         return false;
     struct posting_list list = postings_find(&segment->sections[SECTION_TAGS], key);
-    for (size_t i = 0; i < list.count; i++)
-        if (posting_slot(list.items[i]) < segment->summary.count)
-            bits_add(slots, posting_slot(list.items[i]));
+    posting_list_mark(&list, segment->summary.count, slots);
     return true;
 }
 

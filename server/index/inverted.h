@@ -11,6 +11,7 @@
 struct inverted_builder {
     struct postings_builder words, tag_words, tags, days;
     uint32_t count; /* of notes */
+    uint64_t terms; /* of their texts */
 };
 
 void inverted_clear(struct inverted_builder *builder);

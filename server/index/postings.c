@@ -3,8 +3,8 @@
  *
  * All is in units of 32 bits. A section without keys is empty; any other has
  *
- *     for each key a record: the key's length in bytes, the key with padding, its postings
- *     for each key a heading: its fingerprint, and where its record ends
+ *     for each key a record: the key's length in bytes, the key with padding, its postings, and perhaps their grades
+ *     for each key a heading: its fingerprint, where its record ends, and whether it has grades
  *     the number of keys
  *
  * Keys are ordered by fingerprint, and only then by their bytes. So a binary search stays within the headings, and
@@ -16,13 +16,17 @@
 
 #include "common/base/cleanup.h"
 #include "server/index/array.h"
+#include "server/index/bits.h"
 
 #define UNIT_BYTES sizeof(uint32_t)
 #define POSTINGS_AT_ONCE 1024
+#define GRADED_SLOTS_MIN 2048
+#define GRADED_ONE_IN 40 /* a key is frequent with one posting for so many slots */
 #define BUILDER_BYTES_PER_KEY 96 /* in the dictionary, and for sorting */
 
 struct heading {
-    uint32_t fingerprint, end;
+    uint32_t fingerprint;
+    uint32_t end : 31, has_grades : 1;
 };
 
 struct sort_key {
@@ -89,8 +93,13 @@ struct posting_list postings_list(const struct section *section, size_t number)
 {
     struct section record = record_of(section, number);
     size_t offset = UNIT_BYTES + (key_in(&record).length + UNIT_BYTES - 1) / UNIT_BYTES * UNIT_BYTES;
-    const uint32_t *items = section_read(&record, offset, record.length - offset);
-    return (struct posting_list){ items, items ? (record.length - offset) / UNIT_BYTES : 0 };
+    struct posting_list list = { .count = (record.length - offset) / UNIT_BYTES };
+    if (heading_of(section, postings_key_count(section), number).has_grades) {
+        list.grades = grades_read(&record);
+        list.count = list.grades.summary.postings;
+    }
+    list.items = section_read(&record, offset, list.count * UNIT_BYTES);
+    return list.items ? list : (struct posting_list){ 0 };
 }
 
 struct posting_list postings_find(const struct section *section, struct key key)
@@ -111,14 +120,52 @@ struct posting_list postings_find(const struct section *section, struct key key)
     return (struct posting_list){ 0 };
 }
 
+void posting_list_mark(const struct posting_list *list, uint32_t slot_count, uint64_t *slots)
+{
+    if (posting_list_is_graded(list, slot_count)) {
+        for (size_t i = 0, words = bits_words(slot_count); i < words; i++)
+            slots[i] |= list->grades.planes[PLANE_LOW * words + i] | list->grades.planes[PLANE_HIGH * words + i];
+        return;
+    }
+    const uint32_t *items = list->items;
+    for (size_t i = 0, count = list->count; i < count && posting_slot(items[i]) < slot_count; i++)
+        bits_add(slots, posting_slot(items[i]));
+}
+
+size_t posting_list_seek(const struct posting_list *list, uint32_t slot)
+{
+    size_t at = posting_list_start(list, slot), step = 1;
+    for (; at + step <= list->count && posting_slot(list->items[at + step - 1]) < slot; step *= 2)
+        at += step;
+    while (step /= 2)
+        if (at + step <= list->count)
+            at += step * (posting_slot(list->items[at + step - 1]) < slot);
+    return at;
+}
+
 /* ---- Writing records ---- */
 
 struct output {
     struct sink *sink;
     struct heading *headings;
     size_t count, capacity;
-    bool is_in_record;
+    struct grader *grader;
+    bool is_in_record, is_grading;
 };
+
+static bool is_frequent(const struct output *output, size_t postings)
+{
+    uint32_t slots = output->grader->summary.slots;
+    return slots >= GRADED_SLOTS_MIN && postings >= slots / GRADED_ONE_IN;
+}
+
+/* The next record has at most so many postings. */
+static void output_expect(struct output *output, size_t postings)
+{
+    output->is_grading = is_frequent(output, postings);
+    if (output->is_grading)
+        grader_begin(output->grader);
+}
 
 /* The record begins with its first posting, so that the words of dropped notes leave no trace. */
 static void output_postings(struct output *output, struct key key, const uint32_t *postings, size_t count)
@@ -132,6 +179,8 @@ static void output_postings(struct output *output, struct key key, const uint32_
         output->is_in_record = true;
     }
     sink_write(output->sink, postings, count * sizeof *postings);
+    if (output->is_grading)
+        grader_add(output->grader, postings, count);
 }
 
 static void output_end_record(struct output *output, uint32_t fingerprint)
@@ -139,13 +188,16 @@ static void output_end_record(struct output *output, uint32_t fingerprint)
     if (!output->is_in_record)
         return;
     output->is_in_record = false;
+    bool has_grades = output->is_grading && is_frequent(output, output->grader->summary.postings);
+    if (has_grades)
+        grader_write(output->grader, output->sink);
     size_t end = sink_offset(output->sink) / UNIT_BYTES;
-    if (end > UINT32_MAX)
+    if (end > INT32_MAX)
         sink_fail(output->sink, EFBIG);
     else if (!ARRAY_RESERVE(output->headings, output->capacity, output->count + 1))
         sink_fail(output->sink, ENOMEM);
     else
-        output->headings[output->count++] = (struct heading){ fingerprint, (uint32_t)end };
+        output->headings[output->count++] = (struct heading){ fingerprint, (uint32_t)end, has_grades };
 }
 
 static void output_finish(struct output *output)
@@ -201,7 +253,7 @@ static void sort_keys(const struct dictionary *dictionary, struct sort_key *keys
     qsort(keys, dictionary->count, sizeof *keys, compare_keys);
 }
 
-void postings_write(const struct postings_builder *builder, enum section_kind kind, struct sink *sink)
+void postings_write(const struct postings_builder *builder, enum section_kind kind, struct grader *grader, struct sink *sink)
 {
     sink_begin(sink, kind);
     if (!builder->count)
@@ -215,9 +267,10 @@ void postings_write(const struct postings_builder *builder, enum section_kind ki
     }
     group_by_key(builder, starts, postings);
     sort_keys(&builder->keys, keys);
-    struct output output = { .sink = sink };
+    struct output output = { .sink = sink, .grader = grader };
     for (size_t i = 0; i < builder->keys.count; i++) {
         const size_t *start = &starts[keys[i].number];
+        output_expect(&output, start[1] - start[0]);
         output_postings(&output, keys[i].key, postings + start[0], start[1] - start[0]);
         output_end_record(&output, keys[i].fingerprint);
     }
@@ -230,6 +283,7 @@ struct input {
     const struct source *source;
     const struct section *section;
     struct sort_key next; /* without bytes at the end */
+    struct posting_list list; /* of the key that is being merged */
 };
 
 static void input_move_to(struct input *input, uint32_t number)
@@ -249,9 +303,9 @@ static bool find_least_key(const struct input *inputs, size_t count, struct sort
     return least->key.bytes;
 }
 
-static void copy_next_list(struct input *input, struct output *output)
+static void copy_list(const struct input *input, struct key key, struct output *output)
 {
-    struct posting_list list = postings_list(input->section, input->next.number);
+    struct posting_list list = input->list;
     const uint32_t *new_slots = input->source->new_slots;
     uint32_t slot_count = input->source->segment->summary.count, kept[POSTINGS_AT_ONCE];
     size_t count = 0;
@@ -262,14 +316,30 @@ static void copy_next_list(struct input *input, struct output *output)
         else if (new_slots[slot] != NO_SLOT)
             kept[count++] = posting_of(new_slots[slot], list.items[i] & PAYLOAD_MASK);
         if (count == POSTINGS_AT_ONCE || i + 1 == list.count) {
-            output_postings(output, input->next.key, kept, count);
+            output_postings(output, key, kept, count);
             count = 0;
         }
     }
-    input_move_to(input, input->next.number + 1);
 }
 
-void postings_merge(const struct source *sources, size_t count, enum section_kind kind, struct sink *sink)
+static void merge_key(struct input *inputs, size_t count, const struct sort_key *key, struct output *output)
+{
+    size_t postings = 0;
+    for (struct input *input = inputs; input < inputs + count; input++) {
+        input->list.count = 0;
+        if (!input->next.key.bytes || compare_keys(&input->next, key))
+            continue;
+        input->list = postings_list(input->section, input->next.number);
+        postings += input->list.count;
+        input_move_to(input, input->next.number + 1);
+    }
+    output_expect(output, postings);
+    for (size_t i = 0; i < count; i++)
+        copy_list(&inputs[i], key->key, output);
+    output_end_record(output, key->fingerprint);
+}
+
+void postings_merge(const struct source *sources, size_t count, enum section_kind kind, struct grader *grader, struct sink *sink)
 {
     sink_begin(sink, kind);
     AUTO_FREE struct input *inputs = calloc(count, sizeof *inputs);
@@ -281,12 +351,8 @@ void postings_merge(const struct source *sources, size_t count, enum section_kin
         inputs[i] = (struct input){ .source = &sources[i], .section = &sources[i].segment->sections[kind] };
         input_move_to(&inputs[i], 0);
     }
-    struct output output = { .sink = sink };
-    for (struct sort_key least; sink_is_sound(sink) && find_least_key(inputs, count, &least);) {
-        for (size_t i = 0; i < count; i++)
-            if (inputs[i].next.key.bytes && !compare_keys(&inputs[i].next, &least))
-                copy_next_list(&inputs[i], &output);
-        output_end_record(&output, least.fingerprint);
-    }
+    struct output output = { .sink = sink, .grader = grader };
+    for (struct sort_key least; sink_is_sound(sink) && find_least_key(inputs, count, &least);)
+        merge_key(inputs, count, &least, &output);
     output_finish(&output);
 }

@@ -14,6 +14,7 @@
 #define SHAPE_IS_QUESTION 1u
 #define SHAPE_HAS_CLOCK_TIME 2u
 #define SHAPE_KINDS 4u /* the combinations of these */
+#define QUESTION_KINDS (1u << SHAPE_IS_QUESTION | 1u << (SHAPE_IS_QUESTION | SHAPE_HAS_CLOCK_TIME))
 
 /* The least length of such a note. */
 static inline uint32_t shape_terms_min(unsigned shape)

@@ -55,13 +55,20 @@ static void offer_band(const struct text_ranking *ranking, int low, int high, st
     }
 }
 
+/* It concerns only hits that lack a term. For a single word there is none. */
+static float ceiling_of(const struct text_query *query, const struct text_bounds *bounds)
+{
+    bool is_needed = memcmp(bounds->hits, bounds->complete, bits_words(bounds->count) * sizeof *bounds->hits);
+    return is_needed ? text_find_ceiling(query, bounds->complete) : INFINITY;
+}
+
 static bool find_best(struct text_ranking *ranking, struct best *best)
 {
     if (!ranking->query.word_count && !ranking->query.date_count)
         return true;
     if (!text_bounds_init(&ranking->bounds, &ranking->query))
         return false;
-    ranking->ceiling = text_find_ceiling(&ranking->query, ranking->bounds.complete);
+    ranking->ceiling = ceiling_of(&ranking->query, &ranking->bounds);
     for (int high = ranking->bounds.peak + 1, low; high > level_to_beat(ranking, best); high = low) {
         low = (int)(high * BAND_RATIO);
         offer_band(ranking, low, high, best);

@@ -1,15 +1,27 @@
 /* matches.c - turns the postings of a view's segments into matches, see matches.h */
 #include "server/search/matches.h"
 
+#include <math.h>
+#include <sys/param.h>
+
 #include "common/base/cleanup.h"
-#include "server/index/postings.h"
+#include "server/search/text_kernels.h"
 
 #define SPELLINGS 256
+#define FETCHED_AT_ONCE 32
+#define DENSE_SLOTS_MIN 256 /* with fewer, any list is cheaper */
 
-/* What each spelling adds to a match's facts. */
-struct spellings {
-    uint16_t facts[SPELLINGS];
+/* The postings of one word. */
+struct lookup {
+    const struct view *view;
+    unsigned capitals;         /* that fit */
+    bool needs_capitals;
+    uint16_t facts[SPELLINGS]; /* what each spelling adds to those of a match */
+    size_t stem_count;
+    struct posting_list lists[]; /* for each stem, by part */
 };
+
+_Static_assert(LANGUAGES < 32, "each stem has a bit");
 
 /* A bit for each `enum capitals` with which a word is the one that is asked for. */
 static unsigned fitting_capitals(const struct term *term)
@@ -20,25 +32,58 @@ static unsigned fitting_capitals(const struct term *term)
     return term->role == ROLE_SHORT_NAME ? ~(1u << CAPITALS_NONE) : ~0u;
 }
 
-static void judge_spellings(const struct term *term, size_t stem, struct spellings *spellings)
+static void judge_spellings(struct lookup *lookup, unsigned typed)
 {
     for (unsigned capitals = 0; capitals <= SPELLING_CAPITALS; capitals++) {
-        unsigned likeness = (fitting_capitals(term) >> capitals & 1 ? HAS_CAPITALS : 0) | (stem ? BY_FOREIGN_STEM : 0);
         for (unsigned spelling = capitals; spelling < SPELLINGS; spelling += SPELLING_CAPITALS + 1)
-            spellings->facts[spelling] = (uint16_t)(likeness * SHAPES);
-        spellings->facts[(term->spelling & ~SPELLING_CAPITALS) | capitals] |= HAS_SPELLING * SHAPES;
+            lookup->facts[spelling] = lookup->capitals >> capitals & 1 ? HAS_CAPITALS * SHAPES : 0;
+        lookup->facts[(typed & ~SPELLING_CAPITALS) | capitals] |= HAS_SPELLING * SHAPES;
     }
 }
 
+/* NULL if memory runs out. */
+static struct lookup *look_up(const struct view *view, enum section_kind kind, const struct term *term, uint32_t stems)
+{
+    struct lookup *lookup = calloc(1, sizeof *lookup + term->stem_count * view->part_count * sizeof *lookup->lists);
+    if (!lookup)
+        return NULL;
+    lookup->view = view;
+    lookup->capitals = kind == SECTION_WORDS ? fitting_capitals(term) : ~0u;
+    lookup->needs_capitals = term->role == ROLE_STOP_NAME;
+    for (size_t stem = 0; stem < term->stem_count; stem++)
+        for (size_t part = 0; stems >> stem & 1 && part < view->part_count; part++) {
+            struct posting_list *list = &lookup->lists[stem * view->part_count + part];
+            *list = postings_find(&view->parts[part].segment->sections[kind], term->stems[stem]);
+            if (list->count)
+                lookup->stem_count = stem + 1;
+        }
+    if (lookup->stem_count)
+        judge_spellings(lookup, term->spelling);
+    return lookup;
+}
+
+static const struct posting_list *list_of(const struct lookup *lookup, size_t stem, const struct view_part *part)
+{
+    return &lookup->lists[stem * lookup->view->part_count + (size_t)(part - lookup->view->parts)];
+}
+
+static inline uint32_t add_occurrence(uint32_t facts, const struct lookup *lookup, size_t stem, uint32_t posting)
+{
+    return (facts + ONE_OCCURRENCE) | lookup->facts[posting / SHAPES % SPELLINGS] | posting % SHAPES |
+           (stem ? BY_FOREIGN_STEM * SHAPES : 0);
+}
+
+/* ---- Lists ---- */
+
 /* Writes at most one match for each posting and for each note of the part, and returns their end. Whether a note has
  * the word once more can't be predicted, so its match is written again, without a branch. */
-static struct match *read_list(struct view_part part, struct posting_list list, const struct spellings *spellings,
-                               struct match *end)
+static struct match *read_list(const struct lookup *lookup, size_t stem, struct view_part part,
+                               const struct posting_list *list, struct match *end)
 {
     uint32_t slot_count = part.segment->summary.count, facts = 0;
     int64_t last = -1;
-    for (size_t i = 0; i < list.count; i++) {
-        uint32_t posting = list.items[i], slot = posting_slot(posting);
+    for (size_t i = 0; i < list->count; i++) {
+        uint32_t posting = list->items[i], slot = posting_slot(posting);
         if (slot >= slot_count || slot < last) {
             section_condemn(&part.segment->sections[SECTION_WORDS]);
             break;
@@ -46,8 +91,7 @@ static struct match *read_list(struct view_part part, struct posting_list list, 
         if (!view_passes(&part, slot))
             continue;
         uint32_t is_new = slot != last;
-        facts = (facts & (is_new - 1)) + ONE_OCCURRENCE;
-        facts |= spellings->facts[posting / SHAPES % SPELLINGS] | posting % SHAPES;
+        facts = add_occurrence(facts & (is_new - 1), lookup, stem, posting);
         end += is_new;
         end[-1] = (struct match){ view_position(&part, slot), facts };
         last = slot;
@@ -55,26 +99,19 @@ static struct match *read_list(struct view_part part, struct posting_list list, 
     return end;
 }
 
-static bool read_stem(struct matches *matches, const struct view *view, enum section_kind kind, const struct term *term,
-                      size_t stem)
+static bool read_stem(struct matches *matches, const struct lookup *lookup, size_t stem)
 {
-    AUTO_FREE struct posting_list *lists = reallocarray(NULL, view->part_count, sizeof *lists);
-    if (!lists)
-        return false;
+    const struct view *view = lookup->view;
     size_t most = 0;
-    for (size_t i = 0; i < view->part_count; i++) {
-        lists[i] = postings_find(&view->parts[i].segment->sections[kind], term->stems[stem]);
-        most += lists[i].count < view->parts[i].count ? lists[i].count : view->parts[i].count;
-    }
+    for (const struct view_part *part = view->parts; part < view->parts + view->part_count; part++)
+        most += MIN(list_of(lookup, stem, part)->count, part->count);
     if (!most)
         return true;
     struct match *end = matches->items = reallocarray(NULL, most, sizeof *end);
     if (!end)
         return false;
-    struct spellings spellings;
-    judge_spellings(term, stem, &spellings);
-    for (size_t i = 0; i < view->part_count; i++)
-        end = read_list(view->parts[i], lists[i], &spellings, end);
+    for (const struct view_part *part = view->parts; part < view->parts + view->part_count; part++)
+        end = read_list(lookup, stem, *part, list_of(lookup, stem, part), end);
     matches->count = (size_t)(end - matches->items);
     return true;
 }
@@ -104,7 +141,8 @@ static bool unite(struct matches *matches, const struct matches *others)
     struct match *items = reallocarray(matches->items, own + added, sizeof *items);
     if (!items)
         return false;
-    *matches = (struct matches){ items, own + added };
+    matches->items = items;
+    matches->count += added;
     for (size_t to = own + added; added;) {
         bool is_own = own && items[own - 1].position > others->items[added - 1].position;
         items[--to] = is_own ? items[--own] : others->items[--added];
@@ -112,20 +150,173 @@ static bool unite(struct matches *matches, const struct matches *others)
     return true;
 }
 
-bool matches_add(struct matches *matches, const struct view *view, enum section_kind kind, const struct term *term,
-                 size_t stem)
+static bool list_stem(struct matches *matches, size_t stem)
 {
-    struct matches found = { 0 };
-    if (!read_stem(&found, view, kind, term, stem))
+    __attribute__((cleanup(matches_clear))) struct matches found = { 0 };
+    if (!read_stem(&found, matches->lookup, stem))
         return false;
-    if (kind == SECTION_WORDS && term->role == ROLE_STOP_NAME)
+    if (matches->lookup->needs_capitals)
         keep_with_capitals(&found);
     if (!matches->items) {
-        *matches = found;
+        matches->items = STEAL(found.items);
+        matches->count = found.count;
         return true;
     }
     subtract(&found, matches);
-    bool ok = !found.count || unite(matches, &found);
-    free(found.items);
-    return ok;
+    return !found.count || unite(matches, &found);
+}
+
+/* ---- Dense matches ---- */
+
+static bool seems_dense(const struct lookup *lookup)
+{
+    const struct view *view = lookup->view;
+    size_t slots = 0, postings = 0;
+    for (size_t i = 0; i < view->part_count; i++)
+        slots += view->parts[i].segment->summary.count;
+    for (size_t i = 0; i < lookup->stem_count * view->part_count; i++) {
+        if (lookup->lists[i].grades.summary.capitals & ~lookup->capitals)
+            return false;
+        postings += lookup->lists[i].count;
+    }
+    return slots >= DENSE_SLOTS_MIN && postings * DENSE_ONE_IN > slots;
+}
+
+static struct dense_matches *dense_new(const struct view *view)
+{
+    size_t words = 1 + padded_words(view);
+    struct dense_matches *dense = calloc(1, sizeof *dense + PLANES * words * sizeof *dense->bits);
+    for (size_t plane = 0; dense && plane < PLANES; plane++)
+        dense->planes[plane] = dense->bits + plane * words + 1;
+    return dense;
+}
+
+/* Where two stems meet, the bits of their grades are joined, which lowers neither. */
+static void dense_add(struct dense_matches *dense, const struct view *view, const struct view_part *part,
+                      const uint64_t *planes, const struct grades_summary *summary)
+{
+    size_t words = bits_words(summary->slots);
+    for (size_t plane = 0; plane < PLANES; plane++)
+        if (plane != PLANE_ASKS || summary->kinds & QUESTION_KINDS)
+            text_kernel_best()->pack(planes + plane * words, part->passing, words, dense->planes[plane], part->first);
+    dense->kinds |= summary->kinds;
+    dense->capitals |= summary->capitals;
+
+    /* Among longer notes than those of its segment, a note's damping is less, by this ratio at most. */
+    float ratio = fminf(1, summary->mean_terms / (float)view->mean_terms);
+    const float limits[] = { 0, GRADE_1_WORTH, GRADE_2_WORTH, 1 };
+    for (size_t grade = 1; grade < ARRAY_COUNT(limits); grade++) {
+        float worth = fminf(limits[grade], summary->greatest_worth);
+        dense->worths[grade] = fmaxf(dense->worths[grade], worth / (worth + ratio * (1 - worth)));
+    }
+}
+
+static bool dense_add_list(struct dense_matches *dense, const struct view *view, const struct view_part *part,
+                           const struct posting_list *list)
+{
+    if (posting_list_is_graded(list, part->segment->summary.count)) {
+        dense_add(dense, view, part, list->grades.planes, &list->grades.summary);
+    } else if (list->count) {
+        struct grader grader;
+        if (!grader_init(&grader, part->segment->summary.count, (float)view->mean_terms))
+            return false;
+        grader_begin(&grader);
+        grader_add(&grader, list->items, list->count);
+        dense_add(dense, view, part, grader.planes, &grader.summary);
+        grader_clear(&grader);
+    }
+    return true;
+}
+
+/* Leaves the matches as they are if they turn out not to be dense. */
+static bool find_dense(struct matches *matches)
+{
+    const struct lookup *lookup = matches->lookup;
+    const struct view *view = lookup->view;
+    AUTO_FREE struct dense_matches *dense = dense_new(view);
+    if (!dense)
+        return false;
+    for (size_t i = 0; i < lookup->stem_count * view->part_count; i++)
+        if (!dense_add_list(dense, view, &view->parts[i % view->part_count], &lookup->lists[i]))
+            return false;
+    size_t count = text_kernel_best()->count(dense->planes[PLANE_LOW], dense->planes[PLANE_HIGH], bits_words(view->count));
+    if (count * DENSE_ONE_IN > view->count && !(dense->capitals & ~lookup->capitals)) {
+        matches->dense = STEAL(dense);
+        matches->count = count;
+    }
+    return true;
+}
+
+static uint32_t facts_at(const struct lookup *lookup, struct spot spot)
+{
+    uint32_t facts = 0;
+    for (size_t stem = 0; !facts && stem < lookup->stem_count; stem++) {
+        const struct posting_list *list = list_of(lookup, stem, spot.part);
+        size_t at = posting_list_seek(list, spot.slot);
+        for (; at < list->count && posting_slot(list->items[at]) == spot.slot; at++)
+            facts = add_occurrence(facts, lookup, stem, list->items[at]);
+    }
+    return facts;
+}
+
+/* A few at a time, so that the waits for their postings overlap. */
+static void fill_in_facts(const struct lookup *lookup, struct match *items, size_t count)
+{
+    for (size_t done = 0; done < count; done += FETCHED_AT_ONCE) {
+        struct spot spots[FETCHED_AT_ONCE];
+        size_t some = MIN(FETCHED_AT_ONCE, count - done);
+        for (size_t i = 0; i < some; i++)
+            spots[i] = view_spot(lookup->view, items[done + i].position);
+        for (size_t i = 0; i < some; i++) {
+            const struct posting_list *list = list_of(lookup, 0, spots[i].part);
+            if (list->count)
+                __builtin_prefetch(list->items + posting_list_start(list, spots[i].slot));
+        }
+        for (size_t i = 0; i < some; i++)
+            items[done + i].facts = facts_at(lookup, spots[i]);
+    }
+}
+
+struct matches matches_around(const struct matches *matches, const uint32_t *positions, size_t count, uint32_t reach,
+                              struct match *room)
+{
+    if (!matches->dense)
+        return *matches;
+    size_t found = 0;
+    for (uint32_t i = 0, next = 0; i < count; i++) {
+        /* The list must ascend, so nothing is left out that the next note could ask for. */
+        bool is_alone = i + 1 == count || positions[i + 1] >= positions[i] + reach;
+        uint32_t span = is_alone && dense_has(matches->dense, positions[i]) ? 0 : reach;
+        for (next = MAX(next, positions[i] - MIN(positions[i], span)); next <= positions[i] + span; next++) {
+            room[found].position = next;
+            found += dense_has(matches->dense, next);
+        }
+    }
+    fill_in_facts(matches->lookup, room, found);
+    return (struct matches){ .count = found, .items = room };
+}
+
+/* ---- Both ---- */
+
+bool matches_find(struct matches *matches, const struct view *view, enum section_kind kind, const struct term *term,
+                  uint32_t stems)
+{
+    *matches = (struct matches){ .lookup = look_up(view, kind, term, stems) };
+    if (!matches->lookup || (seems_dense(matches->lookup) && !find_dense(matches)))
+        return false;
+    if (matches->dense)
+        return true;
+    for (size_t stem = 0; stem < matches->lookup->stem_count; stem++)
+        if (!list_stem(matches, stem))
+            return false;
+    free(STEAL(matches->lookup));
+    return true;
+}
+
+void matches_clear(struct matches *matches)
+{
+    free(matches->items);
+    free(matches->dense);
+    free(matches->lookup);
+    *matches = (struct matches){ 0 };
 }

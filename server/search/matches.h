@@ -1,8 +1,12 @@
-/* matches.h - the notes of a view that have a word. From here on, ranking knows neither segments nor filters. */
+/*
+ * matches.h - the notes of a view that have a word, by position, whatever the segments and the filter are
+ *
+ * Those of a rare word are listed. Those of a frequent one are dense: bitmaps, with the details looked up on demand.
+ */
 #ifndef SERVER_SEARCH_MATCHES_H
 #define SERVER_SEARCH_MATCHES_H
 
-#include "server/index/shape.h"
+#include "server/index/postings.h"
 #include "server/search/view.h"
 #include "server/words/terms.h"
 
@@ -36,16 +40,47 @@ static inline uint32_t match_occurrences(struct match match)
     return match.facts / ONE_OCCURRENCE;
 }
 
-/* By ascending position. All zero is an empty one; the owner frees `items`. */
-struct matches {
-    struct match *items;
-    size_t count;
+#define DENSE_ONE_IN 33 /* matches are dense only if more than one note in so many has the word, with its capitals */
+#define WINDOW_WORDS 64 /* of a bitmap are worked on at once */
+
+/* Of a bitmap by position: whole windows, and what a kernel touches beyond. */
+static inline size_t padded_words(const struct view *view)
+{
+    return (bits_words(view->count) + WINDOW_WORDS - 1) / WINDOW_WORDS * WINDOW_WORDS + 2;
+}
+
+struct dense_matches {
+    uint64_t *planes[PLANES]; /* padded, and with an empty word before each */
+    float worths[4]; /* the most in this view, by grade */
+    unsigned kinds, capitals; /* as in a grades_summary */
+    uint64_t bits[];
 };
 
-/* Adds the notes that have this stem of the term, in SECTION_WORDS or SECTION_TAG_WORDS. One that is there already
- * stays as it is. False if memory runs out. */
-bool matches_add(struct matches *matches, const struct view *view, enum section_kind kind, const struct term *term,
-                 size_t stem);
+/* All zero is an empty one. */
+struct matches {
+    size_t count;
+    struct match *items;         /* by ascending position; NULL if they are dense */
+    struct dense_matches *dense; /* or NULL */
+    struct lookup *lookup;       /* where the details of dense ones are */
+};
+
+/* In SECTION_WORDS or SECTION_TAG_WORDS. `stems` has a bit for each of the term's that is looked up; the first that a
+ * note has counts. False if memory runs out; the matches have to be cleared also then. */
+bool matches_find(struct matches *matches, const struct view *view, enum section_kind kind, const struct term *term,
+                  uint32_t stems);
+void matches_clear(struct matches *matches);
+
+static inline bool dense_has(const struct dense_matches *dense, uint32_t position)
+{
+    return (dense->planes[PLANE_LOW][position / 64] | dense->planes[PLANE_HIGH][position / 64]) >> position % 64 & 1;
+}
+
+/* A list that has, for each of these ascending positions, its match, or else those within `reach`. It borrows the
+ * matches, or if they are dense, `room` for 2 * reach + 1 for each position. */
+struct matches matches_around(const struct matches *matches, const uint32_t *positions, size_t count, uint32_t reach,
+                              struct match *room);
+
+/* ---- In a list ---- */
 
 /* The index of the first match from `at` on with at least this position, or else the count. The nearer, the faster. */
 static inline size_t matches_seek(const struct matches *matches, size_t at, uint32_t position)

@@ -11,14 +11,13 @@
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
+#include "server/search/text_kernels.h"
 #include "server/search/text_score.h"
 
-#define WINDOW_NOTES 4096
-#define BLOCK_NOTES 128
+#define WINDOW_NOTES (64 * WINDOW_WORDS)
 #define LANES 8                          /* levels in a vector */
 #define SPAN (2 * PASSAGE_NOTES + LANES) /* the aligned vectors that hold a passage */
-#define MARGIN (2 * PASSAGE_NOTES)       /* the reach of a match that just reaches the window */
-#define SHARE_BITS 16
+#define MARGIN 32 /* a cache line; it holds the passage of a match that just reaches the window */
 
 #define SUM_MAX (INT16_MAX / (1 + TAG_GAIN) - 2)
 #define ROUNDING_LEVELS 3        /* are added for a word or date, at most */
@@ -41,14 +40,17 @@ struct window {
     uint32_t first, count; /* of its positions, in whole blocks */
     _Alignas(64) int16_t sums[MARGIN + WINDOW_NOTES + MARGIN];
     _Alignas(64) int16_t before[MARGIN + WINDOW_NOTES + MARGIN]; /* the sums without the present word */
-    uint64_t hits[WINDOW_NOTES / 64], complete[WINDOW_NOTES / 64], tagged[WINDOW_NOTES / 64];
+    uint64_t hits[WINDOW_WORDS], complete[WINDOW_WORDS], tagged[WINDOW_WORDS];
+    bool has_tags;
 };
 
 struct bounding {
     const struct text_query *query;
+    const struct text_kernel *kernel;
     float scale;                                      /* levels for a score of 1 */
     float worths[OCCURRENCES_TABULATED + 1][SHAPES];  /* of a word that is as it was typed */
     struct pattern patterns[2][SHAPE_KINDS];          /* by whether the word is lent to a passage */
+    float shares[SHAPE_KINDS]; /* the greatest that is lent */
     bool is_faint[SHAPE_KINDS];
     struct window window;
 };
@@ -58,7 +60,7 @@ struct bounding {
 static void tabulate_worths(struct bounding *bounding)
 {
     for (unsigned shape = 0; shape < SHAPES; shape++) {
-        float damping = damping_of(bounding->query->view, shape_terms_min(shape));
+        float damping = damping_of(shape_terms_min(shape), (float)bounding->query->view->mean_terms);
         for (unsigned times = 1; times < OCCURRENCES_TABULATED; times++)
             bounding->worths[times][shape] = (float)times / ((float)times + damping);
         bounding->worths[OCCURRENCES_TABULATED][shape] = 1;
@@ -87,6 +89,7 @@ static float draw_patterns(struct bounding *bounding)
     for (unsigned kind = 0; kind < SHAPE_KINDS; kind++) {
         draw_pattern(query->view, kind, CONTEXT_NOTES, &bounding->patterns[false][kind]);
         float share = draw_pattern(query->view, kind, PASSAGE_NOTES, &bounding->patterns[true][kind]);
+        bounding->shares[kind] = share;
         bounding->is_faint[kind] = share <= FAINT_SHARE && query->word_count <= FAINT_WORDS_MAX;
         if (bounding->is_faint[kind])
             faint = fmaxf(faint, share);
@@ -124,7 +127,7 @@ static inline void offer_span(int16_t *restrict sums, const int16_t *restrict be
     }
 }
 
-static void add_texts(struct bounding *bounding, const struct query_word *word, size_t at)
+static void add_listed(struct bounding *bounding, const struct query_word *word, size_t at)
 {
     struct window *window = &bounding->window;
     const struct matches matches = word->in_texts;
@@ -136,7 +139,7 @@ static void add_texts(struct bounding *bounding, const struct query_word *word, 
     float weights[LIKENESSES];
     for (unsigned likeness = 0; likeness < LIKENESSES; likeness++)
         weights[likeness] = bounding->scale * weight_by_likeness(word, likeness)->rarity * worth_of(likeness);
-    uint32_t reach = MAX(word->weights[false].reach, word->weights[true].reach);
+    uint32_t reach = word_reach(word);
     const struct pattern *patterns = bounding->patterns[reach > CONTEXT_NOTES];
     memcpy(window->before, window->sums, (window->count + 2 * MARGIN) * sizeof *window->sums);
     for (; at < matches.count && matches.items[at].position < end; at++) {
@@ -153,69 +156,134 @@ static void add_texts(struct bounding *bounding, const struct query_word *word, 
     }
 }
 
-/* Adds the window's matches to a bitmap, and moves `at` behind them. */
-static void mark(const struct window *window, struct matches matches, size_t *at, uint64_t *bits)
+static int16_t level_of(const struct bounding *bounding, float score)
 {
-    size_t i = *at;
-    for (; i < matches.count && matches.items[i].position < window->first + window->count; i++)
-        bits_add(bits, matches.items[i].position % WINDOW_NOTES);
-    *at = i;
+    return bounding->scale > 0 ? (int16_t)(bounding->scale * score + 1) : 0;
 }
 
-/* For those of 64 notes that have a bit. */
-static inline void add_score(struct bounding *bounding, size_t word, uint64_t bits, float score)
+static void add_levels(struct bounding *bounding, const struct addends *addends)
 {
-    int16_t *sums = bounding->window.sums + MARGIN + word * 64;
-    int level = bounding->scale > 0 ? (int)(bounding->scale * score) + 1 : 0;
-    for (; bits; bits &= bits - 1)
-        sums[__builtin_ctzll(bits)] += level;
+    bounding->kernel->add(bounding->window.sums + MARGIN, bounding->window.count / 64, addends);
+}
+
+/* Of the notes in `some`, those in `more` get the second score instead of the first, and those in `most` the third. */
+static void add_steps(struct bounding *bounding, const uint64_t *some, const uint64_t *more, const uint64_t *most,
+                      const float scores[ADDENDS])
+{
+    struct addends addends = { .bits = { some, more, most } };
+    for (int i = 0, sum = 0; i < ADDENDS; sum += addends.levels[i++])
+        addends.levels[i] = (int16_t)MAX(0, level_of(bounding, scores[i]) - sum);
+    add_levels(bounding, &addends);
+}
+
+/* The notes up to CONTEXT_NOTES away from those of a bitmap, for one of its words. */
+static inline uint64_t context_of(uint64_t before, uint64_t bits, uint64_t behind)
+{
+    _Static_assert(CONTEXT_NOTES == 2, "each distance has its shifts");
+    return bits << 1 | before >> 63 | bits << 2 | before >> 62 | bits >> 1 | behind << 63 | bits >> 2 | behind << 62;
+}
+
+/* What is lent has three steps too: by a note of grade 1, by a better one, and by a question to its answer. */
+static void lend_dense(struct bounding *bounding, const struct dense_matches *dense, float rarity)
+{
+    float share = 0, answer_share = 0;
+    for (unsigned kind = 0; kind < SHAPE_KINDS; kind++)
+        if (dense->kinds >> kind & 1 && !bounding->is_faint[kind]) {
+            share = MAX(share, bounding->shares[kind & ~SHAPE_IS_QUESTION]);
+            answer_share = MAX(answer_share, bounding->shares[kind]);
+        }
+    if (answer_share == 0)
+        return;
+    size_t first = bounding->window.first / 64;
+    const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
+    const uint64_t *asks = dense->planes[PLANE_ASKS] + first;
+    uint64_t near[WINDOW_WORDS], near_high[WINDOW_WORDS], answers[WINDOW_WORDS];
+    for (ptrdiff_t i = 0; i < WINDOW_WORDS; i++) {
+        uint64_t lacking = ~(low[i] | high[i]);
+        answers[i] = (asks[i] << 1 | asks[i - 1] >> 63) & lacking;
+        near_high[i] = (context_of(high[i - 1], high[i], high[i + 1]) & lacking) | answers[i];
+        near[i] = (context_of(low[i - 1], low[i], low[i + 1]) & lacking) | near_high[i];
+    }
+    float least = rarity * dense->worths[1], most = rarity * dense->worths[3];
+    add_steps(bounding, near, near_high, answers, (float[]){ share * least, share * most, answer_share * most });
+}
+
+static void add_dense(struct bounding *bounding, const struct query_word *word, const uint64_t *in_texts)
+{
+    const struct dense_matches *dense = word->in_texts.dense;
+    size_t first = bounding->window.first / 64;
+    const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
+    uint64_t highest[WINDOW_WORDS];
+    for (size_t i = 0; i < WINDOW_WORDS; i++)
+        highest[i] = low[i] & high[i];
+    float rarity = word->weights[true].rarity;
+    const float scores[] = { rarity * dense->worths[1], rarity * dense->worths[2], rarity * dense->worths[3] };
+    add_steps(bounding, in_texts, high, highest, scores);
+    if (word_reach(word))
+        lend_dense(bounding, dense, rarity);
+}
+
+/* Gives the window's matches as a bitmap. In a list, `at` moves behind them. */
+static void mark(const struct window *window, struct matches matches, size_t *at, uint64_t *restrict bits)
+{
+    if (matches.dense) {
+        const uint64_t *low = matches.dense->planes[PLANE_LOW], *high = matches.dense->planes[PLANE_HIGH];
+        for (size_t i = 0, first = window->first / 64; i < WINDOW_WORDS; i++)
+            bits[i] = low[first + i] | high[first + i];
+        return;
+    }
+    memset(bits, 0, WINDOW_WORDS * sizeof *bits);
+    for (; *at < matches.count && matches.items[*at].position < window->first + window->count; ++*at)
+        bits_add(bits, matches.items[*at].position % WINDOW_NOTES);
+}
+
+static void add_tags(struct bounding *bounding, const struct query_word *word, size_t *at, const uint64_t *in_texts)
+{
+    struct window *window = &bounding->window;
+    uint64_t bits[WINDOW_WORDS], any = 0;
+    mark(window, word->in_tags, at, bits);
+    for (size_t i = 0; i < WINDOW_WORDS; i++) {
+        window->hits[i] |= bits[i];
+        window->tagged[i] |= bits[i];
+        bits[i] &= ~in_texts[i];
+        any |= bits[i];
+    }
+    window->has_tags = true;
+    if (any)
+        add_levels(bounding, &(struct addends){ { bits, bits, bits }, { level_of(bounding, TAG_WORTH * word->tag_rarity) } });
 }
 
 static void add_word(struct bounding *bounding, const struct query_word *word, struct cursor *cursor)
 {
     struct window *window = &bounding->window;
-    uint64_t in_texts[WINDOW_NOTES / 64] = { 0 };
-    if (word->in_texts.count) {
-        if (bounding->scale > 0)
-            add_texts(bounding, word, cursor->in_texts);
-        mark(window, word->in_texts, &cursor->in_texts, in_texts);
-        for (size_t i = 0; i < WINDOW_NOTES / 64; i++) {
-            window->hits[i] |= in_texts[i];
-            window->complete[i] &= in_texts[i];
-        }
+    uint64_t in_texts[WINDOW_WORDS];
+    size_t first_match = cursor->in_texts;
+    mark(window, word->in_texts, &cursor->in_texts, in_texts);
+    if (word->in_tags.count)
+        add_tags(bounding, word, &cursor->in_tags, in_texts);
+    if (!word->in_texts.count)
+        return;
+    for (size_t i = 0; i < WINDOW_WORDS; i++) {
+        window->hits[i] |= in_texts[i];
+        window->complete[i] &= in_texts[i];
     }
-    if (word->in_tags.count) {
-        uint64_t in_tags[WINDOW_NOTES / 64] = { 0 };
-        mark(window, word->in_tags, &cursor->in_tags, in_tags);
-        for (size_t i = 0; i < WINDOW_NOTES / 64; i++) {
-            add_score(bounding, i, in_tags[i] & ~in_texts[i], TAG_WORTH * word->tag_rarity);
-            window->hits[i] |= in_tags[i];
-            window->tagged[i] |= in_tags[i];
-        }
-    }
+    if (word->in_texts.dense)
+        add_dense(bounding, word, in_texts);
+    else if (bounding->scale > 0)
+        add_listed(bounding, word, first_match);
 }
 
 static void add_date(struct bounding *bounding, const struct query_date *date)
 {
     struct window *window = &bounding->window;
-    const uint64_t *within = date->within + window->first / 64, *near = date->near + window->first / 64;
-    for (size_t i = 0; i < bits_words(MIN(WINDOW_NOTES, bounding->query->view->count - window->first)); i++) {
-        if (!date->is_year)
-            window->hits[i] |= within[i];
+    const uint64_t *within = date->within + window->first / 64, *beside = date->beside + window->first / 64;
+    uint64_t near[WINDOW_WORDS];
+    for (size_t i = 0; i < WINDOW_WORDS; i++) {
+        near[i] = within[i] | beside[i];
+        window->hits[i] |= date->is_year ? 0 : within[i];
         window->complete[i] &= near[i];
-        add_score(bounding, i, window->hits[i] & within[i], DATE_WORTH * date->rarity);
-        add_score(bounding, i, window->hits[i] & near[i] & ~within[i], NEAR_DATE_WORTH * date->rarity);
     }
-}
-
-static void add_tag_gain(struct window *window)
-{
-    const int gain = (int)(TAG_GAIN * (1 << SHARE_BITS)) + 1;
-    for (size_t i = 0; i < WINDOW_NOTES / 64; i++)
-        for (uint64_t bits = window->tagged[i]; bits; bits &= bits - 1) {
-            int16_t *sum = &window->sums[MARGIN + i * 64 + (size_t)__builtin_ctzll(bits)];
-            *sum += (*sum * gain >> SHARE_BITS) + 1;
-        }
+    add_steps(bounding, near, within, within, (float[ADDENDS]){ NEAR_DATE_WORTH * date->rarity, DATE_WORTH * date->rarity });
 }
 
 static void open_window(struct window *window, uint32_t first, uint32_t count)
@@ -228,24 +296,15 @@ static void open_window(struct window *window, uint32_t first, uint32_t count)
     memset(window->complete, 0xFF, sizeof window->complete);
 }
 
-/* Returns its peak. */
-static int16_t copy_block(int16_t *restrict levels, const int16_t *restrict sums)
+static void close_window(struct bounding *bounding, struct text_bounds *bounds)
 {
-    int16_t peak = 0;
-    for (size_t i = 0; i < BLOCK_NOTES; i++) {
-        levels[i] = sums[i];
-        peak = sums[i] > peak ? sums[i] : peak;
-    }
-    return peak;
-}
-
-static void close_window(const struct window *window, struct text_bounds *bounds)
-{
-    for (size_t i = 0; i < window->count; i += BLOCK_NOTES) {
-        int16_t peak = copy_block(bounds->levels + window->first + i, window->sums + MARGIN + i);
-        bounds->peaks[(window->first + i) / BLOCK_NOTES] = peak;
-        bounds->peak = MAX(bounds->peak, peak);
-    }
+    struct window *window = &bounding->window;
+    int16_t *sums = window->sums + MARGIN, *peaks = bounds->peaks + window->first / BLOCK_NOTES;
+    if (window->has_tags)
+        bounding->kernel->raise(sums, window->count / 64, window->tagged, (uint16_t)(TAG_GAIN * (1 << SHARE_BITS) + 1));
+    bounding->kernel->copy(sums, window->count / BLOCK_NOTES, bounds->levels + window->first, peaks);
+    for (size_t i = 0; i < window->count / BLOCK_NOTES; i++)
+        bounds->peak = MAX(bounds->peak, peaks[i]);
     for (size_t i = 0; i < window->count / 64; i++) {
         bounds->hits[window->first / 64 + i] = window->hits[i];
         bounds->complete[window->first / 64 + i] = window->hits[i] & window->complete[i];
@@ -267,7 +326,7 @@ bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query
     AUTO_FREE struct cursor *cursors = calloc(query->word_count + 1, sizeof *cursors);
     if (!bounds->levels || !bounds->peaks || !bounds->hits || !bounds->complete || !cursors)
         return false;
-    struct bounding bounding = { .query = query };
+    struct bounding bounding = { .query = query, .kernel = text_kernel_best() };
     tabulate_worths(&bounding);
     choose_scale(&bounding, draw_patterns(&bounding), bounds);
     for (uint32_t first = 0; first < count; first += WINDOW_NOTES) {
@@ -276,8 +335,7 @@ bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query
             add_word(&bounding, &query->words[i], &cursors[i]);
         for (size_t i = 0; i < query->date_count; i++)
             add_date(&bounding, &query->dates[i]);
-        add_tag_gain(&bounding.window);
-        close_window(&bounding.window, bounds);
+        close_window(&bounding, bounds);
     }
     return true;
 }

@@ -3,16 +3,18 @@
 
 #include <math.h>
 
+#include "common/base/cleanup.h"
 #include "server/index/array.h"
 #include "server/index/inverted.h"
 #include "server/search/context.h"
+#include "server/search/text_kernels.h"
 
 #define OTHER_CAPITALS 0.8f    /* what a short name counts without its capitals */
 #define FOREIGN_STOP_WORD 0.3f /* its language is only a guess */
 
 #define COMMON_RARITY 2.0f      /* a word of more than one note in seven is not lent, */
 #define COMMON_NOTES_MIN 32     /* unless these are few */
-#define PASSAGE_RARITY_MIN 3.5f /* one note in 33 */
+#define PASSAGE_RARITY_MIN 3.5f /* less than one note in DENSE_ONE_IN, so such matches are listed */
 
 #define DAYS_BEFORE 1 /* the asker may be in another zone */
 #define DAYS_AFTER 7  /* things are told after they have happened */
@@ -38,17 +40,22 @@ static void parsing_clear(struct parsing *parsing)
 
 static void word_clear(struct query_word *word)
 {
-    free(word->in_texts.items);
-    free(word->in_tags.items);
+    matches_clear(&word->in_texts);
+    matches_clear(&word->in_tags);
 }
 
-static bool look_up_once(struct parsing *parsing, enum section_kind kind, const struct term *term, size_t stem,
-                         struct matches *matches)
+/* Leaves out the stems that an earlier word has had. In tags, only the first one counts. */
+static bool find_once(struct parsing *parsing, enum section_kind kind, const struct term *term, struct matches *matches)
 {
-    struct dictionary *stems = kind == SECTION_WORDS ? &parsing->text_stems : &parsing->tag_stems;
-    size_t known = stems->count;
-    uint32_t number = dictionary_add(stems, term->stems[stem]);
-    return number != NO_KEY && (number < known || matches_add(matches, parsing->query->view, kind, term, stem));
+    struct dictionary *known = kind == SECTION_WORDS ? &parsing->text_stems : &parsing->tag_stems;
+    uint32_t stems = 0;
+    for (size_t stem = 0; stem < (kind == SECTION_WORDS ? term->stem_count : 1); stem++) {
+        size_t count = known->count;
+        if (dictionary_add(known, term->stems[stem]) == NO_KEY)
+            return false;
+        stems |= (uint32_t)(known->count > count) << stem;
+    }
+    return !stems || matches_find(matches, parsing->query->view, kind, term, stems);
 }
 
 /* A rare word tells what a longer passage is about. */
@@ -60,7 +67,7 @@ static struct weight weight_of(float rarity, bool is_lent)
 static void weigh(const struct view *view, enum role role, struct query_word *word)
 {
     size_t count = word->in_texts.count, others = 0;
-    for (size_t i = 0; role == ROLE_SHORT_NAME && i < count; i++)
+    for (size_t i = 0; role == ROLE_SHORT_NAME && !word->in_texts.dense && i < count; i++)
         others += !(match_likeness(word->in_texts.items[i]) & HAS_CAPITALS);
     float rarity = rarity_of(view, count), trust = role == ROLE_FOREIGN_STOP_WORD ? FOREIGN_STOP_WORD : 1;
     bool is_lent = count < COMMON_NOTES_MIN || rarity > COMMON_RARITY;
@@ -81,13 +88,11 @@ static bool add_word(struct parsing *parsing, const struct term *term, bool may_
         return false;
     struct query_word *word = &query->words[query->word_count++];
     *word = (struct query_word){ 0 };
-    for (size_t stem = 0; stem < term->stem_count; stem++)
-        if (!look_up_once(parsing, SECTION_WORDS, term, stem, &word->in_texts))
-            return false;
-    if (may_be_tag && !look_up_once(parsing, SECTION_TAG_WORDS, term, 0, &word->in_tags))
+    if (!find_once(parsing, SECTION_WORDS, term, &word->in_texts) ||
+        (may_be_tag && !find_once(parsing, SECTION_TAG_WORDS, term, &word->in_tags)))
         return false;
     if (word->in_tags.count == query->view->count) /* it tells no notes apart */
-        word->in_tags.count = 0;
+        matches_clear(&word->in_tags);
     query->terms += word->in_texts.count > 0;
     if (word->in_texts.count || word->in_tags.count)
         weigh(query->view, term->role, word);
@@ -127,8 +132,9 @@ static bool add_words(struct text_query *query, struct splitter *splitter, const
 
 /* ---- Dates ---- */
 
-/* The date's bitmap for notes of these days, or NULL. */
-static uint64_t *bitmap_for(const struct query_date *date, struct day_range named, struct day_range days)
+enum nearness { WITHIN, BESIDE, FAR };
+
+static enum nearness nearness_of(struct day_range named, struct day_range days)
 {
     int64_t first = named.first, last = named.last;
     if (first < YEAR_DAYS) { /* of any year: the last one in which it has begun */
@@ -137,50 +143,47 @@ static uint64_t *bitmap_for(const struct query_date *date, struct day_range name
         last += shift;
     }
     if (days.first > last + DAYS_AFTER || days.last < first - DAYS_BEFORE)
-        return NULL;
-    return days.first <= last && days.last >= first ? date->within : date->near;
+        return FAR;
+    return days.first <= last && days.last >= first ? WITHIN : BESIDE;
 }
 
-static void mark_list(struct view_part part, struct posting_list list, uint64_t *positions)
-{
-    for (size_t i = 0; i < list.count; i++) {
-        uint32_t slot = posting_slot(list.items[i]);
-        if (slot < part.segment->summary.count && view_passes(&part, slot))
-            bits_add(positions, view_position(&part, slot));
-    }
-}
-
-static void mark_days(const struct view_part *part, struct day_range named, struct query_date *date)
+static bool mark_days(const struct view_part *part, struct day_range named, struct query_date *date)
 {
     const struct section *section = &part->segment->sections[SECTION_DAYS];
+    size_t words = bits_words(part->segment->summary.count);
+    AUTO_FREE uint64_t *slots = calloc(2 * words, sizeof *slots);
+    if (!slots)
+        return false;
     for (size_t key = postings_key_count(section); key--;) {
-        uint64_t *positions = bitmap_for(date, named, inverted_days(part->segment, key));
-        if (positions)
-            mark_list(*part, postings_list(section, key), positions);
+        enum nearness nearness = nearness_of(named, inverted_days(part->segment, key));
+        if (nearness == FAR)
+            continue;
+        struct posting_list list = postings_list(section, key);
+        posting_list_mark(&list, part->segment->summary.count, slots + nearness * words);
     }
+    text_kernel_best()->pack(slots + WITHIN * words, part->passing, words, date->within, part->first);
+    text_kernel_best()->pack(slots + BESIDE * words, part->passing, words, date->beside, part->first);
+    return true;
 }
 
 static bool add_date(struct text_query *query, struct day_range named)
 {
     const struct view *view = query->view;
-    size_t words = bits_words(view->count), count = 0;
-    uint64_t *bitmaps = calloc(2 * words, sizeof *bitmaps);
+    size_t words = padded_words(view);
+    AUTO_FREE uint64_t *bitmaps = calloc(2 * words, sizeof *bitmaps);
     if (!bitmaps)
         return false;
     struct query_date date = { bitmaps, bitmaps + words, .is_year = named.last - named.first == YEAR_DAYS - 1 };
     for (size_t i = 0; i < view->part_count; i++)
-        mark_days(&view->parts[i], named, &date);
-    for (size_t i = 0; i < words; i++) {
-        date.near[i] |= date.within[i];
-        count += (size_t)count_bits(date.near[i]);
+        if (!mark_days(&view->parts[i], named, &date))
+            return false;
+    size_t count = text_kernel_best()->count(date.within, date.beside, words);
+    if (count) {
+        date.within = STEAL(bitmaps);
+        date.rarity = rarity_of(view, count);
+        query->dates[query->date_count++] = date;
+        query->terms++;
     }
-    if (!count) {
-        free(bitmaps);
-        return true;
-    }
-    date.rarity = rarity_of(view, count);
-    query->dates[query->date_count++] = date;
-    query->terms++;
     return true;
 }
 

@@ -20,7 +20,7 @@ struct query_word {
 
 /* Some note is near it. */
 struct query_date {
-    uint64_t *within, *near; /* bitmaps by position; the second includes the first */
+    uint64_t *within, *beside; /* padded bitmaps of the notes of its days, and of those around them */
     float rarity;
     bool is_year; /* or just a number */
 };
@@ -42,6 +42,11 @@ void text_query_clear(struct text_query *query);
 static inline const struct weight *weight_by_likeness(const struct query_word *word, unsigned likeness)
 {
     return &word->weights[(likeness & HAS_CAPITALS) != 0];
+}
+
+static inline uint32_t word_reach(const struct query_word *word)
+{
+    return word->weights[word->weights[true].reach > word->weights[false].reach].reach;
 }
 
 #endif

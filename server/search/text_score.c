@@ -18,6 +18,7 @@ struct tally {
 
 struct batch {
     const struct text_query *query;
+    const uint32_t *positions;
     size_t count;
     struct tally tallies[SCORED_AT_ONCE];
 };
@@ -49,15 +50,15 @@ static float offer_of(const struct view *view, const struct query_word *word, st
 }
 
 /* The most that a note is offered for a word that it lacks. `next` is the first match behind it. */
-static float best_offer_of(const struct view *view, const struct query_word *word, size_t next,
+static float best_offer_of(const struct view *view, const struct query_word *word, const struct matches *list, size_t next,
                            const struct tally *tally)
 {
-    const struct match *items = word->in_texts.items;
+    const struct match *items = list->items;
     size_t at = next;
     while (at && items[at - 1].position + PASSAGE_NOTES >= tally->position)
         at--;
     float best = 0;
-    for (; at < word->in_texts.count && items[at].position <= tally->position + PASSAGE_NOTES; at++) {
+    for (; at < list->count && items[at].position <= tally->position + PASSAGE_NOTES; at++) {
         float offer = offer_of(view, word, items[at], tally);
         best = offer > best ? offer : best;
     }
@@ -75,16 +76,18 @@ static bool concerns(const struct batch *batch, const struct matches *matches, s
 static void count_in_texts(struct batch *batch, const struct query_word *word)
 {
     const struct view *view = batch->query->view;
+    struct match room[SCORED_AT_ONCE * (2 * CONTEXT_NOTES + 1)];
+    struct matches list = matches_around(&word->in_texts, batch->positions, batch->count, word_reach(word) ? CONTEXT_NOTES : 0, room);
     size_t at;
-    if (!concerns(batch, &word->in_texts, &at))
+    if (!concerns(batch, &list, &at))
         return;
     for (struct tally *tally = batch->tallies; tally < batch->tallies + batch->count; tally++) {
-        if (matches_reach(&word->in_texts, &at, tally->position)) {
-            tally->own += match_score(view, word, word->in_texts.items[at], tally->entry->terms);
+        if (matches_reach(&list, &at, tally->position)) {
+            tally->own += match_score(view, word, list.items[at], tally->entry->terms);
             tally->last_word = word;
             tally->terms++;
         } else {
-            tally->borrowed += best_offer_of(view, word, at, tally);
+            tally->borrowed += best_offer_of(view, word, &list, at, tally);
         }
     }
 }
@@ -92,11 +95,12 @@ static void count_in_texts(struct batch *batch, const struct query_word *word)
 /* A word counts once for a note. */
 static void count_in_tags(struct batch *batch, const struct query_word *word)
 {
-    size_t at;
-    if (!concerns(batch, &word->in_tags, &at))
+    const struct matches *tags = &word->in_tags;
+    size_t at = 0;
+    if (!tags->dense && !concerns(batch, tags, &at))
         return;
     for (struct tally *tally = batch->tallies; tally < batch->tallies + batch->count; tally++) {
-        if (!matches_reach(&word->in_tags, &at, tally->position))
+        if (tags->dense ? !dense_has(tags->dense, tally->position) : !matches_reach(tags, &at, tally->position))
             continue;
         if (tally->last_word != word)
             tally->own += TAG_WORTH * word->tag_rarity;
@@ -108,9 +112,9 @@ static void count_in_tags(struct batch *batch, const struct query_word *word)
 static void count_date(struct batch *batch, const struct query_date *date)
 {
     for (struct tally *tally = batch->tallies; tally < batch->tallies + batch->count; tally++) {
-        if (!bits_has(date->near, tally->position))
-            continue;
         bool is_within = bits_has(date->within, tally->position);
+        if (!is_within && !bits_has(date->beside, tally->position))
+            continue;
         if (tally->own > 0 || (is_within && !date->is_year))
             tally->own += date->rarity * (is_within ? DATE_WORTH : NEAR_DATE_WORTH);
         tally->terms++;
@@ -128,6 +132,7 @@ static void apply_factors(const struct text_query *query, struct tally *tally)
 static void tally_up(struct batch *batch, const struct text_query *query, const uint32_t *positions, size_t count)
 {
     batch->query = query;
+    batch->positions = positions;
     batch->count = count;
     if (!count)
         return;
@@ -159,11 +164,13 @@ struct suspects {
 static void keep_suspects(struct suspects *suspects, const struct view *view, const struct query_word *word,
                           float ceiling)
 {
+    struct match room[SCORED_AT_ONCE];
+    struct matches list = matches_around(&word->in_texts, suspects->positions, suspects->count, 0, room);
     size_t kept = 0;
     for (size_t i = 0, at = 0; i < suspects->count; i++) {
-        if (!matches_reach(&word->in_texts, &at, suspects->positions[i]))
+        if (!matches_reach(&list, &at, suspects->positions[i]))
             continue;
-        struct match match = word->in_texts.items[at];
+        struct match match = list.items[at];
         float least = suspects->least_scores[i] + match_score(view, word, match, shape_terms_max(match_shape(match)));
         suspects->positions[kept] = match.position;
         suspects->least_scores[kept] = least;
@@ -180,7 +187,7 @@ static float lower_ceiling(const struct text_query *query, struct suspects *susp
     struct batch batch;
     tally_up(&batch, query, suspects->positions, suspects->count);
     for (const struct tally *tally = batch.tallies; tally < batch.tallies + batch.count; tally++)
-        if (tally->terms == query->terms && !tally->entry->is_question && tally->own < ceiling)
+        if (!tally->entry->is_question && tally->own < ceiling)
             ceiling = tally->own;
     return ceiling;
 }
@@ -202,9 +209,9 @@ float text_find_ceiling(const struct text_query *query, const uint64_t *complete
 static float below_ceiling(const struct text_query *query, const struct tally *tally, float ceiling)
 {
     float score = tally->own + tally->borrowed, knee = BELOW_CEILING * ceiling;
-    if (score <= knee)
+    if (score <= knee || tally->terms == query->terms)
         return score;
-    float own = tally->has_named_tag && tally->terms < query->terms ? tally->own / (1 + TAG_GAIN) : tally->own;
+    float own = tally->has_named_tag ? tally->own / (1 + TAG_GAIN) : tally->own;
     float bent = knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee);
     return own > bent ? own : bent;
 }

@@ -11,9 +11,6 @@
 #include "server/search/context.h"
 #include "server/search/text_query.h"
 
-#define SATURATION 0.9f    /* k1 */
-#define LENGTH_WEIGHT 0.3f /* b */
-
 /* What a word counts that is not as it was typed in the query. */
 #define OTHER_SPELLING 0.9f
 #define FOREIGN_STEM 0.8f
@@ -35,18 +32,12 @@ static inline float worth_of(unsigned likeness)
     return likeness & BY_FOREIGN_STEM ? FOREIGN_STEM : likeness & HAS_SPELLING ? 1 : OTHER_SPELLING;
 }
 
-/* The number of occurrences with which a word has half of its worth, in a note with so many terms. */
-static inline float damping_of(const struct view *view, uint32_t terms)
-{
-    return SATURATION * (1 - LENGTH_WEIGHT) + SATURATION * LENGTH_WEIGHT / (float)view->mean_terms * (float)terms;
-}
-
 /* What a word adds to the sum of a note with so many terms: less than its rarity. */
 static inline float match_score(const struct view *view, const struct query_word *word, struct match match,
                                 uint32_t terms)
 {
     unsigned likeness = match_likeness(match);
-    float times = (float)match_occurrences(match), damping = damping_of(view, terms);
+    float times = (float)match_occurrences(match), damping = damping_of(terms, (float)view->mean_terms);
     return weight_by_likeness(word, likeness)->rarity * (worth_of(likeness) * times / (times + damping));
 }
 

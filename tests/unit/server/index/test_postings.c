@@ -6,7 +6,7 @@
 #include "tests/unit/server/search/support.h"
 
 #define SOURCES 4
-#define SLOTS_MAX 1500
+#define SLOTS_MAX 2500 /* enough for grades */
 #define KEY_BYTES 16
 
 static struct key random_key(uint64_t *seed, char bytes[KEY_BYTES])
@@ -42,7 +42,10 @@ static void check_lists(const struct postings_builder *builder, const struct sec
 static struct segment *write_and_check(struct postings_builder *builder, uint32_t slots)
 {
     struct sink *sink = sink_new(ON_HEAP, NULL);
-    postings_write(builder, SECTION_WORDS, sink);
+    struct grader grader;
+    ck_assert(grader_init(&grader, slots, 10));
+    postings_write(builder, SECTION_WORDS, &grader, sink);
+    grader_clear(&grader);
     struct segment *segment = finish(sink, slots);
     check_lists(builder, &segment->sections[SECTION_WORDS]);
     postings_clear(builder);
@@ -82,7 +85,10 @@ START_TEST(a_merge_equals_a_build_of_what_is_kept)
         sources[i] = (struct source){ .segment = segments[i], .new_slots = new_slots[i] };
     }
     struct sink *sink = sink_new(ON_HEAP, NULL);
-    postings_merge(sources, SOURCES, SECTION_WORDS, sink);
+    struct grader grader;
+    ck_assert(grader_init(&grader, count + 1, 10));
+    postings_merge(sources, SOURCES, SECTION_WORDS, &grader, sink);
+    grader_clear(&grader);
     struct segment *merged = finish(sink, count + 1), *built = write_and_check(&kept, count + 1);
     const struct section *got = &merged->sections[SECTION_WORDS], *expected = &built->sections[SECTION_WORDS];
     ck_assert_uint_eq(got->length, expected->length);

@@ -1,0 +1,201 @@
+/*
+ * text_kernels.c - see text_kernels.h
+ *
+ * Compilers turn the plain loops of a fixed length into SSE2 or NEON, and into AVX2 where a caller allows it.
+ */
+#include "server/search/text_kernels.h"
+
+#include <string.h>
+
+#include "server/index/bits.h"
+
+#define INLINE __attribute__((always_inline)) static inline
+#define LANES 16
+
+_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "parts of a bitmap's words are read on their own");
+
+static bool always(void)
+{
+    return true;
+}
+
+/* The bits that the mask has, moved together: by a step for each of them, or for each gap if these are fewer. */
+static inline uint64_t extract_plain(uint64_t bits, uint64_t mask)
+{
+    bits &= mask;
+    if (count_bits(~mask) <= count_bits(bits)) {
+        for (uint64_t gaps = ~mask; gaps; gaps = (gaps & (gaps - 1)) >> 1) {
+            uint64_t below = (gaps & -gaps) - 1;
+            bits = (bits & below) | (bits & ~below) >> 1;
+        }
+        return bits;
+    }
+    uint64_t extracted = 0;
+    for (; bits; bits &= bits - 1)
+        extracted |= (uint64_t)1 << count_bits(mask & ((bits & -bits) - 1));
+    return extracted;
+}
+
+INLINE void pack_by(uint64_t (*extract)(uint64_t, uint64_t), const uint64_t *bits, const uint64_t *passing,
+                    size_t words, uint64_t *packed, size_t first)
+{
+    if (!passing) {
+        uint64_t carry = 0;
+        for (size_t i = 0; i < words; i++) {
+            uint64_t word = bits[i];
+            packed[first / 64 + i] |= word << first % 64 | carry;
+            carry = word >> 1 >> (63 - first % 64);
+        }
+        packed[first / 64 + words] |= carry;
+        return;
+    }
+    for (size_t i = 0; i < words; i++) {
+        uint64_t mask = passing[i], word = extract(bits[i], mask);
+        packed[first / 64] |= word << first % 64;
+        packed[first / 64 + 1] |= word >> 1 >> (63 - first % 64);
+        first += (size_t)count_bits(mask);
+    }
+}
+
+static void pack_plain(const uint64_t *bits, const uint64_t *passing, size_t words, uint64_t *packed, size_t first)
+{
+    pack_by(extract_plain, bits, passing, words, packed, first);
+}
+
+INLINE size_t count_plain(const uint64_t *some, const uint64_t *others, size_t words)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < words; i++)
+        count += (size_t)count_bits(some[i] | others[i]);
+    return count;
+}
+
+/* The bits of the LANES notes from this one on. */
+INLINE uint16_t lanes_at(const uint64_t *bits, size_t note)
+{
+    uint16_t lanes;
+    memcpy(&lanes, (const char *)bits + note / 8, sizeof lanes);
+    return lanes;
+}
+
+INLINE int16_t if_in(uint16_t lanes, size_t lane, int16_t level)
+{
+    static const uint16_t bits[LANES] = { 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096, 8192, 16384, 32768 };
+    return (lanes & bits[lane]) == bits[lane] ? level : 0;
+}
+
+INLINE void add_plain(int16_t *restrict levels, size_t words, const struct addends *addends)
+{
+    const struct addends a = *addends;
+    for (size_t note = 0; note < 64 * words; note += LANES, levels += LANES) {
+        uint16_t x = lanes_at(a.bits[0], note), y = lanes_at(a.bits[1], note), z = lanes_at(a.bits[2], note);
+        for (size_t i = 0; i < LANES; i++)
+            levels[i] += if_in(x, i, a.levels[0]) + if_in(y, i, a.levels[1]) + if_in(z, i, a.levels[2]);
+    }
+}
+
+INLINE void raise_plain(int16_t *restrict levels, size_t words, const uint64_t *bits, uint16_t share)
+{
+    for (size_t note = 0; note < 64 * words; note += LANES, levels += LANES) {
+        uint16_t lanes = lanes_at(bits, note);
+        for (size_t i = 0; i < LANES; i++)
+            levels[i] += if_in(lanes, i, -1) & (((uint32_t)(uint16_t)levels[i] * share >> SHARE_BITS) + 1);
+    }
+}
+
+INLINE void copy_plain(const int16_t *restrict levels, size_t blocks, int16_t *restrict copies, int16_t *peaks)
+{
+    for (size_t block = 0; block < blocks; block++, levels += BLOCK_NOTES, copies += BLOCK_NOTES) {
+        int16_t peak = 0;
+        for (size_t i = 0; i < BLOCK_NOTES; i++) {
+            copies[i] = levels[i];
+            peak = levels[i] > peak ? levels[i] : peak;
+        }
+        peaks[block] = peak;
+    }
+}
+
+#ifdef __x86_64__
+#include <immintrin.h>
+
+#define WITH_AVX2 __attribute__((target("avx2,bmi2,popcnt")))
+#define WITH_AVX512 __attribute__((target("avx512bw")))
+
+static bool has_avx2(void)
+{
+    return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi2");
+}
+
+WITH_AVX2 static inline uint64_t extract_bmi2(uint64_t bits, uint64_t mask)
+{
+    return _pext_u64(bits, mask);
+}
+
+WITH_AVX2 static void pack_avx2(const uint64_t *bits, const uint64_t *passing, size_t words, uint64_t *packed,
+                                size_t first)
+{
+    if (__builtin_cpu_is("amdfam17h")) /* up to Zen 2, pext takes hundreds of cycles */
+        pack_plain(bits, passing, words, packed, first);
+    else
+        pack_by(extract_bmi2, bits, passing, words, packed, first);
+}
+
+WITH_AVX2 static size_t count_avx2(const uint64_t *some, const uint64_t *others, size_t words)
+{
+    return count_plain(some, others, words);
+}
+
+WITH_AVX2 static void add_avx2(int16_t *levels, size_t words, const struct addends *addends)
+{
+    add_plain(levels, words, addends);
+}
+
+WITH_AVX2 static void raise_avx2(int16_t *levels, size_t words, const uint64_t *bits, uint16_t share)
+{
+    raise_plain(levels, words, bits, share);
+}
+
+WITH_AVX2 static void copy_avx2(const int16_t *levels, size_t blocks, int16_t *copies, int16_t *peaks)
+{
+    copy_plain(levels, blocks, copies, peaks);
+}
+
+static bool has_avx512(void)
+{
+    return has_avx2() && __builtin_cpu_supports("avx512bw");
+}
+
+WITH_AVX512 static inline __m512i add_32(__m512i sums, const uint64_t *bits, size_t half, int16_t level)
+{
+    __mmask32 mask;
+    memcpy(&mask, (const char *)bits + half * sizeof mask, sizeof mask);
+    return _mm512_mask_add_epi16(sums, mask, sums, _mm512_set1_epi16(level));
+}
+
+WITH_AVX512 static void add_avx512(int16_t *levels, size_t words, const struct addends *addends)
+{
+    const struct addends a = *addends;
+    for (size_t half = 0; half < 2 * words; half++, levels += 32) {
+        __m512i sums = add_32(_mm512_loadu_si512(levels), a.bits[0], half, a.levels[0]);
+        sums = add_32(sums, a.bits[1], half, a.levels[1]);
+        _mm512_storeu_si512(levels, add_32(sums, a.bits[2], half, a.levels[2]));
+    }
+}
+#endif
+
+const struct text_kernel text_kernels[] = {
+#ifdef __x86_64__
+    { "avx512", has_avx512, pack_avx2, count_avx2, add_avx512, raise_avx2, copy_avx2 },
+    { "avx2", has_avx2, pack_avx2, count_avx2, add_avx2, raise_avx2, copy_avx2 },
+#endif
+    { "plain", always, pack_plain, count_plain, add_plain, raise_plain, copy_plain },
+};
+const size_t text_kernel_count = sizeof text_kernels / sizeof *text_kernels;
+
+const struct text_kernel *text_kernel_best(void)
+{
+    const struct text_kernel *kernel = text_kernels;
+    while (!kernel->is_supported())
+        kernel++;
+    return kernel;
+}
