@@ -32,7 +32,7 @@ enum plane {
 
 struct grades_summary {
     uint32_t slots, postings;
-    float mean_terms;         /* that worths were computed with */
+    float mean_terms; /* that worths were computed with */
     float greatest_worth;
     uint16_t kinds, capitals; /* a bit for each kind of shape, and for each `enum capitals`, that occurs */
 };

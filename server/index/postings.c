@@ -21,7 +21,7 @@
 #define UNIT_BYTES sizeof(uint32_t)
 #define POSTINGS_AT_ONCE 1024
 #define GRADED_SLOTS_MIN 2048
-#define GRADED_ONE_IN 40 /* a key is frequent with one posting for so many slots */
+#define GRADED_ONE_IN 40         /* a key is frequent with one posting for so many slots */
 #define BUILDER_BYTES_PER_KEY 96 /* in the dictionary, and for sorting */
 
 struct heading {
@@ -253,7 +253,8 @@ static void sort_keys(const struct dictionary *dictionary, struct sort_key *keys
     qsort(keys, dictionary->count, sizeof *keys, compare_keys);
 }
 
-void postings_write(const struct postings_builder *builder, enum section_kind kind, struct grader *grader, struct sink *sink)
+void postings_write(const struct postings_builder *builder, enum section_kind kind, struct grader *grader,
+                    struct sink *sink)
 {
     sink_begin(sink, kind);
     if (!builder->count)
@@ -282,7 +283,7 @@ void postings_write(const struct postings_builder *builder, enum section_kind ki
 struct input {
     const struct source *source;
     const struct section *section;
-    struct sort_key next; /* without bytes at the end */
+    struct sort_key next;     /* without bytes at the end */
     struct posting_list list; /* of the key that is being merged */
 };
 
@@ -339,7 +340,8 @@ static void merge_key(struct input *inputs, size_t count, const struct sort_key 
     output_end_record(output, key->fingerprint);
 }
 
-void postings_merge(const struct source *sources, size_t count, enum section_kind kind, struct grader *grader, struct sink *sink)
+void postings_merge(const struct source *sources, size_t count, enum section_kind kind, struct grader *grader,
+                    struct sink *sink)
 {
     sink_begin(sink, kind);
     AUTO_FREE struct input *inputs = calloc(count, sizeof *inputs);

@@ -14,7 +14,7 @@
 /* The postings of one word. */
 struct lookup {
     const struct view *view;
-    unsigned capitals;         /* that fit */
+    unsigned capitals; /* that fit */
     bool needs_capitals;
     uint16_t facts[SPELLINGS]; /* what each spelling adds to those of a match */
     size_t stem_count;
@@ -239,7 +239,8 @@ static bool find_dense(struct matches *matches)
     for (size_t i = 0; i < lookup->stem_count * view->part_count; i++)
         if (!dense_add_list(dense, view, &view->parts[i % view->part_count], &lookup->lists[i]))
             return false;
-    size_t count = text_kernel_best()->count(dense->planes[PLANE_LOW], dense->planes[PLANE_HIGH], bits_words(view->count));
+    size_t count =
+        text_kernel_best()->count(dense->planes[PLANE_LOW], dense->planes[PLANE_HIGH], bits_words(view->count));
     if (count * DENSE_ONE_IN > view->count && !(dense->capitals & ~lookup->capitals)) {
         matches->dense = STEAL(dense);
         matches->count = count;

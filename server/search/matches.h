@@ -51,7 +51,7 @@ static inline size_t padded_words(const struct view *view)
 
 struct dense_matches {
     uint64_t *planes[PLANES]; /* padded, and with an empty word before each */
-    float worths[4]; /* the most in this view, by grade */
+    float worths[4];          /* the most in this view, by grade */
     unsigned kinds, capitals; /* as in a grades_summary */
     uint64_t bits[];
 };

@@ -47,10 +47,10 @@ struct window {
 struct bounding {
     const struct text_query *query;
     const struct text_kernel *kernel;
-    float scale;                                      /* levels for a score of 1 */
-    float worths[OCCURRENCES_TABULATED + 1][SHAPES];  /* of a word that is as it was typed */
-    struct pattern patterns[2][SHAPE_KINDS];          /* by whether the word is lent to a passage */
-    float shares[SHAPE_KINDS]; /* the greatest that is lent */
+    float scale;                                     /* levels for a score of 1 */
+    float worths[OCCURRENCES_TABULATED + 1][SHAPES]; /* of a word that is as it was typed */
+    struct pattern patterns[2][SHAPE_KINDS];         /* by whether the word is lent to a passage */
+    float shares[SHAPE_KINDS];                       /* the greatest that is lent */
     bool is_faint[SHAPE_KINDS];
     struct window window;
 };
@@ -250,7 +250,8 @@ static void add_tags(struct bounding *bounding, const struct query_word *word, s
     }
     window->has_tags = true;
     if (any)
-        add_levels(bounding, &(struct addends){ { bits, bits, bits }, { level_of(bounding, TAG_WORTH * word->tag_rarity) } });
+        add_levels(bounding,
+                   &(struct addends){ { bits, bits, bits }, { level_of(bounding, TAG_WORTH * word->tag_rarity) } });
 }
 
 static void add_word(struct bounding *bounding, const struct query_word *word, struct cursor *cursor)
@@ -283,7 +284,8 @@ static void add_date(struct bounding *bounding, const struct query_date *date)
         window->hits[i] |= date->is_year ? 0 : within[i];
         window->complete[i] &= near[i];
     }
-    add_steps(bounding, near, within, within, (float[ADDENDS]){ NEAR_DATE_WORTH * date->rarity, DATE_WORTH * date->rarity });
+    add_steps(bounding, near, within, within,
+              (float[ADDENDS]){ NEAR_DATE_WORTH * date->rarity, DATE_WORTH * date->rarity });
 }
 
 static void open_window(struct window *window, uint32_t first, uint32_t count)

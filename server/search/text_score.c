@@ -50,8 +50,8 @@ static float offer_of(const struct view *view, const struct query_word *word, st
 }
 
 /* The most that a note is offered for a word that it lacks. `next` is the first match behind it. */
-static float best_offer_of(const struct view *view, const struct query_word *word, const struct matches *list, size_t next,
-                           const struct tally *tally)
+static float best_offer_of(const struct view *view, const struct query_word *word, const struct matches *list,
+                           size_t next, const struct tally *tally)
 {
     const struct match *items = list->items;
     size_t at = next;
@@ -77,7 +77,8 @@ static void count_in_texts(struct batch *batch, const struct query_word *word)
 {
     const struct view *view = batch->query->view;
     struct match room[SCORED_AT_ONCE * (2 * CONTEXT_NOTES + 1)];
-    struct matches list = matches_around(&word->in_texts, batch->positions, batch->count, word_reach(word) ? CONTEXT_NOTES : 0, room);
+    struct matches list =
+        matches_around(&word->in_texts, batch->positions, batch->count, word_reach(word) ? CONTEXT_NOTES : 0, room);
     size_t at;
     if (!concerns(batch, &list, &at))
         return;

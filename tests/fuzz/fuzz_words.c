@@ -5,18 +5,26 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
-#include "server/search/index.h"
+#include "server/index/inverted.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static bool has_term(const struct term *term, void *context)
 {
-    const struct index *index = context;
-    uint32_t number = dictionary_find(&index->postings.terms, term->stems[0]);
-    if (number == NO_KEY)
-        return false;
-    struct posting_cursor cursor = postings_of(&index->postings, number);
-    return posting_next_spelled(&cursor) && cursor.slot == 0 && !posting_next_spelled(&cursor);
+    const struct segment *segment = context;
+    struct posting_list list = postings_find(&segment->sections[SECTION_WORDS], term->stems[0]);
+    return list.count && posting_slot(list.items[list.count - 1]) == 0;
+}
+
+static struct segment *segment_with(struct splitter *splitter, const struct note *note)
+{
+    struct inverted_builder builder = { 0 };
+    struct sink *sink = sink_new(ON_HEAP, NULL);
+    if (!sink || !inverted_add(&builder, splitter, note, &(struct entry){ 0 }, &(struct traits){ 0 }))
+        abort();
+    inverted_write(&builder, sink);
+    inverted_clear(&builder);
+    return sink_finish(sink, &(struct segment_summary){ .count = 1 });
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -28,10 +36,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     AUTO_FREE char *bytes = strndup(size ? (const char *)data : "", size);
     AUTO_FREE char *text = utf8_repair(bytes);
-    struct index index = { 0 };
-    if (!text || !index_add(&index, splitter, 1, &(struct note){ .text = text }) ||
-        !splitter_split(splitter, text, SPLIT_QUERY, has_term, &index) || !dates_find(text, &(struct dates){ 0 }))
+    struct segment *segment = text ? segment_with(splitter, &(struct note){ .text = text }) : NULL;
+    if (!segment || !splitter_split(splitter, text, SPLIT_QUERY, has_term, segment) ||
+        !dates_find(text, &(struct dates){ 0 }))
         abort();
-    index_clear(&index);
+    segment_release(segment);
     return 0;
 }

@@ -37,8 +37,14 @@ check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_w
 %C%_search_test_search_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_search_test_words_LDADD = $(server_libs) $(CHECK_LIBS)
 EXTRA_DIST += %D%/search/support.h
+check_PROGRAMS += %D%/search/test_by_text %D%/search/test_text_kernels
+%C%_search_test_by_text_SOURCES = %D%/search/test_by_text.c %D%/search/text_judge.c %D%/search/text_judge.h
+%C%_search_test_by_text_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_search_test_text_kernels_LDADD = $(server_libs) $(CHECK_LIBS)
 
 # server/index
+check_PROGRAMS += %D%/index/test_postings
+%C%_index_test_postings_LDADD = $(server_libs) $(CHECK_LIBS)
 check_PROGRAMS += %D%/index/test_index %D%/index/test_recovery
 %C%_index_test_index_SOURCES = %D%/index/test_index.c %D%/index/world.c %D%/index/world.h
 %C%_index_test_index_LDADD = $(server_libs) $(CHECK_LIBS)

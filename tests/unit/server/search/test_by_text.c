@@ -128,14 +128,18 @@ static void add_part(const struct segment *segment, const struct judged_note *no
             bits_remove(passing, slot);
     uint32_t count = bits_rank(passing, slots, ranks);
     if (count)
-        view.parts[view.part_count++] = (struct view_part){
-            .segment = segment, .passing = count < slots ? passing : NULL, .ranks = ranks, .first = first, .count = count
-        };
+        view.parts[view.part_count++] = (struct view_part){ .segment = segment,
+                                                            .passing = count < slots ? passing : NULL,
+                                                            .ranks = ranks,
+                                                            .first = first,
+                                                            .count = count };
 }
 
 static void choose_view(size_t percent)
 {
-    static const struct cohesion cohesions[] = { { 0.02f, 0.02f }, { 0.02f, 0.02f }, { 0.02f, 1 }, { 0.5f, 1 }, { 1, 1 } };
+    static const struct cohesion cohesions[] = {
+        { 0.02f, 0.02f }, { 0.02f, 0.02f }, { 0.02f, 1 }, { 0.5f, 1 }, { 1, 1 }
+    };
     view = (struct view){ .parts = arena_take(&arena, segment_count, sizeof *view.parts) };
     for (size_t i = 0, first = 0; i < segment_count; first += segments[i++]->summary.count)
         add_part(segments[i], all_notes + first, percent);
@@ -241,7 +245,9 @@ START_TEST(a_query_may_have_thousands_of_words)
     for (int i = 0; i < (_i ? 9000 : 7000); i++)
         buffer_printf(&text, "w%d ", i);
     struct tag tag = { .name = "who", .value = "w7" };
-    struct note notes[] = { { .text = "w1 w2" }, { .text = text.data, .tags = &tag, .tag_count = 1 }, { .text = "no" } };
+    struct note notes[] = { { .text = "w1 w2" },
+                            { .text = text.data, .tags = &tag, .tag_count = 1 },
+                            { .text = "no" } };
     add_segment(notes, ARRAY_COUNT(notes));
     choose_view(100);
     view.mean_terms = 1e6;

@@ -1,9 +1,9 @@
-/* test_words.c - the terms and dates of texts, and their postings */
+/* test_words.c - the terms and dates of texts, and their dictionary */
 #include <stdio.h>
 
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
-#include "server/search/postings.h"
+#include "server/index/dictionary.h"
 #include "server/words/dates.h"
 #include "server/words/terms.h"
 #include "tests/unit/server/search/support.h"
@@ -180,25 +180,6 @@ START_TEST(notes_and_queries_have_the_same_words)
 }
 END_TEST
 
-START_TEST(postings_keep_slots_of_any_distance)
-{
-    static const uint32_t slots[] = { 0, 1, 128, 256, 16640, 16641, 1 << 21, 1 << 30, NO_SLOT - 1 };
-    struct postings postings = { 0 };
-    for (size_t i = 0; i < ARRAY_COUNT(slots); i++)
-        for (size_t times = 0; times <= i % 3 * 100; times++)
-            ck_assert(postings_add(&postings, (struct key){ "well", 4 }, slots[i]));
-
-    struct posting_cursor cursor = postings_of(&postings, 0);
-    for (size_t i = 0; i < ARRAY_COUNT(slots); i++) {
-        ck_assert(posting_next(&cursor));
-        ck_assert_uint_eq(cursor.slot, slots[i]);
-        ck_assert_uint_eq(cursor.occurrences, i % 3 * 100 + 1);
-    }
-    ck_assert(!posting_next(&cursor));
-    postings_clear(&postings);
-}
-END_TEST
-
 START_TEST(a_dictionary_numbers_its_keys)
 {
     struct dictionary dictionary = { 0 };
@@ -223,7 +204,6 @@ int main(void)
     tcase_add_loop_test(tests, a_text_names_these_dates, 0, ARRAY_COUNT(named_dates));
     tcase_add_test(tests, any_text_has_all_terms_that_it_asks_for);
     tcase_add_test(tests, notes_and_queries_have_the_same_words);
-    tcase_add_test(tests, postings_keep_slots_of_any_distance);
     tcase_add_test(tests, a_dictionary_numbers_its_keys);
     return run_tests("words", tests);
 }

@@ -269,7 +269,8 @@ void judge_score(const struct judge *judge, const struct view *view, const struc
     require(tallies && is_counted);
     for (size_t i = 0; i < view->count; i++)
         tallies[i].entry = *view_entry(view, i);
-    struct scoring scoring = { judge, view, notes, tallies, .is_counted = { is_counted, is_counted + judge->stems.count } };
+    struct scoring scoring = { judge, view, notes, tallies,
+                               .is_counted = { is_counted, is_counted + judge->stems.count } };
     require(splitter_split(judge->splitter, text, SPLIT_QUERY, take_keyword, &scoring));
     if (!scoring.has_keyword && !scoring.terms) {
         memset(is_counted, 0, judge->stems.count * sizeof *is_counted);
