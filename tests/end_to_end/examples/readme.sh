@@ -14,6 +14,5 @@ contains "$out" '"id":"hail"'
 expect 0 memories delete notes
 
 for provider in aws gcp azure; do expect 0 memories validate notes.yaml --provider $provider; done
-mkdir site
-echo hello >site/index.html
-expect 0 memories validate site.yaml
+echo gunicorn >requirements.txt
+expect 0 memories validate memories.yaml
