@@ -13,8 +13,9 @@
 #include "server/api/bulk.h"
 
 #define COMPARED_IDS_MAX 1000000
-#define BATCH_TRANSACTIONS 10
-#define BATCH_BYTES (4 * TRANSACTION_BYTES_MAX) /* no further transaction is begun beyond them */
+/* They share a commit, and so the pages of the indexes that it writes. Other writes wait for it. */
+#define BATCH_TRANSACTIONS 20
+#define BATCH_BYTES (5 * TRANSACTION_BYTES_MAX) /* no further transaction is begun beyond them */
 
 /* The notes for the next few transactions, each with an arena of its own. */
 struct batch {

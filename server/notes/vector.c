@@ -62,17 +62,16 @@ static int read_base64(struct json_span string, float *numbers, size_t *count, s
 
 static int check_numbers(const float *numbers, size_t count, struct problem *problem)
 {
-    bool has_direction = false;
     for (size_t i = 0; i < count; i++) {
         if (!isfinite(numbers[i])) {
             problem_invalid(problem, NULL, "the number is not finite, or too large for float32");
             return problem_within(problem, "[%zu]", i);
         }
-        has_direction |= numbers[i] != 0;
     }
-    if (!has_direction)
-        return problem_invalid(problem, NULL, "a vector that is empty or all zero is near to nothing; leave it out");
-    return 0;
+    for (size_t i = 0; i < count; i++)
+        if (numbers[i] != 0)
+            return 0;
+    return problem_invalid(problem, NULL, "a vector that is empty or all zero is near to nothing; leave it out");
 }
 
 int vector_read(struct json_reader *reader, struct arena *arena, const float **vector, size_t *dimensions,

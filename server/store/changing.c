@@ -20,15 +20,17 @@ static int check_role(const struct store *store, enum store_role role, struct pr
 
 static void write_changes(struct transaction *transaction, const struct job *job)
 {
+    struct change_run run = { 0 };
     for (size_t i = 0; i < job->count; i++) {
         struct change *change = &job->changes[i];
         struct effect effect = change->is_embedding
                                    ? embeddings_write(transaction->database, change)
-                                   : rows_write_change(transaction->database, &transaction->state, change);
+                                   : rows_write_change(transaction->database, &transaction->state, &run, change);
         change->existed = effect.removed || effect.embedded;
         if (effect.space)
             transaction->effects[transaction->effect_count++] = effect;
     }
+    rows_end_run(transaction->database, &run);
     transaction->is_changed = true;
 }
 

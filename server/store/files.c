@@ -274,7 +274,8 @@ static void configure(struct database *database, enum store_role role)
     sqlite3_reset(row);
     /* With NORMAL a power failure takes the last transactions, but leaves the file sound. */
     database_script(database, role == STORE_PRIMARY ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
-    database_script(database, "PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -8192;"
+    /* The cache holds an import's commit. If that spills, SQLite reads it back from the log to mend the checksums. */
+    database_script(database, "PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -24576;"
                               "SELECT * FROM state"); /* opens the log */
     if (database->failure)
         return;

@@ -323,10 +323,21 @@ static int64_t ensure_space(struct database *database, const char *name)
     return sqlite3_last_insert_rowid(database->sqlite);
 }
 
-struct effect rows_write_change(struct database *database, struct state *state, const struct change *change)
+void rows_end_run(struct database *database, const struct change_run *run)
+{
+    if (run->growth)
+        database_run(database, "UPDATE space SET notes = notes + ? WHERE number = ?", "ii", run->growth, run->space);
+}
+
+struct effect rows_write_change(struct database *database, struct state *state, struct change_run *run,
+                                const struct change *change)
 {
     const struct note *note = &change->note;
-    struct effect effect = { .space = ensure_space(database, note->space) };
+    if (!run->name || strcmp(run->name, note->space)) {
+        rows_end_run(database, run);
+        *run = (struct change_run){ .name = note->space, .space = ensure_space(database, note->space) };
+    }
+    struct effect effect = { .space = run->space };
     effect.removed = rows_find_note(database, effect.space, note->id);
     if (effect.removed) {
         remove_note(database, state, effect.space, effect.removed);
@@ -345,8 +356,7 @@ struct effect rows_write_change(struct database *database, struct state *state, 
         state->embeddable += *note->text && !note->vector;
     }
     int64_t growth = (effect.added != 0) - (effect.removed != 0);
-    if (growth)
-        database_run(database, "UPDATE space SET notes = notes + ? WHERE number = ?", "ii", growth, effect.space);
+    run->growth += growth;
     state->notes += growth;
     return effect;
 }

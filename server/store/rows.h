@@ -28,8 +28,16 @@ void rows_add_vector(struct database *database, int64_t number, const struct not
 /* A copy of the value's bytes, with a NUL behind them; NULL for SQL's NULL, and after a failure. */
 void *rows_copy_column(struct database *database, sqlite3_stmt *row, int column, struct arena *arena);
 
+/* Changes that follow each other in one space look it up once, and count its notes once. It begins as all zero. */
+struct change_run {
+    const char *name; /* borrowed from a change */
+    int64_t space, growth;
+};
+
 /* Writes the note, or the deletion, in place of what the store has for its id, and counts it in the state. */
-struct effect rows_write_change(struct database *database, struct state *state, const struct change *change);
+struct effect rows_write_change(struct database *database, struct state *state, struct change_run *run,
+                                const struct change *change);
+void rows_end_run(struct database *database, const struct change_run *run);
 
 #define PAGE_BYTES ((size_t)4 << 20) /* a page of notes or changes ends when their sizes have reached this */
 size_t rows_note_bytes(const struct note *note);
