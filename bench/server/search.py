@@ -155,8 +155,8 @@ class Benchmark:
     def truth(self, name: str = "") -> Answers:
         def build(path: Path) -> None:
             path.write_text(json.dumps(scan(self.workload, {
-                name: list(self.workload.queries(QUERIES_MAX, vector=True, **conditions))
-                for name, conditions in {"": {}, **FILTERS}.items()})))
+                name: list(self.workload.queries(QUERIES_MAX, vector=True, **FILTERS.get(name, {})))
+                for name in ["", *FILTERS]})))
 
         return list(json.loads(cached(self.vector_cache / "truth.json", build).read_text())[name])
 
@@ -268,8 +268,9 @@ class Benchmark:
         servers = self.server, self.started(self.options.program, self.scratch / "empty")
         kinds = {TEXT: self.queries(text=True), VECTOR: self.queries(vector=True, is_exact=False)}
         heading("from a stop's signal to the first answer, with cached files", "median, ms", "empty server, ms")
-        ways = {"the bare server": [], **({"with its gateway": ["--gateway"]} if shutil.which("haproxy") else {})}
-        for way, arguments in ways.items():
+        ways: list[list[str]] = [[], ["--gateway"]] if shutil.which("haproxy") else [[]]
+        for arguments in ways:
+            way = "with its gateway" if arguments else "the bare server"
             medians = []
             for name, queries in kinds.items():
                 times = [[restart_ms(server, query, *arguments) for server in servers] for query in queries[:RESTARTS]]

@@ -48,7 +48,7 @@ class Trial:
 
     def cpu_ms(self) -> float:
         """The mean of all calls. Each turn counts with the median of its passes."""
-        return sum(map(statistics.median, self.turns_s)) * 1000 / len(self.calls)
+        return sum(statistics.median(passes) for passes in self.turns_s) * 1000 / len(self.calls)
 
     def latency_ms(self, share: float) -> float:
         return sorted(self.latencies_ms)[int(len(self.latencies_ms) * share)]
