@@ -4,6 +4,8 @@
  * Each word has one stem that does not depend on the text around it: folded, and without its English ending. So a word
  * always finds itself. Where the text may be in other languages, the word has their stems too. In scripts that put no
  * spaces between words, each character is a term, and so is each pair of characters.
+ *
+ * The index stores the terms of notes: a change of them needs a new SEGMENT_FORMAT.
  */
 #ifndef SERVER_WORDS_TERMS_H
 #define SERVER_WORDS_TERMS_H
