@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "common/product/gateway.h"
 #include "common/product/notes.h"
+#include "common/product/room.h"
 #include "server/api/api.h"
 
 static void tell_of_lineage(struct request *request, const struct api *api, const struct log_figures *log)
@@ -62,6 +63,9 @@ static int answer_health(struct request *request)
     request->status = is_usable ? 200 : 503;
     buffer_printf(&request->answer, "{\"status\":\"%s\"}", is_usable ? "ok" : "data directory not writable");
     tell_of_notes(request, api);
+    struct log_room room;
+    if (api->log && log_room(api->log, api->data, &room))
+        request_add_header(request, ROOM_HEADER, "%" PRId64 " %" PRId64, room.note_bytes, room.disk_notes);
     if (api->relay)
         tell_of_worker(request, api->relay);
     return 0;
@@ -91,6 +95,10 @@ static int answer_info(struct request *request)
         buffer_printf(&request->answer, "%c\"%s\":", i ? ',' : '{', texts[i].name);
         buffer_add_string(&request->answer, texts[i].value);
     }
+    struct log_room room;
+    if (api->log && log_room(api->log, api->data, &room))
+        buffer_printf(&request->answer, ",\"notes_left\":%" PRId64,
+                      room.quota_notes < room.disk_notes ? room.quota_notes : room.disk_notes);
     buffer_printf(&request->answer, ",\"uptime_s\":%lld}", (long long)(clock_monotonic_ms() - api->started_ms) / 1000);
     return 0;
 }

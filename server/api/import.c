@@ -148,8 +148,12 @@ static int commit(struct request *request, struct batch *batch)
 /* Sees to it that the last transaction has room for a note of this size. */
 static int make_room(struct request *request, struct batch *batch, size_t bytes)
 {
+    const struct api *api = request->context;
+    /* A file that fits into one transaction gets one, with any log. */
+    size_t most_bytes =
+        batch->taken < CHANGES_MAX ? TRANSACTION_BYTES_MAX : log_bulk_bytes(api->log, TRANSACTION_BYTES_MAX);
     if (batch->transaction_count && batch->transactions[batch->transaction_count - 1].count < CHANGES_MAX &&
-        batch->transaction_bytes + bytes <= TRANSACTION_BYTES_MAX)
+        batch->transaction_bytes + bytes <= most_bytes)
         return 0;
     if ((batch->transaction_count == BATCH_TRANSACTIONS || batch->bytes >= BATCH_BYTES) && commit(request, batch))
         return request->problem.status;

@@ -5,6 +5,8 @@
 #include "common/base/condition.h"
 
 #define DEFAULT_QUOTA_BYTES ((int64_t)2 << 30) /* etcd's */
+/* Each member keeps its last 5,000 transactions in memory, whatever their size. */
+#define BULK_BYTES ((size_t)64 << 10)
 /* A member without a leader then refuses requests at once, and ends its watches. */
 #define REQUIRE_LEADER "Grpc-Metadata-Hasleader: true\r\n"
 
@@ -53,8 +55,18 @@ static void close_etcd(struct log *log)
 int log_open_etcd(struct store *store, const char *address, int64_t quota_bytes, const char *node, struct log **log,
                   struct problem *problem)
 {
-    static const struct log_kind kind = { etcd_change, catch_up,      follower_figures, follower_interrupt,
-                                          close_etcd,  follower_hold, etcd_take_turn,   etcd_end_turn };
+    static const struct log_kind kind = {
+        .change = etcd_change,
+        .catch_up = catch_up,
+        .figures = follower_figures,
+        .interrupt = follower_interrupt,
+        .close = close_etcd,
+        .hold = follower_hold,
+        .take_turn = etcd_take_turn,
+        .end_turn = etcd_end_turn,
+        .room = etcd_room,
+        .bulk_bytes = BULK_BYTES,
+    };
     struct etcd *etcd = malloc(sizeof *etcd);
     if (!etcd)
         return problem_no_memory(problem);

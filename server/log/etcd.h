@@ -99,10 +99,19 @@ void etcd_name_history(uint64_t cluster, char history[HISTORY_BYTES]);
 
 int etcd_follow(struct follower *follower, struct problem *problem);
 int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *revision, struct problem *problem);
-/* 507 if etcd has no room for more notes, or for more embeddings. */
-int etcd_check_quota(struct etcd *etcd, bool for_embeddings, struct problem *problem);
 /* Deletes the key of an embedding, unless it was written again since. A failure is not told. */
 void etcd_drop_embedding(struct etcd *etcd, const struct note *embedding);
+
+/* ---- etcd_room.c ---- */
+
+#define ETCD_FULL_ADVICE \
+    "; delete notes or other keys and run `memories defragment`, or raise consensus.quota_mib with `memories update`"
+
+/* Asks the member how much of its database is in use. */
+int etcd_measure(struct etcd *etcd, struct problem *problem);
+/* 507 if etcd has no room for more notes, or for more embeddings. */
+int etcd_check_quota(struct etcd *etcd, bool for_embeddings, struct problem *problem);
+bool etcd_room(struct log *log, const char *directory, struct log_room *room);
 
 /* ---- etcd_receipt.c: for servers that hold requests ---- */
 

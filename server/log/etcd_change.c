@@ -21,10 +21,6 @@ _Static_assert(2 + CHANGES_MAX + (CHANGES_MAX + NESTED_DELETIONS - 1) / NESTED_D
                    OPERATIONS_MAX,
                "a transaction has the head, a receipt, its changes, and the deletions of their embeddings");
 
-/* The rest is for the history of deletions, and for other keys. */
-#define QUOTA_PERCENT 80
-#define EMBEDDINGS_QUOTA_PERCENT 70 /* they must not take the last room of the notes */
-#define MEASURE_INTERVAL_MS 1000
 #define ATTEMPTS_MAX 20 /* from the third on, another client has created or deleted one of the notes since the last */
 
 /* ---- The request ---- */
@@ -295,35 +291,11 @@ static int commit(struct etcd *etcd, struct transaction *transaction, struct cha
     for (size_t i = 0; i < count; i++)
         changes[i].existed = changes[i].is_deletion || transaction->predecessors[i].revision;
     *revision = etcd_get_number(json_get_object(reply, "header"), "revision");
-    etcd->used_bytes += (int64_t)transaction->bytes;
+    etcd->used_bytes += 2 * (int64_t)transaction->bytes; /* until it is measured: pages may be half empty */
     return 0;
 }
 
 /* ---- When space runs out ---- */
-
-int etcd_check_quota(struct etcd *etcd, bool for_embeddings, struct problem *problem)
-{
-    int64_t now_ms = clock_monotonic_ms(), measured_ms = etcd->measured_ms;
-    if (now_ms - measured_ms >= MEASURE_INTERVAL_MS &&
-        atomic_compare_exchange_strong(&etcd->measured_ms, &measured_ms, now_ms)) {
-        AUTO_BUFFER struct buffer body = { 0 };
-        buffer_add(&body, "{}");
-        AUTO_CALL struct call call = { "/v3/maintenance/status", &body, .deadline_ms = now_ms + ETCD_TIMEOUT_MS,
-                                       .is_repeatable = true };
-        AUTO_JSON json_object *reply = NULL;
-        if (etcd_call(etcd, &call, &reply, problem))
-            return problem_set(problem, 503, "unavailable", "%s", problem->message);
-        etcd->used_bytes = etcd_get_number(reply, "dbSizeInUse");
-    }
-    int64_t used_bytes = etcd->used_bytes;
-    int percent = for_embeddings ? EMBEDDINGS_QUOTA_PERCENT : QUOTA_PERCENT;
-    if (used_bytes < etcd->quota_bytes / 100 * percent)
-        return 0;
-    return problem_set(problem, 507, "no_space",
-                       "etcd uses %" PRId64 " of its %" PRId64 " MiB, and %s are written up to %d %%; delete notes "
-                       "or other keys and run `memories defragment`, or raise etcd's quota",
-                       used_bytes >> 20, etcd->quota_bytes >> 20, for_embeddings ? "embeddings" : "notes", percent);
-}
 
 /* A request for one key: the note's behind the prefix, or without a note that key itself. */
 static int post_key(struct etcd *etcd, const char *path, const char *prefix, const struct note *note,

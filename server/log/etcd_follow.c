@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "common/base/utf8.h"
 #include "server/log/etcd.h"
+#include "server/log/key_walk.h"
 #include "server/log/wire.h"
 
 /* etcd limits a page by its keys only, so the next one's number follows from the size of the last. */
@@ -99,12 +100,11 @@ static int add_pair(const struct pair *pair, bool is_deletion, struct batch *bat
 /* ---- Loading ---- */
 
 struct load {
-    struct buffer from; /* the first key of the next page */
+    struct key_walk walk;
     size_t page_keys;
     int64_t revision;      /* at which all pages are read */
     int64_t last_revision; /* of any key so far */
     int64_t head_revision;
-    bool has_more;
 };
 
 /* A server that knows no embeddings leaves their keys when it replaces or deletes a note. */
@@ -121,8 +121,8 @@ static int take_page(struct etcd *etcd, json_object *reply, struct load *load, s
 {
     AUTO_BATCH struct batch batch = { 0 };
     json_object *pairs = json_get_array(reply, "kvs");
+    struct pair pair = { 0 };
     for (size_t i = 0; i < json_count(pairs); i++) {
-        struct pair pair;
         if (read_pair(json_object_array_get_idx(pairs, i), &batch.arena, &pair, problem) ||
             add_pair(&pair, false, &batch, problem))
             return problem->status;
@@ -130,12 +130,12 @@ static int take_page(struct etcd *etcd, json_object *reply, struct load *load, s
             load->head_revision = pair.revision;
         if (pair.revision > load->last_revision)
             load->last_revision = pair.revision;
-        load->from.length = 0;
-        buffer_add_bytes(&load->from, pair.key, pair.key_bytes + 1);
     }
-    load->has_more = json_count(pairs) && json_get_bool(reply, "more", false);
-    if (load->from.failed)
-        return problem_no_memory(problem);
+    if (pair.key && json_get_bool(reply, "more", false))
+        key_walk_pass_key(&load->walk, pair.key, pair.key_bytes,
+                          (size_t)etcd_get_number(reply, "count") / json_count(pairs));
+    else
+        key_walk_pass_range(&load->walk);
     struct checkpoint unchanged = store_checkpoint(etcd->follower.log.store);
     if (store_apply(etcd->follower.log.store, batch.changes, batch.count, &unchanged, problem))
         return problem->status;
@@ -143,13 +143,20 @@ static int take_page(struct etcd *etcd, json_object *reply, struct load *load, s
     return 0;
 }
 
+static size_t next_page_keys(size_t keys, size_t bytes)
+{
+    return bytes < PAGE_BYTES / PAGE_GROWTH ? keys * PAGE_GROWTH : (size_t)((uint64_t)keys * PAGE_BYTES / bytes) + 1;
+}
+
 static int load_page(struct etcd *etcd, struct load *load, struct problem *problem)
 {
+    if (load->walk.from.failed || load->walk.end.failed)
+        return problem_no_memory(problem);
     AUTO_BUFFER struct buffer body = { 0 };
     buffer_printf(&body, "{\"revision\":\"%" PRId64 "\",\"limit\":\"%zu\",", load->revision, load->page_keys);
-    etcd_add_bytes(&body, "key", load->from.data, load->from.length);
+    etcd_add_bytes(&body, "key", load->walk.from.data, load->walk.from.length);
     buffer_add(&body, ",");
-    etcd_add_text(&body, "range_end", ETCD_PREFIX_END);
+    etcd_add_bytes(&body, "range_end", load->walk.end.data, load->walk.end.length);
     buffer_add(&body, "}");
     AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = clock_monotonic_ms() + PAGE_TIMEOUT_MS,
                                    .reply_bytes_max = 4 * PAGE_BYTES, .is_repeatable = true };
@@ -161,22 +168,19 @@ static int load_page(struct etcd *etcd, struct load *load, struct problem *probl
     }
     if (status)
         return status;
-    size_t bytes = call.reply.body.length;
-    if (bytes < PAGE_BYTES / PAGE_GROWTH)
-        load->page_keys *= PAGE_GROWTH;
-    else
-        load->page_keys = (size_t)((uint64_t)load->page_keys * PAGE_BYTES / bytes) + 1;
+    if (json_get_bool(reply, "more", false)) /* the last page of a range may have any size */
+        load->page_keys = next_page_keys(load->page_keys, call.reply.body.length);
     return take_page(etcd, reply, load, problem);
 }
 
 static int load_all(struct etcd *etcd, const struct etcd_present *present, struct problem *problem)
 {
-    struct load load = { .page_keys = FIRST_PAGE_KEYS, .revision = present->revision, .has_more = true };
-    buffer_add(&load.from, ETCD_PREFIX);
+    struct load load = { .page_keys = FIRST_PAGE_KEYS, .revision = present->revision };
+    key_walk_begin(&load.walk, ETCD_PREFIX);
     int status = follower_begin_load(&etcd->follower, problem);
-    while (!status && load.has_more)
+    while (!status && !load.walk.is_done)
         status = load_page(etcd, &load, problem);
-    buffer_clear(&load.from);
+    key_walk_clear(&load.walk);
     if (status)
         return status;
 
@@ -287,6 +291,7 @@ static int check(struct watch *watch, struct problem *problem)
         return status;
     follower_is_in_touch(&etcd->follower, etcd_needed_revision(&watch->present));
     watch->is_over |= watch->present.is_headless != watch->is_of_all_keys;
+    etcd_measure(etcd, &(struct problem){ 0 }); /* for etcd_room, which can do with the last figure */
     return 0;
 }
 
@@ -354,6 +359,7 @@ static int load_or_watch(struct etcd *etcd, struct problem *problem)
     int status = etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &present, problem);
     if (status || (status = follower_check_copy(follower, problem)))
         return status;
+    etcd_measure(etcd, &(struct problem){ 0 });
     if (*follower_reached(follower).history)
         return watch_keys(etcd, &present, problem);
     struct checkpoint kept = store_checkpoint(follower->log.store);

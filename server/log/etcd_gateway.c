@@ -51,8 +51,7 @@ static const struct {
     { "has been compacted", 410, LOG_FORGOTTEN, "" },
     { "request is too large", 413, "too_large", "; send fewer notes at once" },
     { "too many operations", 413, "too_large", "; send fewer notes at once" },
-    { "database space exceeded", 507, "no_space",
-      "; delete notes or other keys and run `memories defragment`, or raise etcd's quota" },
+    { "database space exceeded", 507, "no_space", ETCD_FULL_ADVICE },
 };
 
 static int take_error(const char *message, struct problem *problem)

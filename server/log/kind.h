@@ -19,6 +19,9 @@ struct log_kind {
     /* NULL where the turn never moves */
     int (*take_turn)(struct log *log, bool *is_mine, struct problem *problem);
     void (*end_turn)(struct log *log);
+    /* NULL and 0 where the log has no such limits */
+    bool (*room)(struct log *log, const char *directory, struct log_room *room);
+    size_t bulk_bytes;
 };
 
 /* The first member of each kind's own struct. */

@@ -43,6 +43,12 @@ int log_change_each(struct log *log, const struct change_list *lists, size_t cou
     return 0;
 }
 
+size_t log_bulk_bytes(const struct log *log, size_t most_bytes)
+{
+    size_t bytes = log->kind->bulk_bytes;
+    return bytes && bytes < most_bytes ? bytes : most_bytes;
+}
+
 int log_catch_up(struct log *log, int64_t revision, struct problem *problem)
 {
     int64_t began_ms = clock_monotonic_ms();
@@ -65,6 +71,11 @@ void log_end_turn(struct log *log)
 {
     if (log->kind->end_turn)
         log->kind->end_turn(log);
+}
+
+bool log_room(struct log *log, const char *directory, struct log_room *room)
+{
+    return log->kind->room && log->kind->room(log, directory, room);
 }
 
 struct log_figures log_figures(struct log *log)

@@ -37,6 +37,9 @@ int log_change(struct log *log, struct change *changes, size_t count, int64_t *r
 int log_change_each(struct log *log, const struct change_list *lists, size_t count, size_t *done, int64_t *revision,
                     struct problem *problem);
 
+/* The size to which each of a long series of transactions should keep; at most `most_bytes`. */
+size_t log_bulk_bytes(const struct log *log, size_t most_bytes);
+
 /* In place of a revision: all that any server has acknowledged by now. Only a primary's replica has to ask for that. */
 #define REVISION_LATEST ((int64_t)-1)
 
@@ -64,5 +67,15 @@ struct log_figures {
 };
 
 struct log_figures log_figures(struct log *log);
+
+/* Estimates, for notes like the present ones. */
+struct log_room {
+    int64_t note_bytes;  /* what one takes in the log */
+    int64_t quota_notes; /* how many more its quota takes */
+    int64_t disk_notes;  /* and the disk, which the log is taken to share with the store */
+};
+
+/* False if the log has no quota, or is not in touch. `directory` is on the store's disk. It does not wait. */
+bool log_room(struct log *log, const char *directory, struct log_room *room);
 
 #endif

@@ -5,4 +5,4 @@ server_sources += %D%/batch.c %D%/batch.h %D%/follower.c %D%/follower.h %D%/wire
 
 server_sources += %D%/primary.c
 server_sources += %D%/etcd.c %D%/etcd.h %D%/etcd_change.c %D%/etcd_follow.c %D%/etcd_gateway.c %D%/etcd_present.c \
-	%D%/etcd_receipt.c %D%/etcd_turn.c
+	%D%/etcd_receipt.c %D%/etcd_room.c %D%/etcd_turn.c %D%/key_walk.c %D%/key_walk.h

@@ -44,6 +44,8 @@ check_PROGRAMS += %D%/client/test_client %D%/client/test_reply %D%/log/test_foll
 %C%_log_test_follower_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_client_test_reply_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_log_test_wire_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/log/test_key_walk
+%C%_log_test_key_walk_LDADD = $(server_libs) $(CHECK_LIBS)
 
 # server/api
 check_PROGRAMS += %D%/api/test_openapi
