@@ -2,12 +2,12 @@
 # defragment.sh - the agent gives a real etcd its free room back, and leaves its old revisions to a person
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/full_etcd.sh"
 
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
 command -v etcdctl >/dev/null || skip "etcdctl is not installed (apt-get install etcd-client)"
 
 ctl() { etcdctl --dial-timeout 60s --command-timeout 60s "$@"; }
-write() { ctl put big <"$test_dir/value" >"$test_dir/written" 2>&1; }
 # room MEMBER - of the status
 room() { memories status one --json | sed -n "s/.*\"room\":{[^}]*\"$1\":\([0-9a-z]*\).*/\1/p"; }
 is_full() { [ "$(room is_full)" = "$1" ]; }
@@ -20,16 +20,8 @@ expect 0 ctl put colour green -w fields
 first=$(printf '%s\n' "$out" | sed -n 's/"Revision" : //p')
 expect 0 ctl put colour blue
 
-# How many pages are free when the alarm is raised is up to etcd. In the end hardly any are.
 head -c 524288 /dev/zero | tr '\0' x >"$test_dir/value"
-revisions=0
-while :; do
-    while write; do revisions=$((revisions + 1)); done
-    contains "$(cat "$test_dir/written")" "database space exceeded"
-    [ "$revisions" -le 21 ] || break
-    expect 0 ctl defrag
-    expect 0 ctl alarm disarm
-done
+fill_with_revisions 21 ctl
 wait_until 30 is_full true
 
 echo "a cluster that is full of old revisions is told of, and keeps them"

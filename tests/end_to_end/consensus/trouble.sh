@@ -1,6 +1,7 @@
 #!/bin/sh
 # trouble.sh - a real etcd cluster that is full, has users, or has lost its majority is saved and brought back
 . "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/full_etcd.sh"
 
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
 command -v etcdctl >/dev/null || skip "etcdctl is not installed (apt-get install etcd-client)"
@@ -17,17 +18,9 @@ ctl() (
 has_status() { memories status "$1" | finds "$2"; }
 # write NAME KEY - a quarter of a MiB
 write() { ctl "$1" put "$2" <"$test_dir/value" >"$test_dir/written" 2>&1; }
-# fill NAME - with old revisions of one key, until the alarm is raised. How many pages are free then is up to etcd. So this goes on until the
-# revisions have more than 10 MiB, and no defragmentation alone makes room.
+# fill NAME - with more than 10 MiB of old revisions, so that no defragmentation alone makes room
 fill() {
-    revisions=0
-    while :; do
-        while write "$1" big; do revisions=$((revisions + 1)); done
-        contains "$(cat "$test_dir/written")" "database space exceeded"
-        [ "$revisions" -le 40 ] || break
-        expect 0 ctl "$1" defrag
-        expect 0 ctl "$1" alarm disarm
-    done
+    fill_with_revisions 40 ctl "$1"
     wait_until 30 has_status "$1" "alarm NOSPACE"
 }
 works() {

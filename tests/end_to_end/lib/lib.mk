@@ -4,7 +4,7 @@ EXTRA_DIST += %D%/agent.sh %D%/looks.sh %D%/gated.sh
 EXTRA_DIST += %D%/aws.sh %D%/aws_cloud.py %D%/azure.sh %D%/azure_cloud.py %D%/cloud.sh %D%/cloud_balancer.sh %D%/cloud_booted.sh \
 	%D%/cloud_doubt.py %D%/cloud_life.sh %D%/cloud_recover.sh %D%/cloud_refusals.py %D%/cloud_role.sh \
 	%D%/cloud_static_ips.sh %D%/cloud_swarmed.sh %D%/cloud_walk.py %D%/fork_server.py %D%/gcp.sh %D%/gcp_cloud.py \
-	%D%/golden.sh %D%/guide.sh %D%/healing.sh %D%/machine.sh %D%/registry.sh %D%/server.sh %D%/simulated_cloud.py %D%/swarm.sh \
+	%D%/full_etcd.sh %D%/golden.sh %D%/guide.sh %D%/healing.sh %D%/machine.sh %D%/registry.sh %D%/server.sh %D%/simulated_cloud.py %D%/swarm.sh \
 	%D%/worker.sh %D%/load.py %D%/load.sh %D%/local_balancer.sh %D%/load_notes.sh %D%/load_swarm.sh %D%/shop.c %D%/shop.sh
 EXTRA_DIST += %D%/agent_backups.sh
 EXTRA_DIST += %D%/postgres_data.sh
