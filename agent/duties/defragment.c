@@ -11,7 +11,7 @@
 #include "agent/duties/duties.h"
 #include "agent/visit/act.h"
 
-/* In per cent of the quota. From NEAR on the status warns. */
+/* In per cent of the quota, or of the limit. From NEAR on the status warns. */
 #define NEAR_PERCENT 80
 #define CLEAR_PERCENT 70
 #define WORTHWHILE_PERCENT 10
@@ -46,13 +46,13 @@ static double mib(int64_t bytes)
 
 static void tell_of_quota(struct visit *visit, const struct room *room)
 {
-    if (reaches(room, room->used_bytes, NEAR_PERCENT))
+    if (room->used_bytes * 100 >= room->limit_bytes * NEAR_PERCENT)
         incident_begin(
             visit_subject(visit), QUOTA_INCIDENT,
             "keys and their old revisions take %.1f MiB, and writes end at %.1f MiB (`memories status %s` says "
             "what helps)",
-            mib(room->used_bytes), mib(room->quota_bytes), visit->id);
-    else if (!reaches(room, room->used_bytes, CLEAR_PERCENT))
+            mib(room->used_bytes), mib(room->limit_bytes), visit->id);
+    else if (room->used_bytes * 100 < room->limit_bytes * CLEAR_PERCENT)
         incident_end(visit_subject(visit), QUOTA_INCIDENT);
 }
 
@@ -85,7 +85,9 @@ void defragment_run(struct visit *visit)
     json_object *told = json_get_object(visit->status, "room");
     if (!told || !visit_is_undisturbed(visit))
         return;
-    const struct room room = { .quota_bytes = json_get_int(told, "quota_bytes", 0),
+    int64_t quota_bytes = json_get_int(told, "quota_bytes", 0);
+    const struct room room = { .quota_bytes = quota_bytes,
+                               .limit_bytes = json_get_int(told, "limit_bytes", quota_bytes),
                                .size_bytes = json_get_int(told, "size_bytes", 0),
                                .used_bytes = json_get_int(told, "used_bytes", 0),
                                .is_full = json_get_bool(told, "is_full", false),

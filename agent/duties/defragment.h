@@ -9,9 +9,10 @@
 /* "room" of a status: of the member whose database is the largest. */
 struct room {
     int64_t quota_bytes;
-    int64_t size_bytes; /* of the file, which is what counts for the quota */
-    int64_t used_bytes; /* without its free pages */
-    bool is_full;       /* writes are refused */
+    int64_t limit_bytes; /* writes end when so much is in use; with a server that is less than the quota */
+    int64_t size_bytes;  /* of the file, which is what counts for the quota */
+    int64_t used_bytes;  /* without its free pages */
+    bool is_full;        /* writes are refused */
     size_t member_count;
 };
 

@@ -480,6 +480,7 @@ static int print_status(const struct program *program, const memories_cluster_st
     print_field("Message", json_get_string(json, "message"));
     if (json_object_object_get_ex(json, "interrupted", NULL))
         print_interrupted(json_get_string(json, "deployment_id"));
+    print_field("Capacity", json_get_string(json_get(json, "room"), "message"));
     print_holder(json);
     print_warnings(json);
     print_alerts(json_get_array(json, "alerts"));

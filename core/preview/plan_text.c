@@ -87,7 +87,8 @@ char *session_plan_text(struct session *session, const struct blueprint *bluepri
         !json_set_string(answer, "topology", session->topology->name) &&
         !json_set_string(answer, "provider", session->provider->name) && !add_losses(blueprint->check, details) &&
         !add_members(answer, details) && (!calls || !json_set(answer, "calls", json_ref(calls))) &&
-        !json_set(answer, "notes", json_ref(blueprint->notes)) &&
+        !json_add_all(json_set_new_array(answer, "notes"), blueprint->notes) &&
+        !json_add_all(json_get(answer, "notes"), json_get_array(blueprint->check, "notes")) &&
         (!shown.spec || !json_set(answer, "spec", json_ref(shown.spec))) &&
         (!shown.resources || !json_set(answer, "resources", json_ref(shown.resources))))
         text = json_text(answer);

@@ -69,17 +69,30 @@ static int32_t check_quota(const struct change *change)
 {
     struct cluster *cluster = change->cluster;
     cluster->quota_bytes = space_quota_bytes(change->after);
-    if (cluster->quota_bytes >= space_quota_bytes(change->before))
+    bool is_lowered = cluster->quota_bytes < space_quota_bytes(change->before);
+    if (!is_lowered && !space_has_notes(cluster))
         return MEMORIES_OK;
     int32_t code = consensus_ask(cluster);
-    if (code || space_has_room(cluster))
+    const char *shortage = !code && is_lowered ? space_shortage(cluster) : NULL;
+    if (!shortage)
         return code;
-    const struct member *member = space_largest(cluster);
     const char *hint = plugin_format(
         cluster->call, "choose a larger one, or free some space first: memories defragment %s", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.consensus.quota_mib", hint,
-                       "with a quota of %" PRIu64 " MiB nothing could be written: the database of %s has %s",
-                       cluster->quota_bytes >> 20, member->name, space_text(cluster, member->db_size_bytes));
+                       "with a quota of %" PRIu64 " MiB nothing could be written: %s", cluster->quota_bytes >> 20,
+                       shortage);
+}
+
+/* After check_quota, and so for the quota that is wanted. */
+static int32_t answer(struct cluster *cluster)
+{
+    const char *room = NULL;
+    int32_t code = space_has_notes(cluster) ? servers_describe_room(cluster, &room) : MEMORIES_OK;
+    if (code)
+        return code;
+    AUTO_JSON json_object *result = json_object_new_object();
+    int failed = room ? json_set_string(json_add_new_object(json_set_new_array(result, "notes")), "text", room) : 0;
+    return plugin_result(cluster->call, failed ? NULL : STEAL(result));
 }
 
 int32_t change_check(struct cluster *cluster)
@@ -97,5 +110,5 @@ int32_t change_check(struct cluster *cluster)
         if (code)
             return code;
     }
-    return plugin_result(cluster->call, json_object_new_object());
+    return answer(cluster);
 }

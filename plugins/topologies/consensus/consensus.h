@@ -57,6 +57,8 @@ struct server_findings {
  * servers_report also adds warnings and variables to the document of `status`. */
 int32_t servers_await(struct cluster *cluster, struct server_findings *findings, const char **waiting);
 int32_t servers_report(struct cluster *cluster, json_object *document, const char **problem);
+/* *text: how many more notes fit; NULL if no server tells. */
+int32_t servers_describe_room(struct cluster *cluster, const char **text);
 
 /* empty.c: whether nothing was ever written to the cluster, not even by cluster_write_mark. */
 bool cluster_is_empty(const struct cluster *cluster);
@@ -80,6 +82,12 @@ const struct member *space_largest(const struct cluster *cluster);
 bool space_has_room(const struct cluster *cluster);
 /* Whether it does not, or the alarm says so. */
 bool space_is_full(const struct cluster *cluster);
+bool space_has_notes(const struct cluster *cluster); /* the cluster has a server */
+/* The most that is in use of any database, and how much may be before writes end: with a server, those of notes. */
+uint64_t space_used_bytes(const struct cluster *cluster);
+uint64_t space_limit_bytes(const struct cluster *cluster);
+/* Why etcd or a server would refuse a write for lack of space; NULL: neither would. */
+const char *space_shortage(struct cluster *cluster);
 /* Whether defragmentation alone would make room. */
 bool space_is_mostly_free(const struct cluster *cluster);
 /* What to do about a database that is nearly full; NULL: none is. */
@@ -91,12 +99,14 @@ const char *space_growth_hint(struct cluster *cluster);
 const char *alarm_text(struct cluster *cluster, enum alarm alarm);
 
 /* defragment.c: takes the next step. All members have to be healthy, and to agree on the leader. may_compact:
- * a full cluster loses its old revisions. */
+ * a cluster that is full, or has a server, loses its old revisions. */
 struct defragmentation {
     json_object *progress; /* for the answer; borrowed from the request */
     const char *message;   /* what this step has done; NULL: nothing was left to do, or it has failed */
     const char *problem;   /* why it has failed */
+    int64_t pause_ms;      /* before the next step */
 };
+bool defragment_has_begun(const struct cluster *cluster);
 int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defragmentation *state);
 
 #endif

@@ -15,6 +15,8 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/plan.c \
 	plugins/topologies/consensus/plan_balancer.c \
 	plugins/topologies/consensus/plan_balancer.h \
+	plugins/topologies/consensus/plan_storage.c \
+	plugins/topologies/consensus/plan_storage.h \
 	plugins/topologies/consensus/probe.c \
 	plugins/topologies/consensus/release.c \
 	plugins/topologies/consensus/restore.c \

@@ -31,6 +31,18 @@ static int64_t poll_after_ms(const struct cluster *cluster)
     return elapsed < 5000 ? 20 : elapsed < 15000 ? 100 : 500;
 }
 
+/* The core's time limit begins again with each new progress. So the minutes do not count in which a member or a server
+ * may still be copying a large database. */
+static int add_progress(const struct cluster *cluster, json_object *result)
+{
+    if (defragment_has_begun(cluster))
+        return json_set(result, "progress", json_ref(json_get(cluster->request, "progress")));
+    int64_t elapsed_ms = json_get_int(cluster->request, "elapsed_ms", 0), minutes = elapsed_ms / 60000;
+    if (!minutes || elapsed_ms > cluster_transfer_ms(cluster))
+        return 0;
+    return json_set_int(json_set_new_object(result, "progress"), "transfer_minutes", minutes);
+}
+
 /* message: NULL when memory ran out. awaits_server: etcd works, and a server does not. */
 static int32_t answer_waiting(const struct cluster *cluster, const char *message, int64_t after_ms, bool awaits_server)
 {
@@ -40,9 +52,7 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
     int failed = json_set_bool(result, "done", false);
     failed |= json_set_string(result, "message", message);
     failed |= json_set_int(result, "poll_after_ms", after_ms);
-    json_object *progress = json_get_object(cluster->request, "progress");
-    if (progress)
-        failed |= json_set(result, "progress", json_ref(progress));
+    failed |= add_progress(cluster, result);
     if (cluster_is_for(cluster, "restore"))
         failed |= json_set_int(result, "start_period_ms", RESTORED_PATIENCE_MS);
     else if (awaits_server && json_get(cluster->request, "load_balancer"))
@@ -139,15 +149,6 @@ static int32_t settle_space(struct cluster *cluster, bool *takes_writes)
     return code;
 }
 
-static const char *describe_full(struct cluster *cluster)
-{
-    const struct member *member = space_largest(cluster);
-    return cluster_keep(cluster,
-                        plugin_format(cluster->call, "%s is full: the database of %s has %s, and the quota is %s",
-                                      cluster->deployment, member->name, space_text(cluster, member->db_size_bytes),
-                                      space_text(cluster, cluster->quota_bytes)));
-}
-
 /* ---- The end ---- */
 
 /* A full cluster is no failure of the command: it runs, and only a running one can be given room. It gets room at
@@ -158,13 +159,13 @@ static int32_t finish(struct cluster *cluster, const struct server_findings *ser
     struct memories_call *call = cluster->call;
     struct defragmentation state = { 0 };
     bool takes_writes = false;
-    bool makes_room = json_get(cluster->request, "progress") ||
-                      (!space_has_room(cluster) && (has_new_data(cluster) || space_is_mostly_free(cluster)));
+    bool makes_room = defragment_has_begun(cluster) || (has_new_data(cluster) && space_shortage(cluster)) ||
+                      (!space_has_room(cluster) && space_is_mostly_free(cluster));
     int32_t code = cluster_ask_role(cluster);
     if (!code && makes_room && !cluster->is_denied)
         code = defragment_step(cluster, has_new_data(cluster), &state);
     if (!code && state.message && !state.problem)
-        return wait_on(cluster, state.message, 0);
+        return wait_on(cluster, state.message, state.pause_ms);
     if (!code)
         code = settle_space(cluster, &takes_writes);
     if (!code)
@@ -173,8 +174,10 @@ static int32_t finish(struct cluster *cluster, const struct server_findings *ser
         return code;
     if (state.problem)
         plugin_log(call, MEMORIES_LOG_WARNING, "%s can't be defragmented: %s", cluster->deployment, state.problem);
-    if (!takes_writes)
-        plugin_log(call, MEMORIES_LOG_WARNING, "%s; %s", describe_full(cluster), space_growth_hint(cluster));
+    const char *shortage = space_shortage(cluster);
+    if (shortage || !takes_writes)
+        plugin_log(call, MEMORIES_LOG_WARNING, "%s is full: %s; %s", cluster->deployment,
+                   shortage ? shortage : "it has the alarm NOSPACE", space_growth_hint(cluster));
     if (cluster->is_denied)
         plugin_log(call, MEMORIES_LOG_WARNING, "%s", cluster_denial_warning(cluster));
     return cluster->out_of_memory ? plugin_no_memory(call) : done(cluster, servers);
@@ -206,8 +209,7 @@ static int32_t await_turn(struct cluster *cluster)
     const struct member *sick = cluster_find_sick(cluster);
     const char *why = sick ? cluster_keep(cluster, plugin_format(cluster->call, "%s: %s", sick->name, sick->problem))
                            : "they do not agree on a leader";
-    if (json_get(cluster->request, "progress") ||
-        json_get_int(cluster->request, "elapsed_ms", 0) < DEFRAGMENT_PATIENCE_MS)
+    if (defragment_has_begun(cluster) || json_get_int(cluster->request, "elapsed_ms", 0) < DEFRAGMENT_PATIENCE_MS)
         return wait_on(cluster, plugin_format(cluster->call, "waiting until all members work; %s", why),
                        poll_after_ms(cluster));
     const char *hint =
@@ -241,13 +243,15 @@ static int32_t defragment(struct cluster *cluster)
                                          cluster->deployment),
                            "%s can't be defragmented: %s", cluster->deployment, state.problem);
     if (state.message)
-        return wait_on(cluster, state.message, 0);
+        return wait_on(cluster, state.message, state.pause_ms);
     code = settle_space(cluster, &takes_writes);
     if (code)
         return code;
-    if (!space_has_room(cluster))
-        return plugin_fail(call, MEMORIES_QUOTA, NULL, space_growth_hint(cluster), "%s its old revisions, %s",
-                           may_compact ? "even without" : "with", describe_full(cluster));
+    const char *shortage = space_shortage(cluster);
+    if (shortage)
+        return plugin_fail(call, MEMORIES_QUOTA, NULL, space_growth_hint(cluster),
+                           "%s its old revisions, %s is full: %s", may_compact ? "even without" : "with",
+                           cluster->deployment, shortage);
     if (!takes_writes)
         return wait_on(cluster, "disarming the alarm NOSPACE", poll_after_ms(cluster));
     AUTO_JSON json_object *document = json_object_new_object();

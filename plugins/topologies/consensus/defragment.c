@@ -18,13 +18,18 @@
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
-/* For the compaction or defragmentation of one member. */
+/* For the compaction or defragmentation of one member, beside the time that its size takes. */
 #define WORK_MS 600000
+/* A server whose member pauses watches again from where it was two checks ago (server/log/etcd_follow.c). If that is
+ * compacted, it loads all notes. Where this would take longer, the servers get the time to pass the compaction. */
+#define SERVERS_PASS_MS 5000
 
 static int32_t work(struct cluster *cluster, const struct member *member, const char *path, const char *body,
                     const struct memories_http_response **response)
 {
-    const struct question question = { .member = member, .path = path, .body = body, .timeout_ms = WORK_MS };
+    const struct question question = {
+        .member = member, .path = path, .body = body, .timeout_ms = WORK_MS + cluster_transfer_ms(cluster)
+    };
     return body ? cluster_send(cluster, &question, 1, response) : plugin_no_memory(cluster->call);
 }
 
@@ -56,7 +61,7 @@ static int32_t compact(struct cluster *cluster, struct defragmentation *state)
 {
     const struct memories_http_response *response;
     int64_t revision = member_revision(cluster->leader);
-    plugin_log(cluster->call, MEMORIES_LOG_INFO, "the database is full: removing old revisions");
+    plugin_log(cluster->call, MEMORIES_LOG_INFO, "removing old revisions");
     int32_t code = compact_at(cluster, cluster->leader, revision, &response);
     if (!code && was_compacted(response)) {
         code = cluster_write_mark(cluster, &revision);
@@ -68,6 +73,8 @@ static int32_t compact(struct cluster *cluster, struct defragmentation *state)
     if (response->status != 200 && !was_compacted(response))
         state->problem = problem_of(cluster, cluster->leader, response);
     state->message = "the old revisions are removed";
+    if (space_has_notes(cluster) && cluster_transfer_ms(cluster) > SERVERS_PASS_MS)
+        state->pause_ms = SERVERS_PASS_MS;
     return json_set_int(state->progress, "compacted_revision", revision) ? plugin_no_memory(cluster->call)
                                                                          : MEMORIES_OK;
 }
@@ -120,14 +127,20 @@ static int32_t take_turn(struct cluster *cluster, struct defragmentation *state,
     return note_turn(cluster, state, member, cluster_number(status, "dbSize"));
 }
 
+bool defragment_has_begun(const struct cluster *cluster)
+{
+    return json_get(json_get(cluster->request, "progress"), "members");
+}
+
 int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defragmentation *state)
 {
-    json_object *earlier = json_get_object(cluster->request, "progress");
+    json_object *earlier = defragment_has_begun(cluster) ? json_get(cluster->request, "progress") : NULL;
     *state =
         (struct defragmentation){ .progress = earlier ? earlier : json_set_new_object(cluster->request, "progress") };
     if (!earlier && !json_set_new_array(state->progress, "members"))
         return plugin_no_memory(cluster->call);
-    if (!earlier && may_compact && space_is_full(cluster))
+    /* A deleted note keeps its room, and its text, as long as its old revision stays. */
+    if (!earlier && may_compact && (space_has_notes(cluster) || space_is_full(cluster)))
         return compact(cluster, state);
     const struct member *next = find_next(cluster, state);
     return next ? take_turn(cluster, state, next) : MEMORIES_OK;

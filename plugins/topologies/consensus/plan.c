@@ -9,6 +9,7 @@
 #include "plugins/common/worker.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/plan_balancer.h"
+#include "plugins/topologies/consensus/plan_storage.h"
 
 #define NODES_MAX 7
 #define NODES_DEFAULT 3
@@ -26,6 +27,7 @@ struct wish {
     const char *names[NODES_MAX];
     bool is_guarded;
     bool has_server;
+    struct storage_settings storage;
     struct server_plan server;
     struct balancer_setup balancer;
 };
@@ -225,6 +227,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         .max_nodes = max_nodes,
         .is_guarded = spec_revision(spec, CONSENSUS_REVISION_GUARDED) >= CONSENSUS_REVISION_GUARDED,
         .has_server = json_get(spec->config, "server"),
+        .storage = storage_read(spec),
         .client_port = (int)json_get_int(consensus, "client_port", CONSENSUS_CLIENT_PORT),
         .peer_port = (int)json_get_int(consensus, "peer_port", CONSENSUS_PEER_PORT),
         .count = node_specs ? (int)json_count(node_specs) : min_nodes,
@@ -243,24 +246,6 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     return MEMORIES_OK;
 }
 
-/* A cluster keeps the default with which it was created. One that was created without any does not compact, because its
- * clients may rely on the old revisions. */
-static int64_t default_compact_after_s(const struct wish *wish)
-{
-    json_object *defaults = json_get_object(wish->spec->request, "defaults");
-    return defaults ? json_get_int(defaults, "compact_after_s", 0) : CONSENSUS_COMPACT_AFTER_S;
-}
-
-static int64_t compact_after_s(const struct wish *wish)
-{
-    return json_get_int(wish->consensus, "compact_after_s", default_compact_after_s(wish));
-}
-
-static int64_t quota_mib(const struct wish *wish)
-{
-    return json_get_int(wish->consensus, "quota_mib", ETCD_QUOTA_MIB);
-}
-
 /* Beside a worker, etcd and the server have a copy each of the node's key, which no other service can read. It is etcd
  * that gets another path: a node restarts with the server's former command, until the new one is shipped. */
 static bool has_own_keys(const struct wish *wish)
@@ -276,7 +261,7 @@ static void add_server(struct wish *wish, json_object *bootstrap)
     if (server_is_balanced(wish->spec)) /* the gateways of other nodes may have sent it clients */
         server_stop_before(wish->spec, bootstrap, "etcd");
     SPEC_ADD_WORDS(wish->spec, arguments, "--etcd", plugin_format(call, "%%a:%d", wish->client_port));
-    SPEC_ADD_WORDS(wish->spec, arguments, "--etcd-quota-mib", plugin_format(call, "%" PRId64, quota_mib(wish)));
+    SPEC_ADD_WORDS(wish->spec, arguments, "--etcd-quota-mib", plugin_format(call, "%" PRId64, wish->storage.quota_mib));
     SPEC_ADD_WORDS(wish->spec, arguments, "--upstream-name", "%n");
     SPEC_ADD_WORDS(wish->spec, arguments, "--authority", SPEC_ETCD_AUTHORITY);
     SPEC_ADD_WORDS(wish->spec, arguments, "--client-certificate", SPEC_ETCD_CERTIFICATE);
@@ -295,14 +280,18 @@ static void add_node(struct wish *wish, int index)
         .peer_port = wish->peer_port,
         .heartbeat_interval_ms = heartbeat_interval_ms(wish),
         .election_timeout_ms = election_timeout_ms(wish),
-        .compact_after_s = compact_after_s(wish),
-        .quota_mib = quota_mib(wish),
+        .compact_after_s = wish->storage.compact_after_s,
+        .quota_mib = wish->storage.quota_mib,
         .account = wish->consensus,
         .key_service = has_own_keys(wish) ? "memories-server" : NULL,
         .is_unguarded = !wish->is_guarded,
     };
     json_object *bootstrap = spec_add_node(spec, wish->names[index], "member", node_spec(wish, index));
     spec_add_etcd(spec, bootstrap, &etcd, (size_t)index);
+    json_object *command = json_get(json_find(json_get(bootstrap, "services"), "name", "etcd"), "command");
+    if (wish->storage.snapshot_count)
+        SPEC_ADD_WORDS(spec, command, "--snapshot-count",
+                       plugin_format(spec->call, "%" PRId64, wish->storage.snapshot_count));
     spec_expect_clients(spec);
     if (wish->has_server)
         add_server(wish, bootstrap);
@@ -326,17 +315,6 @@ int consensus_client_port(json_object *spec)
 int consensus_peer_port(json_object *spec)
 {
     return port_at(spec, 1, CONSENSUS_PEER_PORT);
-}
-
-/* What later calls have to know: space.c, and the next plan. */
-static void add_settings(struct wish *wish)
-{
-    struct spec *spec = wish->spec;
-    json_object *etcd = json_set_new_object(spec->document, "etcd");
-    spec->failed |= json_set_int(etcd, "compact_after_s", compact_after_s(wish));
-    spec->failed |= json_set_int(etcd, "quota_mib", quota_mib(wish));
-    spec->failed |=
-        json_set_int(json_set_new_object(spec->document, "defaults"), "compact_after_s", default_compact_after_s(wish));
 }
 
 /* Mutual TLS protects the client port, so that it may be open to all operators (SPEC_OPERATORS). */
@@ -373,7 +351,7 @@ int32_t consensus_plan(struct memories_call *call, const char *request)
     for (int i = 0; i < wish.count; i++)
         add_node(&wish, i);
     spec_set_etcd_rollout(&spec);
-    add_settings(&wish);
+    storage_add_to_spec(&spec);
     warn_even(&wish);
     warn_zones(&wish);
     return spec_finish(&spec);

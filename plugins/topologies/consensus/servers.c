@@ -1,10 +1,14 @@
 /* servers.c - the Memories Server beside each member, if the configuration asks for it */
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/json.h"
 #include "common/product/notes.h"
+#include "common/product/room.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/consensus/data.h"
+#include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/text.h"
 
@@ -13,7 +17,33 @@ struct servers {
     size_t count;
     const char **names, **authorities;
     struct server_health *health;
+    /* The least that any of them has room for, if one tells. */
+    bool tells_room;
+    int64_t notes_left;
+    const char *short_of_disk; /* the node whose disk sets that limit; NULL: the quota does */
 };
+
+static void lower_room(struct servers *servers, int64_t notes_left, const char *short_of_disk)
+{
+    if (servers->tells_room && servers->notes_left <= notes_left)
+        return;
+    servers->tells_room = true;
+    servers->notes_left = notes_left;
+    servers->short_of_disk = short_of_disk;
+}
+
+static void read_room(const struct cluster *cluster, struct servers *servers, const char *node, const char *header)
+{
+    if (!header)
+        return;
+    char *rest;
+    int64_t note_bytes = strtoll(header, &rest, 10), disk_notes = strtoll(rest, NULL, 10);
+    int64_t used_bytes = (int64_t)space_used_bytes(cluster);
+    if (note_bytes <= 0 || disk_notes < 0 || used_bytes < 0)
+        return;
+    lower_room(servers, room_notes_left((int64_t)cluster->quota_bytes, used_bytes, note_bytes), NULL);
+    lower_room(servers, disk_notes, node);
+}
 
 static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
 {
@@ -38,8 +68,10 @@ static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
             http_node_request(plugin_format(call, "http://%s/healthz", authority), authority, NULL);
     }
     int32_t code = http_send_all(call, requests, servers->count, responses);
-    for (size_t i = 0; !code && i < servers->count; i++)
+    for (size_t i = 0; !code && i < servers->count; i++) {
         servers->health[i] = server_judge(call, responses[i]);
+        read_room(cluster, servers, servers->names[i], header_find(responses[i], "memories-room"));
+    }
     return code;
 }
 
@@ -103,6 +135,41 @@ int32_t servers_await(struct cluster *cluster, struct server_findings *findings,
     return code;
 }
 
+static const char *describe_room(struct cluster *cluster, const struct servers *servers)
+{
+    struct memories_call *call = cluster->call;
+    const char *limit = servers->short_of_disk
+                            ? plugin_format(call, "the disk of %s", servers->short_of_disk)
+                            : plugin_format(call, "the storage quota of %" PRIu64 " MiB", cluster->quota_bytes >> 20);
+    const char *number = servers->notes_left ? plugin_format(call, "about %" PRId64, servers->notes_left) : "no";
+    return cluster_keep(cluster, plugin_format(call, "%s more notes fit %s", cluster_keep(cluster, number),
+                                               cluster_keep(cluster, limit)));
+}
+
+int32_t servers_describe_room(struct cluster *cluster, const char **text)
+{
+    struct servers servers = { 0 };
+    int32_t code = server_is_planned(json_get(cluster->request, "spec")) ? ask_servers(cluster, &servers) : MEMORIES_OK;
+    *text = !code && servers.tells_room ? describe_room(cluster, &servers) : NULL;
+    return code;
+}
+
+static int add_room(struct cluster *cluster, const struct servers *servers, json_object *document)
+{
+    json_object *room = json_get_object(document, "room");
+    if (!room || !servers->tells_room)
+        return 0;
+    int failed = json_set_int(room, "notes_left", servers->notes_left) |
+                 json_set_string(room, "message", describe_room(cluster, servers));
+    if (servers->notes_left || !servers->short_of_disk)
+        return failed;
+    const char *warning = plugin_format(cluster->call,
+                                        "the disk of %s has no space for the copy of the database that a "
+                                        "defragmentation or a restore needs; free some, or enlarge the disk",
+                                        servers->short_of_disk);
+    return failed | json_add_string(json_ensure_array(document, "warnings"), cluster_keep(cluster, warning));
+}
+
 int32_t servers_report(struct cluster *cluster, json_object *document, const char **problem)
 {
     struct servers servers;
@@ -113,7 +180,7 @@ int32_t servers_report(struct cluster *cluster, json_object *document, const cha
     int32_t code = ask_servers(cluster, &servers);
     if (code)
         return code;
-    int failed = 0;
+    int failed = add_room(cluster, &servers, document);
     for (size_t i = 0; i < servers.count; i++) {
         first = first ? first : servers.authorities[i];
         if (!ready && servers.health[i].state == SERVER_READY)

@@ -3,16 +3,21 @@
  *
  * A member whose database reaches the quota raises the alarm NOSPACE. From then on the cluster only reads and deletes,
  * until somebody disarms the alarm. Alarms are kept in the database, so they come back with a snapshot.
+ *
+ * A cluster with a server is full before that: when the server refuses notes (common/product/room.h).
  */
 #include <inttypes.h>
 
 #include "common/base/json.h"
+#include "common/product/room.h"
+#include "plugins/common/server.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "sdk/kit/plugin.h"
 
 /* etcd takes requests of 1.5 MiB. A database with less room than this may be full at the next write. */
 #define ROOM_BYTES (2u << 20)
 #define WARNING_PERCENT 80
+#define QUOTA_MAX_MIB 65536 /* as in consensus.json */
 
 /* ---- The quota ---- */
 
@@ -45,6 +50,45 @@ bool space_is_full(const struct cluster *cluster)
     return alarm_find(cluster, ALARM_NOSPACE, NULL) || !space_has_room(cluster);
 }
 
+bool space_has_notes(const struct cluster *cluster)
+{
+    json_object *wanted = json_get(cluster->request, "wanted"); /* by an update that is being checked */
+    return server_is_planned(wanted ? wanted : json_get(cluster->request, "spec"));
+}
+
+uint64_t space_used_bytes(const struct cluster *cluster)
+{
+    uint64_t most = 0;
+    for (size_t i = 0; i < cluster->count; i++)
+        if (cluster->members[i].db_used_bytes > most)
+            most = cluster->members[i].db_used_bytes;
+    return most;
+}
+
+uint64_t space_limit_bytes(const struct cluster *cluster)
+{
+    return space_has_notes(cluster) ? (uint64_t)room_limit_bytes((int64_t)cluster->quota_bytes, ROOM_NOTES_PERCENT)
+                                    : cluster->quota_bytes;
+}
+
+static const char *describe_use(struct cluster *cluster)
+{
+    return cluster_keep(cluster,
+                        plugin_format(cluster->call, "etcd uses %s, and notes are written up to %s, %d %% of its quota",
+                                      space_text(cluster, space_used_bytes(cluster)),
+                                      space_text(cluster, space_limit_bytes(cluster)), ROOM_NOTES_PERCENT));
+}
+
+const char *space_shortage(struct cluster *cluster)
+{
+    const struct member *member = space_largest(cluster);
+    if (space_has_room(cluster))
+        return space_used_bytes(cluster) < space_limit_bytes(cluster) ? NULL : describe_use(cluster);
+    return cluster_keep(cluster, plugin_format(cluster->call, "the database of %s has %s, and the quota is %s",
+                                               member->name, space_text(cluster, member->db_size_bytes),
+                                               space_text(cluster, cluster->quota_bytes)));
+}
+
 static bool has_few_data(const struct cluster *cluster, const struct member *member)
 {
     return member->db_used_bytes * 100 < cluster->quota_bytes * WARNING_PERCENT;
@@ -58,12 +102,27 @@ bool space_is_mostly_free(const struct cluster *cluster)
     return false;
 }
 
+/* Twice the present one; more if a restore has brought data that would fill that too. */
+static uint64_t larger_quota_mib(const struct cluster *cluster)
+{
+    uint64_t bytes = 2 * cluster->quota_bytes;
+    while (bytes / 100 * ROOM_EMBEDDINGS_PERCENT <= space_used_bytes(cluster) && bytes >> 20 < QUOTA_MAX_MIB)
+        bytes *= 2;
+    return bytes >> 20 < QUOTA_MAX_MIB ? bytes >> 20 : QUOTA_MAX_MIB;
+}
+
 const char *space_growth_hint(struct cluster *cluster)
 {
+    const char *id = cluster->deployment;
+    const char *deleting =
+        cluster_keep(cluster, plugin_format(cluster->call, "delete %s and run `memories defragment %s`",
+                                            space_has_notes(cluster) ? "notes" : "keys", id));
+    if (cluster->quota_bytes >> 20 >= QUOTA_MAX_MIB)
+        return deleting;
     return cluster_keep(cluster, plugin_format(cluster->call,
-                                               "delete keys and run `memories defragment %s`, or raise the quota with "
+                                               "%s, or raise the quota with "
                                                "`memories update %s --set consensus.quota_mib=%" PRIu64 "`",
-                                               cluster->deployment, cluster->deployment, cluster->quota_bytes >> 19));
+                                               deleting, id, larger_quota_mib(cluster)));
 }
 
 /* What helps depends on what takes the room: free pages, old revisions, or the keys themselves. */
@@ -83,6 +142,11 @@ static const char *advise(struct cluster *cluster, const struct member *member)
 
 const char *space_warning(struct cluster *cluster)
 {
+    uint64_t used_bytes = space_used_bytes(cluster), limit_bytes = space_limit_bytes(cluster);
+    if (space_has_notes(cluster) && used_bytes * 100 >= limit_bytes * WARNING_PERCENT)
+        return cluster_keep(cluster, plugin_format(cluster->call, "the cluster is %s: %s; %s",
+                                                   used_bytes < limit_bytes ? "nearly full" : "full",
+                                                   describe_use(cluster), space_growth_hint(cluster)));
     const struct member *member = space_largest(cluster);
     uint64_t percent = member->db_size_bytes * 100 / cluster->quota_bytes;
     if (percent < WARNING_PERCENT)

@@ -15,8 +15,9 @@
 #include "plugins/topologies/consensus/data.h"
 #include "sdk/kit/plugin.h"
 
-/* A member reads its whole database. */
+/* A member reads its whole database, which is so much faster than to copy it. */
 #define HASH_TIMEOUT_MS 30000
+#define HASH_SPEEDUP 10
 /* How often the members are asked, if writes or compactions get in between. */
 #define TRIES 3
 
@@ -42,12 +43,13 @@ static int32_t ask_each(struct comparison *comparison, const char *path, const c
 {
     if (!body)
         return plugin_no_memory(comparison->cluster->call);
+    uint32_t timeout_ms = HASH_TIMEOUT_MS + cluster_transfer_ms(comparison->cluster) / HASH_SPEEDUP;
     for (size_t i = 0; i < comparison->count; i++)
         comparison->questions[i] = (struct question){ .member = comparison->samples[i].member,
                                                       .path = path,
                                                       .body = body,
                                                       .needs_grpc = true,
-                                                      .timeout_ms = HASH_TIMEOUT_MS };
+                                                      .timeout_ms = timeout_ms };
     return cluster_send(comparison->cluster, comparison->questions, comparison->count, comparison->responses);
 }
 

@@ -98,6 +98,8 @@ const struct member *cluster_find_member(const struct cluster *cluster, const ch
 /* A number in an answer of etcd, which writes them as strings and leaves zeros out. */
 uint64_t cluster_number(json_object *object, const char *key);
 int64_t member_revision(const struct member *member);
+/* How long a slow machine may take to copy, load or rewrite the largest database. */
+uint32_t cluster_transfer_ms(const struct cluster *cluster);
 /* Whether the request has this reason. */
 bool cluster_is_for(const struct cluster *cluster, const char *reason);
 bool cluster_is_stopped(const struct cluster *cluster);

@@ -18,6 +18,18 @@
 /* When the deployment was stopped, the machines have to boot first. The machine of a new member also installs etcd. */
 #define LATE_PATIENCE_MS 300000
 #define NOTHING_NEW_MS 8000
+#define TRANSFER_BYTES_PER_MS 5000
+#define TRANSFER_MAX_MS (4 * 3600 * 1000)
+
+uint32_t cluster_transfer_ms(const struct cluster *cluster)
+{
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < cluster->count; i++)
+        if (cluster->members[i].db_size_bytes > bytes)
+            bytes = cluster->members[i].db_size_bytes;
+    uint64_t ms = bytes / TRANSFER_BYTES_PER_MS / 1000 * 1000;
+    return ms < TRANSFER_MAX_MS ? (uint32_t)ms : TRANSFER_MAX_MS;
+}
 
 static const char *said(struct cluster *cluster, const char *name, const char *doing,
                         const struct memories_http_response *response)
@@ -90,7 +102,8 @@ static int32_t fail_on_difference(const struct cluster *cluster, const char *dif
 /* The member that was waited for too long; NULL: none. */
 static const struct member *find_hopeless(const struct cluster *cluster, json_object *list, const char **what)
 {
-    int64_t elapsed_ms = json_get_int(cluster->request, "elapsed_ms", 0);
+    /* A member reads its whole database when it starts, and may have to get the leader's first. */
+    int64_t elapsed_ms = json_get_int(cluster->request, "elapsed_ms", 0) - cluster_transfer_ms(cluster);
     if (json_get_int(cluster->request, "waiting_ms", 0) < NOTHING_NEW_MS)
         return NULL;
     /* Founders may install packages for minutes. One that comes up between the probe and the list seems fallen. */

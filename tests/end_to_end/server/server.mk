@@ -42,6 +42,6 @@ plain_tests += %D%/cross.sh
 EXTRA_DIST += %D%/cross.py
 
 # In deployments
-sanitized_tests += %D%/cloud.sh %D%/consensus.sh %D%/standalone.sh
+sanitized_tests += %D%/cloud.sh %D%/consensus.sh %D%/full_cluster.sh %D%/standalone.sh
 plain_tests += %D%/install_haproxy.sh
 system_tests += %D%/booted.sh

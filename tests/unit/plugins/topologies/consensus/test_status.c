@@ -812,6 +812,59 @@ START_TEST(a_cluster_keeps_the_default_that_it_was_created_with)
 }
 END_TEST
 
+#define LARGE(id)                                                                                        \
+    "{\"header\":{\"cluster_id\":\"10877577622748254384\",\"member_id\":\"" id "\",\"revision\":\"7\"}," \
+    "\"dbSize\":\"4000000000\",\"leader\":\"" ID2 "\",\"raftIndex\":\"9\",\"raftTerm\":\"2\"}"
+
+static int32_t converge_after(int minutes)
+{
+    AUTO_JSON json_object *request = json_tokener_parse(request_for("ready ready ready", "resume", minutes * 60000));
+    ck_assert(!json_set_int(request, "waiting_ms", 60000));
+    return ops->converge(call, json_object_to_json_string(request));
+}
+
+START_TEST(a_large_database_gives_a_member_more_time)
+{
+    static const struct script nodes[] = { GOOD(LARGE(ID1)), GOOD(LARGE(ID2)), DOWN };
+    stage.nodes = nodes;
+    stage.list.body = SERVED_LIST;
+    ck_assert_int_eq(converge_after(10), MEMORIES_OK);
+    ck_assert_int_eq(json_get_int(json_get(fake_call_result(call), "progress"), "transfer_minutes", 0), 10);
+    ck_assert_int_eq(converge_after(20), MEMORIES_FAILED);
+}
+END_TEST
+
+#define WITH_SERVER(more) "\"config\":{\"server\":{}" more "}"
+static const struct {
+    const char *request;
+    int quota_mib;
+    bool trims_log;
+} quotas[] = {
+    { "\"config\":{\"storage_size\":100}", 2048, false },
+    { WITH_SERVER(""), 6400, true },
+    { WITH_SERVER(",\"storage_size\":100"), 8192, true },
+    { WITH_SERVER(",\"storage\":{\"size\":8}"), 2048, true },
+    { WITH_SERVER(",\"storage_size\":8,\"hardware\":{\"storage\":{\"data_volume\":{\"size\":14}}}"), 4096, true },
+    { WITH_SERVER(",\"hardware\":{\"memory\":{\"ram\":1.5}}"), 3072, true },
+    { WITH_SERVER(",\"node_specs\":[{\"id\":\"a\"},{\"id\":\"b\",\"storage_size\":14}]"), 4096, true },
+    { WITH_SERVER(",\"consensus\":{\"quota_mib\":64,\"snapshot_count\":0}"), 64, false },
+    /* Those that exist */
+    { WITH_SERVER("") ",\"defaults\":{\"compact_after_s\":3600}", 2048, false },
+    { WITH_SERVER(",\"storage_size\":100") ",\"defaults\":{\"quota_mib\":6400,\"snapshot_count\":1000}", 6400, true },
+};
+
+START_TEST(only_a_new_cluster_with_a_server_gets_the_quota_that_fits)
+{
+    char request[256];
+    snprintf(request, sizeof request, "{\"version\":1,\"deployment\":\"x\",%s}", quotas[_i].request);
+    ck_assert_int_eq(ops->plan(call, request), MEMORIES_OK);
+    ck_assert_int_eq(json_get_int(json_get(fake_call_result(call), "etcd"), "quota_mib", 0), quotas[_i].quota_mib);
+    const char *spec = fake_call_result_text(call);
+    ck_assert_int_eq(strstr(spec, "--quota-backend-bytes") != NULL, quotas[_i].quota_mib != 2048);
+    ck_assert_int_eq(strstr(spec, "--snapshot-count") != NULL, quotas[_i].trims_log);
+}
+END_TEST
+
 START_TEST(converge_ends)
 {
     static const char *const reasons[] = { "deploy", "start", "update", "resume" };
@@ -1072,6 +1125,8 @@ int main(void)
     tcase_add_loop_test(test_case, a_cluster_without_its_data_is_left_as_it_is, 0, 4);
     tcase_add_loop_test(test_case, only_an_update_brings_the_guard_and_pre_vote, 0, 2);
     tcase_add_loop_test(test_case, a_cluster_keeps_the_default_that_it_was_created_with, 0, 5);
+    tcase_add_loop_test(test_case, only_a_new_cluster_with_a_server_gets_the_quota_that_fits, 0, ARRAY_COUNT(quotas));
+    tcase_add_test(test_case, a_large_database_gives_a_member_more_time);
     tcase_add_loop_test(test_case, converge_ends, 0, 4);
     tcase_add_loop_test(test_case, other_members_than_nodes_are_an_error, 0, (int)ARRAY_COUNT(differences));
     tcase_add_loop_test(test_case, converge_takes_in_nodes_that_are_no_members, 0, (int)ARRAY_COUNT(joins));
