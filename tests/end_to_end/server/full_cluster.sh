@@ -52,10 +52,10 @@ expect 0 memories defragment one
 expect 0 store kept
 
 echo "a defragmentation succeeds only if a write does; at last only a larger quota helps"
-for _ in $(seq 10); do
+for round in $(seq 10); do
     fill
     memories defragment one >defragmented 2>&1 || break
-    equal "$(call POST /v1/memories '{"text": "Hail"}')" 201
+    remember "hail$round" Hail
 done
 contains "$(cat defragmented)" "--set consensus.quota_mib=32"
 expect 0 memories plan --deployment one --set consensus.quota_mib=32
