@@ -20,29 +20,29 @@ void search_queue_init(struct search_queue *queue, int64_t burst_ms)
 
 /* ---- With the lock ---- */
 
-/* What is ahead of a ticket in a list; all of the list, if the ticket is not in it. */
+/* What is ahead of a search in a list; all of the list, if the search is not in it. */
 struct ahead {
     int all, own;          /* the latter are of its space */
     int64_t own_oldest_ms; /* the first arrival among these and itself */
 };
 
-static struct ahead look_ahead(const struct search_tickets *list, const struct search_ticket *ticket)
+static struct ahead look_ahead(const struct queued_searches *list, const struct queued_search *search)
 {
-    struct ahead ahead = { .own_oldest_ms = ticket->arrived_ms };
-    for (struct search_ticket *other = TAILQ_FIRST(list); other && other != ticket; other = TAILQ_NEXT(other, link)) {
+    struct ahead ahead = { .own_oldest_ms = search->arrived_ms };
+    for (struct queued_search *other = TAILQ_FIRST(list); other && other != search; other = TAILQ_NEXT(other, link)) {
         ahead.all++;
-        if (!strcmp(other->space, ticket->space) && !ahead.own++)
+        if (!strcmp(other->space, search->space) && !ahead.own++)
             ahead.own_oldest_ms = other->arrived_ms;
     }
     return ahead;
 }
 
 /* The first search of the spaces that run the fewest, if it may run. */
-static struct search_ticket *choose_next(const struct search_queue *queue)
+static struct queued_search *choose_next(const struct search_queue *queue)
 {
-    struct search_ticket *chosen = NULL;
+    struct queued_search *chosen = NULL;
     int fewest = SEARCHES_RUNNING_MAX - queue->figures.running;
-    for (struct search_ticket *next = TAILQ_FIRST(&queue->waiting); next && fewest; next = TAILQ_NEXT(next, link)) {
+    for (struct queued_search *next = TAILQ_FIRST(&queue->waiting); next && fewest; next = TAILQ_NEXT(next, link)) {
         int running = look_ahead(&queue->running, next).own;
         if (running < fewest) {
             fewest = running;
@@ -54,29 +54,29 @@ static struct search_ticket *choose_next(const struct search_queue *queue)
 
 static void admit(struct search_queue *queue)
 {
-    for (struct search_ticket *ticket; (ticket = choose_next(queue));) {
-        TAILQ_REMOVE(&queue->waiting, ticket, link);
-        TAILQ_INSERT_TAIL(&queue->running, ticket, link);
+    for (struct queued_search *search; (search = choose_next(queue));) {
+        TAILQ_REMOVE(&queue->waiting, search, link);
+        TAILQ_INSERT_TAIL(&queue->running, search, link);
         queue->figures.waiting--;
         queue->figures.running++;
-        ticket->is_running = true;
-        pthread_cond_signal(&ticket->admitted);
+        search->is_running = true;
+        pthread_cond_signal(&search->admitted);
     }
 }
 
 /* Beyond its share a search stays only while its space's queue moves fast. */
-static bool await_admission(struct search_queue *queue, struct search_ticket *ticket)
+static bool await_admission(struct search_queue *queue, struct queued_search *search)
 {
-    while (!ticket->is_running) {
-        struct ahead ahead = look_ahead(&queue->waiting, ticket);
+    while (!search->is_running) {
+        struct ahead ahead = look_ahead(&queue->waiting, search);
         int64_t left_ms = ahead.own_oldest_ms + queue->burst_ms - clock_monotonic_ms();
         if (ahead.own < SEARCHES_WAITING_MAX - ahead.all) {
-            pthread_cond_wait(&ticket->admitted, &queue->lock);
+            pthread_cond_wait(&search->admitted, &queue->lock);
         } else if (left_ms > 0) {
             struct timespec deadline = condition_deadline(left_ms);
-            pthread_cond_timedwait(&ticket->admitted, &queue->lock, &deadline);
+            pthread_cond_timedwait(&search->admitted, &queue->lock, &deadline);
         } else {
-            TAILQ_REMOVE(&queue->waiting, ticket, link);
+            TAILQ_REMOVE(&queue->waiting, search, link);
             queue->figures.waiting--;
             queue->figures.refused++;
             return false;
@@ -87,18 +87,18 @@ static bool await_admission(struct search_queue *queue, struct search_ticket *ti
 
 /* ---- Without it ---- */
 
-int search_queue_enter(struct search_queue *queue, const char *space, struct search_ticket *ticket,
+int search_queue_enter(struct search_queue *queue, const char *space, struct queued_search *search,
                        struct problem *problem)
 {
-    *ticket = (struct search_ticket){ .space = space, .arrived_ms = clock_monotonic_ms() };
-    condition_init(&ticket->admitted);
+    *search = (struct queued_search){ .space = space, .arrived_ms = clock_monotonic_ms() };
+    condition_init(&search->admitted);
     pthread_mutex_lock(&queue->lock);
-    TAILQ_INSERT_TAIL(&queue->waiting, ticket, link);
+    TAILQ_INSERT_TAIL(&queue->waiting, search, link);
     queue->figures.waiting++;
     admit(queue);
-    bool is_admitted = await_admission(queue, ticket);
+    bool is_admitted = await_admission(queue, search);
     pthread_mutex_unlock(&queue->lock);
-    pthread_cond_destroy(&ticket->admitted);
+    pthread_cond_destroy(&search->admitted);
     if (is_admitted)
         return 0;
     return problem_set(problem, 503, "busy",
@@ -107,10 +107,10 @@ int search_queue_enter(struct search_queue *queue, const char *space, struct sea
                        space);
 }
 
-void search_queue_leave(struct search_queue *queue, struct search_ticket *ticket)
+void search_queue_leave(struct search_queue *queue, struct queued_search *search)
 {
     pthread_mutex_lock(&queue->lock);
-    TAILQ_REMOVE(&queue->running, ticket, link);
+    TAILQ_REMOVE(&queue->running, search, link);
     queue->figures.running--;
     admit(queue);
     pthread_mutex_unlock(&queue->lock);

@@ -20,15 +20,15 @@
 #define SEARCH_BURST_MS 1000
 
 /* One search. It lies on the stack of its thread. */
-struct search_ticket {
-    TAILQ_ENTRY(search_ticket) link;
+struct queued_search {
+    TAILQ_ENTRY(queued_search) link;
     const char *space;
     int64_t arrived_ms;
     bool is_running;
     pthread_cond_t admitted;
 };
 
-TAILQ_HEAD(search_tickets, search_ticket);
+TAILQ_HEAD(queued_searches, queued_search);
 
 struct queue_figures {
     int running, waiting;
@@ -38,16 +38,16 @@ struct queue_figures {
 struct search_queue {
     int64_t burst_ms; /* how long a search may wait beyond its space's share: a burst of fast ones is not refused */
     pthread_mutex_t lock;
-    struct search_tickets running, waiting; /* in the order of arrival */
+    struct queued_searches running, waiting; /* in the order of arrival */
     struct queue_figures figures;
 };
 
 void search_queue_init(struct search_queue *queue, int64_t burst_ms);
 
 /* Waits until the search may run; 503 if too many wait already. The space is borrowed until the search leaves. */
-int search_queue_enter(struct search_queue *queue, const char *space, struct search_ticket *ticket,
+int search_queue_enter(struct search_queue *queue, const char *space, struct queued_search *search,
                        struct problem *problem);
-void search_queue_leave(struct search_queue *queue, struct search_ticket *ticket);
+void search_queue_leave(struct search_queue *queue, struct queued_search *search);
 
 struct queue_figures search_queue_figures(struct search_queue *queue);
 

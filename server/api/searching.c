@@ -19,22 +19,22 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
         if (!(searched->warning = arena_copy(&request->arena, failure.message, strlen(failure.message))))
             return problem_no_memory(&request->problem);
     }
-    struct search_ticket ticket;
-    if (search_queue_enter(api->searches, request->space, &ticket, &request->problem))
+    struct queued_search queued;
+    if (search_queue_enter(api->searches, request->space, &queued, &request->problem))
         return request->problem.status;
     int status = search_run(api->search, &query, take, context, &searched->outcome, &request->problem);
-    search_queue_leave(api->searches, &ticket);
+    search_queue_leave(api->searches, &queued);
     return status;
 }
 
 int api_find_duplicate(struct request *request, const struct note *note, struct note *first)
 {
     const struct api *api = request->context;
-    struct search_ticket ticket;
-    if (search_queue_enter(api->searches, note->space, &ticket, &request->problem))
+    struct queued_search queued;
+    if (search_queue_enter(api->searches, note->space, &queued, &request->problem))
         return request->problem.status;
     int status = search_duplicate(api->search, note, &request->arena, first, &request->problem);
-    search_queue_leave(api->searches, &ticket);
+    search_queue_leave(api->searches, &queued);
     return status;
 }
 
