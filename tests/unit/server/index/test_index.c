@@ -80,6 +80,32 @@ START_TEST(searches_are_right_while_others_write_and_merge)
 }
 END_TEST
 
+static void *change_and_judge(void *unused)
+{
+    write_notes(0, 100);
+    judge(0);
+    await_settling();
+    return NULL;
+}
+
+static int let_others_work(const struct hit *hit, void *context, struct problem *problem)
+{
+    pthread_t thread;
+    return pthread_create(&thread, NULL, change_and_judge, NULL) || pthread_join(thread, NULL);
+}
+
+/* Its second hit is read after all of its notes were replaced. */
+START_TEST(a_slow_search_holds_up_no_write_search_or_merge)
+{
+    write_notes(0, 100);
+    open_search();
+    struct query query = { .filter.space = "s", .limit = 2 };
+    struct search_outcome outcome;
+    ck_assert_int_eq(search_run(world.search, &query, let_others_work, NULL, &outcome, &(struct problem){ 0 }), 0);
+    ck_assert_int_eq(store_checkpoint(world.store).revision, outcome.revision + 2);
+}
+END_TEST
+
 START_TEST(a_small_space_has_no_file)
 {
     world.settings = index_defaults;
@@ -149,6 +175,7 @@ int main(void)
     tcase_add_loop_test(tests, searches_agree_with_the_notes_and_with_one_new_segment, 0,
                         getenv("MEMORIES_TEST_EXHAUSTIVE") ? 60 : 4);
     tcase_add_test(tests, searches_are_right_while_others_write_and_merge);
+    tcase_add_test(tests, a_slow_search_holds_up_no_write_search_or_merge);
     tcase_add_test(tests, a_small_space_has_no_file);
     tcase_add_test(tests, notes_that_nobody_searches_end_in_few_files);
     tcase_add_loop_test(tests, a_deleted_note_leaves_the_files, 0, 3);
