@@ -34,8 +34,8 @@ static void space_free(struct space *space)
 {
     if (!space)
         return;
-    snapshot_let_go(&space->snapshot);
-    snapshot_let_go(&space->saved);
+    snapshot_unref(&space->snapshot);
+    snapshot_unref(&space->saved);
     journal_give_up(&space->journal);
     buffer_clear(&space->manifest);
     pthread_mutex_destroy(&space->drafting);
@@ -217,5 +217,5 @@ int visit_begin(struct index *index, const char *name, struct visit *visit, stru
 void visit_end(struct visit *visit)
 {
     reader_return(&visit->reader);
-    snapshot_let_go(&visit->snapshot);
+    snapshot_unref(&visit->snapshot);
 }

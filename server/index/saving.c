@@ -124,7 +124,7 @@ bool saving_save(struct index *index, struct space *space)
     if (space->saved)
         keep_files(space->saved, false);
     keep_files(snapshot, true);
-    snapshot_let_go(&space->saved);
+    snapshot_unref(&space->saved);
     space->saved = snapshot;
     space->is_saved_whole = !error;
     errno = error;

@@ -200,7 +200,7 @@ struct snapshot *snapshot_hold(struct snapshot *snapshot)
     return snapshot;
 }
 
-void snapshot_let_go(struct snapshot **held)
+void snapshot_unref(struct snapshot **held)
 {
     struct snapshot *snapshot = STEAL(*held);
     if (!snapshot || --snapshot->references)

@@ -98,8 +98,8 @@ void snapshot_seal(struct snapshot *draft);
 
 /* These two do nothing for NULL. */
 struct snapshot *snapshot_hold(struct snapshot *snapshot);
-void snapshot_let_go(struct snapshot **snapshot);
-#define AUTO_SNAPSHOT __attribute__((cleanup(snapshot_let_go), unused))
+void snapshot_unref(struct snapshot **snapshot);
+#define AUTO_SNAPSHOT __attribute__((cleanup(snapshot_unref), unused))
 
 #define FOR_EACH_LAYER(layer, snapshot)                                         \
     for (size_t part_ = 0; part_ < (snapshot)->count; part_++)                  \

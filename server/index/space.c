@@ -147,7 +147,7 @@ static int refresh_space(struct index *index, struct space *space, struct refres
     pthread_mutex_lock(&index->lock);
     if (space->generation == NEVER)
         space->generation = refresh->reader->state.generation;
-    if (count >= index->workshop.settings.batch_notes) {
+    if (count >= index->workshop.settings.batch_notes / 2) { /* as in each commit of an import */
         space->loading_until_ms = clock_monotonic_ms() + index->workshop.settings.quiet_ms;
         keepers_call(index, space, DUTY_UPKEEP, clock_monotonic_ms());
     }
@@ -168,7 +168,7 @@ static int run_round(struct index *index, struct space *space, bool is_pinned, s
     else if (visit && refresh.reader && (visit->snapshot = space_snapshot_for(index, space, refresh.reader)))
         visit->reader = STEAL(refresh.reader);
     reader_return(&refresh.reader);
-    snapshot_let_go(&refresh.draft);
+    snapshot_unref(&refresh.draft);
     return status;
 }
 
