@@ -31,7 +31,7 @@ struct hybrid {
     struct collector collector;
     struct comparison *comparison;
     const struct view *view;
-    const struct text_ranking *text;
+    struct text_ranking *text;
     struct baseline baseline;
     float text_max; /* of the notes that were not seen yet */
     double context_max;
@@ -237,7 +237,7 @@ static int rank(struct hybrid *hybrid, struct best *best, struct problem *proble
     return shortlist_check(&hybrid->shortlist, hybrid->comparison, best, problem);
 }
 
-int rank_by_both(struct comparison *comparison, const struct text_ranking *text, struct best *best,
+int rank_by_both(struct comparison *comparison, struct text_ranking *text, struct best *best,
                  struct problem *problem)
 {
     if (!comparison->layer_count)

@@ -17,7 +17,7 @@
 struct text_ranking {
     struct text_query query;
     struct text_bounds bounds;
-    float ceiling;
+    struct ceiling ceiling;
     float highest; /* score, by which all are divided */
 };
 
@@ -36,7 +36,7 @@ static int level_to_beat(const struct text_ranking *ranking, const struct best *
 }
 
 /* The hits with a level from `low` on and below `high`. */
-static void offer_band(const struct text_ranking *ranking, int low, int high, struct best *best)
+static void offer_band(struct text_ranking *ranking, int low, int high, struct best *best)
 {
     const struct text_bounds *bounds = &ranking->bounds;
     for (uint32_t next = 0; next < bounds->count;) {
@@ -49,17 +49,10 @@ static void offer_band(const struct text_ranking *ranking, int low, int high, st
         if (!count)
             return;
         float scores[SCORED_AT_ONCE];
-        text_score_batch(&ranking->query, ranking->ceiling, positions, count, scores);
+        text_score_batch(&ranking->query, &ranking->ceiling, positions, count, best_threshold(best), scores);
         while (count--) /* the last first, so that a note with an equal score is turned away at once */
             best_offer(best, (struct scored){ .score = scores[count], .position = positions[count] });
     }
-}
-
-/* It concerns only hits that lack a term. For a single word there is none. */
-static float ceiling_of(const struct text_query *query, const struct text_bounds *bounds)
-{
-    bool is_needed = memcmp(bounds->hits, bounds->complete, bits_words(bounds->count) * sizeof *bounds->hits);
-    return is_needed ? text_find_ceiling(query, bounds->complete) : INFINITY;
 }
 
 static bool find_best(struct text_ranking *ranking, struct best *best)
@@ -68,7 +61,7 @@ static bool find_best(struct text_ranking *ranking, struct best *best)
         return true;
     if (!text_bounds_init(&ranking->bounds, &ranking->query))
         return false;
-    ranking->ceiling = ceiling_of(&ranking->query, &ranking->bounds);
+    ranking->ceiling.complete = ranking->bounds.complete;
     for (int high = ranking->bounds.peak + 1, low; high > level_to_beat(ranking, best); high = low) {
         low = (int)(high * BAND_RATIO);
         offer_band(ranking, low, high, best);
@@ -114,10 +107,11 @@ uint32_t text_next_above(const struct text_ranking *ranking, uint32_t position, 
     return text_bounds_next(&ranking->bounds, position, text_bounds_level(&ranking->bounds, floor * ranking->highest));
 }
 
-void text_scores(const struct text_ranking *ranking, const uint32_t *positions, size_t count, float *scores)
+void text_scores(struct text_ranking *ranking, const uint32_t *positions, size_t count, float *scores)
 {
     for (size_t i = 0; i < count; i += SCORED_AT_ONCE)
-        text_score_batch(&ranking->query, ranking->ceiling, positions + i, MIN(SCORED_AT_ONCE, count - i), scores + i);
+        text_score_batch(&ranking->query, &ranking->ceiling, positions + i, MIN(SCORED_AT_ONCE, count - i), 0,
+                         scores + i);
     for (size_t i = 0; i < count; i++)
         scores[i] /= ranking->highest;
 }

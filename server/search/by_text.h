@@ -25,6 +25,6 @@ float text_bound(const struct text_ranking *ranking, uint32_t position);
 /* The first hit from `position` on whose score may be `floor` or more; or else the view's count. */
 uint32_t text_next_above(const struct text_ranking *ranking, uint32_t position, float floor);
 /* The scores of the notes at these positions, which ascend. */
-void text_scores(const struct text_ranking *ranking, const uint32_t *positions, size_t count, float *scores);
+void text_scores(struct text_ranking *ranking, const uint32_t *positions, size_t count, float *scores);
 
 #endif

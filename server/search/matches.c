@@ -116,6 +116,11 @@ static bool read_stem(struct matches *matches, const struct lookup *lookup, size
     return true;
 }
 
+WITH_AVX2 static bool read_stem_avx2(struct matches *matches, const struct lookup *lookup, size_t stem)
+{
+    return read_stem(matches, lookup, stem);
+}
+
 static void keep_with_capitals(struct matches *matches)
 {
     size_t kept = 0;
@@ -153,7 +158,7 @@ static bool unite(struct matches *matches, const struct matches *others)
 static bool list_stem(struct matches *matches, size_t stem)
 {
     __attribute__((cleanup(matches_clear))) struct matches found = { 0 };
-    if (!read_stem(&found, matches->lookup, stem))
+    if (!(has_avx2() ? read_stem_avx2 : read_stem)(&found, matches->lookup, stem))
         return false;
     if (matches->lookup->needs_capitals)
         keep_with_capitals(&found);
@@ -164,6 +169,15 @@ static bool list_stem(struct matches *matches, size_t stem)
     }
     subtract(&found, matches);
     return !found.count || unite(matches, &found);
+}
+
+static unsigned kinds_in(const struct matches *matches)
+{
+    static const uint8_t bits[SHAPE_KINDS] = { 1, 2, 4, 8 };
+    unsigned kinds = 0;
+    for (size_t i = 0; i < matches->count; i++)
+        kinds |= bits[match_shape(matches->items[i]) % SHAPE_KINDS];
+    return kinds;
 }
 
 /* ---- Dense matches ---- */
@@ -192,18 +206,19 @@ static struct dense_matches *dense_new(const struct view *view)
 }
 
 /* Where two stems meet, the bits of their grades are joined, which lowers neither. */
-static void dense_add(struct dense_matches *dense, const struct view *view, const struct view_part *part,
-                      const uint64_t *planes, const struct grades_summary *summary)
+static void dense_add(struct matches *matches, const struct view_part *part, const uint64_t *planes,
+                      const struct grades_summary *summary)
 {
+    struct dense_matches *dense = matches->dense;
     size_t words = bits_words(summary->slots);
     for (size_t plane = 0; plane < PLANES; plane++)
         if (plane != PLANE_ASKS || summary->kinds & QUESTION_KINDS)
             text_kernel_best()->pack(planes + plane * words, part->passing, words, dense->planes[plane], part->first);
-    dense->kinds |= summary->kinds;
+    matches->kinds |= summary->kinds;
     dense->capitals |= summary->capitals;
 
     /* Among longer notes than those of its segment, a note's damping is less, by this ratio at most. */
-    float ratio = fminf(1, summary->mean_terms / (float)view->mean_terms);
+    float ratio = fminf(1, summary->mean_terms / (float)matches->lookup->view->mean_terms);
     const float limits[] = { 0, GRADE_1_WORTH, GRADE_2_WORTH, 1 };
     for (size_t grade = 1; grade < ARRAY_COUNT(limits); grade++) {
         float worth = fminf(limits[grade], summary->greatest_worth);
@@ -211,40 +226,39 @@ static void dense_add(struct dense_matches *dense, const struct view *view, cons
     }
 }
 
-static bool dense_add_list(struct dense_matches *dense, const struct view *view, const struct view_part *part,
-                           const struct posting_list *list)
+static bool dense_add_list(struct matches *matches, const struct view_part *part, const struct posting_list *list)
 {
     if (posting_list_is_graded(list, part->segment->summary.count)) {
-        dense_add(dense, view, part, list->grades.planes, &list->grades.summary);
+        dense_add(matches, part, list->grades.planes, &list->grades.summary);
     } else if (list->count) {
         struct grader grader;
-        if (!grader_init(&grader, part->segment->summary.count, (float)view->mean_terms))
+        if (!grader_init(&grader, part->segment->summary.count, (float)matches->lookup->view->mean_terms))
             return false;
         grader_begin(&grader);
         grader_add(&grader, list->items, list->count);
-        dense_add(dense, view, part, grader.planes, &grader.summary);
+        dense_add(matches, part, grader.planes, &grader.summary);
         grader_clear(&grader);
     }
     return true;
 }
 
-/* Leaves the matches as they are if they turn out not to be dense. */
+/* Finds none if they turn out not to be dense. */
 static bool find_dense(struct matches *matches)
 {
     const struct lookup *lookup = matches->lookup;
     const struct view *view = lookup->view;
-    AUTO_FREE struct dense_matches *dense = dense_new(view);
+    struct dense_matches *dense = matches->dense = dense_new(view);
     if (!dense)
         return false;
     for (size_t i = 0; i < lookup->stem_count * view->part_count; i++)
-        if (!dense_add_list(dense, view, &view->parts[i % view->part_count], &lookup->lists[i]))
+        if (!dense_add_list(matches, &view->parts[i % view->part_count], &lookup->lists[i]))
             return false;
     size_t count =
         text_kernel_best()->count(dense->planes[PLANE_LOW], dense->planes[PLANE_HIGH], bits_words(view->count));
-    if (count * DENSE_ONE_IN > view->count && !(dense->capitals & ~lookup->capitals)) {
-        matches->dense = STEAL(dense);
+    if (count * DENSE_ONE_IN > view->count && !(dense->capitals & ~lookup->capitals))
         matches->count = count;
-    }
+    else
+        free(STEAL(matches->dense));
     return true;
 }
 
@@ -310,6 +324,7 @@ bool matches_find(struct matches *matches, const struct view *view, enum section
     for (size_t stem = 0; stem < matches->lookup->stem_count; stem++)
         if (!list_stem(matches, stem))
             return false;
+    matches->kinds = kinds_in(matches);
     free(STEAL(matches->lookup));
     return true;
 }

@@ -46,19 +46,20 @@ static inline uint32_t match_occurrences(struct match match)
 /* Of a bitmap by position: whole windows, and what a kernel touches beyond. */
 static inline size_t padded_words(const struct view *view)
 {
-    return (bits_words(view->count) + WINDOW_WORDS - 1) / WINDOW_WORDS * WINDOW_WORDS + 2;
+    return (bits_words(view->count) + WINDOW_WORDS - 1) / WINDOW_WORDS * WINDOW_WORDS + 1;
 }
 
 struct dense_matches {
     uint64_t *planes[PLANES]; /* padded, and with an empty word before each */
     float worths[4];          /* the most in this view, by grade */
-    unsigned kinds, capitals; /* as in a grades_summary */
+    unsigned capitals;        /* as in a grades_summary */
     uint64_t bits[];
 };
 
 /* All zero is an empty one. */
 struct matches {
     size_t count;
+    unsigned kinds;              /* a bit for each kind of shape that may occur */
     struct match *items;         /* by ascending position; NULL if they are dense */
     struct dense_matches *dense; /* or NULL */
     struct lookup *lookup;       /* where the details of dense ones are */

@@ -129,7 +129,7 @@ static void rank_by_writing(const struct view *view, struct best *best)
 
 /* `text` is NULL if no note has a word of the query. */
 static int rank_with_vector(struct reader *reader, const struct view *view, const struct query *query,
-                            const struct text_ranking *text, struct findings *findings, struct problem *problem)
+                            struct text_ranking *text, struct findings *findings, struct problem *problem)
 {
     AUTO_COMPARISON struct comparison comparison = { 0 };
     if (comparison_init(&comparison, reader, view, query, problem))

@@ -15,7 +15,7 @@
 #include "server/search/text_score.h"
 
 #define WINDOW_NOTES (64 * WINDOW_WORDS)
-#define LANES 8                          /* levels in a vector */
+#define LANES 16                         /* levels in a vector */
 #define SPAN (2 * PASSAGE_NOTES + LANES) /* the aligned vectors that hold a passage */
 #define MARGIN 32 /* a cache line; it holds the passage of a match that just reaches the window */
 
@@ -31,9 +31,11 @@ struct pattern {
     uint16_t shares[LANES + SPAN];
 };
 
-/* The first matches of a word that may concern the next window. */
-struct cursor {
-    size_t in_texts, in_tags;
+struct word_state {
+    const struct query_word *word;
+    size_t in_texts, in_tags;  /* the first listed matches behind the windows that are done */
+    float weights[LIKENESSES]; /* levels for a worth of 1 */
+    float share, answer_share; /* the greatest that are lent; 0 if the slack covers them */
 };
 
 struct window {
@@ -41,7 +43,6 @@ struct window {
     _Alignas(64) int16_t sums[MARGIN + WINDOW_NOTES + MARGIN];
     _Alignas(64) int16_t before[MARGIN + WINDOW_NOTES + MARGIN]; /* the sums without the present word */
     uint64_t hits[WINDOW_WORDS], complete[WINDOW_WORDS], tagged[WINDOW_WORDS];
-    bool has_tags;
 };
 
 struct bounding {
@@ -51,7 +52,7 @@ struct bounding {
     float worths[OCCURRENCES_TABULATED + 1][SHAPES]; /* of a word that is as it was typed */
     struct pattern patterns[2][SHAPE_KINDS];         /* by whether the word is lent to a passage */
     float shares[SHAPE_KINDS];                       /* the greatest that is lent */
-    bool is_faint[SHAPE_KINDS];
+    bool has_tags;
     struct window window;
 };
 
@@ -81,80 +82,118 @@ static float draw_pattern(const struct view *view, unsigned kind, ptrdiff_t reac
     return greatest;
 }
 
-/* Returns the greatest share that is faint. */
-static float draw_patterns(struct bounding *bounding)
+static void draw_patterns(struct bounding *bounding)
 {
-    const struct text_query *query = bounding->query;
-    float faint = 0;
+    const struct view *view = bounding->query->view;
     for (unsigned kind = 0; kind < SHAPE_KINDS; kind++) {
-        draw_pattern(query->view, kind, CONTEXT_NOTES, &bounding->patterns[false][kind]);
-        float share = draw_pattern(query->view, kind, PASSAGE_NOTES, &bounding->patterns[true][kind]);
-        bounding->shares[kind] = share;
-        bounding->is_faint[kind] = share <= FAINT_SHARE && query->word_count <= FAINT_WORDS_MAX;
-        if (bounding->is_faint[kind])
-            faint = fmaxf(faint, share);
+        draw_pattern(view, kind, CONTEXT_NOTES, &bounding->patterns[false][kind]);
+        bounding->shares[kind] = draw_pattern(view, kind, PASSAGE_NOTES, &bounding->patterns[true][kind]);
     }
-    return faint;
 }
 
-/* So that no sum overflows. With thousands of words there is no such scale: all levels stay 0, and bound nothing. */
-static void choose_scale(struct bounding *bounding, float faint_share, struct text_bounds *bounds)
+static float greatest_rarity(const struct query_word *word)
+{
+    return MAX(word->weights[false].rarity, word->weights[true].rarity);
+}
+
+/* One with which no sum overflows. For thousands of words there is none but 0. */
+static float scale_for(const struct text_query *query)
+{
+    double sum = 0;
+    for (size_t i = 0; i < query->word_count; i++)
+        sum += greatest_rarity(&query->words[i]) + TAG_WORTH * query->words[i].tag_rarity;
+    for (size_t i = 0; i < query->date_count; i++)
+        sum += DATE_WORTH * query->dates[i].rarity;
+    float levels = SUM_MAX - ROUNDING_LEVELS * (float)(query->word_count + query->date_count);
+    return levels < 1 ? 0 : levels / (float)sum;
+}
+
+/* Returns what it leaves to the slack. */
+static float prepare_word(const struct bounding *bounding, const struct query_word *word, struct word_state *state)
+{
+    *state = (struct word_state){ .word = word };
+    for (unsigned likeness = 0; likeness < LIKENESSES; likeness++)
+        state->weights[likeness] = bounding->scale * weight_by_likeness(word, likeness)->rarity * worth_of(likeness);
+    float share = 0, answer_share = 0;
+    for (unsigned kind = 0; word_reach(word) && kind < SHAPE_KINDS; kind++)
+        if (word->in_texts.kinds >> kind & 1) {
+            share = MAX(share, bounding->shares[kind & ~SHAPE_IS_QUESTION]);
+            answer_share = MAX(answer_share, bounding->shares[kind]);
+        }
+    if (answer_share <= FAINT_SHARE && bounding->query->word_count <= FAINT_WORDS_MAX)
+        return answer_share * greatest_rarity(word);
+    state->share = share;
+    state->answer_share = answer_share;
+    return 0;
+}
+
+static void prepare(struct bounding *bounding, struct word_state *states, struct text_bounds *bounds)
 {
     const struct text_query *query = bounding->query;
-    double texts = 0, tags = 0, dates = 0;
+    tabulate_worths(bounding);
+    draw_patterns(bounding);
+    bounding->scale = scale_for(query);
+    float slack = 0, factor = stop_word_factor(query->stop_words) * ROUNDING_FACTOR;
     for (size_t i = 0; i < query->word_count; i++) {
-        texts += fmaxf(query->words[i].weights[false].rarity, query->words[i].weights[true].rarity);
-        tags += TAG_WORTH * query->words[i].tag_rarity;
+        slack += prepare_word(bounding, &query->words[i], &states[i]);
+        bounding->has_tags |= query->words[i].in_tags.count > 0;
     }
-    for (size_t i = 0; i < query->date_count; i++)
-        dates += DATE_WORTH * query->dates[i].rarity;
-    float levels = SUM_MAX - ROUNDING_LEVELS * (float)(query->word_count + query->date_count);
-    float factor = stop_word_factor(query->stop_words) * ROUNDING_FACTOR;
-    bounding->scale = levels < 1 ? 0 : levels / (float)(texts + tags + dates);
-    bounds->unit = levels < 1 ? 1 : factor / bounding->scale;
-    bounds->slack = levels < 1 ? INFINITY : factor * (tags > 0 ? 1 + TAG_GAIN : 1) * faint_share * (float)texts;
+    bounds->unit = bounding->scale > 0 ? factor / bounding->scale : 1;
+    bounds->slack = bounding->scale > 0 ? factor * (1 + TAG_GAIN * bounding->has_tags) * slack : INFINITY;
 }
 
-/* ---- A window ---- */
+/* ---- Listed matches ---- */
+
+static inline uint16_t match_level(const struct bounding *bounding, const struct word_state *state, struct match match)
+{
+    float worth = bounding->worths[MIN(match_occurrences(match), OCCURRENCES_TABULATED)][match_shape(match)];
+    return (uint16_t)(state->weights[match_likeness(match)] * worth + 1);
+}
 
 /* A note keeps the most that it is offered for a word. */
 static inline void offer_span(int16_t *restrict sums, const int16_t *restrict before, const uint16_t *restrict shares,
                               uint16_t level)
 {
+#pragma GCC unroll 4
     for (size_t i = 0; i < SPAN; i++) {
         int16_t sum = (int16_t)(before[i] + (uint16_t)((uint32_t)level * shares[i] >> SHARE_BITS) + 1);
         sums[i] = sum > sums[i] ? sum : sums[i];
     }
 }
 
-static void add_listed(struct bounding *bounding, const struct query_word *word, size_t at)
+/* Adds what the matches from `at` up to `end` give to their own notes and to those around them. */
+static void lend_listed(struct bounding *bounding, const struct word_state *state, size_t at, size_t end)
 {
     struct window *window = &bounding->window;
-    const struct matches matches = word->in_texts;
-    uint32_t first = window->first, end = first + window->count + PASSAGE_NOTES;
-    while (at && matches.items[at - 1].position + PASSAGE_NOTES >= first)
-        at--;
-    if (at == matches.count || matches.items[at].position >= end)
-        return;
-    float weights[LIKENESSES];
-    for (unsigned likeness = 0; likeness < LIKENESSES; likeness++)
-        weights[likeness] = bounding->scale * weight_by_likeness(word, likeness)->rarity * worth_of(likeness);
-    uint32_t reach = word_reach(word);
-    const struct pattern *patterns = bounding->patterns[reach > CONTEXT_NOTES];
-    memcpy(window->before, window->sums, (window->count + 2 * MARGIN) * sizeof *window->sums);
-    for (; at < matches.count && matches.items[at].position < end; at++) {
-        struct match match = matches.items[at];
-        float worth = bounding->worths[MIN(match_occurrences(match), OCCURRENCES_TABULATED)][match_shape(match)];
-        uint16_t level = (uint16_t)(weights[match_likeness(match)] * worth + 1);
-        size_t kind = match_shape(match) % SHAPE_KINDS, own = match.position + MARGIN - first;
-        if (!reach || bounding->is_faint[kind]) {
-            window->sums[own] = (int16_t)(window->before[own] + level);
-            continue;
-        }
-        size_t lane = own % LANES, begin = own - lane - PASSAGE_NOTES;
-        offer_span(window->sums + begin, window->before + begin, patterns[kind].shares + LANES - lane, level);
+    const struct match *items = state->word->in_texts.items;
+    const struct pattern *patterns = bounding->patterns[word_reach(state->word) > CONTEXT_NOTES];
+    if (at < end)
+        memcpy(window->before, window->sums, (window->count + 2 * MARGIN) * sizeof *window->sums);
+    for (; at < end; at++) {
+        size_t passage = items[at].position + MARGIN - PASSAGE_NOTES - window->first;
+        size_t lane = passage % LANES, begin = passage - lane;
+        const uint16_t *shares = patterns[match_shape(items[at]) % SHAPE_KINDS].shares + LANES - lane;
+        offer_span(window->sums + begin, window->before + begin, shares, match_level(bounding, state, items[at]));
     }
 }
+
+/* The window's matches are those from `at` up to `end`. */
+static void add_listed(struct bounding *bounding, const struct word_state *state, size_t at, size_t end)
+{
+    struct window *window = &bounding->window;
+    const struct matches *list = &state->word->in_texts;
+    if (state->share == 0) {
+        for (; at < end; at++)
+            window->sums[MARGIN + list->items[at].position % WINDOW_NOTES] +=
+                match_level(bounding, state, list->items[at]);
+        return;
+    }
+    while (at && list->items[at - 1].position + PASSAGE_NOTES >= window->first)
+        at--;
+    lend_listed(bounding, state, at, matches_seek(list, end, window->first + window->count + PASSAGE_NOTES));
+}
+
+/* ---- Bitmaps ---- */
 
 static int16_t level_of(const struct bounding *bounding, float score)
 {
@@ -184,16 +223,9 @@ static inline uint64_t context_of(uint64_t before, uint64_t bits, uint64_t behin
 }
 
 /* What is lent has three steps too: by a note of grade 1, by a better one, and by a question to its answer. */
-static void lend_dense(struct bounding *bounding, const struct dense_matches *dense, float rarity)
+static void lend_dense(struct bounding *bounding, const struct word_state *state)
 {
-    float share = 0, answer_share = 0;
-    for (unsigned kind = 0; kind < SHAPE_KINDS; kind++)
-        if (dense->kinds >> kind & 1 && !bounding->is_faint[kind]) {
-            share = MAX(share, bounding->shares[kind & ~SHAPE_IS_QUESTION]);
-            answer_share = MAX(answer_share, bounding->shares[kind]);
-        }
-    if (answer_share == 0)
-        return;
+    const struct dense_matches *dense = state->word->in_texts.dense;
     size_t first = bounding->window.first / 64;
     const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
     const uint64_t *asks = dense->planes[PLANE_ASKS] + first;
@@ -204,24 +236,27 @@ static void lend_dense(struct bounding *bounding, const struct dense_matches *de
         near_high[i] = (context_of(high[i - 1], high[i], high[i + 1]) & lacking) | answers[i];
         near[i] = (context_of(low[i - 1], low[i], low[i + 1]) & lacking) | near_high[i];
     }
-    float least = rarity * dense->worths[1], most = rarity * dense->worths[3];
-    add_steps(bounding, near, near_high, answers, (float[]){ share * least, share * most, answer_share * most });
+    float rarity = greatest_rarity(state->word), least = rarity * dense->worths[1], most = rarity * dense->worths[3];
+    const float scores[] = { state->share * least, state->share * most, state->answer_share * most };
+    add_steps(bounding, near, near_high, answers, scores);
 }
 
-static void add_dense(struct bounding *bounding, const struct query_word *word, const uint64_t *in_texts)
+static void add_dense(struct bounding *bounding, const struct word_state *state, const uint64_t *in_texts)
 {
-    const struct dense_matches *dense = word->in_texts.dense;
+    const struct dense_matches *dense = state->word->in_texts.dense;
     size_t first = bounding->window.first / 64;
     const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
     uint64_t highest[WINDOW_WORDS];
     for (size_t i = 0; i < WINDOW_WORDS; i++)
         highest[i] = low[i] & high[i];
-    float rarity = word->weights[true].rarity;
+    float rarity = greatest_rarity(state->word);
     const float scores[] = { rarity * dense->worths[1], rarity * dense->worths[2], rarity * dense->worths[3] };
     add_steps(bounding, in_texts, high, highest, scores);
-    if (word_reach(word))
-        lend_dense(bounding, dense, rarity);
+    if (state->share > 0)
+        lend_dense(bounding, state);
 }
+
+/* ---- A window ---- */
 
 /* Gives the window's matches as a bitmap. In a list, `at` moves behind them. */
 static void mark(const struct window *window, struct matches matches, size_t *at, uint64_t *restrict bits)
@@ -233,8 +268,10 @@ static void mark(const struct window *window, struct matches matches, size_t *at
         return;
     }
     memset(bits, 0, WINDOW_WORDS * sizeof *bits);
-    for (; *at < matches.count && matches.items[*at].position < window->first + window->count; ++*at)
-        bits_add(bits, matches.items[*at].position % WINDOW_NOTES);
+    size_t i = *at;
+    for (uint32_t end = window->first + window->count; i < matches.count && matches.items[i].position < end; i++)
+        bits_add(bits, matches.items[i].position % WINDOW_NOTES);
+    *at = i;
 }
 
 static void add_tags(struct bounding *bounding, const struct query_word *word, size_t *at, const uint64_t *in_texts)
@@ -248,20 +285,20 @@ static void add_tags(struct bounding *bounding, const struct query_word *word, s
         bits[i] &= ~in_texts[i];
         any |= bits[i];
     }
-    window->has_tags = true;
     if (any)
         add_levels(bounding,
                    &(struct addends){ { bits, bits, bits }, { level_of(bounding, TAG_WORTH * word->tag_rarity) } });
 }
 
-static void add_word(struct bounding *bounding, const struct query_word *word, struct cursor *cursor)
+static void add_word(struct bounding *bounding, struct word_state *state)
 {
+    const struct query_word *word = state->word;
     struct window *window = &bounding->window;
     uint64_t in_texts[WINDOW_WORDS];
-    size_t first_match = cursor->in_texts;
-    mark(window, word->in_texts, &cursor->in_texts, in_texts);
+    size_t first_match = state->in_texts;
+    mark(window, word->in_texts, &state->in_texts, in_texts);
     if (word->in_tags.count)
-        add_tags(bounding, word, &cursor->in_tags, in_texts);
+        add_tags(bounding, word, &state->in_tags, in_texts);
     if (!word->in_texts.count)
         return;
     for (size_t i = 0; i < WINDOW_WORDS; i++) {
@@ -269,9 +306,14 @@ static void add_word(struct bounding *bounding, const struct query_word *word, s
         window->complete[i] &= in_texts[i];
     }
     if (word->in_texts.dense)
-        add_dense(bounding, word, in_texts);
+        add_dense(bounding, state, in_texts);
     else if (bounding->scale > 0)
-        add_listed(bounding, word, first_match);
+        add_listed(bounding, state, first_match, state->in_texts);
+}
+
+WITH_AVX2 static void add_word_avx2(struct bounding *bounding, struct word_state *state)
+{
+    add_word(bounding, state);
 }
 
 static void add_date(struct bounding *bounding, const struct query_date *date)
@@ -302,15 +344,16 @@ static void close_window(struct bounding *bounding, struct text_bounds *bounds)
 {
     struct window *window = &bounding->window;
     int16_t *sums = window->sums + MARGIN, *peaks = bounds->peaks + window->first / BLOCK_NOTES;
-    if (window->has_tags)
+    if (bounding->has_tags)
         bounding->kernel->raise(sums, window->count / 64, window->tagged, (uint16_t)(TAG_GAIN * (1 << SHARE_BITS) + 1));
-    bounding->kernel->copy(sums, window->count / BLOCK_NOTES, bounds->levels + window->first, peaks);
+    memcpy(bounds->levels + window->first, sums, window->count * sizeof *sums);
+    bounding->kernel->find_peaks(sums, window->count / BLOCK_NOTES, peaks);
     for (size_t i = 0; i < window->count / BLOCK_NOTES; i++)
         bounds->peak = MAX(bounds->peak, peaks[i]);
-    for (size_t i = 0; i < window->count / 64; i++) {
-        bounds->hits[window->first / 64 + i] = window->hits[i];
-        bounds->complete[window->first / 64 + i] = window->hits[i] & window->complete[i];
-    }
+    for (size_t i = 0; i < WINDOW_WORDS; i++)
+        window->complete[i] &= window->hits[i];
+    memcpy(bounds->hits + window->first / 64, window->hits, window->count / 8);
+    memcpy(bounds->complete + window->first / 64, window->complete, window->count / 8);
 }
 
 /* ---- All windows ---- */
@@ -325,16 +368,15 @@ bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query
         .complete = reallocarray(NULL, count / 64, sizeof *bounds->complete),
         .count = query->view->count,
     };
-    AUTO_FREE struct cursor *cursors = calloc(query->word_count + 1, sizeof *cursors);
-    if (!bounds->levels || !bounds->peaks || !bounds->hits || !bounds->complete || !cursors)
+    AUTO_FREE struct word_state *states = calloc(query->word_count + 1, sizeof *states);
+    if (!bounds->levels || !bounds->peaks || !bounds->hits || !bounds->complete || !states)
         return false;
     struct bounding bounding = { .query = query, .kernel = text_kernel_best() };
-    tabulate_worths(&bounding);
-    choose_scale(&bounding, draw_patterns(&bounding), bounds);
+    prepare(&bounding, states, bounds);
     for (uint32_t first = 0; first < count; first += WINDOW_NOTES) {
         open_window(&bounding.window, first, MIN(WINDOW_NOTES, count - first));
         for (size_t i = 0; i < query->word_count; i++)
-            add_word(&bounding, &query->words[i], &cursors[i]);
+            (has_avx2() ? add_word_avx2 : add_word)(&bounding, &states[i]);
         for (size_t i = 0; i < query->date_count; i++)
             add_date(&bounding, &query->dates[i]);
         close_window(&bounding, bounds);
@@ -356,20 +398,33 @@ int text_bounds_level(const struct text_bounds *bounds, double score)
     return level > INT16_MAX ? INT16_MAX + 1 : level > 0 ? (int)level : 0;
 }
 
+/* The first index from `at` on with at least this level, or else `end`. Four are tested by one addition. */
+static inline size_t first_at_least(const int16_t *levels, size_t at, size_t end, int level)
+{
+    const uint64_t ones = 0x0001000100010001, signs = ones << 15, lift = signs - ones * (uint64_t)level;
+    for (uint64_t fours[2]; at + 8 <= end; at += 8) {
+        memcpy(fours, levels + at, sizeof fours);
+        if (((fours[0] + lift) | (fours[1] + lift)) & signs)
+            break;
+    }
+    while (at < end && levels[at] < level)
+        at++;
+    return at;
+}
+
 uint32_t text_bounds_next(const struct text_bounds *bounds, uint32_t position, int level)
 {
-    while (position < bounds->count) {
-        uint32_t block = position / BLOCK_NOTES;
-        if (bounds->peaks[block] < level) {
-            position = (block + 1) * BLOCK_NOTES;
+    size_t blocks = howmany(bounds->count, BLOCK_NOTES);
+    for (size_t at = position; at < bounds->count;) {
+        size_t block = first_at_least(bounds->peaks, at / BLOCK_NOTES, blocks, level), end = (block + 1) * BLOCK_NOTES;
+        if (block == blocks)
+            break;
+        at = first_at_least(bounds->levels, MAX(at, block * BLOCK_NOTES), end, level);
+        if (at == end)
             continue;
-        }
-        for (uint64_t hits = bounds->hits[position / 64] >> position % 64; hits; hits &= hits - 1) {
-            uint32_t hit = position + (uint32_t)__builtin_ctzll(hits);
-            if (bounds->levels[hit] >= level)
-                return hit;
-        }
-        position = (position | 63) + 1;
+        if (bits_has(bounds->hits, at))
+            return (uint32_t)at;
+        at = bits_next(bounds->hits, (uint32_t)at, bounds->count);
     }
     return bounds->count;
 }

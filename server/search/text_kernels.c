@@ -36,25 +36,43 @@ static inline uint64_t extract_plain(uint64_t bits, uint64_t mask)
     return extracted;
 }
 
-INLINE void pack_by(uint64_t (*extract)(uint64_t, uint64_t), const uint64_t *bits, const uint64_t *passing,
-                    size_t words, uint64_t *packed, size_t first)
+INLINE uint64_t shifted(uint64_t before, uint64_t word, uint64_t shift)
 {
+    return word << shift | before >> 1 >> (63 - shift);
+}
+
+INLINE void pack_all(const uint64_t *restrict bits, size_t words, uint64_t *restrict packed, uint64_t shift)
+{
+    packed[0] |= shifted(0, bits[0], shift);
+    size_t at = 1;
+    for (; at + LANES <= words; at += LANES)
+        for (size_t i = 0; i < LANES; i++)
+            packed[at + i] |= shifted(bits[at + i - 1], bits[at + i], shift);
+    for (; at <= words; at++)
+        packed[at] |= shifted(bits[at - 1], at < words ? bits[at] : 0, shift);
+}
+
+INLINE void pack_by(uint64_t (*extract)(uint64_t, uint64_t), const uint64_t *restrict bits, const uint64_t *passing,
+                    size_t words, uint64_t *restrict packed, size_t first)
+{
+    packed += first / 64;
+    size_t used = first % 64;
     if (!passing) {
-        uint64_t carry = 0;
-        for (size_t i = 0; i < words; i++) {
-            uint64_t word = bits[i];
-            packed[first / 64 + i] |= word << first % 64 | carry;
-            carry = word >> 1 >> (63 - first % 64);
-        }
-        packed[first / 64 + words] |= carry;
+        pack_all(bits, words, packed, used);
         return;
     }
+    uint64_t pending = 0;
     for (size_t i = 0; i < words; i++) {
         uint64_t mask = passing[i], word = extract(bits[i], mask);
-        packed[first / 64] |= word << first % 64;
-        packed[first / 64 + 1] |= word >> 1 >> (63 - first % 64);
-        first += (size_t)count_bits(mask);
+        size_t end = used + (size_t)count_bits(mask);
+        pending |= word << used;
+        if (end >= 64) {
+            *packed++ |= pending;
+            pending = shifted(word, 0, used);
+        }
+        used = end % 64;
     }
+    *packed |= pending;
 }
 
 static void pack_plain(const uint64_t *bits, const uint64_t *passing, size_t words, uint64_t *packed, size_t first)
@@ -78,10 +96,13 @@ INLINE uint16_t lanes_at(const uint64_t *bits, size_t note)
     return lanes;
 }
 
+static const uint16_t lane_bits[LANES] = {
+    0x1, 0x2, 0x4, 0x8, 0x10, 0x20, 0x40, 0x80, 0x100, 0x200, 0x400, 0x800, 0x1000, 0x2000, 0x4000, 0x8000,
+};
+
 INLINE int16_t if_in(uint16_t lanes, size_t lane, int16_t level)
 {
-    static const uint16_t bits[LANES] = { 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096, 8192, 16384, 32768 };
-    return (lanes & bits[lane]) == bits[lane] ? level : 0;
+    return (int16_t)(-((uint16_t)(lanes & lane_bits[lane]) == lane_bits[lane]) & level);
 }
 
 INLINE void add_plain(int16_t *restrict levels, size_t words, const struct addends *addends)
@@ -103,14 +124,13 @@ INLINE void raise_plain(int16_t *restrict levels, size_t words, const uint64_t *
     }
 }
 
-INLINE void copy_plain(const int16_t *restrict levels, size_t blocks, int16_t *restrict copies, int16_t *peaks)
+INLINE void find_peaks_plain(const int16_t *levels, size_t blocks, int16_t *peaks)
 {
-    for (size_t block = 0; block < blocks; block++, levels += BLOCK_NOTES, copies += BLOCK_NOTES) {
+    for (size_t block = 0; block < blocks; block++, levels += BLOCK_NOTES) {
         int16_t peak = 0;
-        for (size_t i = 0; i < BLOCK_NOTES; i++) {
-            copies[i] = levels[i];
+#pragma GCC unroll 16
+        for (size_t i = 0; i < BLOCK_NOTES; i++)
             peak = levels[i] > peak ? levels[i] : peak;
-        }
         peaks[block] = peak;
     }
 }
@@ -118,13 +138,7 @@ INLINE void copy_plain(const int16_t *restrict levels, size_t blocks, int16_t *r
 #ifdef __x86_64__
 #include <immintrin.h>
 
-#define WITH_AVX2 __attribute__((target("avx2,bmi2,popcnt")))
 #define WITH_AVX512 __attribute__((target("avx512bw")))
-
-static bool has_avx2(void)
-{
-    return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi2");
-}
 
 WITH_AVX2 static inline uint64_t extract_bmi2(uint64_t bits, uint64_t mask)
 {
@@ -145,9 +159,20 @@ WITH_AVX2 static size_t count_avx2(const uint64_t *some, const uint64_t *others,
     return count_plain(some, others, words);
 }
 
+WITH_AVX2 static inline __m256i add_16(__m256i sums, const uint64_t *bits, size_t note, int16_t level)
+{
+    __m256i own = _mm256_loadu_si256((const void *)lane_bits), lanes = _mm256_set1_epi16((int16_t)lanes_at(bits, note));
+    return _mm256_add_epi16(sums, _mm256_cmpeq_epi16(lanes & own, own) & _mm256_set1_epi16(level));
+}
+
 WITH_AVX2 static void add_avx2(int16_t *levels, size_t words, const struct addends *addends)
 {
-    add_plain(levels, words, addends);
+    const struct addends a = *addends;
+    for (size_t note = 0; note < 64 * words; note += LANES, levels += LANES) {
+        __m256i sums = add_16(_mm256_loadu_si256((const void *)levels), a.bits[0], note, a.levels[0]);
+        sums = add_16(sums, a.bits[1], note, a.levels[1]);
+        _mm256_storeu_si256((void *)levels, add_16(sums, a.bits[2], note, a.levels[2]));
+    }
 }
 
 WITH_AVX2 static void raise_avx2(int16_t *levels, size_t words, const uint64_t *bits, uint16_t share)
@@ -155,9 +180,9 @@ WITH_AVX2 static void raise_avx2(int16_t *levels, size_t words, const uint64_t *
     raise_plain(levels, words, bits, share);
 }
 
-WITH_AVX2 static void copy_avx2(const int16_t *levels, size_t blocks, int16_t *copies, int16_t *peaks)
+WITH_AVX2 static void find_peaks_avx2(const int16_t *levels, size_t blocks, int16_t *peaks)
 {
-    copy_plain(levels, blocks, copies, peaks);
+    find_peaks_plain(levels, blocks, peaks);
 }
 
 static bool has_avx512(void)
@@ -185,10 +210,10 @@ WITH_AVX512 static void add_avx512(int16_t *levels, size_t words, const struct a
 
 const struct text_kernel text_kernels[] = {
 #ifdef __x86_64__
-    { "avx512", has_avx512, pack_avx2, count_avx2, add_avx512, raise_avx2, copy_avx2 },
-    { "avx2", has_avx2, pack_avx2, count_avx2, add_avx2, raise_avx2, copy_avx2 },
+    { "avx512", has_avx512, pack_avx2, count_avx2, add_avx512, raise_avx2, find_peaks_avx2 },
+    { "avx2", has_avx2, pack_avx2, count_avx2, add_avx2, raise_avx2, find_peaks_avx2 },
 #endif
-    { "plain", always, pack_plain, count_plain, add_plain, raise_plain, copy_plain },
+    { "plain", always, pack_plain, count_plain, add_plain, raise_plain, find_peaks_plain },
 };
 const size_t text_kernel_count = sizeof text_kernels / sizeof *text_kernels;
 

@@ -10,6 +10,18 @@
 #define BLOCK_NOTES 128
 #define SHARE_BITS 16 /* of a fraction below 1 */
 
+/* Compiles a function, and all that it calls in its file, for processors of which has_avx2 is true. */
+#ifdef __x86_64__
+#define WITH_AVX2 __attribute__((target("avx2,bmi,bmi2,popcnt"), flatten))
+static inline bool has_avx2(void)
+{
+    return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi") && __builtin_cpu_supports("bmi2");
+}
+#else
+#define WITH_AVX2
+#define has_avx2() false
+#endif
+
 /* For each of the bitmaps that a note is in, it gets the level. */
 struct addends {
     const uint64_t *bits[ADDENDS];
@@ -20,8 +32,8 @@ struct addends {
 struct text_kernel {
     const char *name;
     bool (*is_supported)(void);
-    /* Packs those bits of so many words that `passing` has (NULL: all), and adds them to `packed` from the bit `first`
-     * on. It touches up to two words beyond. */
+    /* Packs those bits of one or more words that `passing` has (NULL: all), and adds them to `packed` from the bit
+     * `first` on. It touches one word beyond. */
     void (*pack)(const uint64_t *bits, const uint64_t *passing, size_t words, uint64_t *packed, size_t first);
     /* The bits that are in either. */
     size_t (*count)(const uint64_t *some, const uint64_t *others, size_t words);
@@ -29,8 +41,8 @@ struct text_kernel {
     void (*add)(int16_t *levels, size_t words, const struct addends *addends);
     /* Raises the levels of the notes in `bits` by a share, and by 1. */
     void (*raise)(int16_t *levels, size_t words, const uint64_t *bits, uint16_t share);
-    /* Copies blocks of levels, and tells the highest of each. */
-    void (*copy)(const int16_t *levels, size_t blocks, int16_t *copies, int16_t *peaks);
+    /* The highest level of each block. */
+    void (*find_peaks)(const int16_t *levels, size_t blocks, int16_t *peaks);
 };
 
 /* The fastest comes first. The last one runs everywhere. */

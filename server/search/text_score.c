@@ -193,35 +193,48 @@ static float lower_ceiling(const struct text_query *query, struct suspects *susp
     return ceiling;
 }
 
-float text_find_ceiling(const struct text_query *query, const uint64_t *complete)
+static float find_ceiling(const struct text_query *query, const uint64_t *complete)
 {
     float ceiling = INFINITY;
-    uint32_t end = query->view->count;
-    for (uint32_t position = bits_next(complete, 0, end); position < end;) {
-        struct suspects suspects = { 0 };
-        for (; position < end && suspects.count < SCORED_AT_ONCE; position = bits_next(complete, position + 1, end))
-            suspects.positions[suspects.count++] = position;
-        ceiling = lower_ceiling(query, &suspects, ceiling);
-    }
-    return ceiling;
+    struct suspects suspects = { 0 };
+    for (size_t i = 0, words = bits_words(query->view->count); i < words; i++)
+        for (uint64_t bits = complete[i]; bits; bits &= bits - 1) {
+            suspects.positions[suspects.count++] = (uint32_t)(64 * i) + (uint32_t)__builtin_ctzll(bits);
+            if (suspects.count == SCORED_AT_ONCE) {
+                ceiling = lower_ceiling(query, &suspects, ceiling);
+                suspects = (struct suspects){ 0 };
+            }
+        }
+    return lower_ceiling(query, &suspects, ceiling);
 }
 
 /* Near the ceiling, borrowed words and tags count less and less, which keeps the order. */
-static float below_ceiling(const struct text_query *query, const struct tally *tally, float ceiling)
+static float below_ceiling(const struct tally *tally, float ceiling)
 {
     float score = tally->own + tally->borrowed, knee = BELOW_CEILING * ceiling;
-    if (score <= knee || tally->terms == query->terms)
+    if (score <= knee)
         return score;
     float own = tally->has_named_tag ? tally->own / (1 + TAG_GAIN) : tally->own;
     float bent = knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee);
     return own > bent ? own : bent;
 }
 
-void text_score_batch(const struct text_query *query, float ceiling, const uint32_t *positions, size_t count,
-                      float *scores)
+static float score_of(const struct text_query *query, struct ceiling *ceiling, const struct tally *tally, double floor)
+{
+    if (tally->own == 0 || tally->own + tally->borrowed < floor)
+        return 0;
+    if (tally->terms == query->terms)
+        return tally->own;
+    if (ceiling->score == 0)
+        ceiling->score = find_ceiling(query, ceiling->complete);
+    return below_ceiling(tally, ceiling->score);
+}
+
+void text_score_batch(const struct text_query *query, struct ceiling *ceiling, const uint32_t *positions, size_t count,
+                      double floor, float *scores)
 {
     struct batch batch;
     tally_up(&batch, query, positions, count);
     for (size_t i = 0; i < count; i++)
-        scores[i] = batch.tallies[i].own > 0 ? below_ceiling(query, &batch.tallies[i], ceiling) : 0;
+        scores[i] = score_of(query, ceiling, &batch.tallies[i], floor);
 }

@@ -54,12 +54,15 @@ static inline float stop_word_factor(uint64_t shared)
     return 1 + STOP_WORD_GAIN * (float)count_bits(shared);
 }
 
-/* The least score of its own of a statement that has all terms, or else INFINITY. Borrowed words and tags lift no note
- * over it. `complete` is a bitmap of the hits that have all terms. */
-float text_find_ceiling(const struct text_query *query, const uint64_t *complete);
+/* The least score of a statement that has all terms itself, or else INFINITY. Borrowed words and tags lift no note over
+ * it. It is found when it is first needed: where that is dear, many notes have all terms, and no others are scored. */
+struct ceiling {
+    const uint64_t *complete; /* the hits that have all terms, by position */
+    float score;              /* 0 until then */
+};
 
-/* For up to SCORED_AT_ONCE positions, which ascend. */
-void text_score_batch(const struct text_query *query, float ceiling, const uint32_t *positions, size_t count,
-                      float *scores);
+/* For up to SCORED_AT_ONCE positions, which ascend. A score below `floor` may be given as 0. */
+void text_score_batch(const struct text_query *query, struct ceiling *ceiling, const uint32_t *positions, size_t count,
+                      double floor, float *scores);
 
 #endif

@@ -51,12 +51,11 @@ static void check_levels(const struct text_kernel *kernel, uint64_t seed)
     }
     random_bitmap(&seed, raised);
     uint16_t share = (uint16_t)random_bits(&seed);
-    int16_t sums[NOTES];
     struct {
         int16_t levels[NOTES], peaks[NOTES / BLOCK_NOTES];
     } got, expected = { 0 };
     for (size_t note = 0; note < NOTES; note++) {
-        int level = sums[note] = (int16_t)random_below(&seed, 4096);
+        int level = got.levels[note] = (int16_t)random_below(&seed, 4096);
         for (size_t i = 0; i < ADDENDS; i++)
             level += bits_has(bits[i], note) ? addends.levels[i] : 0;
         level += bits_has(raised, note) ? (level * share >> SHARE_BITS) + 1 : 0;
@@ -64,9 +63,9 @@ static void check_levels(const struct text_kernel *kernel, uint64_t seed)
         if (level > expected.peaks[note / BLOCK_NOTES])
             expected.peaks[note / BLOCK_NOTES] = (int16_t)level;
     }
-    kernel->add(sums, WORDS, &addends);
-    kernel->raise(sums, WORDS, raised, share);
-    kernel->copy(sums, NOTES / BLOCK_NOTES, got.levels, got.peaks);
+    kernel->add(got.levels, WORDS, &addends);
+    kernel->raise(got.levels, WORDS, raised, share);
+    kernel->find_peaks(got.levels, NOTES / BLOCK_NOTES, got.peaks);
     ck_assert_mem_eq(&got, &expected, sizeof got);
 }
 
