@@ -16,6 +16,8 @@
 
 /* etcd takes requests of 1.5 MiB. A database with less room than this may be full at the next write. */
 #define ROOM_BYTES (2u << 20)
+/* Pages that a write has replaced count as used for a while. With less room than this, the second note may fail. */
+#define SLACK_BYTES (256u << 10)
 #define WARNING_PERCENT 80
 #define QUOTA_MAX_MIB 65536 /* as in consensus.json */
 
@@ -83,7 +85,7 @@ const char *space_shortage(struct cluster *cluster)
 {
     const struct member *member = space_largest(cluster);
     if (space_has_room(cluster))
-        return space_used_bytes(cluster) < space_limit_bytes(cluster) ? NULL : describe_use(cluster);
+        return space_used_bytes(cluster) + SLACK_BYTES < space_limit_bytes(cluster) ? NULL : describe_use(cluster);
     return cluster_keep(cluster, plugin_format(cluster->call, "the database of %s has %s, and the quota is %s",
                                                member->name, space_text(cluster, member->db_size_bytes),
                                                space_text(cluster, cluster->quota_bytes)));
