@@ -99,9 +99,10 @@ static const char *advise_minority(struct cluster *cluster)
 
 static struct judgement judge_split(struct cluster *cluster, const struct member *outvoted)
 {
-    const char *message =
-        plugin_format(cluster->call, "most members have formed a new cluster without the data, which %s %s: %s",
-                      outvoted->name, outvoted->answered ? "still has" : "may still have", cluster_way_out(cluster));
+    const char *message = plugin_format(cluster->call,
+                                        "most members have formed a new cluster without the data, which %s %s: %s",
+                                        outvoted->name, outvoted->answered ? "still has" : "may still have",
+                                        cluster_way_out(cluster));
     return (struct judgement){ "unavailable", cluster_keep(cluster, message) };
 }
 
@@ -120,31 +121,29 @@ static struct judgement judge(struct cluster *cluster)
     if (cluster->leader && !problem && full)
         return (struct judgement){ "degraded", cluster_keep(cluster, plugin_format(call, "%s; %s", healthy, full)) };
     if (cluster->leader && !problem && cluster_is_empty(cluster) && !data_are_lost(cluster))
-        return (struct judgement){
-            "running", cluster_keep(cluster, plugin_format(call,
-                                                           "%s; it is a new cluster without any key: if it "
-                                                           "had some, bring them back with `memories restore "
-                                                           "%s FILE`",
-                                                           healthy, cluster->deployment))
-        };
+        return (struct judgement){ "running",
+                                   cluster_keep(cluster, plugin_format(call,
+                                                                       "%s; it is a new cluster without any key: if it "
+                                                                       "had some, bring them back with `memories restore "
+                                                                       "%s FILE`",
+                                                                       healthy, cluster->deployment)) };
     if (cluster->leader && !problem)
         return (struct judgement){ "running", healthy };
     if (cluster->leader)
         return (struct judgement){ "degraded", cluster_keep(cluster, plugin_format(call, "%s; %s: %s", healthy,
                                                                                    problem->name, problem->problem)) };
     if (cluster->healthy >= needed && problem)
-        return (struct judgement){ "degraded",
-                                   cluster_keep(cluster, plugin_format(call, "%s; %s: %s; no leader answers", healthy,
-                                                                       problem->name, problem->problem)) };
+        return (struct judgement){ "degraded", cluster_keep(cluster, plugin_format(call, "%s; %s: %s; no leader answers",
+                                                                                   healthy, problem->name,
+                                                                                   problem->problem)) };
     if (cluster->healthy >= needed)
         return (struct judgement){ "degraded", "the members are electing a leader" };
     /* Without a leader no member is healthy. A majority that answers will soon elect one. */
     size_t answering = answering_voters(cluster);
     if (answering >= needed)
         return (struct judgement){ "unavailable",
-                                   cluster_keep(cluster, plugin_format(call,
-                                                                       "%zu of %zu members answer, and are electing "
-                                                                       "a leader; that takes a few seconds",
+                                   cluster_keep(cluster, plugin_format(call, "%zu of %zu members answer, and are electing "
+                                                                             "a leader; that takes a few seconds",
                                                                        answering, cluster->count)) };
     const char *advice = plugin_format(call, "%s and %zu are needed: nothing can be read or written; %s", healthy,
                                        needed, cluster_keep(cluster, advise_minority(cluster)));
@@ -187,9 +186,9 @@ static int add_environment(struct cluster *cluster, json_object *document)
     for (size_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
         if (member->url)
-            endpoints =
-                cluster_keep(cluster, plugin_format(cluster->call, "%s%shttps://%%{%s}%s", endpoints,
-                                                    *endpoints ? "," : "", member->name, strrchr(member->base, ':')));
+            endpoints = cluster_keep(cluster, plugin_format(cluster->call, "%s%shttps://%%{%s}%s", endpoints,
+                                                            *endpoints ? "," : "", member->name,
+                                                            strrchr(member->base, ':')));
     }
     json_object *environment = json_set_new_object(document, "environment");
     return json_set_string(environment, "ETCDCTL_API", "3") |
