@@ -14,4 +14,8 @@
 /* A detached server drops its notes if etcd has a key of this and its lineage. */
 #define SERVER_RELOAD_KEYS "/memories-server/reload/"
 
+/* In its data directory. It builds these files again, and they may still have words of deleted notes: no backup has
+ * them. */
+#define SERVER_INDEX_PATH "notes/index"
+
 #endif
