@@ -18,7 +18,7 @@ dist_doc_DATA += docs/agent.md docs/backup.md docs/compose.md docs/gateway.md do
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/data-loss.md docs/formats.md docs/team.md docs/trial-report.md
 server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/gateway.md docs/server/maps.md docs/server/mcp.md docs/server/page.md \
-	docs/server/search.md docs/server/storage.md
+	docs/server/forgetting.md docs/server/search.md docs/server/storage.md
 dist_server_doc_DATA += docs/server/models.md
 dist_server_doc_DATA += docs/server/satellites.md
 dist_server_doc_DATA += docs/server/worker.md

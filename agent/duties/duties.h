@@ -27,6 +27,7 @@ void admission_run(struct visit *visit);
 void retention_run(struct visit *visit);
 void certificates_run(struct visit *visit);
 void scaling_run(struct visit *visit);
+void purge_run(struct visit *visit);
 void defragment_run(struct visit *visit);
 
 #endif

@@ -41,6 +41,7 @@ static const struct duty health_duties[] = {
     { "certificates", certificates_run },
     { "scaling", scaling_run },
     { "defragment", defragment_run },
+    { "purge", purge_run },
     { "retention", retention_run },
 
     { NULL, NULL },

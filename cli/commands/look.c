@@ -460,7 +460,7 @@ static int print_status(const struct program *program, const memories_cluster_st
         "services",        "certificates",  "data",           "losses",      "programs",
         "manager_count",   "worker_count",  "holder",         "interrupted", "alerts",
         "warnings",        "load_balancer", "address_checks", "room",        "site_certificates",
-        "sites",           "jobs",          "uses",           NULL,
+        "sites",           "jobs",          "uses",           "purge",       NULL,
     };
     json_object *json = document_read(program, memories_cluster_status_json(status));
     if (!json)

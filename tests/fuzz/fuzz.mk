@@ -267,6 +267,22 @@ tests_fuzz_fuzz_models_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_models_LDADD = $(worker_libs)
 endif
 
+# etcd's database, as a backup compacts it
+EXTRA_DIST += tests/fuzz/corpus-bolt
+fuzz_bolt_libs = plugins/topologies/consensus/libconsensus.la $(plugin_libs) $(OPENSSL_LIBS)
+check_PROGRAMS += tests/fuzz/replay_bolt
+tests_fuzz_replay_bolt_SOURCES = tests/fuzz/fuzz_bolt.c tests/fuzz/replay.c
+tests_fuzz_replay_bolt_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-bolt"'
+tests_fuzz_replay_bolt_CFLAGS = $(fuzz_cflags)
+tests_fuzz_replay_bolt_LDADD = $(fuzz_bolt_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_bolt
+tests_fuzz_fuzz_bolt_SOURCES = tests/fuzz/fuzz_bolt.c
+tests_fuzz_fuzz_bolt_CFLAGS = $(fuzz_cflags)
+tests_fuzz_fuzz_bolt_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_bolt_LDADD = $(fuzz_bolt_libs)
+endif
+
 # The objects of a shared state
 EXTRA_DIST += tests/fuzz/corpus-state
 fuzz_state_sources = tests/fuzz/fuzz_state.c tests/unit/remote/log/fake_place.c tests/unit/remote/log/fake_place.h

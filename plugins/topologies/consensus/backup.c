@@ -1,196 +1,14 @@
-/*
- * backup.c - takes etcd's snapshot of the cluster's keys
- *
- * The gateway sends the snapshot as lines of JSON with a part of it in each (API: etcd.io/docs/v3.4/rfc,
- * Maintenance.Snapshot), and gRPC as messages. Its last 32 bytes are the SHA-256 of all bytes before them, by which an
- * incomplete snapshot is found out.
- */
-#include <openssl/evp.h>
+/* backup.c - chooses the member whose keys are saved, and takes its snapshot or names its database */
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "sdk/kit/etcd/grpc.h"
-#include "sdk/kit/http.h"
+#include "plugins/topologies/consensus/purge.h"
+#include "plugins/topologies/consensus/snapshot/download.h"
 #include "sdk/kit/plugin.h"
-
-#define DIGEST_BYTES 32
-/* etcd puts 32 KiB into a line. */
-#define LINE_BYTES_MAX (4u << 20)
-/* For how long a member may send nothing while it reads its disk. */
-#define SILENCE_MS 60000
-/* The longest answer when this plugin is isolated, and gets it in one piece (on_lines). */
-#define WHOLE_BYTES_MAX (256u << 20)
-
-struct download {
-    struct memories_call *call;
-    EVP_MD_CTX *digest;
-    char *line; /* the part of the present line or frame that has arrived */
-    size_t length;
-    size_t room;
-    unsigned char last[DIGEST_BYTES]; /* not in the digest yet, because the snapshot's last bytes don't belong to it */
-    size_t kept;
-    const char *problem; /* why it ends early */
-};
-
-static void download_close(struct download *download)
-{
-    EVP_MD_CTX_free(download->digest);
-    free(download->line);
-}
-#define AUTO_DOWNLOAD __attribute__((cleanup(download_close)))
-
-static int stop(struct download *download, const char *problem)
-{
-    download->problem = problem;
-    return 1;
-}
-
-/* Adds all bytes to the digest but the last 32 that have arrived. */
-static bool digest(struct download *download, const unsigned char *bytes, size_t count)
-{
-    size_t all = download->kept + count, ready = all > DIGEST_BYTES ? all - DIGEST_BYTES : 0;
-    size_t old = ready < download->kept ? ready : download->kept;
-    if (EVP_DigestUpdate(download->digest, download->last, old) != 1 ||
-        EVP_DigestUpdate(download->digest, bytes, ready - old) != 1)
-        return false;
-    memmove(download->last, download->last + old, download->kept - old);
-    memcpy(download->last + download->kept - old, bytes + (ready - old), count - (ready - old));
-    download->kept = all - ready;
-    return true;
-}
-
-static int take_bytes(struct download *download, const unsigned char *bytes, size_t count)
-{
-    if (!digest(download, bytes, count))
-        return stop(download, "its digest can't be computed");
-    if (count && plugin_host->stream(download->call, NULL, (const char *)bytes, count))
-        return stop(download, "the backup was ended");
-    return 0;
-}
-
-static int take_piece(struct download *download, const char *text)
-{
-    size_t length = strlen(text), count;
-    AUTO_FREE unsigned char *bytes = malloc(BASE64_COUNT_MAX(length) + 1);
-    if (!bytes || !base64_decode(bytes, &count, text, length, BASE64_SPARE_BITS))
-        return stop(download, bytes ? "a part of it is not base64" : "memory ran out");
-    return take_bytes(download, bytes, count);
-}
-
-static int take_line(struct download *download)
-{
-    AUTO_JSON json_object *line = json_tokener_parse(download->line);
-    const char *piece = json_get_string(json_get_object(line, "result"), "blob");
-    const char *said = json_get_string(json_get_object(line, "error"), "message");
-    if (piece)
-        return take_piece(download, piece);
-    if (json_get_object(line, "result"))
-        return 0; /* an empty one */
-    said = plugin_copy(download->call, said);
-    return stop(download, said ? said : "the member does not answer like etcd");
-}
-
-static int append(struct download *download, const char *bytes, size_t count)
-{
-    size_t needed = download->length + count + 1;
-    if (needed > LINE_BYTES_MAX)
-        return stop(download, "a part of it is longer than etcd makes them");
-    if (needed > download->room) {
-        char *longer = realloc(download->line, 2 * needed);
-        if (!longer)
-            return stop(download, "memory ran out");
-        download->line = longer;
-        download->room = 2 * needed;
-    }
-    memcpy(download->line + download->length, bytes, count);
-    download->length += count;
-    download->line[download->length] = '\0';
-    return 0;
-}
-
-static int32_t on_lines(void *user_data, const char *bytes, size_t count)
-{
-    struct download *download = user_data;
-    while (count) {
-        const char *end = memchr(bytes, '\n', count);
-        size_t length = end ? (size_t)(end - bytes) : count;
-        if (append(download, bytes, length) || (end && download->length && take_line(download)))
-            return 1;
-        if (end)
-            download->length = 0;
-        length += end != NULL;
-        bytes += length;
-        count -= length;
-    }
-    return 0;
-}
-
-/* The length of the present frame, as far as it is known. */
-static size_t frame_bytes(const struct download *download)
-{
-    return GRPC_HEAD_BYTES +
-           (download->length < GRPC_HEAD_BYTES ? 0 : grpc_message_bytes((const unsigned char *)download->line));
-}
-
-static int take_frame(struct download *download)
-{
-    const struct protobuf_bytes message = { (const unsigned char *)download->line + GRPC_HEAD_BYTES,
-                                            download->length - GRPC_HEAD_BYTES };
-    struct protobuf_bytes piece;
-    download->length = 0;
-    return grpc_snapshot_piece(message, &piece) ? take_bytes(download, piece.at, piece.count)
-                                                : stop(download, "the member does not answer like etcd");
-}
-
-static int32_t on_frames(void *user_data, const char *bytes, size_t count)
-{
-    struct download *download = user_data;
-    while (count) {
-        size_t missing = frame_bytes(download) - download->length, length = missing < count ? missing : count;
-        if (append(download, bytes, length) || (download->length == frame_bytes(download) && take_frame(download)))
-            return 1;
-        bytes += length;
-        count -= length;
-    }
-    return 0;
-}
-
-/* Whether the snapshot is complete and unchanged. */
-static bool is_whole(struct download *download)
-{
-    unsigned char found[EVP_MAX_MD_SIZE];
-    unsigned size = 0;
-    return download->kept == DIGEST_BYTES && EVP_DigestFinal_ex(download->digest, found, &size) == 1 &&
-           size == DIGEST_BYTES && !memcmp(found, download->last, DIGEST_BYTES);
-}
-
-static int32_t download(struct cluster *cluster, const struct member *member, struct download *download,
-                        const char **problem)
-{
-    const struct question question = { .member = member,
-                                       .path = "/v3/maintenance/snapshot",
-                                       .body = "{}",
-                                       .timeout_ms = SILENCE_MS,
-                                       .max_response_bytes = WHOLE_BYTES_MAX,
-                                       .on_body = cluster->has_users ? on_frames : on_lines,
-                                       .user_data = download };
-    const struct memories_http_response *response;
-    int32_t code = cluster_send(cluster, &question, 1, &response);
-    if (code)
-        return code;
-    if (response->status == GRPC_DENIED)
-        return cluster_fail_denied(cluster);
-    *problem = download->problem         ? download->problem
-               : response->status != 200 ? http_problem(cluster->call, response)
-               : !is_whole(download)     ? "what was received does not match its digest"
-                                         : NULL;
-    return MEMORIES_OK;
-}
 
 /* Restoring needs a cluster that was compacted at least once (revision.c). */
 int32_t cluster_note_compaction(struct cluster *cluster)
@@ -214,6 +32,12 @@ static int warn_of_survivor(const struct cluster *cluster, const struct member *
     return add_warning(result, text);
 }
 
+static int warn_of_history(const struct cluster *cluster, const char *why, json_object *result)
+{
+    return add_warning(result,
+                       plugin_format(cluster->call, "the backup may have what was deleted or replaced: %s", why));
+}
+
 /* Where nothing is lost, an etcd that has ended is read only if its disk is full: for any other reason its database may
  * be what is broken, and backups of that would push out the good ones. At each try to start it frees the 64 MB that it
  * had reserved for its log. */
@@ -234,7 +58,7 @@ static const char *condition_for_reading(const struct cluster *cluster, const st
 
 /* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait for
  * the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies within a
- * leaf of the root: the root's own page, or one directly below it. revision.c has the structs behind the offsets. */
+ * leaf of the root: the root's own page, or one directly below it. bolt.h has the structs behind the offsets. */
 static const char progress_script[] = FIND_DATABASE
     "number() { db skip=$(($1)) count=$2 | od -An -tu$2 | tr -d ' '; }\n"
     "hex() { od -An -v -tx1 | tr -d ' \\n'; }\n"
@@ -294,6 +118,8 @@ static int32_t name_database(struct cluster *cluster, const struct member *membe
                       "{ [ \"$sum\" = \"$(db | cksum)\" ] || ! echo 'they have changed; try again' >&2; }";
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "member", member->name) | warn_of_survivor(cluster, member, result);
+    if (purge_covers_backups(cluster))
+        failed |= warn_of_history(cluster, "it is the member's file as it is", result);
     json_object *read = json_set_new_object(result, "read");
     const char *whole = plugin_format(cluster->call, "%s%s", condition_for_reading(cluster, member), script);
     failed |= !whole || json_set_string(read, "node", member->name) || json_set_string(read, "script", whole);
@@ -382,7 +208,6 @@ static int warn_of_corruption(const struct cluster *cluster, const struct member
 int32_t consensus_backup(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
-    const char *problem = NULL;
     int32_t code = consensus_read(&cluster, call, request);
     if (!code)
         code = consensus_ask(&cluster);
@@ -397,23 +222,20 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
             "only %s may have the data of %s, and it is %s", member->name, cluster.deployment, member->state);
     if (!member->answered)
         return name_database(&cluster, find_furthest(&cluster, member));
-    AUTO_DOWNLOAD struct download state = { .call = call, .digest = EVP_MD_CTX_new() };
-    if (!state.digest || EVP_DigestInit_ex(state.digest, EVP_sha256(), NULL) != 1)
-        return plugin_no_memory(call);
+    const char *why_whole = NULL;
     if (cluster.spokesman && !data_are_lost(&cluster))
         code = cluster_note_compaction(&cluster);
     if (!code)
-        code = download(&cluster, member, &state, &problem);
+        code = purge_covers_backups(&cluster) ? snapshot_send_compacted(&cluster, member, &why_whole)
+                                              : snapshot_send(&cluster, member);
     if (code)
         return code;
-    if (problem)
-        return plugin_fail(call, MEMORIES_TRANSIENT, member->name, "run the command again",
-                           "the snapshot of %s is incomplete: %s", cluster.deployment, problem);
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "member", member->name);
     failed |= json_set_int(result, "revision", member_revision(member)); /* the snapshot has at least this one */
     failed |= member->healthy || member == cluster.spokesman ? 0 : warn_of_survivor(&cluster, member, result);
     failed |= alarm_find(&cluster, ALARM_CORRUPT, NULL) ? warn_of_corruption(&cluster, member, result) : 0;
+    failed |= why_whole ? warn_of_history(&cluster, why_whole, result) : 0;
     if (member_revision(member) == 1) /* see empty.c */
         failed |= json_set_bool(result, "empty", true);
     return plugin_result(call, failed ? NULL : STEAL(result));

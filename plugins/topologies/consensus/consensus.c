@@ -3,6 +3,8 @@
 
 #include <memories/version.h>
 
+#include "common/base/json.h"
+#include "plugins/topologies/consensus/purge.h"
 #include "sdk/kit/plugin.h"
 
 /* consensus.json */
@@ -11,6 +13,20 @@ extern const char *const consensus_description;
 static int32_t consensus_describe(struct memories_call *call)
 {
     return plugin_host->result(call, consensus_description);
+}
+
+static int32_t act(struct memories_call *call, const char *request)
+{
+    AUTO_CLUSTER struct cluster cluster = { 0 };
+    int32_t code = consensus_read(&cluster, call, request);
+    bool purges = json_says(cluster.request, "action", "purge");
+    if (!code && !purges && !json_says(cluster.request, "action", "move-leader"))
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "a consensus has the actions move-leader and purge");
+    if (!code)
+        code = consensus_ask(&cluster);
+    if (code || cluster.out_of_memory)
+        return code ? code : plugin_no_memory(call);
+    return purges ? purge_step(&cluster) : leader_move(&cluster);
 }
 
 static const struct memories_topology_ops consensus_ops = {
@@ -23,7 +39,7 @@ static const struct memories_topology_ops consensus_ops = {
     .release = consensus_release,
     .backup = consensus_backup,
     .restore = consensus_restore,
-    .act = consensus_act,
+    .act = act,
 };
 
 MEMORIES_PLUGIN(topology, consensus, MEMORIES_VERSION, "Apache-2.0", "https://github.com/memories-dev/memories",

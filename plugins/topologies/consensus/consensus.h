@@ -68,8 +68,8 @@ int32_t cluster_write_mark(struct cluster *cluster, int64_t *revision);
 /* backup.c: makes sure that a later restore can raise the revision. */
 int32_t cluster_note_compaction(struct cluster *cluster);
 
-/* leader.c */
-int32_t consensus_act(struct memories_call *call, const char *request);
+/* leader.c: takes the next step of the action move-leader, and answers the call. */
+int32_t leader_move(struct cluster *cluster);
 
 /* change.c: the slot `converge` with "check". */
 int32_t change_check(struct cluster *cluster);
@@ -108,5 +108,7 @@ struct defragmentation {
 };
 bool defragment_has_begun(const struct cluster *cluster);
 int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defragmentation *state);
+/* In place of the first step: removes the revisions before this one, or with 0 before the latest. */
+int32_t defragment_begin_at(struct cluster *cluster, int64_t revision, struct defragmentation *state);
 
 #endif

@@ -3,6 +3,7 @@
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
+#include "plugins/topologies/consensus/purge.h"
 #include "sdk/kit/plugin.h"
 
 /* The time from etcd's start until it listens. */
@@ -170,6 +171,9 @@ static int32_t finish(struct cluster *cluster, const struct server_findings *ser
         code = settle_space(cluster, &takes_writes);
     if (!code)
         code = look_for_loss(cluster);
+    /* The backup may have had old revisions. They count as compacted (revision.c), and go only with a later one. */
+    if (!code && has_new_data(cluster) && purge_covers_backups(cluster) && !cluster->is_denied)
+        code = cluster_write_mark(cluster, NULL);
     if (code)
         return code;
     if (state.problem)

@@ -57,13 +57,13 @@ static bool was_compacted(const struct memories_http_response *response)
 
 /* The latest revision of a restored cluster counts as compacted, although its database has all the old ones
  * (revision.c). etcd compacts only up to a later revision, so one is written. */
-static int32_t compact(struct cluster *cluster, struct defragmentation *state)
+static int32_t compact(struct cluster *cluster, int64_t wanted, struct defragmentation *state)
 {
     const struct memories_http_response *response;
-    int64_t revision = member_revision(cluster->leader);
+    int64_t revision = wanted ? wanted : member_revision(cluster->leader);
     plugin_log(cluster->call, MEMORIES_LOG_INFO, "removing old revisions");
     int32_t code = compact_at(cluster, cluster->leader, revision, &response);
-    if (!code && was_compacted(response)) {
+    if (!code && !wanted && was_compacted(response)) {
         code = cluster_write_mark(cluster, &revision);
         if (!code)
             code = compact_at(cluster, cluster->leader, revision, &response);
@@ -132,16 +132,26 @@ bool defragment_has_begun(const struct cluster *cluster)
     return json_get(json_get(cluster->request, "progress"), "members");
 }
 
+static bool begin(struct cluster *cluster, struct defragmentation *state)
+{
+    *state = (struct defragmentation){ .progress = json_set_new_object(cluster->request, "progress") };
+    return json_set_new_array(state->progress, "members");
+}
+
+int32_t defragment_begin_at(struct cluster *cluster, int64_t revision, struct defragmentation *state)
+{
+    return begin(cluster, state) ? compact(cluster, revision, state) : plugin_no_memory(cluster->call);
+}
+
 int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defragmentation *state)
 {
     json_object *earlier = defragment_has_begun(cluster) ? json_get(cluster->request, "progress") : NULL;
-    *state =
-        (struct defragmentation){ .progress = earlier ? earlier : json_set_new_object(cluster->request, "progress") };
-    if (!earlier && !json_set_new_array(state->progress, "members"))
+    *state = (struct defragmentation){ .progress = earlier };
+    if (!earlier && !begin(cluster, state))
         return plugin_no_memory(cluster->call);
     /* A deleted note keeps its room, and its text, as long as its old revision stays. */
     if (!earlier && may_compact && (space_has_notes(cluster) || space_is_full(cluster)))
-        return compact(cluster, state);
+        return compact(cluster, 0, state);
     const struct member *next = find_next(cluster, state);
     return next ? take_turn(cluster, state, next) : MEMORIES_OK;
 }

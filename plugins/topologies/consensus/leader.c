@@ -64,7 +64,7 @@ static int32_t move_to(struct cluster *cluster, const struct member *successor)
     return answer_waiting(cluster, message, successor->name);
 }
 
-static int32_t move_leader(struct cluster *cluster)
+int32_t leader_move(struct cluster *cluster)
 {
     struct memories_call *call = cluster->call;
     const char *chosen = json_get_string(json_get(cluster->request, "progress"), "to");
@@ -84,15 +84,4 @@ static int32_t move_leader(struct cluster *cluster)
         return move_to(cluster, successor);
     const char *reason = plugin_format(call, "%s is %s", name, successor->learner ? "a learner" : "not healthy");
     return successor->answered ? answer_waiting(cluster, reason, NULL) : refuse(cluster, MEMORIES_CONFLICT, reason);
-}
-
-int32_t consensus_act(struct memories_call *call, const char *request)
-{
-    AUTO_CLUSTER struct cluster cluster = { 0 };
-    int32_t code = consensus_read(&cluster, call, request);
-    if (!code && !json_says(cluster.request, "action", "move-leader"))
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the only action of a consensus is move-leader");
-    if (!code)
-        code = consensus_ask(&cluster);
-    return code ? code : cluster.out_of_memory ? plugin_no_memory(call) : move_leader(&cluster);
 }

@@ -10,6 +10,7 @@
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/plan_balancer.h"
 #include "plugins/topologies/consensus/plan_storage.h"
+#include "plugins/topologies/consensus/purge.h"
 
 #define NODES_MAX 7
 #define NODES_DEFAULT 3
@@ -292,6 +293,8 @@ static void add_node(struct wish *wish, int index)
     if (wish->storage.snapshot_count)
         SPEC_ADD_WORDS(spec, command, "--snapshot-count",
                        plugin_format(spec->call, "%" PRId64, wish->storage.snapshot_count));
+    if (wish->storage.purge_after_s != PURGE_UNABLE) /* etcd keeps the files that it needs all the same */
+        SPEC_ADD_WORDS(spec, command, "--max-wals", "1");
     spec_expect_clients(spec);
     if (wish->has_server)
         add_server(wish, bootstrap);

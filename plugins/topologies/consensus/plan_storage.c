@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "common/product/room.h"
 #include "plugins/topologies/consensus/consensus.h"
+#include "plugins/topologies/consensus/purge.h"
 
 /* A plan comes before the machines. Where the configuration is silent, they count as the clouds' smallest defaults. */
 #define USUAL_ROOT_GB 20
@@ -73,6 +74,7 @@ static struct storage_settings read_over(json_object *keys, struct storage_setti
 {
     return (struct storage_settings){
         .compact_after_s = json_get_int(keys, "compact_after_s", otherwise.compact_after_s),
+        .purge_after_s = json_get_int(keys, "purge_after_s", otherwise.purge_after_s),
         .quota_mib = json_get_int(keys, "quota_mib", otherwise.quota_mib),
         .snapshot_count = json_get_int(keys, "snapshot_count", otherwise.snapshot_count),
     };
@@ -83,20 +85,25 @@ static struct storage_settings read_over(json_object *keys, struct storage_setti
 static struct storage_settings find_defaults(const struct spec *spec)
 {
     json_object *recorded = json_get_object(spec->request, "defaults");
-    struct storage_settings defaults = { .quota_mib = ETCD_QUOTA_MIB };
+    struct storage_settings defaults = { .purge_after_s = PURGE_UNABLE, .quota_mib = ETCD_QUOTA_MIB };
     if (recorded)
         return read_over(recorded, defaults);
     defaults.compact_after_s = CONSENSUS_COMPACT_AFTER_S;
     if (json_get(spec->config, "server")) {
         defaults.quota_mib = fitting_quota_mib(spec);
         defaults.snapshot_count = SERVER_SNAPSHOT_COUNT;
+        defaults.purge_after_s = PURGE_AFTER_S;
     }
     return defaults;
 }
 
 struct storage_settings storage_read(const struct spec *spec)
 {
-    return read_over(json_get_object(spec->config, "consensus"), find_defaults(spec));
+    json_object *keys = json_get_object(spec->config, "consensus");
+    struct storage_settings defaults = find_defaults(spec);
+    if (json_get(keys, "purge_after_s") && !defaults.snapshot_count) /* a purge sends so many requests */
+        defaults.snapshot_count = SERVER_SNAPSHOT_COUNT;
+    return read_over(keys, defaults);
 }
 
 void storage_add_to_spec(struct spec *spec)
@@ -105,12 +112,17 @@ void storage_add_to_spec(struct spec *spec)
     json_object *etcd = json_set_new_object(spec->document, "etcd");
     spec->failed |= json_set_int(etcd, "compact_after_s", settings.compact_after_s);
     spec->failed |= json_set_int(etcd, "quota_mib", settings.quota_mib);
+    if (settings.purge_after_s != PURGE_UNABLE) {
+        spec->failed |= json_set_int(etcd, "purge_after_s", settings.purge_after_s);
+        spec->failed |= json_set_int(etcd, "snapshot_count", settings.snapshot_count);
+    }
     json_object *recorded = json_set_new_object(spec->document, "defaults");
     spec->failed |= json_set_int(recorded, "compact_after_s", defaults.compact_after_s);
     if (!defaults.snapshot_count) /* it was not sized for a server, and its spec stays as it is */
         return;
     spec->failed |= json_set_int(recorded, "quota_mib", defaults.quota_mib);
     spec->failed |= json_set_int(recorded, "snapshot_count", defaults.snapshot_count);
+    spec->failed |= json_set_int(recorded, "purge_after_s", defaults.purge_after_s);
     if (json_get(spec->config, "server"))
         spec_warn(spec,
                   "the storage quota of %" PRId64 " MiB (consensus.quota_mib) holds about %" PRId64

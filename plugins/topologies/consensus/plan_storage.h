@@ -7,6 +7,7 @@
 /* The keys of these names below config.consensus. */
 struct storage_settings {
     int64_t compact_after_s;
+    int64_t purge_after_s; /* or PURGE_UNABLE */
     int64_t quota_mib;
     int64_t snapshot_count; /* 0: etcd's own */
 };

@@ -8,9 +8,7 @@
  * this number is raised in the database: to the present time in microseconds. No cluster reaches that by writing,
  * and it is higher than after each earlier restore.
  *
- * The file has the format of bbolt (go.etcd.io/bbolt, page.go, bucket.go): pages of elements that point to a key,
- * with the value behind it. Only this one number is written, so that nothing moves. Numbers in pages have this
- * machine's byte order, those in etcd's keys are big-endian.
+ * Only this one number is written, so that nothing moves. snapshot/bolt.h describes the file.
  */
 #include <endian.h>
 #include <errno.h>
@@ -19,58 +17,16 @@
 #include <unistd.h>
 
 #include "plugins/topologies/consensus/consensus.h"
+#include "plugins/topologies/consensus/snapshot/compact.h"
 #include "sdk/kit/plugin.h"
 
 /* The number is raised by this at least, in case the clock was set back since the last restore. It is a week of 1,500
  * writes a second, as etcd's documentation advises. */
 #define RAISED_BY 1000000000u
 
-#define MAGIC 0xed0cdaedu
-#define PAGE_HEAD_BYTES 16
-#define BUCKET_HEAD_BYTES 16
-#define PAGE_BRANCH 1
-#define PAGE_LEAF 2
-#define DEPTH_MAX 32
-/* A revision: its number, '_', and the number of the change within it. */
-#define REVISION_BYTES 17
-
 struct database {
     int fd;
     uint64_t page_bytes;
-};
-
-struct page_head {
-    uint64_t id;
-    uint16_t flags;
-    uint16_t count;
-    uint32_t overflow;
-};
-
-struct meta {
-    uint32_t magic;
-    uint32_t version;
-    uint32_t page_bytes;
-    uint32_t flags;
-    uint64_t root;
-    uint64_t sequence;
-    uint64_t freelist;
-    uint64_t end;
-    uint64_t transaction;
-    uint64_t checksum;
-};
-
-/* In a leaf; `at` is counted from the element itself. */
-struct leaf_element {
-    uint32_t flags;
-    uint32_t at;
-    uint32_t key_bytes;
-    uint32_t value_bytes;
-};
-
-struct branch_element {
-    uint32_t at;
-    uint32_t key_bytes;
-    uint64_t page;
 };
 
 /* A key in the file, with its value behind it. */
@@ -89,15 +45,15 @@ static bool read_at(const struct database *database, void *into, size_t bytes, u
  * here, since etcd itself has just closed the file. */
 static bool find_root(struct database *database, uint64_t *root)
 {
-    struct meta metas[2];
-    if (!read_at(database, &metas[0], sizeof metas[0], PAGE_HEAD_BYTES) || metas[0].magic != MAGIC ||
-        metas[0].page_bytes < 1024 || metas[0].page_bytes > 65536)
+    struct bolt_meta metas[2];
+    if (!read_at(database, &metas[0], sizeof metas[0], sizeof(struct bolt_head)) || metas[0].magic != BOLT_MAGIC ||
+        metas[0].page_bytes < BOLT_PAGE_BYTES_MIN || metas[0].page_bytes > BOLT_PAGE_BYTES_MAX)
         return false;
     database->page_bytes = metas[0].page_bytes;
-    if (!read_at(database, &metas[1], sizeof metas[1], database->page_bytes + PAGE_HEAD_BYTES) ||
-        metas[1].magic != MAGIC)
+    if (!read_at(database, &metas[1], sizeof metas[1], database->page_bytes + sizeof(struct bolt_head)) ||
+        metas[1].magic != BOLT_MAGIC)
         return false;
-    *root = metas[metas[1].transaction > metas[0].transaction].root;
+    *root = metas[metas[1].transaction > metas[0].transaction].buckets.root;
     return true;
 }
 
@@ -117,21 +73,21 @@ static int compare(const struct database *database, uint64_t at, uint32_t bytes,
 /* Finds the last entry that is not after `name`, in the tree below the page at `at`. */
 static bool find(const struct database *database, uint64_t at, const char *name, struct entry *found)
 {
-    for (int depth = 0; depth < DEPTH_MAX; depth++) {
-        struct page_head head;
+    for (int depth = 0; depth < BOLT_DEPTH_MAX; depth++) {
+        struct bolt_head head;
         uint64_t child = 0;
         bool is_any = false;
-        if (!read_at(database, &head, sizeof head, at) || !(head.flags & (PAGE_BRANCH | PAGE_LEAF)))
+        if (!read_at(database, &head, sizeof head, at) || !(head.flags & (BOLT_BRANCH | BOLT_LEAF)))
             return false;
         for (uint32_t i = name || !head.count ? 0 : head.count - 1u; i < head.count; i++) {
-            uint64_t element_at = at + PAGE_HEAD_BYTES + (uint64_t)i * sizeof(struct leaf_element);
-            struct leaf_element leaf;
-            struct branch_element branch;
+            uint64_t element_at = at + sizeof(struct bolt_head) + (uint64_t)i * sizeof(struct bolt_leaf_element);
+            struct bolt_leaf_element leaf;
+            struct bolt_branch_element branch;
             if (!read_at(database, &leaf, sizeof leaf, element_at))
                 return false;
             memcpy(&branch, &leaf, sizeof branch);
             struct entry entry = { element_at + leaf.at, leaf.key_bytes, leaf.value_bytes };
-            if (head.flags & PAGE_BRANCH)
+            if (head.flags & BOLT_BRANCH)
                 entry = (struct entry){ element_at + branch.at, branch.key_bytes, 0 };
             if (is_any && compare(database, entry.key_at, entry.key_bytes, name) > 0)
                 break;
@@ -139,7 +95,7 @@ static bool find(const struct database *database, uint64_t at, const char *name,
             *found = entry;
             child = branch.page;
         }
-        if (!is_any || head.flags & PAGE_LEAF)
+        if (!is_any || head.flags & BOLT_LEAF)
             return is_any;
         if (child > UINT64_MAX / database->page_bytes)
             return false;
@@ -154,17 +110,17 @@ static bool find_bucket(const struct database *database, uint64_t root, const ch
     struct entry entry;
     uint64_t page;
     if (!find(database, root * database->page_bytes, name, &entry) ||
-        compare(database, entry.key_at, entry.key_bytes, name) != 0 || entry.value_bytes < BUCKET_HEAD_BYTES ||
+        compare(database, entry.key_at, entry.key_bytes, name) != 0 || entry.value_bytes < sizeof(struct bolt_bucket) ||
         !read_at(database, &page, sizeof page, entry.key_at + entry.key_bytes))
         return false;
-    *at = page ? page * database->page_bytes : entry.key_at + entry.key_bytes + BUCKET_HEAD_BYTES;
+    *at = page ? page * database->page_bytes : entry.key_at + entry.key_bytes + sizeof(struct bolt_bucket);
     return true;
 }
 
 /* false: the file has no such number, or is not etcd's. */
 static bool raise_in(struct database *database, uint64_t now_us)
 {
-    static const char compacted[] = "finishedCompactRev";
+    static const char compacted[] = COMPACTED_KEY;
     struct entry number, last;
     uint64_t root, meta_at, key_at, before, latest = 0, raised;
     if (!find_root(database, &root) || !find_bucket(database, root, "meta", &meta_at) ||

@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
+#include "plugins/topologies/consensus/purge.h"
 #include "sdk/kit/plugin.h"
 
 static const char *role_of(const struct cluster *cluster, const struct member *member)
@@ -232,6 +233,7 @@ int32_t consensus_status(struct memories_call *call, const char *request)
     failed |= add_environment(&cluster, document);
     const char *problem = NULL;
     code = data_report(&cluster, document);
+    failed |= purge_report(&cluster, document); /* with the lineage that this has found */
     if (!code)
         code = servers_report(&cluster, document, &problem);
     if (code)

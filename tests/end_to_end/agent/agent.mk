@@ -14,7 +14,7 @@ system_tests += %D%/healing_cloud.sh %D%/healing_swarm.sh
 sanitized_tests += %D%/resume.sh %D%/start.sh
 
 # Upkeep
-sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/scaling.sh
+sanitized_tests += %D%/certificates.sh %D%/defragment.sh %D%/purge.sh %D%/scaling.sh
 system_tests += %D%/day.sh %D%/short_day.sh
 EXTRA_DIST += %D%/day/agent.py %D%/day/basics.py %D%/day/checks.py %D%/day/day.py %D%/day/faults.py %D%/day/workload.py \
 	%D%/day/world.py %D%/day/writers.py

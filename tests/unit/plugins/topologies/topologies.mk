@@ -14,7 +14,8 @@ EXTRA_DIST += %D%/wrong_topology_configs.h
 
 consensus_parts_libs = plugins/topologies/consensus/libconsensus.la $(common_test_libs) $(OPENSSL_LIBS)
 check_PROGRAMS += %D%/consensus/test_etcd %D%/consensus/test_protobuf %D%/consensus/test_revision \
-	%D%/consensus/test_status
+	%D%/consensus/test_snapshot %D%/consensus/test_status
+%C%_consensus_test_snapshot_LDADD = $(consensus_parts_libs)
 %C%_consensus_test_etcd_LDADD = $(topology_test_libs) $(unit_libs)
 %C%_consensus_test_protobuf_LDADD = $(consensus_parts_libs)
 %C%_consensus_test_revision_LDADD = $(consensus_parts_libs)
