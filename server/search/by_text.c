@@ -10,9 +10,11 @@
 #include <sys/param.h>
 
 #include "server/search/text_bounds.h"
+#include "server/search/text_kernels.h"
 #include "server/search/text_score.h"
 
 #define BAND_RATIO 0.85 /* of its lowest level to its highest */
+#define STOP_WORDS_GRANTED 6
 
 struct text_ranking {
     struct text_query query;
@@ -30,9 +32,68 @@ void text_ranking_free(struct text_ranking *ranking)
     free(ranking);
 }
 
+/* ---- Reading the bounds ---- */
+
+/* A note below this level has a lower score. */
+static int level_for(const struct text_bounds *bounds, double score)
+{
+    double level = (score - bounds->slack) / bounds->unit;
+    return level > INT16_MAX ? INT16_MAX + 1 : level > 0 ? (int)level : 0;
+}
+
+/* The first index from `at` on with at least this level, or else `end`. Four are tested by one addition. */
+static inline size_t first_at_least(const int16_t *levels, size_t at, size_t end, int level)
+{
+    const uint64_t ones = 0x0001000100010001, signs = ones << 15, lift = signs - ones * (uint64_t)level;
+    for (uint64_t fours[2]; at + 8 <= end; at += 8) {
+        memcpy(fours, levels + at, sizeof fours);
+        if (((fours[0] + lift) | (fours[1] + lift)) & signs)
+            break;
+    }
+    while (at < end && levels[at] < level)
+        at++;
+    return at;
+}
+
+/* The first hit from `position` on that has at least this level, or else the count. */
+static uint32_t next_hit(const struct text_bounds *bounds, uint32_t position, int level)
+{
+    size_t blocks = howmany(bounds->count, BLOCK_NOTES);
+    for (size_t at = position; at < bounds->count;) {
+        size_t block = first_at_least(bounds->peaks, at / BLOCK_NOTES, blocks, level), end = (block + 1) * BLOCK_NOTES;
+        if (block == blocks)
+            break;
+        at = first_at_least(bounds->levels, MAX(at, block * BLOCK_NOTES), end, level);
+        if (at == end)
+            continue;
+        if (bits_has(bounds->hits, at))
+            return (uint32_t)at;
+        at = bits_next(bounds->hits, (uint32_t)at, bounds->count);
+    }
+    return bounds->count;
+}
+
+static float bound_at(const struct text_bounds *bounds, uint32_t position)
+{
+    return bounds->slack + bounds->levels[position] * bounds->unit;
+}
+
+/* Levels grant a note all stop words of the query. If these are many, it pays to look at those that it has. */
+static float tight_bound_at(const struct text_ranking *ranking, uint32_t position)
+{
+    float bound = bound_at(&ranking->bounds, position);
+    uint64_t asked = ranking->query.stop_words;
+    if (count_bits(asked) <= STOP_WORDS_GRANTED)
+        return bound;
+    return bound * stop_word_factor(asked & view_entry(ranking->query.view, position)->stop_words) /
+           stop_word_factor(asked);
+}
+
+/* ---- The best hits ---- */
+
 static int level_to_beat(const struct text_ranking *ranking, const struct best *best)
 {
-    return text_bounds_level(&ranking->bounds, best_threshold(best));
+    return level_for(&ranking->bounds, best_threshold(best));
 }
 
 /* The hits with a level from `low` on and below `high`. */
@@ -43,8 +104,8 @@ static void offer_band(struct text_ranking *ranking, int low, int high, struct b
         int level = MAX(low, level_to_beat(ranking, best));
         uint32_t positions[SCORED_AT_ONCE];
         size_t count = 0;
-        for (; count < SCORED_AT_ONCE && (next = text_bounds_next(bounds, next, level)) < bounds->count; next++)
-            if (bounds->levels[next] < high)
+        for (; count < SCORED_AT_ONCE && (next = next_hit(bounds, next, level)) < bounds->count; next++)
+            if (bounds->levels[next] < high && tight_bound_at(ranking, next) >= best_threshold(best))
                 positions[count++] = next;
         if (!count)
             return;
@@ -88,6 +149,8 @@ int rank_by_text(const struct view *view, struct splitter *splitter, const char 
     return ok ? 0 : problem_no_memory(problem);
 }
 
+/* ---- Any note ---- */
+
 bool text_is_hit(const struct text_ranking *ranking, uint32_t position)
 {
     return bits_has(ranking->bounds.hits, position);
@@ -95,16 +158,13 @@ bool text_is_hit(const struct text_ranking *ranking, uint32_t position)
 
 float text_bound(const struct text_ranking *ranking, uint32_t position)
 {
-    const struct text_bounds *bounds = &ranking->bounds;
-    if (!text_is_hit(ranking, position))
-        return 0;
-    float bound = (bounds->slack + bounds->levels[position] * bounds->unit) / ranking->highest;
+    float bound = text_is_hit(ranking, position) ? tight_bound_at(ranking, position) / ranking->highest : 0;
     return bound < 1 ? bound : 1;
 }
 
 uint32_t text_next_above(const struct text_ranking *ranking, uint32_t position, float floor)
 {
-    return text_bounds_next(&ranking->bounds, position, text_bounds_level(&ranking->bounds, floor * ranking->highest));
+    return next_hit(&ranking->bounds, position, level_for(&ranking->bounds, floor * ranking->highest));
 }
 
 void text_scores(struct text_ranking *ranking, const uint32_t *positions, size_t count, float *scores)

@@ -3,7 +3,7 @@
  *
  * It takes each note to be as short as its shape allows, to have all the query's stop words, and to follow its
  * neighbour without a pause. Positions are worked on in windows that fit the first-level cache. The loops of a fixed
- * length are written for compilers to turn into the vector instructions that every x86-64 and arm64 has.
+ * length are written for compilers to turn into vector instructions.
  */
 #include "server/search/text_bounds.h"
 
@@ -22,6 +22,7 @@
 #define SUM_MAX (INT16_MAX / (1 + TAG_GAIN) - 2)
 #define ROUNDING_LEVELS 3        /* are added for a word or date, at most */
 #define ROUNDING_FACTOR 1.001f   /* covers the errors of floats */
+#define WORDS_AT_FIRST 64        /* see text_bounds_init */
 #define OCCURRENCES_TABULATED 16 /* from here on they count as infinitely many */
 #define FAINT_SHARE 0.02f        /* up to this, it is cheaper to grant an offer to all notes, */
 #define FAINT_WORDS_MAX 16       /* unless too many add up */
@@ -40,6 +41,7 @@ struct word_state {
 
 struct window {
     uint32_t first, count; /* of its positions, in whole blocks */
+    int most;              /* no sum is higher */
     _Alignas(64) int16_t sums[MARGIN + WINDOW_NOTES + MARGIN];
     _Alignas(64) int16_t before[MARGIN + WINDOW_NOTES + MARGIN]; /* the sums without the present word */
     uint64_t hits[WINDOW_WORDS], complete[WINDOW_WORDS], tagged[WINDOW_WORDS];
@@ -96,15 +98,23 @@ static float greatest_rarity(const struct query_word *word)
     return MAX(word->weights[false].rarity, word->weights[true].rarity);
 }
 
-/* One with which no sum overflows. For thousands of words there is none but 0. */
-static float scale_for(const struct text_query *query)
+static float greatest_score(const struct query_word *word)
 {
-    double sum = 0;
-    for (size_t i = 0; i < query->word_count; i++)
-        sum += greatest_rarity(&query->words[i]) + TAG_WORTH * query->words[i].tag_rarity;
+    return greatest_rarity(word) + TAG_WORTH * word->tag_rarity;
+}
+
+/* One at which a note may have so many of the query's words, and all its dates. For thousands there is none but 0. */
+static float scale_for(const struct text_query *query, size_t words)
+{
+    double sum = 0, greatest = 0;
+    for (size_t i = 0; i < query->word_count; i++) {
+        sum += greatest_score(&query->words[i]);
+        greatest = MAX(greatest, greatest_score(&query->words[i]));
+    }
+    sum = MIN(sum, (double)words * greatest);
     for (size_t i = 0; i < query->date_count; i++)
         sum += DATE_WORTH * query->dates[i].rarity;
-    float levels = SUM_MAX - ROUNDING_LEVELS * (float)(query->word_count + query->date_count);
+    float levels = SUM_MAX - ROUNDING_LEVELS * (float)(words + query->date_count + 1);
     return levels < 1 ? 0 : levels / (float)sum;
 }
 
@@ -130,9 +140,6 @@ static float prepare_word(const struct bounding *bounding, const struct query_wo
 static void prepare(struct bounding *bounding, struct word_state *states, struct text_bounds *bounds)
 {
     const struct text_query *query = bounding->query;
-    tabulate_worths(bounding);
-    draw_patterns(bounding);
-    bounding->scale = scale_for(query);
     float slack = 0, factor = stop_word_factor(query->stop_words) * ROUNDING_FACTOR;
     for (size_t i = 0; i < query->word_count; i++) {
         slack += prepare_word(bounding, &query->words[i], &states[i]);
@@ -156,7 +163,7 @@ static inline void offer_span(int16_t *restrict sums, const int16_t *restrict be
 {
 #pragma GCC unroll 4
     for (size_t i = 0; i < SPAN; i++) {
-        int16_t sum = (int16_t)(before[i] + (uint16_t)((uint32_t)level * shares[i] >> SHARE_BITS) + 1);
+        int16_t sum = (int16_t)(before[i] + (uint16_t)((uint32_t)level * shares[i] >> SHARE_BITS) + (shares[i] != 0));
         sums[i] = sum > sums[i] ? sum : sums[i];
     }
 }
@@ -334,22 +341,61 @@ static void open_window(struct window *window, uint32_t first, uint32_t count)
 {
     window->first = first;
     window->count = count;
+    window->most = 0;
     memset(window->sums, 0, (count + 2 * MARGIN) * sizeof *window->sums);
     memset(window->hits, 0, sizeof window->hits);
     memset(window->tagged, 0, sizeof window->tagged);
     memset(window->complete, 0xFF, sizeof window->complete);
 }
 
+/* Returns the highest. */
+static int find_peaks(const struct bounding *bounding, int16_t *peaks)
+{
+    size_t blocks = bounding->window.count / BLOCK_NOTES;
+    bounding->kernel->find_peaks(bounding->window.sums + MARGIN, blocks, peaks);
+    int highest = 0;
+    for (size_t i = 0; i < blocks; i++)
+        highest = MAX(highest, peaks[i]);
+    return highest;
+}
+
+/* Whether each sum can take so much more. */
+static bool reserve(struct bounding *bounding, float score)
+{
+    struct window *window = &bounding->window;
+    int levels = (int)(bounding->scale * score) + ROUNDING_LEVELS;
+    if (window->most + levels > SUM_MAX)
+        window->most = find_peaks(bounding, (int16_t[WINDOW_NOTES / BLOCK_NOTES]){ 0 });
+    window->most += levels;
+    return window->most <= SUM_MAX;
+}
+
+/* False if a sum might overflow. */
+static bool fill_window(struct bounding *bounding, struct word_state *states)
+{
+    const struct text_query *query = bounding->query;
+    for (size_t i = 0; i < query->word_count; i++) {
+        if (!reserve(bounding, greatest_score(&query->words[i])))
+            return false;
+        (has_avx2() ? add_word_avx2 : add_word)(bounding, &states[i]);
+    }
+    for (size_t i = 0; i < query->date_count; i++) {
+        if (!reserve(bounding, DATE_WORTH * query->dates[i].rarity))
+            return false;
+        add_date(bounding, &query->dates[i]);
+    }
+    return true;
+}
+
 static void close_window(struct bounding *bounding, struct text_bounds *bounds)
 {
     struct window *window = &bounding->window;
-    int16_t *sums = window->sums + MARGIN, *peaks = bounds->peaks + window->first / BLOCK_NOTES;
+    int16_t *sums = window->sums + MARGIN;
     if (bounding->has_tags)
         bounding->kernel->raise(sums, window->count / 64, window->tagged, (uint16_t)(TAG_GAIN * (1 << SHARE_BITS) + 1));
     memcpy(bounds->levels + window->first, sums, window->count * sizeof *sums);
-    bounding->kernel->find_peaks(sums, window->count / BLOCK_NOTES, peaks);
-    for (size_t i = 0; i < window->count / BLOCK_NOTES; i++)
-        bounds->peak = MAX(bounds->peak, peaks[i]);
+    int peak = find_peaks(bounding, bounds->peaks + window->first / BLOCK_NOTES);
+    bounds->peak = MAX(bounds->peak, peak);
     for (size_t i = 0; i < WINDOW_WORDS; i++)
         window->complete[i] &= window->hits[i];
     memcpy(bounds->hits + window->first / 64, window->hits, window->count / 8);
@@ -357,6 +403,19 @@ static void close_window(struct bounding *bounding, struct text_bounds *bounds)
 }
 
 /* ---- All windows ---- */
+
+static bool fill_windows(struct bounding *bounding, struct word_state *states, struct text_bounds *bounds)
+{
+    prepare(bounding, states, bounds);
+    bounds->peak = 0;
+    for (uint32_t first = 0, count = roundup(bounds->count, BLOCK_NOTES); first < count; first += WINDOW_NOTES) {
+        open_window(&bounding->window, first, MIN(WINDOW_NOTES, count - first));
+        if (!fill_window(bounding, states))
+            return false;
+        close_window(bounding, bounds);
+    }
+    return true;
+}
 
 bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query)
 {
@@ -372,16 +431,14 @@ bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query
     if (!bounds->levels || !bounds->peaks || !bounds->hits || !bounds->complete || !states)
         return false;
     struct bounding bounding = { .query = query, .kernel = text_kernel_best() };
-    prepare(&bounding, states, bounds);
-    for (uint32_t first = 0; first < count; first += WINDOW_NOTES) {
-        open_window(&bounding.window, first, MIN(WINDOW_NOTES, count - first));
-        for (size_t i = 0; i < query->word_count; i++)
-            (has_avx2() ? add_word_avx2 : add_word)(&bounding, &states[i]);
-        for (size_t i = 0; i < query->date_count; i++)
-            add_date(&bounding, &query->dates[i]);
-        close_window(&bounding, bounds);
+    tabulate_worths(&bounding);
+    draw_patterns(&bounding);
+    /* Levels that could hold all words of a long query would be too coarse, and hardly a note has them all. */
+    for (size_t words = MIN(query->word_count + 1, WORDS_AT_FIRST);; words *= 4) {
+        bounding.scale = scale_for(query, words);
+        if (fill_windows(&bounding, states, bounds))
+            return true;
     }
-    return true;
 }
 
 void text_bounds_clear(struct text_bounds *bounds)
@@ -390,41 +447,4 @@ void text_bounds_clear(struct text_bounds *bounds)
     free(bounds->peaks);
     free(bounds->hits);
     free(bounds->complete);
-}
-
-int text_bounds_level(const struct text_bounds *bounds, double score)
-{
-    double level = (score - bounds->slack) / bounds->unit;
-    return level > INT16_MAX ? INT16_MAX + 1 : level > 0 ? (int)level : 0;
-}
-
-/* The first index from `at` on with at least this level, or else `end`. Four are tested by one addition. */
-static inline size_t first_at_least(const int16_t *levels, size_t at, size_t end, int level)
-{
-    const uint64_t ones = 0x0001000100010001, signs = ones << 15, lift = signs - ones * (uint64_t)level;
-    for (uint64_t fours[2]; at + 8 <= end; at += 8) {
-        memcpy(fours, levels + at, sizeof fours);
-        if (((fours[0] + lift) | (fours[1] + lift)) & signs)
-            break;
-    }
-    while (at < end && levels[at] < level)
-        at++;
-    return at;
-}
-
-uint32_t text_bounds_next(const struct text_bounds *bounds, uint32_t position, int level)
-{
-    size_t blocks = howmany(bounds->count, BLOCK_NOTES);
-    for (size_t at = position; at < bounds->count;) {
-        size_t block = first_at_least(bounds->peaks, at / BLOCK_NOTES, blocks, level), end = (block + 1) * BLOCK_NOTES;
-        if (block == blocks)
-            break;
-        at = first_at_least(bounds->levels, MAX(at, block * BLOCK_NOTES), end, level);
-        if (at == end)
-            continue;
-        if (bits_has(bounds->hits, at))
-            return (uint32_t)at;
-        at = bits_next(bounds->hits, (uint32_t)at, bounds->count);
-    }
-    return bounds->count;
 }

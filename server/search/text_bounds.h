@@ -18,9 +18,4 @@ struct text_bounds {
 bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query);
 void text_bounds_clear(struct text_bounds *bounds);
 
-/* A note below this level has a lower score. */
-int text_bounds_level(const struct text_bounds *bounds, double score);
-/* The first hit from `position` on that has at least this level, or else the count. */
-uint32_t text_bounds_next(const struct text_bounds *bounds, uint32_t position, int level);
-
 #endif

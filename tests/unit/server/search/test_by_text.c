@@ -7,7 +7,6 @@
 
 #define NOTES_MAX 9000 /* more than two windows of the bounds */
 #define SEGMENTS_MAX 8
-#define TOLERANCE 3e-4 /* of a sum of thousands of floats */
 #define MINUTE_US ((int64_t)60 * 1000 * 1000)
 #define DAY_US (24 * 60 * MINUTE_US)
 #define MAY_2023_US (19478 * DAY_US)
@@ -152,7 +151,9 @@ static const char *invent_query(void)
 {
     AUTO_BUFFER struct buffer text = { 0 };
     while (!text.length) {
-        add_words(&text, random_below(&seed, one_in(15) ? 40 : 5));
+        add_words(&text, random_below(&seed, one_in(80) ? 400 : one_in(15) ? 40 : 5));
+        if (one_in(10))
+            buffer_add(&text, "what is it that you and they have to do with the ");
         while (one_in(5))
             buffer_printf(&text, "%s ", ANY_OF(names));
         while (one_in(5))
@@ -195,6 +196,7 @@ static void check_query(const char *text, size_t limit)
     static double expected[NOTES_MAX];
     static uint32_t positions[NOTES_MAX];
     float scores[NOTES_MAX] = { 0 };
+    double tolerance = 1e-5 + 1e-8 * (double)strlen(text); /* of a sum of floats */
     judge_score(&judge, &view, viewed_notes, text, expected);
     struct best best = { .limit = limit };
     struct text_ranking *ranking;
@@ -206,7 +208,7 @@ static void check_query(const char *text, size_t limit)
         check_bounds(ranking, scores, text);
     }
     for (uint32_t i = 0; i < view.count; i++)
-        if (!(fabs(scores[i] - expected[i]) <= TOLERANCE * expected[i]))
+        if (!(fabs(scores[i] - expected[i]) <= tolerance * expected[i]))
             ck_abort_msg("\"%.99s\": note %u has %g, not %g", text, i, scores[i], expected[i]);
     check_best(&best, scores, text);
     text_ranking_free(ranking);
@@ -238,11 +240,11 @@ START_TEST(of_equal_notes_the_last_are_best)
 }
 END_TEST
 
-/* The first count just fits the levels of the bounds, and the second does not. */
+/* The first count needs coarser levels than the bounds begin with; for the second none will do. */
 START_TEST(a_query_may_have_thousands_of_words)
 {
     AUTO_BUFFER struct buffer text = { 0 };
-    for (int i = 0; i < (_i ? 9000 : 7000); i++)
+    for (int i = 0; i < (_i ? 16000 : 1000); i++)
         buffer_printf(&text, "w%d ", i);
     struct tag tag = { .name = "who", .value = "w7" };
     struct note notes[] = { { .text = "w1 w2" },
@@ -283,8 +285,8 @@ START_TEST(nonsense_in_a_section_gives_no_note_outside_the_view)
 {
     static const enum section_kind kinds[] = { SECTION_WORDS, SECTION_WORDS, SECTION_TAG_WORDS, SECTION_DAYS };
     seed = 2;
-    invent_segments(300);
-    for (int round = 0; round < 1000; round++) {
+    invent_segments(_i ? NOTES_MAX : 300); /* only large ones have grades */
+    for (int round = 0; round < (_i ? 100 : 500); round++) {
         struct segment *segment = segments[random_below(&seed, segment_count)];
         struct section *section = &segment->sections[ANY_OF(kinds)], sound = *section;
         AUTO_FREE uint8_t *bytes = memcpy(malloc(sound.length), sound.bytes, sound.length);
@@ -315,6 +317,6 @@ int main(void)
     tcase_add_test(tests, of_equal_notes_the_last_are_best);
     tcase_add_loop_test(tests, a_query_may_have_thousands_of_words, 0, 2);
     tcase_add_test(tests, few_hits_have_to_be_scored);
-    tcase_add_test(tests, nonsense_in_a_section_gives_no_note_outside_the_view);
+    tcase_add_loop_test(tests, nonsense_in_a_section_gives_no_note_outside_the_view, 0, 2);
     return run_tests("by_text", tests);
 }
