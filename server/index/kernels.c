@@ -8,8 +8,6 @@
 
 #include <string.h>
 
-#define PREFETCH_BYTES 4096
-
 static size_t rows_ahead(size_t row_bytes)
 {
     return (PREFETCH_BYTES + row_bytes - 1) / row_bytes;
@@ -18,12 +16,6 @@ static size_t rows_ahead(size_t row_bytes)
 static const int8_t *row_or_last(const int8_t *const *rows, size_t count, size_t row)
 {
     return rows[row < count ? row : count - 1];
-}
-
-/* The address may lie behind the bytes, which does no harm, but which a pointer must not be moved to. */
-static void prefetch_behind(const uint8_t *bytes)
-{
-    __builtin_prefetch((const void *)((uintptr_t)bytes + PREFETCH_BYTES / 2));
 }
 
 #ifdef __x86_64__
@@ -108,11 +100,11 @@ __attribute__((target("avx2"))) static __m256i look_up_32(const uint8_t *table, 
 
 /* Two lanes are added as one number of 16 bits. What the odd one has put into it is taken out in the end. */
 __attribute__((target("avx2"))) static void look_up_avx2(const struct nibble_table *tables, size_t count,
-                                                         const uint8_t *bytes, uint16_t *sums)
+                                                         const uint8_t *bytes, const uint8_t *later, uint16_t *sums)
 {
     __m256i pairs = _mm256_setzero_si256(), odd = pairs;
     for (size_t i = 0; i < count; i++, bytes += LOOKUP_LANES) {
-        prefetch_behind(bytes);
+        __builtin_prefetch(later + i * LOOKUP_LANES);
         __m256i low = _mm256_loadu_si256((const void *)bytes), high = _mm256_srli_epi16(low, 4);
         __m256i values = _mm256_add_epi8(look_up_32(tables[i].low, low), look_up_32(tables[i].high, high));
         pairs = _mm256_add_epi16(pairs, values);
@@ -189,11 +181,11 @@ static uint8x16_t look_up_16(const struct nibble_table *table, uint8x16_t bytes)
                     vqtbl1q_u8(vld1q_u8(table->high), vshrq_n_u8(bytes, 4)));
 }
 
-static void look_up_neon(const struct nibble_table *tables, size_t count, const uint8_t *bytes, uint16_t *sums)
+static void look_up_neon(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later, uint16_t *sums)
 {
     uint16x8_t first = vdupq_n_u16(0), second = first, third = first, fourth = first;
     for (size_t i = 0; i < count; i++, bytes += LOOKUP_LANES) {
-        prefetch_behind(bytes);
+        __builtin_prefetch(later + i * LOOKUP_LANES);
         uint8x16_t front = look_up_16(&tables[i], vld1q_u8(bytes)), back = look_up_16(&tables[i], vld1q_u8(bytes + 16));
         first = vaddw_u8(first, vget_low_u8(front));
         second = vaddw_high_u8(second, front);
@@ -226,11 +218,11 @@ static void multiply_plain(const int8_t *query, const int8_t *const *rows, size_
     }
 }
 
-static void look_up_plain(const struct nibble_table *tables, size_t count, const uint8_t *bytes, uint16_t *sums)
+static void look_up_plain(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later, uint16_t *sums)
 {
     memset(sums, 0, LOOKUP_LANES * sizeof *sums);
     for (size_t i = 0; i < count; i++, bytes += LOOKUP_LANES) {
-        prefetch_behind(bytes);
+        __builtin_prefetch(later + i * LOOKUP_LANES);
         for (size_t lane = 0; lane < LOOKUP_LANES; lane++)
             sums[lane] += tables[i].low[bytes[lane] & 0x0F] + tables[i].high[bytes[lane] >> 4];
     }

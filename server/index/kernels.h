@@ -9,6 +9,13 @@
 #define CODE_MAX 127        /* codes lie between its negative and it */
 #define CODE_STEP_BYTES 64u /* a row of codes is filled up with zeros to a multiple of this */
 #define LOOKUP_LANES 32
+#define PREFETCH_BYTES 4096 /* `multiply` asks for the rows so far ahead */
+
+static inline void prefetch_bytes(const void *bytes, size_t count)
+{
+    for (size_t at = 0; at < count; at += 64)
+        __builtin_prefetch((const char *)bytes + at);
+}
 
 /* What each half of a byte stands for: at most 127. */
 struct nibble_table {
@@ -21,8 +28,9 @@ struct kernel {
     bool (*is_supported)(void);
     /* The product of the query with each row. */
     void (*multiply)(const int8_t *query, const int8_t *const *rows, size_t count, size_t row_bytes, int32_t *products);
-    /* For each table there are LOOKUP_LANES bytes. Adds up what they stand for, lane by lane, modulo 2^16. */
-    void (*look_up)(const struct nibble_table *tables, size_t count, const uint8_t *bytes, uint16_t *sums);
+    /* For each table there are LOOKUP_LANES bytes. Adds up what they stand for, lane by lane, modulo 2^16. As many
+     * bytes at `later` are fetched into the cache meanwhile. */
+    void (*look_up)(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later, uint16_t *sums);
 };
 
 /* The fastest comes first. The last one runs everywhere. */

@@ -145,18 +145,16 @@ void sign_query_init(struct sign_query *query, struct coded_vector vector, size_
     query->sum_of_sizes = (float)sizes * query->step;
 }
 
-void signs_estimate(const struct sign_query *query, const uint8_t *blocks, size_t count, float centre_cosine,
-                    float margin, float *restrict cosines)
+void signs_estimate(const struct sign_query *query, const struct sign_block *block, const struct sign_block *later,
+                    float centre_cosine, float margin, float *restrict cosines)
 {
     float variance = (float)(1 - M_2_PI) * fabsf(1 - centre_cosine * centre_cosine) + query->rounding_variance;
     float scale = 2 * query->step, offset = margin * sqrtf(variance) - query->sum_of_sizes;
-    for (; count--; blocks += sign_block_bytes(8 * query->table_count), cosines += LOOKUP_LANES) {
-        const struct sign_block *block = (const void *)blocks;
-        uint16_t agreeing[LOOKUP_LANES];
-        query->kernel->look_up(query->tables, query->table_count, block->signs, agreeing);
-        for (size_t i = 0; i < LOOKUP_LANES; i++)
-            cosines[i] = block->of_centre[i] * centre_cosine + block->of_signs[i] * (scale * agreeing[i] + offset);
-    }
+    uint16_t agreeing[LOOKUP_LANES];
+    prefetch_bytes(later, sizeof *later);
+    query->kernel->look_up(query->tables, query->table_count, block->signs, later->signs, agreeing);
+    for (size_t i = 0; i < LOOKUP_LANES; i++)
+        cosines[i] = block->of_centre[i] * centre_cosine + block->of_signs[i] * (scale * agreeing[i] + offset);
 }
 
 uint32_t lanes_reaching(const float *cosines, float floor)

@@ -27,6 +27,12 @@ static inline size_t sign_block_bytes(size_t dimensions)
     return sizeof(struct sign_block) + codes_bytes(dimensions) / 8 * LOOKUP_LANES;
 }
 
+/* Of blocks in a row, the one that has this vector. */
+static inline const struct sign_block *sign_block_of(const uint8_t *blocks, size_t vector, size_t dimensions)
+{
+    return (const void *)(blocks + vector / LOOKUP_LANES * sign_block_bytes(dimensions));
+}
+
 static inline size_t sign_blocks_for(size_t vectors)
 {
     return (vectors + LOOKUP_LANES - 1) / LOOKUP_LANES;
@@ -48,9 +54,10 @@ struct sign_query {
 
 void sign_query_init(struct sign_query *query, struct coded_vector vector, size_t dimensions);
 
-/* For the lanes of so many blocks: their estimated cosines, plus `margin` standard deviations. `centre_cosine` is s. */
-void signs_estimate(const struct sign_query *query, const uint8_t *blocks, size_t count, float centre_cosine,
-                    float margin, float *restrict cosines);
+/* For each lane, the estimated cosine plus `margin` standard deviations. `centre_cosine` is s. The later block, which
+ * may be the same, is fetched into the cache. */
+void signs_estimate(const struct sign_query *query, const struct sign_block *block, const struct sign_block *later,
+                    float centre_cosine, float margin, float *restrict cosines);
 
 /* A bit for each of LOOKUP_LANES cosines that is `floor` or more. */
 uint32_t lanes_reaching(const float *cosines, float floor);

@@ -22,10 +22,10 @@
 #define ESTIMATE_MAX 1.6 /* of a cosine, if 4096 numbers of both vectors are all rounded up */
 #define GROUP_NOTES 64   /* whose text scores are computed together */
 
-/* An approximate search also looks at so many hits of the text beyond the nearest clusters, if this gain would do. */
-#define FAR_HITS_MAX 2048
-#define FAR_GAIN_MAX 0.75
-#define FAR_GAIN_STEP 0.125
+/* The best hits of the text are taken first, as long as they are few: the others need a higher cosine then. */
+#define NOTES_PER_LEADING_HIT 512
+#define LEADING_STEP 0.9f
+#define AIMED_TEXT_SHARE 0.5 /* of the best score of the others: most have less, or are not long enough */
 
 struct hybrid {
     struct collector collector;
@@ -116,6 +116,12 @@ static double cosine_for(const struct hybrid *hybrid, double gain)
     return hybrid->baseline.mean + deviations * hybrid->baseline.deviation;
 }
 
+static void raise_floor(struct hybrid *hybrid)
+{
+    hybrid->collector.floor = cosine_for(hybrid, gain_needed(hybrid, hybrid->text_max));
+    hybrid->collector.aim = cosine_for(hybrid, gain_needed(hybrid, 0) - AIMED_TEXT_SHARE * hybrid->text_max);
+}
+
 static bool may_win(const struct hybrid *hybrid, const struct sample *sample, double text_score)
 {
     if (!has_vector(sample))
@@ -165,7 +171,7 @@ static void take(struct collector *collector, struct sample *samples, size_t cou
         }
     }
     score_group(hybrid, samples, grouped);
-    collector->floor = cosine_for(hybrid, gain_needed(hybrid, hybrid->text_max));
+    raise_floor(hybrid);
 }
 
 /* Up to GROUP_NOTES, with or without a vector. */
@@ -195,44 +201,41 @@ static void take_best_hits(struct hybrid *hybrid, const struct best *by_text)
         take_positions(hybrid, positions, count);
     }
     hybrid->text_max = (float)fmax(0, best_threshold(by_text));
-    hybrid->collector.floor = cosine_for(hybrid, gain_needed(hybrid, hybrid->text_max));
 }
 
-/* Takes about `limit` at most of the unseen hits that would win with this gain. Returns how many. */
-static size_t take_hits(struct hybrid *hybrid, double gain, size_t limit)
+/* Takes the unseen hits whose score may be `least` or more, while the budget lasts. Returns whether it has. */
+static bool take_hits(struct hybrid *hybrid, float least, size_t *budget)
 {
-    size_t taken = 0;
-    for (uint32_t position = 0, end = hybrid->view->count; position < end && taken < limit;) {
-        float floor = (float)fmax(0, shortlist_threshold(&hybrid->shortlist) - gain);
-        if (floor > hybrid->text_max)
-            break;
+    uint32_t position = 0, end = hybrid->view->count;
+    while (position < end && *budget >= GROUP_NOTES) {
         uint32_t positions[GROUP_NOTES], count = 0;
-        for (; count < GROUP_NOTES && (position = text_next_above(hybrid->text, position, floor)) < end; position++)
+        for (; count < GROUP_NOTES && (position = text_next_above(hybrid->text, position, least)) < end; position++)
             if (!bits_has(hybrid->seen, position))
                 positions[count++] = position;
         take_positions(hybrid, positions, count);
-        taken += count;
+        *budget -= count;
     }
-    return taken;
+    return position == end;
 }
 
-/* The best ones first. */
-static void take_far_hits(struct hybrid *hybrid)
+static void take_leading_hits(struct hybrid *hybrid)
 {
-    size_t taken = 0;
-    for (double gain = FAR_GAIN_STEP; gain <= FAR_GAIN_MAX && taken < FAR_HITS_MAX; gain += FAR_GAIN_STEP)
-        taken += take_hits(hybrid, gain, FAR_HITS_MAX - taken);
+    size_t budget = hybrid->view->count / NOTES_PER_LEADING_HIT;
+    while (hybrid->text_max > DEVIATION_WEIGHT && take_hits(hybrid, LEADING_STEP * hybrid->text_max, &budget))
+        hybrid->text_max *= LEADING_STEP;
 }
 
 static int rank(struct hybrid *hybrid, struct best *best, struct problem *problem)
 {
     take_best_hits(hybrid, best);
+    take_leading_hits(hybrid);
+    raise_floor(hybrid);
     if (probe_view(hybrid->comparison, &hybrid->collector, problem))
         return problem->status;
-    if (hybrid->comparison->is_approximate)
-        take_far_hits(hybrid);
-    if (!comparison_covers_view(hybrid->comparison))
-        take_hits(hybrid, 0, SIZE_MAX);
+    /* What remains are the notes without a vector. */
+    float least = (float)fmax(0, shortlist_threshold(&hybrid->shortlist));
+    if (least <= hybrid->text_max && !comparison_covers_view(hybrid->comparison))
+        take_hits(hybrid, least, &(size_t){ SIZE_MAX });
     best->count = 0;
     return shortlist_check(&hybrid->shortlist, hybrid->comparison, best, problem);
 }

@@ -14,13 +14,13 @@ static void take(struct collector *collector, struct sample *samples, size_t cou
     struct shortlist *shortlist = &((struct nearest *)collector)->shortlist;
     for (size_t i = 0; i < count; i++)
         shortlist_offer(shortlist, &samples[i], (struct formula){ .weight = 1 });
-    collector->floor = shortlist_threshold(shortlist);
+    collector->floor = collector->aim = shortlist_threshold(shortlist);
 }
 
 int rank_by_vector(struct comparison *comparison, struct best *best, struct problem *problem)
 {
     struct nearest nearest = {
-        .collector = { -INFINITY, take },
+        .collector = { .floor = -INFINITY, .aim = -INFINITY, .take = take },
         .shortlist.certain.limit = probe_limit(comparison, best->limit),
     };
     int status = probe_view(comparison, &nearest.collector, problem);

@@ -70,13 +70,17 @@ bool comparison_find(const struct comparison *comparison, struct spot spot, stru
 static void estimate_batch(const struct comparison *comparison, const struct coded_vector *vectors, size_t count,
                            struct estimate *estimates)
 {
+    size_t row_bytes = codes_bytes(comparison->dimensions);
     const int8_t *codes[BATCH_ROWS];
     int32_t products[BATCH_ROWS];
     for (size_t i = 0; i < count; i++) {
         codes[i] = vectors[i].codes;
         __builtin_prefetch(vectors[i].coding);
     }
-    kernel_best()->multiply(comparison->codes, codes, count, codes_bytes(comparison->dimensions), products);
+    /* The kernel asks only for later rows. */
+    for (size_t i = 0; i < count && i * row_bytes < PREFETCH_BYTES; i++)
+        prefetch_bytes(codes[i], row_bytes);
+    kernel_best()->multiply(comparison->codes, codes, count, row_bytes, products);
 
     struct coding coding = comparison->coding;
     float share = comparison->is_approximate ? fminf(1, LIKELY_DEVIATIONS / sqrtf((float)comparison->dimensions)) : 1;

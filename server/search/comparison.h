@@ -51,9 +51,10 @@ struct sample {
     struct estimate estimate;
 };
 
-/* Takes the notes whose cosine may be `floor` or more, and raises that whenever the best notes so far get better. */
+/* Takes the notes whose cosine may be `floor` or more, and raises both whenever the best notes so far get better. */
 struct collector {
     double floor;
+    double aim; /* not below the floor: few notes with less will be among the best */
     /* At most BATCH_ROWS, in no order. It may change them. */
     void (*take)(struct collector *collector, struct sample *samples, size_t count);
 };

@@ -1,8 +1,8 @@
 /*
  * probe.c - chooses the notes that are compared with a query, see probe.h
  *
- * The clusters of all layers are read by descending reach, until that is below the collector's floor. A filter, a large
- * limit, or a query that has no near notes keep the floor low, and more is read: in the worst case all signs.
+ * The clusters of all layers are read by descending reach, until that is below the collector's aim. A filter, a large
+ * limit, or a query that has no near notes keep the aim low, and more is read: in the worst case all signs.
  *
  * Reaches are calibrated with notes, which a query may be unlike. So reading also goes on until the second half of it
  * has found nothing better.
@@ -12,15 +12,16 @@
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/array.h"
 #include "server/index/clusters.h"
 
 #define PROBED_NOTES_MIN 1024  /* of a layer: fewer are scanned sooner than its centres are compared */
 #define PROBED_SHARE_MIN 0.025 /* of its slots: under a narrower filter, too many are tested in vain */
 #define MARGIN_DEVIATIONS 2.7f /* of notes that only just reach the floor, their signs lose one in 300 */
 #define CODES_SLACK 0.002f     /* signs estimate what the codes would give, which may be too low itself */
-#define OFFER_ROWS_MIN 16      /* their codes come from memory side by side */
-#define PREFETCH_BYTES 2048
+#define SIGNS_LANES_MIN 3 /* the codes of fewer notes are read sooner than their block of signs */
+#define OFFER_ROWS_MIN 32 /* their codes come from memory side by side */
+#define WAVE_CLUSTERS 16 /* as do their centres and slots */
+#define REACH_GRADES 1024 /* between -1 and 1 */
 
 struct probed_layer {
     const struct vector_layer *layer; /* NULL for one that is scanned */
@@ -30,9 +31,17 @@ struct probed_layer {
 };
 
 struct unread {
-    float reach;
-    float cosine; /* of the centre; NAN while the reach is that of its ceiling */
-    uint32_t layer, number;
+    uint32_t layer;
+    uint16_t number, grade; /* of its reach, by the centre's ceiling */
+};
+
+/* Notes of one cluster. */
+struct block {
+    struct probed_layer *probed;
+    const struct sign_block *signs;
+    const uint32_t *slots;
+    uint32_t lanes; /* those that are still of interest */
+    float centre_cosine;
 };
 
 struct probe {
@@ -40,8 +49,7 @@ struct probe {
     struct collector *collector;
     struct sign_query query;
     struct probed_layer *layers;
-    struct unread *unread; /* a heap with the highest reach in front */
-    size_t count, capacity;
+    struct block waiting; /* for its signs to come from memory; without lanes if there is none */
     size_t passed, passed_at_rise; /* notes that were read and pass the filter: by now, and when the floor last rose */
 };
 
@@ -68,88 +76,138 @@ static void offer_selected(struct probe *probe, struct probed_layer *probed)
         probe->passed_at_rise = probe->passed;
 }
 
-static void read_cluster(struct probe *probe, struct probed_layer *probed, struct near_centre centre)
+static void select_lanes(struct probe *probe, const struct block *block)
 {
-    const struct vector_set *set = &probed->layer->set;
-    struct cluster cluster = clusters_at(&probed->clusters, centre.number);
-    for (uint32_t first = 0; first < cluster.count; first += LOOKUP_LANES) {
-        uint32_t lanes = passing_lanes(probed->layer, cluster.slots + first, MIN(cluster.count - first, LOOKUP_LANES));
-        if (!lanes)
-            continue;
-        probe->passed += (size_t)count_bits(lanes);
-        float cosines[LOOKUP_LANES];
-        const uint8_t *block = cluster.blocks + first / LOOKUP_LANES * sign_block_bytes(set->dimensions);
-        signs_estimate(&probe->query, block, 1, centre.cosine, MARGIN_DEVIATIONS, cosines);
-        for (lanes &= lanes_reaching(cosines, (float)probe->collector->floor - CODES_SLACK); lanes; lanes &= lanes - 1)
-            probed->selected[probed->selected_count++] = vector_row(set, cluster.slots[first + __builtin_ctz(lanes)]);
-        if (probed->selected_count >= OFFER_ROWS_MIN)
-            offer_selected(probe, probed);
-    }
-    if (probed->selected_count)
+    struct probed_layer *probed = block->probed;
+    for (uint32_t lanes = block->lanes; lanes; lanes &= lanes - 1)
+        probed->selected[probed->selected_count++] = vector_row(&probed->layer->set, block->slots[__builtin_ctz(lanes)]);
+    if (probed->selected_count >= OFFER_ROWS_MIN)
         offer_selected(probe, probed);
+}
+
+/* Reads the signs of the block that waits, and lets the next one wait. */
+static void advance(struct probe *probe, struct block next)
+{
+    struct block *block = &probe->waiting;
+    if (block->lanes) {
+        float cosines[LOOKUP_LANES];
+        signs_estimate(&probe->query, block->signs, next.signs ?: block->signs, block->centre_cosine, MARGIN_DEVIATIONS, cosines);
+        block->lanes &= lanes_reaching(cosines, (float)probe->collector->floor - CODES_SLACK);
+        select_lanes(probe, block);
+    }
+    *block = next;
+}
+
+static void read_cluster(struct probe *probe, struct probed_layer *probed, struct cluster cluster, float centre_cosine)
+{
+    for (uint32_t first = 0; first < cluster.count; first += LOOKUP_LANES) {
+        struct block block = {
+            .probed = probed,
+            .signs = sign_block_of(cluster.blocks, first, probe->comparison->dimensions),
+            .slots = cluster.slots + first,
+            .lanes = passing_lanes(probed->layer, cluster.slots + first, MIN(cluster.count - first, LOOKUP_LANES)),
+            .centre_cosine = centre_cosine,
+        };
+        size_t passing = (size_t)count_bits(block.lanes);
+        probe->passed += passing;
+        if (passing >= SIGNS_LANES_MIN)
+            advance(probe, block);
+        else
+            select_lanes(probe, &block);
+    }
+}
+
+static void flush(struct probe *probe)
+{
+    advance(probe, (struct block){ 0 });
+    for (size_t i = 0; i < probe->comparison->layer_count; i++)
+        if (probe->layers[i].selected_count)
+            offer_selected(probe, &probe->layers[i]);
 }
 
 /* ---- Choosing the clusters ---- */
 
-static void sift_down(struct probe *probe, size_t at, struct unread cluster)
+static uint16_t grade_of(float reach)
 {
-    struct unread *heap = probe->unread;
-    for (size_t child; (child = 2 * at + 1) < probe->count; at = child) {
-        child += child + 1 < probe->count && heap[child + 1].reach > heap[child].reach;
-        if (heap[child].reach <= cluster.reach)
-            break;
-        heap[at] = heap[child];
-    }
-    heap[at] = cluster;
+    float grade = (reach + 1) * (REACH_GRADES / 2);
+    return grade > 0 ? (uint16_t)MIN(grade, REACH_GRADES - 1) : 0;
 }
 
-/* Reads the cluster to which the query would belong, and lists the others. False if memory runs out. */
-static bool begin_layer(struct probe *probe, uint32_t layer)
+static bool is_promising(const struct probe *probe, uint16_t grade)
+{
+    return grade >= grade_of((float)probe->collector->aim) || probe->passed < 2 * probe->passed_at_rise;
+}
+
+/* Reads the cluster to which the query would belong. Lists the others, and returns how many they are. */
+static size_t begin_layer(struct probe *probe, uint32_t layer, struct unread *unread)
 {
     const struct clusters *clusters = &probe->layers[layer].clusters;
-    if (!ARRAY_RESERVE(probe->unread, probe->capacity, probe->count + clusters->centres.count))
-        return false;
     float ceilings[CENTRES_MAX];
     struct near_centre nearest = centres_nearest(&clusters->centres, &probe->query, ceilings);
-    read_cluster(probe, &probe->layers[layer], nearest);
-    for (uint32_t i = 0; i < clusters->centres.count; i++)
+    read_cluster(probe, &probe->layers[layer], clusters_at(clusters, nearest.number), nearest.cosine);
+    size_t count = 0;
+    for (uint16_t i = 0; i < clusters->centres.count; i++)
         if (i != nearest.number)
-            probe->unread[probe->count++] =
-                (struct unread){ cluster_reach(&clusters->headers[i], ceilings[i]), NAN, layer, i };
-    return true;
+            unread[count++] = (struct unread){ layer, i, grade_of(cluster_reach(&clusters->headers[i], ceilings[i])) };
+    return count;
 }
 
-static void read_by_reach(struct probe *probe)
+/* The highest grade first, by counting. */
+static void sort_unread(const struct unread *unread, size_t count, struct unread *sorted)
 {
-    for (size_t at = probe->count / 2; at--;)
-        sift_down(probe, at, probe->unread[at]);
-    while (probe->count &&
-           (probe->unread[0].reach >= probe->collector->floor || probe->passed < 2 * probe->passed_at_rise)) {
-        struct unread next = probe->unread[0];
-        struct probed_layer *probed = &probe->layers[next.layer];
-        if (isnan(next.cosine)) {
-            next.cosine = fmaxf(-1, centre_cosine(&probed->clusters.centres, next.number, probe->query.vector));
-            next.reach = cluster_reach(&probed->clusters.headers[next.number], next.cosine);
-            sift_down(probe, 0, next);
-        } else {
-            sift_down(probe, 0, probe->unread[--probe->count]);
-            read_cluster(probe, probed, (struct near_centre){ next.number, next.cosine });
-        }
-    }
+    uint32_t ends[REACH_GRADES] = { 0 };
+    for (size_t i = 0; i < count; i++)
+        ends[unread[i].grade]++;
+    for (size_t grade = REACH_GRADES - 1; grade--;)
+        ends[grade] += ends[grade + 1];
+    while (count--)
+        sorted[--ends[unread[count].grade]] = unread[count];
 }
 
+/* Those of up to WAVE_CLUSTERS that are still promising once their centres' cosines are known. */
+static void read_wave(struct probe *probe, const struct unread *wave, size_t count)
+{
+    struct coded_vector centres[WAVE_CLUSTERS] = { 0 };
+    struct estimate estimates[WAVE_CLUSTERS];
+    for (size_t i = 0; i < count; i++)
+        centres[i] = centre_at(&probe->layers[wave[i].layer].clusters.centres, wave[i].number);
+    comparison_estimate(probe->comparison, centres, count, estimates);
+
+    struct cluster chosen[WAVE_CLUSTERS] = { 0 };
+    for (size_t i = 0; i < count; i++) {
+        const struct probed_layer *probed = &probe->layers[wave[i].layer];
+        if (is_promising(probe, grade_of(cluster_reach(&probed->clusters.headers[wave[i].number], estimates[i].cosine))))
+            chosen[i] = clusters_at(&probed->clusters, wave[i].number);
+        if (probed->layer->of_view->passing)
+            prefetch_bytes(chosen[i].slots, chosen[i].count * sizeof *chosen[i].slots);
+    }
+    for (size_t i = 0; i < count; i++)
+        read_cluster(probe, &probe->layers[wave[i].layer], chosen[i], estimates[i].cosine);
+    flush(probe);
+}
+
+/* False if memory runs out. */
 static bool read_clusters(struct comparison *comparison, struct probed_layer *layers, struct collector *collector)
 {
+    size_t total = 0, count = 0;
+    for (size_t i = 0; i < comparison->layer_count; i++)
+        total += layers[i].clusters.centres.count;
+    AUTO_FREE struct unread *unread = reallocarray(NULL, total, sizeof *unread);
+    AUTO_FREE struct unread *sorted = reallocarray(NULL, total, sizeof *sorted);
+    if (!unread || !sorted)
+        return false;
+
     struct probe probe = { .comparison = comparison, .collector = collector, .layers = layers };
-    sign_query_init(&probe.query, (struct coded_vector){ comparison->codes, &comparison->coding },
-                    comparison->dimensions);
-    bool is_sound = true;
-    for (uint32_t i = 0; is_sound && i < comparison->layer_count; i++)
-        is_sound = !layers[i].layer || begin_layer(&probe, i);
-    if (is_sound)
-        read_by_reach(&probe);
-    free(probe.unread);
-    return is_sound;
+    struct coded_vector query = { comparison->codes, &comparison->coding };
+    sign_query_init(&probe.query, query, comparison->dimensions);
+    for (uint32_t i = 0; i < comparison->layer_count; i++)
+        if (layers[i].layer)
+            count += begin_layer(&probe, i, unread + count);
+    flush(&probe);
+    sort_unread(unread, count, sorted);
+    for (size_t at = 0; at < count && is_promising(&probe, sorted[at].grade); at += WAVE_CLUSTERS)
+        read_wave(&probe, sorted + at, MIN(WAVE_CLUSTERS, count - at));
+    return true;
 }
 
 static bool is_worth_probing(const struct vector_layer *layer)

@@ -38,7 +38,7 @@ system_tests += %D%/page.sh
 EXTRA_DIST += %D%/browser.py %D%/page.py %D%/page_case.py %D%/page_files.py
 
 # The other processor
-plain_tests += %D%/cross.sh
+plain_tests += %D%/cross.sh %D%/kernels_arm64.sh
 EXTRA_DIST += %D%/cross.py
 
 # In deployments

@@ -72,3 +72,9 @@ check_PROGRAMS += %D%/api/test_searching
 
 # Each file here finds the headers of the server's libraries.
 %D%/%.o: AM_CFLAGS += $(MICROHTTPD_CFLAGS) $(SQLITE_CFLAGS) $(NETTLE_CFLAGS)
+
+# Vectors, in server/index and server/search
+check_PROGRAMS += %D%/index/test_kernels %D%/index/test_vectors %D%/search/test_by_vector
+%C%_index_test_kernels_LDADD = server/libserver.a
+%C%_index_test_vectors_LDADD = $(server_libs) $(CHECK_LIBS)
+%C%_search_test_by_vector_LDADD = $(server_libs) $(CHECK_LIBS)

@@ -1,56 +1,12 @@
-/* test_codes.c - each kernel gives the true product, and the true cosine lies within the estimate's error */
+/* test_codes.c - the true cosine lies within the error of what codes estimate, and near what signs do */
 #include <float.h>
-#include <stdio.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/codes.h"
+#include "server/index/signs.h"
 #include "server/notes/note.h"
 #include "tests/unit/server/search/support.h"
 
-#define ROWS 24
-
 static const size_t lengths[] = { 1, 2, 3, 63, 64, 65, 384, 1000, NOTE_DIMENSIONS_MAX };
-
-/* The first two kinds are those with which a sum would overflow first. */
-static int8_t *new_codes(uint64_t *seed, size_t bytes, size_t kind)
-{
-    int8_t *codes = malloc(bytes);
-    for (size_t i = 0; i < bytes; i++)
-        codes[i] = (int8_t)(kind == 0 ? CODE_MAX : kind == 1 ? -CODE_MAX : (int)random_below(seed, 255) - CODE_MAX);
-    return codes;
-}
-
-static void check_kernel(const struct kernel *kernel, size_t bytes, uint64_t *seed)
-{
-    int8_t *rows[ROWS];
-    for (size_t row = 0; row < ROWS; row++)
-        rows[row] = new_codes(seed, bytes, row);
-    for (size_t kind = 0; kind < 4; kind++) {
-        AUTO_FREE int8_t *query = new_codes(seed, bytes, kind);
-        int32_t products[ROWS];
-        kernel->multiply(query, (const int8_t *const *)rows, ROWS, bytes, products);
-        for (size_t row = 0; row < ROWS; row++) {
-            int64_t expected = 0;
-            for (size_t i = 0; i < bytes; i++)
-                expected += query[i] * rows[row][i];
-            ck_assert_msg(products[row] == expected, "%s is wrong at %zu bytes", kernel->name, bytes);
-        }
-    }
-    for (size_t row = 0; row < ROWS; row++)
-        free(rows[row]);
-}
-
-START_TEST(a_kernel_gives_the_true_products)
-{
-    if (!kernels[_i].is_supported()) {
-        printf("skipped: this processor has no %s\n", kernels[_i].name);
-        return;
-    }
-    uint64_t seed = 1;
-    for (size_t i = 0; i < ARRAY_COUNT(lengths); i++)
-        check_kernel(&kernels[_i], codes_bytes(lengths[i]), &seed);
-}
-END_TEST
 
 static void fill(uint64_t *seed, float *vector, size_t dimensions)
 {
@@ -104,11 +60,54 @@ START_TEST(the_error_is_small_enough_to_be_of_use)
 }
 END_TEST
 
+struct owned_vector {
+    float numbers[NOTE_DIMENSIONS_MAX];
+    int8_t codes[NOTE_DIMENSIONS_MAX];
+    struct coding coding;
+};
+
+/* All have a direction in common, and only eight numbers that differ: signs say little without the rotation. */
+static struct coded_vector invent(uint64_t *seed, size_t dimensions, struct owned_vector *vector)
+{
+    for (size_t i = 0; i < dimensions; i++)
+        vector->numbers[i] = i < 2;
+    for (int i = 0; i < 8; i++)
+        vector->numbers[random_below(seed, dimensions)] = random_float(seed);
+    vector->coding = codes_make(vector->numbers, dimensions, vector->codes);
+    return (struct coded_vector){ vector->codes, &vector->coding };
+}
+
+START_TEST(signs_err_as_much_as_they_say)
+{
+    static struct owned_vector note, centre, query;
+    const int rounds = 300;
+    uint64_t seed = 4;
+    size_t dimensions = lengths[_i];
+    AUTO_FREE struct sign_block *block = malloc(sign_block_bytes(dimensions));
+    double sum = 0, squares = 0;
+    for (int round = 0; round < rounds; round++) {
+        struct coded_vector coded = invent(&seed, dimensions, &note);
+        signs_make(&coded, 1, invent(&seed, dimensions, &centre), dimensions, block);
+        struct sign_query signs;
+        sign_query_init(&signs, invent(&seed, dimensions, &query), dimensions);
+        float centre_cosine = (float)true_cosine(centre.numbers, query.numbers, dimensions);
+        float estimates[LOOKUP_LANES], raised[LOOKUP_LANES];
+        signs_estimate(&signs, block, block, centre_cosine, 0, estimates);
+        signs_estimate(&signs, block, block, centre_cosine, 1, raised);
+        double deviations = (*estimates - true_cosine(note.numbers, query.numbers, dimensions)) / (*raised - *estimates);
+        sum += deviations;
+        squares += deviations * deviations;
+    }
+    ck_assert_double_eq_tol(sum / rounds, 0, 0.3);
+    ck_assert_double_eq_tol(sqrt(squares / rounds), 1, 0.2);
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("codes");
-    tcase_add_loop_test(tests, a_kernel_gives_the_true_products, 0, (int)kernel_count);
     tcase_add_loop_test(tests, the_true_cosine_is_within_the_error, 0, ARRAY_COUNT(lengths));
     tcase_add_test(tests, the_error_is_small_enough_to_be_of_use);
+    tcase_add_loop_test(tests, signs_err_as_much_as_they_say, 3, ARRAY_COUNT(lengths));
     return run_tests("codes", tests);
 }

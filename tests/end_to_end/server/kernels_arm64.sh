@@ -1,0 +1,15 @@
+#!/bin/sh
+# kernels_arm64.sh - the kernels for NEON under qemu-user, on a CPU with SDOT and on one without
+. "${srcdir:-.}/tests/env.sh"
+compiler=$(command -v aarch64-linux-gnu-gcc) || skip "gcc-aarch64-linux-gnu is not installed"
+emulator=$(command -v qemu-aarch64-static || command -v qemu-aarch64) || skip "qemu-user-static is not installed"
+
+"$compiler" -O2 -Wall -Wextra -Werror -static -I"$srcdir" -o "$test_dir/test_kernels" \
+    "$srcdir/tests/unit/server/index/test_kernels.c" "$srcdir/server/index/kernels.c"
+
+expect 0 "$emulator" -cpu max "$test_dir/test_kernels"
+contains "$out" "NEON with SDOT: right"
+
+expect 0 "$emulator" -cpu cortex-a53 "$test_dir/test_kernels"
+contains "$out" "NEON with SDOT: not supported"
+contains "$out" "NEON: right"
