@@ -29,7 +29,9 @@ struct near_centre centres_nearest(const struct centres *centres, const struct s
     struct near_centre nearest = { .cosine = -1 };
     for (uint32_t first = 0; first < centres->count; first += LOOKUP_LANES) {
         size_t later = MIN(first + LOOKUP_LANES, centres->count - 1);
-        signs_estimate(query, sign_block_of(centres->blocks, first, centres->dimensions), sign_block_of(centres->blocks, later, centres->dimensions), mean_cosine, CEILING_DEVIATIONS, ceilings + first);
+        signs_estimate(query, sign_block_of(centres->blocks, first, centres->dimensions),
+                       sign_block_of(centres->blocks, later, centres->dimensions), mean_cosine, CEILING_DEVIATIONS,
+                       ceilings + first);
         for (uint32_t lanes = lanes_reaching(ceilings + first, nearest.cosine); lanes; lanes &= lanes - 1) {
             uint32_t number = first + (uint32_t)__builtin_ctz(lanes);
             if (ceilings[number] <= nearest.cosine)

@@ -40,7 +40,8 @@ struct partition {
     float tightness[CENTRES_MAX];     /* the mean cosine of a cluster's vectors with its centre */
 };
 
-/* The result lies in the arena. NULL if the sink has failed, which gets no bytes. */
+/* For a set of a thousand rows or more. The result lies in the arena. NULL if the sink has failed, which gets no bytes.
+ */
 struct partition *partition_make(const struct vector_set *set, struct arena *arena, struct sink *sink);
 
 /* The rows for 0, 1, 2, … are scattered over the set, and all come once before one comes again. */

@@ -181,7 +181,8 @@ static uint8x16_t look_up_16(const struct nibble_table *table, uint8x16_t bytes)
                     vqtbl1q_u8(vld1q_u8(table->high), vshrq_n_u8(bytes, 4)));
 }
 
-static void look_up_neon(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later, uint16_t *sums)
+static void look_up_neon(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later,
+                         uint16_t *sums)
 {
     uint16x8_t first = vdupq_n_u16(0), second = first, third = first, fourth = first;
     for (size_t i = 0; i < count; i++, bytes += LOOKUP_LANES) {
@@ -218,7 +219,8 @@ static void multiply_plain(const int8_t *query, const int8_t *const *rows, size_
     }
 }
 
-static void look_up_plain(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later, uint16_t *sums)
+static void look_up_plain(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later,
+                          uint16_t *sums)
 {
     memset(sums, 0, LOOKUP_LANES * sizeof *sums);
     for (size_t i = 0; i < count; i++, bytes += LOOKUP_LANES) {

@@ -25,8 +25,11 @@ static size_t stride_for(size_t notes)
 
 static void enlist(struct panel *panel, const struct comparison *comparison, size_t position)
 {
-    if (comparison_find(comparison, view_spot(comparison->view, position), &panel->vectors[panel->count]))
-        panel->count++;
+    if (!comparison_find(comparison, view_spot(comparison->view, position), &panel->vectors[panel->count]))
+        return;
+    struct coded_vector vector = panel->vectors[panel->count++];
+    prefetch_bytes(vector.codes, comparison->dimensions);
+    __builtin_prefetch(vector.coding);
 }
 
 /* Marks the positions of the layer's notes, and returns how many they are. */
@@ -35,8 +38,11 @@ static size_t mark_positions(const struct vector_layer *layer, uint64_t *positio
     uint32_t next = 0, rows[BATCH_ROWS];
     size_t total = 0;
     for (size_t count; (count = vector_rows_within(&layer->set, layer->of_view->passing, &next, rows, BATCH_ROWS));) {
-        for (size_t i = 0; i < count; i++)
-            bits_add(positions, view_position(layer->of_view->part, vector_slot(&layer->set, rows[i])));
+        for (size_t i = 0; i < count; i++) {
+            uint32_t slot = vector_slot(&layer->set, rows[i]);
+            if (slot != NO_SLOT)
+                bits_add(positions, view_position(layer->of_view->part, slot));
+        }
         total += count;
     }
     return total;

@@ -18,10 +18,10 @@
 #define PROBED_SHARE_MIN 0.025 /* of its slots: under a narrower filter, too many are tested in vain */
 #define MARGIN_DEVIATIONS 2.7f /* of notes that only just reach the floor, their signs lose one in 300 */
 #define CODES_SLACK 0.002f     /* signs estimate what the codes would give, which may be too low itself */
-#define SIGNS_LANES_MIN 3 /* the codes of fewer notes are read sooner than their block of signs */
-#define OFFER_ROWS_MIN 32 /* their codes come from memory side by side */
-#define WAVE_CLUSTERS 16 /* as do their centres and slots */
-#define REACH_GRADES 1024 /* between -1 and 1 */
+#define SIGNS_LANES_MIN 3      /* the codes of fewer notes are read sooner than their block of signs */
+#define OFFER_ROWS_MIN 32      /* their codes come from memory side by side */
+#define WAVE_CLUSTERS 16       /* as do their centres and slots */
+#define REACH_GRADES 1024      /* between -1 and 1 */
 
 struct probed_layer {
     const struct vector_layer *layer; /* NULL for one that is scanned */
@@ -49,7 +49,7 @@ struct probe {
     struct collector *collector;
     struct sign_query query;
     struct probed_layer *layers;
-    struct block waiting; /* for its signs to come from memory; without lanes if there is none */
+    struct block waiting;          /* for its signs to come from memory; without lanes if there is none */
     size_t passed, passed_at_rise; /* notes that were read and pass the filter: by now, and when the floor last rose */
 };
 
@@ -80,7 +80,8 @@ static void select_lanes(struct probe *probe, const struct block *block)
 {
     struct probed_layer *probed = block->probed;
     for (uint32_t lanes = block->lanes; lanes; lanes &= lanes - 1)
-        probed->selected[probed->selected_count++] = vector_row(&probed->layer->set, block->slots[__builtin_ctz(lanes)]);
+        probed->selected[probed->selected_count++] =
+            vector_row(&probed->layer->set, block->slots[__builtin_ctz(lanes)]);
     if (probed->selected_count >= OFFER_ROWS_MIN)
         offer_selected(probe, probed);
 }
@@ -91,7 +92,8 @@ static void advance(struct probe *probe, struct block next)
     struct block *block = &probe->waiting;
     if (block->lanes) {
         float cosines[LOOKUP_LANES];
-        signs_estimate(&probe->query, block->signs, next.signs ?: block->signs, block->centre_cosine, MARGIN_DEVIATIONS, cosines);
+        signs_estimate(&probe->query, block->signs, next.signs ?: block->signs, block->centre_cosine, MARGIN_DEVIATIONS,
+                       cosines);
         block->lanes &= lanes_reaching(cosines, (float)probe->collector->floor - CODES_SLACK);
         select_lanes(probe, block);
     }
@@ -176,7 +178,8 @@ static void read_wave(struct probe *probe, const struct unread *wave, size_t cou
     struct cluster chosen[WAVE_CLUSTERS] = { 0 };
     for (size_t i = 0; i < count; i++) {
         const struct probed_layer *probed = &probe->layers[wave[i].layer];
-        if (is_promising(probe, grade_of(cluster_reach(&probed->clusters.headers[wave[i].number], estimates[i].cosine))))
+        if (is_promising(probe,
+                         grade_of(cluster_reach(&probed->clusters.headers[wave[i].number], estimates[i].cosine))))
             chosen[i] = clusters_at(&probed->clusters, wave[i].number);
         if (probed->layer->of_view->passing)
             prefetch_bytes(chosen[i].slots, chosen[i].count * sizeof *chosen[i].slots);

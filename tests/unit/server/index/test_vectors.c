@@ -82,7 +82,7 @@ START_TEST(a_set_has_the_vectors_of_its_kind)
             continue;
         uint32_t next = 0, rows[SLOTS];
         size_t count = vector_rows_within(&set, wanted, &next, rows, SLOTS), expected = 0;
-        FOR_EACH_SLOT (slot, wanted, SLOTS) {
+        FOR_EACH_SLOT(slot, wanted, SLOTS) {
             if (kind_of[slot] == kind)
                 check_row(&set, rows[expected++], slot);
             else

@@ -39,7 +39,7 @@ static void set_up(void)
 static void tear_down(void)
 {
     view_clear(&view);
-    snapshot_let_go(&snapshot);
+    snapshot_unref(&snapshot);
     database_close(&reader.database);
     splitter_close(splitter);
 }
@@ -106,7 +106,7 @@ static struct segment *with_clusters(struct segment *plain)
 
 static void index_notes(int64_t count, size_t segment_notes, size_t percent_with_vector)
 {
-    snapshot_let_go(&snapshot);
+    snapshot_unref(&snapshot);
     snapshot = snapshot_copy(NULL);
     for (int64_t number = 0; number < count;) {
         AUTO_BUILDER struct builder builder = { 0 };
@@ -190,7 +190,8 @@ static void judge(const struct query *query, struct best *best)
     float centred[DIMENSIONS];
     struct baseline baseline = { 0 };
     ck_assert(!comparison_init(&comparison, &reader, &view, query, &problem));
-    ck_assert(!query->text || !rank_by_text(&view, splitter, query->text, &(struct best){ .limit = 1 }, &text, &problem));
+    ck_assert(!query->text ||
+              !rank_by_text(&view, splitter, query->text, &(struct best){ .limit = 1 }, &text, &problem));
     ck_assert(!text || baseline_measure(&comparison, centred, &baseline));
     *best = (struct best){ .limit = query->limit };
     for (uint32_t position = 0; position < view.count; position++) {
@@ -200,7 +201,8 @@ static void judge(const struct query *query, struct best *best)
             text_scores(text, &position, 1, &by_text);
         double cosine = true_cosine(comparison.vector, vectors[number], DIMENSIONS), score = text ? by_text : cosine;
         if (text && has_vector[number])
-            score += gain_of(position, cosine, baseline) + (by_text > 0 ? context_of(&comparison, position, baseline) : 0);
+            score +=
+                gain_of(position, cosine, baseline) + (by_text > 0 ? context_of(&comparison, position, baseline) : 0);
         if (by_text > 0 || has_vector[number])
             best_offer(best, (struct scored){ score, position, by_text > 0, has_vector[number] });
     }
@@ -213,7 +215,8 @@ static void assert_same(const struct best *found, const struct best *expected, d
     ck_assert_uint_eq(found->count, expected->count);
     for (size_t i = 0; i < found->count; i++) {
         const struct scored *a = &found->notes[i], *b = &expected->notes[i];
-        if (a->position != b->position || fabs(a->score - b->score) > tolerance || a->by_text != b->by_text || a->by_vector != b->by_vector)
+        if (a->position != b->position || fabs(a->score - b->score) > tolerance || a->by_text != b->by_text ||
+            a->by_vector != b->by_vector)
             ck_abort_msg("hit %zu is note %u with %g, not %u with %g", i, a->position, a->score, b->position, b->score);
     }
 }
@@ -263,7 +266,8 @@ static double recall(const char *tag, bool has_text, size_t limit, size_t querie
         query.may_approximate = true;
         ck_assert(rank(&query, &found));
         for (size_t i = 0, at = 0; i < limit; i++) {
-            bool is_found = found.notes[at].position == exact.notes[i].position && found.notes[at].score == exact.notes[i].score;
+            bool is_found =
+                found.notes[at].position == exact.notes[i].position && found.notes[at].score == exact.notes[i].score;
             at += is_found;
             common += is_found;
         }

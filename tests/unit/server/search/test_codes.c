@@ -94,7 +94,8 @@ START_TEST(signs_err_as_much_as_they_say)
         float estimates[LOOKUP_LANES], raised[LOOKUP_LANES];
         signs_estimate(&signs, block, block, centre_cosine, 0, estimates);
         signs_estimate(&signs, block, block, centre_cosine, 1, raised);
-        double deviations = (*estimates - true_cosine(note.numbers, query.numbers, dimensions)) / (*raised - *estimates);
+        double deviations =
+            (*estimates - true_cosine(note.numbers, query.numbers, dimensions)) / (*raised - *estimates);
         sum += deviations;
         squares += deviations * deviations;
     }
