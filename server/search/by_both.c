@@ -20,12 +20,17 @@
 #define LENGTH_FACTOR_MIN 0.5
 #define LENGTH_FACTOR_MAX 1.5
 #define ESTIMATE_MAX 1.6 /* of a cosine, if 4096 numbers of both vectors are all rounded up */
-#define GROUP_NOTES 64   /* whose text scores are computed together */
+#define GROUP_NOTES 32   /* whose text scores are computed together */
 
 /* The best hits of the text are taken first, as long as they are few: the others need a higher cosine then. */
-#define NOTES_PER_LEADING_HIT 512
-#define LEADING_STEP 0.9f
-#define AIMED_TEXT_SHARE 0.5 /* of the best score of the others: most have less, or are not long enough */
+#define LEADING_HITS_FACTOR 1.8 /* times the root of the number of notes */
+#define LEADING_STEP 0.85f
+
+/* A common word gives very many notes a high score, and then acts like a filter. Up to a share of the view, they are
+ * all taken. Beyond that, clusters are read further. */
+#define HIGH_TEXT_SCORE 0.6f
+#define HIGH_HITS_SHARE 0.03
+#define AIMED_TEXT_SHARE 0.3
 
 struct hybrid {
     struct collector collector;
@@ -119,7 +124,8 @@ static double cosine_for(const struct hybrid *hybrid, double gain)
 static void raise_floor(struct hybrid *hybrid)
 {
     hybrid->collector.floor = cosine_for(hybrid, gain_needed(hybrid, hybrid->text_max));
-    hybrid->collector.aim = cosine_for(hybrid, gain_needed(hybrid, 0) - AIMED_TEXT_SHARE * hybrid->text_max);
+    double likely_text = hybrid->text_max > HIGH_TEXT_SCORE ? AIMED_TEXT_SHARE * hybrid->text_max : 0;
+    hybrid->collector.aim = cosine_for(hybrid, gain_needed(hybrid, 0) - likely_text);
 }
 
 static bool may_win(const struct hybrid *hybrid, const struct sample *sample, double text_score)
@@ -129,6 +135,19 @@ static bool may_win(const struct hybrid *hybrid, const struct sample *sample, do
     double needed = gain_needed(hybrid, text_score), highest = sample->estimate.cosine + sample->estimate.error;
     return highest >= cosine_for(hybrid, needed) &&
            weight_of(hybrid, sample->spot) * (highest - hybrid->baseline.mean) >= needed;
+}
+
+static float unseen_text_bound(const struct hybrid *hybrid, uint32_t position)
+{
+    float bound = text_bound(hybrid->text, position);
+    return bound < hybrid->text_max ? bound : hybrid->text_max;
+}
+
+static bool wants(const struct collector *collector, struct spot spot, float cosine)
+{
+    const struct hybrid *hybrid = (const struct hybrid *)collector;
+    float text_score = unseen_text_bound(hybrid, view_position(spot.part, spot.slot));
+    return cosine >= cosine_for(hybrid, gain_needed(hybrid, text_score));
 }
 
 /* ---- The search ---- */
@@ -162,8 +181,7 @@ static void take(struct collector *collector, struct sample *samples, size_t cou
         if (bits_has(hybrid->seen, samples[i].position))
             continue;
         bits_add(hybrid->seen, samples[i].position);
-        float bound = text_bound(hybrid->text, samples[i].position);
-        if (may_win(hybrid, &samples[i], bound < hybrid->text_max ? bound : hybrid->text_max))
+        if (may_win(hybrid, &samples[i], unseen_text_bound(hybrid, samples[i].position)))
             samples[grouped++] = samples[i];
         if (grouped == GROUP_NOTES) {
             score_group(hybrid, samples, grouped);
@@ -218,11 +236,22 @@ static bool take_hits(struct hybrid *hybrid, float least, size_t *budget)
     return position == end;
 }
 
+/* Takes hits from the best on, until the others have at most this score, or the budget is spent. */
+static void lower_text_max(struct hybrid *hybrid, float goal, size_t budget)
+{
+    while (hybrid->text_max > goal) {
+        float least = fmaxf(goal, LEADING_STEP * hybrid->text_max);
+        if (!take_hits(hybrid, least, &budget))
+            return;
+        hybrid->text_max = least;
+    }
+}
+
 static void take_leading_hits(struct hybrid *hybrid)
 {
-    size_t budget = hybrid->view->count / NOTES_PER_LEADING_HIT;
-    while (hybrid->text_max > DEVIATION_WEIGHT && take_hits(hybrid, LEADING_STEP * hybrid->text_max, &budget))
-        hybrid->text_max *= LEADING_STEP;
+    lower_text_max(hybrid, DEVIATION_WEIGHT, (size_t)(LEADING_HITS_FACTOR * sqrt(hybrid->view->count)));
+    if (hybrid->comparison->may_approximate)
+        lower_text_max(hybrid, HIGH_TEXT_SCORE, (size_t)(HIGH_HITS_SHARE * hybrid->view->count));
 }
 
 static int rank(struct hybrid *hybrid, struct best *best, struct problem *problem)
@@ -240,15 +269,14 @@ static int rank(struct hybrid *hybrid, struct best *best, struct problem *proble
     return shortlist_check(&hybrid->shortlist, hybrid->comparison, best, problem);
 }
 
-int rank_by_both(struct comparison *comparison, struct text_ranking *text, struct best *best,
-                 struct problem *problem)
+int rank_by_both(struct comparison *comparison, struct text_ranking *text, struct best *best, struct problem *problem)
 {
     if (!comparison->layer_count)
         return 0;
     AUTO_FREE float *centred = calloc(comparison->dimensions, sizeof *centred);
     AUTO_FREE uint64_t *seen = calloc(bits_words(comparison->view->count), sizeof *seen);
     struct hybrid hybrid = {
-        .collector.take = take,
+        .collector = { .wants = wants, .take = take },
         .comparison = comparison,
         .view = comparison->view,
         .text = text,

@@ -7,7 +7,6 @@
 
 /* `text` and `best` are those of rank_by_text; the notes in `best` are replaced. A note without a vector to compare
  * keeps its text score. Afterwards the comparison only tells whether it was approximate. */
-int rank_by_both(struct comparison *comparison, struct text_ranking *text, struct best *best,
-                 struct problem *problem);
+int rank_by_both(struct comparison *comparison, struct text_ranking *text, struct best *best, struct problem *problem);
 
 #endif

@@ -55,6 +55,8 @@ struct sample {
 struct collector {
     double floor;
     double aim; /* not below the floor: few notes with less will be among the best */
+    /* Whether this note is of interest with such a cosine, before its codes are read. NULL: the floor tells all. */
+    bool (*wants)(const struct collector *collector, struct spot spot, float cosine);
     /* At most BATCH_ROWS, in no order. It may change them. */
     void (*take)(struct collector *collector, struct sample *samples, size_t count);
 };

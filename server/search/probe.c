@@ -86,6 +86,18 @@ static void select_lanes(struct probe *probe, const struct block *block)
         offer_selected(probe, probed);
 }
 
+static void keep_wanted(const struct collector *collector, struct block *block, const float *cosines)
+{
+    const struct vector_layer *layer = block->probed->layer;
+    block->lanes &= lanes_reaching(cosines, (float)collector->floor - CODES_SLACK);
+    for (uint32_t lanes = collector->wants ? block->lanes : 0; lanes; lanes &= lanes - 1) {
+        int lane = __builtin_ctz(lanes);
+        struct spot spot = { layer->of_view->part, MIN(block->slots[lane], layer->set.slot_count - 1) };
+        if (!collector->wants(collector, spot, cosines[lane] + CODES_SLACK))
+            block->lanes &= ~(1u << lane);
+    }
+}
+
 /* Reads the signs of the block that waits, and lets the next one wait. */
 static void advance(struct probe *probe, struct block next)
 {
@@ -94,7 +106,7 @@ static void advance(struct probe *probe, struct block next)
         float cosines[LOOKUP_LANES];
         signs_estimate(&probe->query, block->signs, next.signs ?: block->signs, block->centre_cosine, MARGIN_DEVIATIONS,
                        cosines);
-        block->lanes &= lanes_reaching(cosines, (float)probe->collector->floor - CODES_SLACK);
+        keep_wanted(probe->collector, block, cosines);
         select_lanes(probe, block);
     }
     *block = next;
@@ -181,7 +193,7 @@ static void read_wave(struct probe *probe, const struct unread *wave, size_t cou
         if (is_promising(probe,
                          grade_of(cluster_reach(&probed->clusters.headers[wave[i].number], estimates[i].cosine))))
             chosen[i] = clusters_at(&probed->clusters, wave[i].number);
-        if (probed->layer->of_view->passing)
+        if (probed->layer->of_view->passing || probe->collector->wants)
             prefetch_bytes(chosen[i].slots, chosen[i].count * sizeof *chosen[i].slots);
     }
     for (size_t i = 0; i < count; i++)
