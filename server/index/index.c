@@ -69,8 +69,10 @@ static void note_reset(struct index *index, int64_t now_ms)
     for (size_t number = 0; number < index->count; number++)
         if (index->spaces[number])
             journal_give_up(&index->spaces[number]->journal);
-    for (struct space *space = index->first_tended; space; space = space->next_tended)
+    for (struct space *space = index->first_tended; space; space = space->next_tended) {
+        space->was_reset = true;
         keepers_call(index, space, DUTY_CATCH_UP, now_ms);
+    }
 }
 
 static void observe(const struct commit *commit, void *context)

@@ -2,6 +2,7 @@
 #include "server/index/journal.h"
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "server/index/array.h"
 
 #define TOUCHES_MAX ((size_t)1 << 18) /* beside indexing so many, a comparison costs little */
@@ -29,6 +30,8 @@ void journal_add(struct journal *journal, int64_t number, int64_t generation)
         journal->touches[journal->count] = (struct touch){ number, generation };
     else
         journal_give_up(journal);
+    if (!journal->count)
+        journal->since_ms = clock_now_ms();
     if (!journal->count++ || generation < journal->oldest_generation)
         journal->oldest_generation = generation;
 }

@@ -10,6 +10,7 @@ struct journal {
     struct touch *touches;
     size_t count, capacity;
     int64_t oldest_generation; /* of its touches, if it has any */
+    int64_t since_ms;          /* since 1970: when the first of them came */
 };
 
 /* It is no longer kept if it grows too long, or memory runs out. */

@@ -9,6 +9,7 @@
 
 #include "server/index/checksum.h"
 #include "server/index/folder.h"
+#include "server/words/terms.h"
 
 /* The bitmaps: that of the live notes, unless all are; then one for each layer, if there are several. */
 struct record {
@@ -21,6 +22,14 @@ struct record {
 struct seal {
     uint32_t format, checksum;
 };
+
+static uint32_t present_format(void)
+{
+    static _Atomic uint32_t format;
+    if (!format)
+        format = SEGMENT_FORMAT + terms_edition();
+    return format;
+}
 
 static size_t bitmap_bytes(const struct record *record)
 {
@@ -52,7 +61,7 @@ bool manifest_write(const struct snapshot *snapshot, struct buffer *manifest)
         else
             has_all = false;
     }
-    struct seal seal = { SEGMENT_FORMAT, checksum(manifest->data, manifest->length) };
+    struct seal seal = { present_format(), checksum(manifest->data, manifest->length) };
     buffer_add_bytes(manifest, &seal, sizeof seal);
     return has_all;
 }
@@ -64,7 +73,7 @@ static bool unseal(const struct buffer *manifest, struct section *records)
         return false;
     *records = (struct section){ .bytes = (const uint8_t *)manifest->data, .length = manifest->length - sizeof seal };
     memcpy(&seal, records->bytes + records->length, sizeof seal);
-    return seal.format == SEGMENT_FORMAT && seal.checksum == checksum(records->bytes, records->length);
+    return seal.format == present_format() && seal.checksum == checksum(records->bytes, records->length);
 }
 
 /* Takes it off the front, with its bitmaps. NULL at the end, and for nonsense. */

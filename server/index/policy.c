@@ -105,7 +105,7 @@ struct span policy_merge(const struct index_settings *settings, const struct sna
     return (struct span){ 0 };
 }
 
-/* The time grows with the work, so that steady deletions take a small and fixed share of a processor. */
+/* The time grows with the work, so that steady deletions take a small share of a processor for each segment. */
 struct span policy_purge(const struct index_settings *settings, const struct snapshot *snapshot, int64_t now_ms,
                          int64_t *wait_ms)
 {

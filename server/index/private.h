@@ -21,6 +21,7 @@ struct space {
     int64_t number;
     pthread_mutex_t drafting; /* is held from copying the snapshot to replacing it, and for `manifest` */
     struct buffer manifest;   /* from the start, until it is opened */
+    atomic_bool was_reset;    /* the store, and the snapshot does not know yet */
 
     /* With the index's lock */
     struct snapshot *snapshot; /* NULL until it is needed */

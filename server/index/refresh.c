@@ -13,7 +13,7 @@
 
 #define READS_PER_READER 2048 /* rows of an index */
 #define READS_PER_NOTE 16     /* indexing a note takes as long as so many */
-#define BUILDER_BYTES_MAX ((size_t)4 << 20)
+#define BUILDER_BYTES_MAX ((size_t)12 << 20)
 
 bool numbers_add(struct numbers *numbers, int64_t number)
 {
@@ -185,7 +185,8 @@ static bool examine(struct refresh *refresh, int64_t number, struct work *work)
 
 static bool is_full(const struct refresh *refresh, const struct builder *builder, size_t notes)
 {
-    return notes >= 2 * refresh->workshop->settings.batch_notes || builder->bytes >= BUILDER_BYTES_MAX;
+    return notes >= 2 * refresh->workshop->settings.batch_notes ||
+           builder->bytes + inverted_bytes(&builder->inverted) >= BUILDER_BYTES_MAX;
 }
 
 static struct segment *build(const struct refresh *refresh, struct builder *builder)

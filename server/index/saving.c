@@ -74,12 +74,12 @@ static int64_t exact_generation(struct index *index, const struct space *space)
     return generation;
 }
 
-static bool sync_new_files(int directory, const struct snapshot *snapshot)
+static bool sync_new_files(int directory, const struct snapshot *snapshot, bool are_kept_synced)
 {
     bool has_new = false;
     FOR_EACH_LAYER(layer, snapshot) {
         struct segment *segment = layer->segment;
-        if (!segment->mapping || segment->is_kept)
+        if (!segment->mapping || (segment->is_kept && are_kept_synced))
             continue;
         has_new = true;
         if (!folder_sync_file(directory, segment->name)) {
@@ -97,7 +97,7 @@ static int name_in_store(struct index *index, struct space *space, const struct 
     space->saved_generation = manifest_write(snapshot, &bytes) ? generation : NO_GENERATION;
     if (bytes.failed)
         return ENOMEM;
-    if (!sync_new_files(index->workshop.directory, snapshot))
+    if (!sync_new_files(index->workshop.directory, snapshot, space->is_saved_whole))
         return errno;
     struct manifest manifest = { space->number, space->saved_generation, bytes.data, bytes.length };
     struct problem problem;

@@ -9,6 +9,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "server/index/folder.h"
 #include "server/index/manifest.h"
 #include "server/index/private.h"
 
@@ -67,7 +68,8 @@ static void open_manifest(struct index *index, struct space *space, struct snaps
     buffer_clear(&space->manifest);
     if (space->is_saved_whole)
         return;
-    report_loss(space, "missing or can't be used");
+    if (!faccessat(index->workshop.directory, INDEX_FOLDER, F_OK, 0)) /* a restored store comes without it */
+        report_loss(space, "missing or can't be used");
     give_up_journal(index, space);
 }
 
@@ -97,6 +99,19 @@ static int prepare(struct index *index, struct space *space, struct problem *pro
     return 0;
 }
 
+/* A comparison would do the same, but a replica lends no reader until it has loaded its new notes. */
+static int follow_reset(struct index *index, struct space *space, struct problem *problem)
+{
+    if (!atomic_exchange(&space->was_reset, false))
+        return 0;
+    AUTO_SNAPSHOT struct snapshot *empty = snapshot_copy(NULL);
+    if (!empty)
+        return problem_no_memory(problem);
+    give_up_journal(index, space);
+    space_replace(index, space, empty, NULL);
+    return 0;
+}
+
 /* Returns whether it was not kept so far. From now on it has all that a reader which is borrowed later doesn't see. */
 static bool begin_journal(struct index *index, struct space *space)
 {
@@ -113,6 +128,8 @@ static bool begin_journal(struct index *index, struct space *space)
 static int take_journal(struct index *index, struct space *space, struct refresh *refresh, struct numbers *changed)
 {
     pthread_mutex_lock(&index->lock);
+    if (!refresh->changed_ms)
+        refresh->changed_ms = space->journal.since_ms;
     bool is_taken = journal_take(&space->journal, refresh->reader->state.generation, changed);
     if (changed->count)
         space->generation = NEVER;
@@ -125,7 +142,7 @@ static int refresh_space(struct index *index, struct space *space, struct refres
     struct problem *problem = refresh->problem;
     AUTO_NUMBERS struct numbers changed = { 0 };
     bool must_compare = begin_journal(index, space);
-    refresh->changed_ms = must_compare ? LONG_AGO_MS : clock_now_ms();
+    refresh->changed_ms = must_compare ? LONG_AGO_MS : 0;
     if (!(refresh->draft = snapshot_copy(space->snapshot)))
         return problem_no_memory(problem);
     if (reader_borrow(index->workshop.store, &refresh->reader, problem) ||
@@ -162,7 +179,7 @@ static int run_round(struct index *index, struct space *space, bool is_pinned, s
     struct refresh refresh = {
         .workshop = &index->workshop, .space = space->number, .is_pinned = is_pinned, .problem = problem
     };
-    int status = prepare(index, space, problem) ?: refresh_space(index, space, &refresh);
+    int status = prepare(index, space, problem) ?: follow_reset(index, space, problem) ?: refresh_space(index, space, &refresh);
     if (status)
         give_up_journal(index, space);
     else if (visit && refresh.reader && (visit->snapshot = space_snapshot_for(index, space, refresh.reader)))

@@ -19,6 +19,7 @@
 
 /* In multiples of `quiet_ms` */
 #define SAVE_INTERVAL 20 /* for a space that is never quiet */
+#define PURGE_DELAY 30   /* behind its time, from which a purge is late */
 #define REST 10          /* after a failure */
 
 struct upkeep {
@@ -32,6 +33,7 @@ struct task {
     enum { TASK_NONE, TASK_WAIT, TASK_PURGE, TASK_MERGE, TASK_CLUSTER, TASK_FLUSH, TASK_SAVE, TASK_SCRUB } kind;
     struct span span;
     int64_t again_ms; /* for the first two kinds */
+    bool is_late;     /* of a purge */
 };
 
 /* ---- Rewriting ---- */
@@ -96,7 +98,14 @@ static bool has_clusters(const struct part *parts, size_t count)
     return false;
 }
 
-/* Notes that have had clusters get new ones at once, or their searches would be slow for a while. */
+/* Notes that have had clusters get new ones at once, or their searches would be slow for a while. But forgetting comes
+ * first, once it is late. */
+static bool clusters_at_once(const struct upkeep *upkeep, const struct task *task)
+{
+    return task->kind == TASK_CLUSTER ||
+           (!task->is_late && has_clusters(&upkeep->snapshot->parts[task->span.first], task->span.count));
+}
+
 static struct segment *make_segment(const struct upkeep *upkeep, const struct task *task)
 {
     const struct workshop *workshop = &upkeep->index->workshop;
@@ -106,7 +115,7 @@ static struct segment *make_segment(const struct upkeep *upkeep, const struct ta
     /* A full disk must not keep a note from being forgotten. */
     enum medium medium = task->kind == TASK_PURGE ? MEDIUM_ANY : MEDIUM_FILE;
     struct segment *merged = merge_parts(workshop, inputs, task->span.count, medium), *clustered = NULL;
-    if (merged && (task->kind == TASK_CLUSTER || has_clusters(inputs, task->span.count)) && clusters_are_wanted(merged))
+    if (merged && clusters_at_once(upkeep, task) && clusters_are_wanted(merged))
         clustered = merge_clusters(workshop, merged);
     if (!clustered)
         return merged;
@@ -174,7 +183,9 @@ static struct task choose(const struct upkeep *upkeep)
     if (is_unsaved && upkeep->now_ms >= space->save_by_ms)
         return (struct task){ .kind = TASK_SAVE };
     if (stale.count && purge_in_ms <= 0)
-        return (struct task){ .kind = TASK_PURGE, .span = stale };
+        return (struct task){ .kind = TASK_PURGE,
+                              .span = stale,
+                              .is_late = -purge_in_ms > PURGE_DELAY * settings->quiet_ms };
     struct task task = choose_tidying(upkeep, is_unsaved);
     if (stale.count)
         task.again_ms = MIN(task.again_ms, upkeep->now_ms + purge_in_ms);
@@ -195,6 +206,9 @@ static bool perform(const struct upkeep *upkeep, const struct task *task)
         for (size_t i = 0; i < upkeep->snapshot->count && !upkeep->index->workshop.is_cancelled; i++)
             part_scrub(&upkeep->snapshot->parts[i]);
         return true;
+    case TASK_PURGE:
+        upkeep->space->save_by_ms = upkeep->now_ms; /* only that removes the old file, whose room the next may need */
+        return rewrite(upkeep, task);
     default:
         return rewrite(upkeep, task);
     }

@@ -4,6 +4,7 @@
 #include <libstemmer.h>
 #include <pthread.h>
 #include <stdlib.h>
+#include <utf8proc.h>
 
 #include "common/base/utf8.h"
 #include "server/words/lexicon.h"
@@ -242,4 +243,28 @@ bool splitter_split(struct splitter *splitter, const char *text, enum split spli
         if (splitting.stemmers[language])
             sb_stemmer_delete(splitting.stemmers[language]);
     return ok;
+}
+
+static uint32_t mix_in(uint32_t hash, const void *bytes, size_t length)
+{
+    return hash * 31 + key_fingerprint((struct key){ bytes, length });
+}
+
+/* Snowball tells no version. Its releases differ in their languages, or in the stems of words like these. */
+uint32_t terms_edition(void)
+{
+    static const char *const probes[] = { "university",  "emergency", "added",  "geologist",
+                                          "lehrerinnen", "l'eau",     "gelopen" };
+    uint32_t hash = mix_in(0, utf8proc_version(), strlen(utf8proc_version()));
+    for (const char **name = sb_stemmer_list(); *name; name++)
+        hash = mix_in(hash, *name, strlen(*name));
+    for (size_t language = 0; language < LANGUAGES; language++) {
+        struct sb_stemmer *stemmer = sb_stemmer_new(languages[language].name, NULL);
+        for (size_t i = 0; stemmer && i < sizeof probes / sizeof *probes; i++) {
+            const sb_symbol *stem = sb_stemmer_stem(stemmer, (const sb_symbol *)probes[i], (int)strlen(probes[i]));
+            hash = mix_in(hash, stem, stem ? (size_t)sb_stemmer_length(stemmer) : 0);
+        }
+        sb_stemmer_delete(stemmer);
+    }
+    return hash;
 }

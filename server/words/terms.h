@@ -52,4 +52,7 @@ typedef bool term_taker(const struct term *term, void *context);
 /* Gives the terms of valid UTF-8 in their order. False if `take` says so, or memory runs out. */
 bool splitter_split(struct splitter *splitter, const char *text, enum split split, term_taker *take, void *context);
 
+/* Differs between releases of the libraries that stem and fold, whose terms must not meet in one index. */
+uint32_t terms_edition(void);
+
 #endif

@@ -152,6 +152,7 @@ START_TEST(a_deleted_note_leaves_the_files)
     AWAIT(!files_have_note(123));
     await_settling();
     ck_assert(files_have_note(124));
+    store_refuse_reads_while_loading(world.store);
     reset_notes();
     AWAIT(!list_files()->gl_pathc);
 }
