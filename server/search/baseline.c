@@ -48,7 +48,7 @@ static size_t mark_positions(const struct vector_layer *layer, uint64_t *positio
     return total;
 }
 
-static bool choose_among_some(struct panel *panel, const struct comparison *comparison)
+static bool choose_among_few(struct panel *panel, const struct comparison *comparison)
 {
     size_t words = bits_words(comparison->view->count), count = 0, to_skip = 0;
     AUTO_FREE uint64_t *positions = calloc(words, sizeof *positions);
@@ -67,14 +67,16 @@ static bool choose_among_some(struct panel *panel, const struct comparison *comp
     return true;
 }
 
+/* All rows are walked through only where most notes lack a vector. */
 static bool choose(struct panel *panel, const struct comparison *comparison)
 {
-    if (!comparison_covers_view(comparison))
-        return choose_among_some(panel, comparison);
-    size_t count = comparison->view->count;
-    for (size_t position = 0; position < count; position += stride_for(count))
+    size_t count = comparison->view->count, tried = 0;
+    for (size_t position = 0; position < count; position += stride_for(count), tried++)
         enlist(panel, comparison, position);
-    return true;
+    if (panel->count >= tried / 4)
+        return true;
+    panel->count = 0;
+    return choose_among_few(panel, comparison);
 }
 
 static struct panel *panel_new(const struct comparison *comparison)

@@ -4,6 +4,9 @@
 #include "server/index/array.h"
 #include "server/store/rows.h"
 
+/* An approximate search reads no more notes, however many have vectors that codes can't tell apart. */
+#define CHECKS_PER_HIT_MAX 50
+
 struct candidate {
     double highest; /* score that it can have */
     struct formula formula;
@@ -39,7 +42,7 @@ static int compare_candidates(const void *left, const void *right)
     const struct candidate *a = left, *b = right;
     if (a->highest != b->highest)
         return a->highest > b->highest ? -1 : 1;
-    return (a->position > b->position) - (a->position < b->position); /* as they lie in the store */
+    return (a->position < b->position) - (a->position > b->position); /* of equals, the later is better */
 }
 
 static int check(const struct candidate *candidate, const struct comparison *comparison, struct best *best,
@@ -74,6 +77,8 @@ int shortlist_check(struct shortlist *shortlist, const struct comparison *compar
             candidates[count++] = candidates[i];
     if (count)
         qsort(candidates, count, sizeof *candidates, compare_candidates);
+    if (comparison->is_approximate && count > CHECKS_PER_HIT_MAX * shortlist->certain.limit)
+        count = CHECKS_PER_HIT_MAX * shortlist->certain.limit;
 
     int status = 0;
     for (size_t i = 0; !status && i < count && candidates[i].highest >= best_threshold(best); i++)

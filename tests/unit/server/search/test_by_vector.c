@@ -16,7 +16,7 @@
 #define DIMENSIONS 60
 #define TOPICS 30
 
-enum layout { APART, OVERLAPPING, NOISE, NARROW_CONE, SPARSE, LAYOUTS };
+enum layout { APART, OVERLAPPING, NOISE, NARROW_CONE, SPARSE, ALL_EQUAL, LAYOUTS };
 
 static uint64_t seed;
 static enum layout layout;
@@ -51,6 +51,8 @@ static void invent_vector(uint64_t *chance, uint64_t topic, float *vector)
     static const float noises[LAYOUTS] = { [APART] = 0.5f, [OVERLAPPING] = 1.5f, [NOISE] = 99, [NARROW_CONE] = 1 };
     for (size_t i = 0; i < DIMENSIONS; i++) {
         vector[i] = random_float(&topic) + noises[layout] * random_float(chance) + (layout == NARROW_CONE ? 3 : 0);
+        if (layout == ALL_EQUAL)
+            vector[i] = (float)i;
         if (layout == SPARSE)
             vector[i] *= random_float(chance) * (random_below(chance, 15) ? 0.001f : 1);
     }
@@ -318,13 +320,37 @@ START_TEST(only_clusters_that_reach_the_aim_are_read)
 }
 END_TEST
 
+static int count_statement(unsigned event, void *count, void *statement, void *sql)
+{
+    ++*(size_t *)count;
+    return 0;
+}
+
+START_TEST(equal_vectors_are_not_all_read_from_the_store)
+{
+    static size_t reads;
+    layout = ALL_EQUAL;
+    index_notes(2500, 2500, 100);
+    choose_view(NULL, 0);
+    struct query query = invent_query(false, 10);
+    struct best exact, found;
+    rank(&query, &exact);
+    query.may_approximate = true;
+    sqlite3_trace_v2(reader.database.sqlite, SQLITE_TRACE_STMT, count_statement, &reads);
+    ck_assert(rank(&query, &found));
+    ck_assert_uint_le(reads, 500);
+    assert_same(&found, &exact, 0);
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("by_vector");
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_add_loop_test(tests, exact_ranking_agrees_with_the_judge, 0, ARRAY_COUNT(percents));
     tcase_add_loop_test(tests, exact_scores_do_not_depend_on_segments, 0, ARRAY_COUNT(percents));
-    tcase_add_loop_test(tests, clusters_find_nearly_all, 0, LAYOUTS);
+    tcase_add_loop_test(tests, clusters_find_nearly_all, 0, ALL_EQUAL);
     tcase_add_test(tests, only_clusters_that_reach_the_aim_are_read);
+    tcase_add_test(tests, equal_vectors_are_not_all_read_from_the_store);
     return run_tests("by_vector", tests);
 }
