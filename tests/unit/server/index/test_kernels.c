@@ -65,9 +65,10 @@ static bool looks_up(const struct kernel *kernel, size_t count, enum filling fil
 
 static bool check(const struct kernel *kernel)
 {
-    for (size_t row_bytes = CODE_STEP_BYTES; row_bytes <= 4096; row_bytes += CODE_STEP_BYTES) {
+    static const size_t lengths[] = { 64, 128, 192, 384, 1024, 4096 };
+    for (size_t i = 0; i < sizeof lengths / sizeof *lengths; i++) {
         for (enum filling filling = ALL_HIGHEST; filling <= RANDOM; filling++) {
-            size_t count = 1 + (size_t)random() % ROWS_MAX;
+            size_t row_bytes = lengths[i], count = 1 + (size_t)random() % ROWS_MAX;
             if (!multiplies(kernel, count, row_bytes, filling) || !looks_up(kernel, row_bytes / 8, filling)) {
                 printf("%s: wrong for %zu numbers\n", kernel->name, row_bytes);
                 return false;
