@@ -3,17 +3,17 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "common/base/condition.h"
 #include "server/store/private.h"
 #include "server/store/rows.h"
 
 #define DELAY_MS 1000 /* the requests that have waited for the start come first */
-#define RETRY_MS 10000
+#define RETRY_MS_MAX 600000
 #define INTERRUPT_PAUSE_MS 1
 
-/* These two return false if the store is being closed. */
-
+/* False if the store is being closed. */
 static bool pause_for(struct store *store, int64_t ms)
 {
     struct checker *checker = &store->checker;
@@ -26,11 +26,13 @@ static bool pause_for(struct store *store, int64_t ms)
     return goes_on;
 }
 
+/* False if the check must not begin, or was broken off. */
 static bool set_reading(struct store *store, sqlite3 *connection)
 {
     struct checker *checker = &store->checker;
     pthread_mutex_lock(&store->lock);
-    bool goes_on = !checker->must_stop;
+    bool goes_on = !checker->must_stop && !checker->is_interrupted;
+    checker->is_interrupted = false;
     checker->reading = goes_on ? connection : NULL;
     store->writer.room.has_long_reader = checker->reading;
     pthread_cond_broadcast(&checker->changed);
@@ -56,8 +58,10 @@ static bool check(struct store *store)
     if (was_complete && rows_lack_supplements(database, &reader->state))
         store->lacks_supplements = true;
     files_check_pages(database);
-    if (!set_reading(store, NULL) || database->failure == SQLITE_NOMEM) /* an interrupted check may report anything */
+    if (!set_reading(store, NULL) || database->failure == SQLITE_NOMEM) {
+        database->failure = SQLITE_OK; /* an interrupted check may report anything, but the connection is sound */
         return false;
+    }
     if (database->failure && files_are_in_place(&store->files))
         raise_suspicion(store);
     return true;
@@ -67,7 +71,7 @@ static void *run(void *context)
 {
     struct store *store = context;
     for (int64_t pause_ms = DELAY_MS; pause_for(store, pause_ms) && !check(store);)
-        pause_ms = RETRY_MS;
+        pause_ms = MIN(4 * pause_ms, RETRY_MS_MAX);
     store->checker.is_pending = false;
     return NULL;
 }
@@ -85,6 +89,19 @@ int checker_start(struct store *store)
     return error;
 }
 
+void checker_postpone(struct store *store)
+{
+    struct checker *checker = &store->checker;
+    pthread_mutex_lock(&store->lock);
+    while (checker->reading) { /* SQLite forgets an interruption that comes between two statements */
+        struct timespec deadline = condition_deadline(INTERRUPT_PAUSE_MS);
+        checker->is_interrupted = true;
+        sqlite3_interrupt(checker->reading);
+        pthread_cond_timedwait(&checker->changed, &store->lock, &deadline);
+    }
+    pthread_mutex_unlock(&store->lock);
+}
+
 void checker_stop(struct store *store)
 {
     struct checker *checker = &store->checker;
@@ -93,12 +110,8 @@ void checker_stop(struct store *store)
     pthread_mutex_lock(&store->lock);
     checker->must_stop = true;
     pthread_cond_broadcast(&checker->changed);
-    while (checker->reading) { /* SQLite forgets an interruption that comes between two statements */
-        struct timespec deadline = condition_deadline(INTERRUPT_PAUSE_MS);
-        sqlite3_interrupt(checker->reading);
-        pthread_cond_timedwait(&checker->changed, &store->lock, &deadline);
-    }
     pthread_mutex_unlock(&store->lock);
+    checker_postpone(store);
     pthread_join(checker->thread, NULL);
 }
 

@@ -18,13 +18,15 @@ struct checker {
 
     /* With the store's lock: */
     sqlite3 *reading; /* the connection that it is using, or NULL */
-    bool must_stop;
+    bool must_stop, is_interrupted;
     pthread_cond_t changed;
 };
 
 /* Returns 0 or an errno. */
 int checker_start(struct store *store);
-/* Breaks off a check that is running. Does nothing if none was started. */
+/* Breaks off a check that is running, so that the log can be emptied. It begins again later. */
+void checker_postpone(struct store *store);
+/* Breaks it off for good. Does nothing if none was started. */
 void checker_stop(struct store *store);
 
 #endif

@@ -11,6 +11,7 @@
 
 #define GROUP_CHANGES_MAX 500 /* in one transaction, unless a single job has more */
 #define WIPE_DELAY_MS 2000
+#define CHECKED_LOG_GROWTH_MAX 8 /* times its usual limit, while the checker keeps it from being emptied */
 
 static bool adds_notes(const struct job *group)
 {
@@ -110,6 +111,7 @@ static void transact_all(struct store *store, struct job *group)
     room_fill_reserve(&store->writer.room);
     if (transact(store, group) != SQLITE_FULL)
         return;
+    checker_postpone(store);
     /* There may be room for some of the jobs, above all for deletions. */
     for (struct job *job = group; job; job = job->next)
         retry_alone(store, job);
@@ -156,7 +158,10 @@ static void serve_group(struct store *store)
     pthread_cond_broadcast(&store->job_done);
     pthread_mutex_unlock(&store->lock);
 
-    room_after_commit(&store->writer.room);
+    struct room *room = &store->writer.room;
+    if (room->wal_pages > CHECKED_LOG_GROWTH_MAX * room->wal_pages_max)
+        checker_postpone(store);
+    room_after_commit(room);
     pthread_mutex_lock(&store->lock);
 }
 

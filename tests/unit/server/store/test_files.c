@@ -99,6 +99,40 @@ START_TEST(a_large_store_is_checked_after_opening_and_then_refused_until_it_is_s
     ck_assert(!store->files.is_checked && passes_check(store));
 }
 
+static _Atomic int checks_begun;
+
+/* The first check goes on only when it is broken off. */
+static int hold_check(unsigned event, void *context, void *statement, void *unused)
+{
+    struct store *store = context;
+    for (bool holds = strstr(sqlite3_sql(statement), "quick_check") && !checks_begun++; holds; usleep(1000)) {
+        pthread_mutex_lock(&store->lock);
+        holds = !store->checker.is_interrupted;
+        pthread_mutex_unlock(&store->lock);
+    }
+    return 0;
+}
+
+START_TEST(a_check_gives_way_to_a_long_log_or_to_closing_and_raises_no_suspicion)
+{
+    struct store *store = open_store("store", STORE_PRIMARY);
+    checks_begun = 0;
+    store->writer.room.wal_pages_max = 4;
+    sqlite3_trace_v2(store->readers[0].reader.database.sqlite, SQLITE_TRACE_STMT, hold_check, store);
+    ck_assert(!checker_start(store));
+    while (!checks_begun)
+        usleep(1000);
+    if (_i) {
+        store_close(store);
+    } else {
+        for (int i = 0; i < 40; i++)
+            OK(change_one(store, writing("a", "text")));
+        ck_assert_int_lt(files_bytes(&store->files, WAL_FILE), 100 * 8192);
+        ck_assert(passes_check(store) && checks_begun > 1);
+    }
+    ck_assert(access("store/" SUSPECT_FILE, F_OK));
+}
+
 START_TEST(a_large_copy_is_checked_before_it_is_opened)
 {
     struct store *store;
@@ -311,6 +345,7 @@ int main(void)
     TCase *tests = new_case();
     tcase_add_loop_test(tests, a_primary_leaves_a_bad_file_alone_and_a_replica_begins_again, 0, ARRAY_COUNT(harms));
     tcase_add_test(tests, a_large_store_is_checked_after_opening_and_then_refused_until_it_is_sound);
+    tcase_add_loop_test(tests, a_check_gives_way_to_a_long_log_or_to_closing_and_raises_no_suspicion, 0, 2);
     tcase_add_test(tests, a_large_copy_is_checked_before_it_is_opened);
     tcase_add_loop_test(tests, a_large_replica_knows_at_once_that_an_earlier_release_has_written, 0, 2);
     tcase_add_test(tests, a_lost_database_is_not_taken_for_a_new_store);
