@@ -22,7 +22,7 @@ struct api {
     _Atomic bool is_replaced; /* somebody has ordered that replicas drop their notes for those of this server */
     struct store *store;
     struct search *search;
-    struct search_queue *searches;
+    struct search_queue *searches, *builds;
     struct log *log;
     struct relay *relay;       /* NULL without a worker */
     struct embedder *embedder; /* the same */

@@ -73,13 +73,14 @@ static void add_requests(struct buffer *text, const struct tally_row *rows, size
     }
 }
 
-static void add_searches(struct buffer *text, struct search_queue *queue)
+static void add_searches(struct buffer *text, const struct api *api)
 {
-    struct queue_figures searches = search_queue_figures(queue);
+    struct queue_figures searches = search_queue_figures(api->searches), builds = search_queue_figures(api->builds);
     add_gauge(text, "memories_searches_running", "Searches that are running.", searches.running);
-    add_gauge(text, "memories_searches_waiting", "Searches that wait for others to end.", searches.waiting);
+    add_gauge(text, "memories_searches_waiting", "Searches that wait for others, or for an index.",
+              searches.waiting + builds.running + builds.waiting);
     add_heading(text, REFUSED, "counter", "Searches that got 503, since too many were waiting.");
-    buffer_printf(text, REFUSED " %" PRIu64 "\n", searches.refused);
+    buffer_printf(text, REFUSED " %" PRIu64 "\n", searches.refused + builds.refused);
 }
 
 static void add_worker(struct buffer *text, struct relay *relay)
@@ -132,7 +133,7 @@ static int answer_metrics(struct request *request)
     if (api->relay)
         add_worker(text, api->relay);
     add_embeddings(text, api->embedder);
-    add_searches(text, api->searches);
+    add_searches(text, api);
     add_requests(text, rows, count);
     return 0;
 }

@@ -8,12 +8,13 @@
 #include "common/service/http/service.h"
 #include "server/store/store.h"
 
-_Static_assert(SEARCHES_RUNNING_MAX < READERS_MAX, "other reads need readers too");
-_Static_assert(SEARCHES_RUNNING_MAX + SEARCHES_WAITING_MAX < SERVICE_REQUESTS_MAX / 2, "and threads");
+_Static_assert(SEARCHES_RUNNING_MAX + SEARCHES_BUILDING_MAX < READERS_MAX, "other reads need readers too");
+_Static_assert(READERS_MAX + 2 * SEARCHES_WAITING_MAX < SERVICE_REQUESTS_MAX, "and threads");
 
-void search_queue_init(struct search_queue *queue, int64_t burst_ms)
+void search_queue_init(struct search_queue *queue, int running_max, int64_t burst_ms)
 {
-    *queue = (struct search_queue){ .burst_ms = burst_ms, .lock = PTHREAD_MUTEX_INITIALIZER };
+    *queue =
+        (struct search_queue){ .running_max = running_max, .burst_ms = burst_ms, .lock = PTHREAD_MUTEX_INITIALIZER };
     TAILQ_INIT(&queue->running);
     TAILQ_INIT(&queue->waiting);
 }
@@ -41,7 +42,7 @@ static struct ahead look_ahead(const struct queued_searches *list, const struct 
 static struct queued_search *choose_next(const struct search_queue *queue)
 {
     struct queued_search *chosen = NULL;
-    int fewest = SEARCHES_RUNNING_MAX - queue->figures.running;
+    int fewest = queue->running_max - queue->figures.running;
     for (struct queued_search *next = TAILQ_FIRST(&queue->waiting); next && fewest; next = TAILQ_NEXT(next, link)) {
         int running = look_ahead(&queue->running, next).own;
         if (running < fewest) {

@@ -3,6 +3,12 @@
 
 #include "server/api/api.h"
 
+/* Building an index may take minutes, so the searches that wait for one must not take the others' slots. */
+static struct search_queue *queue_for(const struct api *api, const char *space)
+{
+    return search_is_behind(api->search, space) ? api->builds : api->searches;
+}
+
 int api_search(struct request *request, struct query query, hit_taker *take, void *context, struct searched *searched)
 {
     const struct api *api = request->context;
@@ -19,22 +25,24 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
         if (!(searched->warning = arena_copy(&request->arena, failure.message, strlen(failure.message))))
             return problem_no_memory(&request->problem);
     }
+    struct search_queue *queue = queue_for(api, request->space);
     struct queued_search queued;
-    if (search_queue_enter(api->searches, request->space, &queued, &request->problem))
+    if (search_queue_enter(queue, request->space, &queued, &request->problem))
         return request->problem.status;
     int status = search_run(api->search, &query, take, context, &searched->outcome, &request->problem);
-    search_queue_leave(api->searches, &queued);
+    search_queue_leave(queue, &queued);
     return status;
 }
 
 int api_find_duplicate(struct request *request, const struct note *note, struct note *first)
 {
     const struct api *api = request->context;
+    struct search_queue *queue = queue_for(api, note->space);
     struct queued_search queued;
-    if (search_queue_enter(api->searches, note->space, &queued, &request->problem))
+    if (search_queue_enter(queue, note->space, &queued, &request->problem))
         return request->problem.status;
     int status = search_duplicate(api->search, note, &request->arena, first, &request->problem);
-    search_queue_leave(api->searches, &queued);
+    search_queue_leave(queue, &queued);
     return status;
 }
 

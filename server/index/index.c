@@ -221,3 +221,18 @@ void visit_end(struct visit *visit)
     reader_return(&visit->reader);
     snapshot_unref(&visit->snapshot);
 }
+
+bool index_is_behind(struct index *index, const char *name)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(index->workshop.store, &reader, &(struct problem){ 0 }))
+        return false;
+    size_t number = (size_t)rows_find_space(&reader->database, name);
+    pthread_mutex_lock(&index->lock);
+    const struct space *space = number < index->count ? index->spaces[number] : NULL;
+    bool is_behind =
+        space && space->is_tended &&
+        (space->is_building || !space->journal.is_kept || space->journal.count >= index->workshop.settings.batch_notes);
+    pthread_mutex_unlock(&index->lock);
+    return is_behind;
+}

@@ -24,6 +24,9 @@ void index_close(struct index *index);
 /* How many spaces have yet to be indexed, merged, clustered or saved. */
 size_t index_pending(struct index *index);
 
+/* Whether a visit would have to wait for many notes to be indexed. It is a hint, and false after a failure. */
+bool index_is_behind(struct index *index, const char *space);
+
 /* A reader, and a snapshot of just the notes that it sees. All zero is none. */
 struct visit {
     struct reader *reader;

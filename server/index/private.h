@@ -27,6 +27,7 @@ struct space {
     struct snapshot *snapshot; /* NULL until it is needed */
     int64_t generation;        /* older readers can't use it; NEVER while it lacks changes that the journal has had */
     struct journal journal;
+    _Atomic bool is_building;     /* the round that is running may have many notes */
     int64_t last_revision;        /* of the note that has come last */
     int64_t quiet_at_ms;          /* unless another change comes */
     int64_t loading_until_ms;     /* unless another batch comes */

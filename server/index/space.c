@@ -119,6 +119,7 @@ static bool begin_journal(struct index *index, struct space *space)
     bool is_new = !space->journal.is_kept;
     if (is_new) {
         space->journal = (struct journal){ .is_kept = true };
+        space->is_building = true;
         space->generation = NEVER;
     }
     pthread_mutex_unlock(&index->lock);
@@ -131,6 +132,7 @@ static int take_journal(struct index *index, struct space *space, struct refresh
     if (!refresh->changed_ms)
         refresh->changed_ms = space->journal.since_ms;
     bool is_taken = journal_take(&space->journal, refresh->reader->state.generation, changed);
+    space->is_building = changed->count >= index->workshop.settings.batch_notes;
     if (changed->count)
         space->generation = NEVER;
     pthread_mutex_unlock(&index->lock);
@@ -184,6 +186,7 @@ static int run_round(struct index *index, struct space *space, bool is_pinned, s
         give_up_journal(index, space);
     else if (visit && refresh.reader && (visit->snapshot = space_snapshot_for(index, space, refresh.reader)))
         visit->reader = STEAL(refresh.reader);
+    space->is_building = false;
     reader_return(&refresh.reader);
     snapshot_unref(&refresh.draft);
     return status;

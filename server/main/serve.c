@@ -27,7 +27,7 @@ struct server {
     struct daemon daemon;
     char *primary_token;
     struct api api;
-    struct search_queue searches;
+    struct search_queue searches, builds;
     struct guard guard;
 };
 
@@ -239,11 +239,13 @@ static int serve_once(struct options *options, int *received, struct problem *pr
                  .role = options->role,
                  .data = options->data,
                  .may_approximate = options->approximate_search,
-                 .searches = &server.searches },
+                 .searches = &server.searches,
+                 .builds = &server.builds },
         .guard.api = &server.api,
     };
     daemon_init(&server.daemon);
-    search_queue_init(&server.searches, SEARCH_BURST_MS);
+    search_queue_init(&server.searches, SEARCHES_RUNNING_MAX, SEARCH_BURST_MS);
+    search_queue_init(&server.builds, SEARCHES_BUILDING_MAX, SEARCH_BURST_MS);
     int status = start(&server, problem);
     if (!status) {
         announce(&server);

@@ -45,6 +45,11 @@ void search_close(struct search *search)
     free(search);
 }
 
+bool search_is_behind(struct search *search, const char *space)
+{
+    return index_is_behind(search->index, space);
+}
+
 size_t search_pending(struct search *search)
 {
     return index_pending(search->index);

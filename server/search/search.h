@@ -16,6 +16,8 @@ void search_close(struct search *search);
 
 /* How many spaces are not yet searched, or started, as fast as they will be. */
 size_t search_pending(struct search *search);
+/* Whether a search in this space is likely to wait for its index. */
+bool search_is_behind(struct search *search, const char *space);
 
 struct hit {
     struct note note; /* without its vector */

@@ -8,7 +8,7 @@
 #define FOR_EVER_MS (1000 * TIMEOUT_S)
 
 static struct api api;
-static struct search_queue queue;
+static struct search_queue queue, builds;
 
 /* Its search stalls at the first hit, with its reader, until it is released. */
 static struct client {
@@ -29,9 +29,10 @@ static void write_in(const char *space)
 
 static void open_api(int64_t burst_ms)
 {
-    search_queue_init(&queue, burst_ms);
+    search_queue_init(&queue, SEARCHES_RUNNING_MAX, burst_ms);
+    search_queue_init(&builds, SEARCHES_BUILDING_MAX, burst_ms);
     client_count = 0;
-    api = (struct api){ .store = open_store("store", STORE_PRIMARY), .searches = &queue };
+    api = (struct api){ .store = open_store("store", STORE_PRIMARY), .searches = &queue, .builds = &builds };
     OK(search_open(api.store, &api.search, &problem));
     OK(log_open_own(api.store, &api.log, &problem));
     for (char space[] = "a"; *space <= 'f'; ++*space)
@@ -53,9 +54,9 @@ static void *search(void *context)
     return NULL;
 }
 
-static int count_arrived(void)
+static int count_arrived(struct search_queue *in)
 {
-    struct queue_figures figures = search_queue_figures(&queue);
+    struct queue_figures figures = search_queue_figures(in);
     return figures.running + figures.waiting + (int)figures.refused;
 }
 
@@ -66,7 +67,7 @@ static struct client *send_searches(const char *space, int count)
         struct client *client = &clients[client_count++];
         *client = (struct client){ .request = { .context = &api, .space = space } };
         ck_assert(!sem_init(&client->released, 0, 0) && !pthread_create(&client->thread, NULL, search, client));
-        while (count_arrived() < client_count)
+        while (count_arrived(&queue) + count_arrived(&builds) < client_count)
             usleep(100);
     }
     return &clients[client_count - count];
@@ -154,6 +155,49 @@ START_TEST(a_free_slot_goes_to_the_space_that_has_none)
     ck_assert_int_eq(finish(), 0);
 }
 
+static _Atomic bool holds_builds;
+
+static int hold_build(unsigned event, void *context, void *statement, void *unused)
+{
+    while (holds_builds && strstr(sqlite3_sql(statement), "SELECT number, id FROM note"))
+        usleep(1000);
+    return 0;
+}
+
+static void trace_readers(void)
+{
+    struct reader *readers[READERS_MAX];
+    for (size_t i = 0; i < READERS_MAX; i++) {
+        OK(reader_borrow(api.store, &readers[i], &problem));
+        sqlite3_trace_v2(readers[i]->database.sqlite, SQLITE_TRACE_STMT, hold_build, NULL);
+    }
+    for (size_t i = 0; i < READERS_MAX; i++)
+        reader_return(&readers[i]);
+}
+
+START_TEST(searches_that_wait_for_an_index_take_no_slot_of_the_others)
+{
+    static const char *const large[] = { "a", "b", "c", "d", "e" };
+    struct index_settings settings = index_defaults;
+    settings.batch_notes = 2;
+    open_api(0);
+    search_close(api.search);
+    trace_readers();
+    OK(search_open_with(api.store, &settings, &api.search, &problem));
+    AUTO_ARENA struct arena arena = { 0 };
+    struct note ready = { .space = "f", .text = "rain" }, first;
+    OK(search_duplicate(api.search, &ready, &arena, &first, &problem)); /* builds its index */
+    holds_builds = true;
+    for (size_t i = 0; i < ARRAY_COUNT(large); i++) {
+        write_in(large[i]);
+        send_searches(large[i], 8);
+    }
+    expect_queue(0, 0);
+    await_hits(send_searches("f", 8), 8);
+    holds_builds = false;
+    ck_assert_int_eq(finish(), 0);
+}
+
 int main(void)
 {
     TCase *tests = new_case();
@@ -161,5 +205,6 @@ int main(void)
     tcase_add_test(tests, a_burst_is_not_refused);
     tcase_add_test(tests, notes_are_written_and_read_while_all_slots_are_taken);
     tcase_add_test(tests, a_free_slot_goes_to_the_space_that_has_none);
+    tcase_add_test(tests, searches_that_wait_for_an_index_take_no_slot_of_the_others);
     return run_case("searching", tests);
 }
