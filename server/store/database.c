@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "server/store/gaps.h"
+
 /* SQLite takes a quota, a limit on the size of files, and a disk without room for its shared memory for I/O errors. It
  * does not keep errno for a commit, so that is cleared before each call and read here. */
 static bool is_lack_of_room(int code)
@@ -68,6 +70,8 @@ void database_open(struct database *database, const char *path, int flags)
     sqlite3_db_config(database->sqlite, SQLITE_DBCONFIG_DEFENSIVE, 1, NULL);
     sqlite3_db_config(database->sqlite, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 0, NULL);
     sqlite3_db_config(database->sqlite, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, NULL);
+    if (flags & SQLITE_OPEN_READWRITE)
+        database_fail(database, gaps_clear_on_write(database->sqlite));
 }
 
 void database_close(struct database *database)

@@ -243,6 +243,39 @@ START_TEST(what_is_deleted_or_replaced_leaves_the_files)
     store_close(store);
 }
 
+/* Deletions between rows of many lengths make SQLite rebuild pages. */
+START_TEST(rows_that_were_moved_leave_no_copies)
+{
+    enum { BATCH = 100, NOTES = 10000, ROUNDS = 10, KEPT_FROM = 7 };
+    static char ids[NOTES][12], texts[BATCH][1000];
+    static int round_of[NOTES];
+    static struct change batch[BATCH];
+    struct store *store = open_store("store", STORE_PRIMARY);
+    int64_t revision;
+    unsigned seed = 1;
+    for (int i = 0; i < NOTES; i++) {
+        round_of[i] = rand_r(&seed) % ROUNDS;
+        snprintf(ids[i], sizeof *ids, "%d", i);
+        snprintf(texts[i % BATCH], sizeof *texts, "%-*s", rand_r(&seed) % 900,
+                 round_of[i] < KEPT_FROM ? "secret" : "public");
+        batch[i % BATCH] = writing(ids[i], texts[i % BATCH]);
+        if (i % BATCH == BATCH - 1)
+            OK(store_change(store, batch, BATCH, &revision, &problem));
+    }
+    for (int round = 0; round < KEPT_FROM; round++)
+        for (int i = 0; i < NOTES;) {
+            size_t count = 0;
+            for (; i < NOTES && count < BATCH; i++)
+                if (round_of[i] == round)
+                    batch[count++] = deleting(ids[i]);
+            if (count)
+                OK(store_change(store, batch, count, &revision, &problem));
+        }
+    store_close(store);
+    ck_assert(!holds(DATABASE, "secret") && holds(DATABASE, "public"));
+    store_close(open_store("store", STORE_PRIMARY)); /* checks the pages */
+}
+
 static void expect_count(struct store *store, struct filter filter, int64_t count)
 {
     struct summary summary;
@@ -352,6 +385,7 @@ int main(void)
     tcase_add_test(tests, one_server_at_a_time_has_a_directory);
     tcase_add_test(tests, the_files_are_their_owners_alone);
     tcase_add_test(tests, what_is_deleted_or_replaced_leaves_the_files);
+    tcase_add_test(tests, rows_that_were_moved_leave_no_copies);
     tcase_add_test(tests, a_replica_of_format_1_begins_again);
     tcase_add_test(tests, a_store_of_format_1_opens_whole);
     tcase_add_test(tests, the_first_writing_of_an_old_note_stays_unknown);

@@ -33,7 +33,7 @@ static sqlite3_io_methods shim_methods[FILES];
 
 static const sqlite3_io_methods *record(sqlite3_file *file, struct step step)
 {
-    step.file = (enum file)(file->pMethods - shim_methods);
+    step.file = file->pMethods == &shim_methods[WAL] ? WAL : DATABASE; /* gaps.c wraps the database's */
     pthread_mutex_lock(&lock);
     if (step_count == STEPS_MAX)
         abort();
