@@ -8,6 +8,8 @@
 #include "server/store/manifests.h"
 #include "server/store/rows.h"
 
+#define COUNTED_SHARE 8 /* of a batch: a start spends no memory on a space with fewer notes */
+
 /* docs/server/storage.md tells users of these. */
 const struct index_settings index_defaults = {
     .batch_notes = 2048,
@@ -26,7 +28,7 @@ static struct space *space_of(struct index *index, int64_t number)
         index->spaces[index->count++] = NULL;
     struct space **space = &index->spaces[number];
     if (!*space && (*space = malloc(sizeof **space)))
-        **space = (struct space){ .number = number, .drafting = PTHREAD_MUTEX_INITIALIZER, .due_ms = { NEVER, NEVER } };
+        **space = (struct space){ .number = number, .drafting = PTHREAD_MUTEX_INITIALIZER, .due_ms = { NEVER, NEVER, NEVER } };
     return *space;
 }
 
@@ -58,9 +60,10 @@ static void note_effect(struct index *index, const struct effect *effect, int64_
         if (effect->note->revision < space->last_revision)
             space->disordered_until_ms = space->quiet_at_ms;
         space->last_revision = effect->note->revision;
+        space->journal.bytes += rows_note_bytes(effect->note) - effect->note->dimensions * (sizeof(float) - 1);
     }
     bool has_batch = space->journal.count >= index->workshop.settings.batch_notes;
-    if (has_batch || space->is_tended)
+    if (has_batch || space->is_tended || space->journal.bytes >= index->workshop.settings.light_bytes)
         keepers_call(index, space, DUTY_CATCH_UP, has_batch ? now_ms : space->quiet_at_ms);
 }
 
@@ -98,6 +101,15 @@ static struct space *tend(struct index *index, int64_t number)
     return space;
 }
 
+/* The notes that a space has count towards its first batch. */
+static bool take_count(struct index *index, int64_t number, size_t notes)
+{
+    struct space *space = notes < index->workshop.settings.batch_notes ? space_of(index, number) : tend(index, number);
+    if (space)
+        space->journal.count = notes;
+    return space;
+}
+
 static bool take_manifest(const struct manifest *manifest, void *context)
 {
     struct index *index = context;
@@ -105,7 +117,7 @@ static bool take_manifest(const struct manifest *manifest, void *context)
     if (!space)
         return false;
     space->saved_generation = manifest->generation;
-    space->journal.is_kept = manifest->length && manifest->generation == index->generation;
+    space->journal = (struct journal){ .is_kept = manifest->length && manifest->generation == index->generation };
     buffer_add_bytes(&space->manifest, manifest->bytes, manifest->length);
     return !space->manifest.failed;
 }
@@ -117,10 +129,10 @@ static int find_large_spaces(struct index *index, struct problem *problem)
         return problem->status;
     index->generation = reader->state.generation;
     struct database *database = &reader->database;
-    sqlite3_stmt *rows = database_query(database, "SELECT number FROM space WHERE notes >= ?", "i",
-                                        (int64_t)index->workshop.settings.batch_notes);
+    sqlite3_stmt *rows = database_query(database, "SELECT number, notes FROM space WHERE notes >= ?", "i",
+                                        (int64_t)index->workshop.settings.batch_notes / COUNTED_SHARE);
     while (database_step(database, rows))
-        if (!tend(index, sqlite3_column_int64(rows, 0)))
+        if (!take_count(index, sqlite3_column_int64(rows, 0), (size_t)sqlite3_column_int64(rows, 1)))
             return problem_no_memory(problem);
     return reader_manifests(reader, take_manifest, index, problem);
 }

@@ -43,7 +43,7 @@ bool journal_take(struct journal *journal, int64_t generation, struct numbers *n
         return true;
     if (!ARRAY_RESERVE(numbers->items, numbers->capacity, numbers->count + count))
         return false;
-    journal->count = 0;
+    journal->count = journal->bytes = 0;
     for (size_t i = 0; i < count; i++) {
         struct touch touch = journal->touches[i];
         if (touch.generation <= generation)

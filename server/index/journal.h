@@ -9,6 +9,7 @@ struct journal {
     bool is_kept;
     struct touch *touches;
     size_t count, capacity;
+    size_t bytes;              /* about what its notes will take in a segment; its owner adds them up */
     int64_t oldest_generation; /* of its touches, if it has any */
     int64_t since_ms;          /* since 1970: when the first of them came */
 };

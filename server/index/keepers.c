@@ -1,4 +1,5 @@
-/* keepers.c - the index's two threads, see private.h. They are two so that new notes never wait for a long merge. */
+/* keepers.c - the index's threads, see private.h. They are three so that a space's changes wait neither for a long
+ * merge nor for the build of another space. */
 #include <signal.h>
 #include <sys/resource.h>
 
@@ -23,26 +24,42 @@ void keepers_call(struct index *index, struct space *space, enum duty duty, int6
 }
 
 /* Returns when to come again. A failure is left to the searches, which have a client to tell. */
-static int64_t catch_up(struct index *index, struct space *space)
+static int64_t catch_up(struct index *index, struct space *space, enum duty duty)
 {
     pthread_mutex_lock(&index->lock);
     int64_t orderly_ms = space->disordered_until_ms;
     pthread_mutex_unlock(&index->lock);
     if (clock_monotonic_ms() < orderly_ms) /* each batch would undo the segments of the one before */
         return orderly_ms;
+    if (duty == DUTY_CATCH_UP)
+        return space_catch_up_briefly(index, space);
     struct problem problem;
     return space_catch_up(index, space, NULL, &problem) ? clock_monotonic_ms() + RETRY_MS : NEVER;
 }
 
-/* With the lock. Waits for the space that has been due the longest; NULL at the end. */
-static struct space *await_space(struct keeper *keeper)
+/* With the lock. Spaces take turns: it is the first one behind `last` that is due, or else the one that will be next.
+ * So while many are due, as after a start, one walk through the list serves them all. */
+static struct space *find_next(const struct index *index, enum duty duty, const struct space *last)
+{
+    int64_t now_ms = clock_monotonic_ms(), earliest_ms = NEVER;
+    struct space *begin = last && last->next_tended ? last->next_tended : index->first_tended, *earliest = NULL;
+    for (struct space *space = begin; space && earliest_ms > now_ms;) {
+        if (space->due_ms[duty] < earliest_ms) {
+            earliest = space;
+            earliest_ms = space->due_ms[duty];
+        }
+        if ((space = space->next_tended ?: index->first_tended) == begin)
+            break;
+    }
+    return earliest;
+}
+
+/* With the lock. Waits for a space that is due; NULL at the end. */
+static struct space *await_space(struct keeper *keeper, const struct space *last)
 {
     struct index *index = keeper->index;
     while (!index->workshop.is_cancelled) {
-        struct space *first = NULL;
-        for (struct space *space = index->first_tended; space; space = space->next_tended)
-            if (space->due_ms[keeper->duty] < (first ? first->due_ms[keeper->duty] : NEVER))
-                first = space;
+        struct space *first = find_next(index, keeper->duty, last);
         if (!first) {
             pthread_cond_wait(&keeper->called, &index->lock);
             continue;
@@ -58,16 +75,18 @@ static struct space *await_space(struct keeper *keeper)
 
 static void *keep(void *context)
 {
+    static const char *const names[DUTIES] = { "index-catch-up", "index-build", "index-upkeep" };
     struct keeper *keeper = context;
     struct index *index = keeper->index;
-    pthread_setname_np(pthread_self(), keeper->duty == DUTY_UPKEEP ? "index-upkeep" : "index-catch-up");
+    pthread_setname_np(pthread_self(), names[keeper->duty]);
     if (keeper->duty == DUTY_UPKEEP) /* on Linux this concerns only the calling thread */
         setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + UPKEEP_NICENESS);
     pthread_mutex_lock(&index->lock);
-    for (struct space *space; (space = keeper->present = await_space(keeper)); keeper->present = NULL) {
+    for (struct space *space = NULL; (space = keeper->present = await_space(keeper, space)); keeper->present = NULL) {
         space->due_ms[keeper->duty] = NEVER;
         pthread_mutex_unlock(&index->lock);
-        int64_t again_ms = keeper->duty == DUTY_UPKEEP ? upkeep_step(index, space) : catch_up(index, space);
+        int64_t again_ms =
+            keeper->duty == DUTY_UPKEEP ? upkeep_step(index, space) : catch_up(index, space, keeper->duty);
         pthread_mutex_lock(&index->lock);
         keepers_call(index, space, keeper->duty, again_ms);
     }
@@ -101,13 +120,17 @@ void keepers_stop(struct index *index)
     index->workshop.is_cancelled = false;
 }
 
+static bool awaits(const struct index *index, const struct space *space, enum duty duty)
+{
+    return space->due_ms[duty] != NEVER || index->keepers[duty].present == space;
+}
+
 size_t index_pending(struct index *index)
 {
     size_t count = 0;
     pthread_mutex_lock(&index->lock);
     for (const struct space *space = index->first_tended; space; space = space->next_tended)
-        count += space->is_unsettled || space->due_ms[DUTY_CATCH_UP] != NEVER ||
-                 index->keepers[DUTY_CATCH_UP].present == space;
+        count += space->is_unsettled || awaits(index, space, DUTY_CATCH_UP) || awaits(index, space, DUTY_BUILD);
     pthread_mutex_unlock(&index->lock);
     return count;
 }

@@ -13,8 +13,9 @@
 #include "server/index/journal.h"
 
 #define NEVER INT64_MAX
+#define BRIEF_BATCHES_MAX 8 /* more would hold up other spaces, or a stop */
 
-enum duty { DUTY_CATCH_UP, DUTY_UPKEEP, DUTIES };
+enum duty { DUTY_CATCH_UP, DUTY_BUILD, DUTY_UPKEEP, DUTIES };
 
 /* Its times are monotonic. */
 struct space {
@@ -40,7 +41,7 @@ struct space {
     struct snapshot *saved;   /* its files are kept; or NULL */
     int64_t saved_generation; /* of its manifest */
     bool is_saved_whole;
-    int64_t save_by_ms, rest_until_ms;
+    int64_t save_by_ms, rest_until_ms, scrub_at_ms;
 };
 
 /* A thread that does one duty for all spaces. */
@@ -77,6 +78,10 @@ void keepers_call(struct index *index, struct space *space, enum duty duty, int6
 struct snapshot *space_snapshot_for(struct index *index, struct space *space, const struct reader *reader);
 /* For a thread without a reader: indexes what has changed. With a visit, it goes on until it can begin that. */
 int space_catch_up(struct index *index, struct space *space, struct visit *visit, struct problem *problem);
+/* The same without a visit, if it takes little time; or else it calls for DUTY_BUILD. Returns when to come again. */
+int64_t space_catch_up_briefly(struct index *index, struct space *space);
+/* Takes `drafting`, but does not wait for a whole build: then it is false, with EBUSY. */
+bool space_lock_drafting(const struct index *index, struct space *space);
 /* With `drafting`: the draft takes the snapshot's place. It has the same notes, but may lack the last embeddings of
  * those that are `outdated`. */
 void space_replace(struct index *index, struct space *space, struct snapshot *draft, const struct numbers *outdated);

@@ -15,8 +15,6 @@
 #include "server/index/private.h"
 #include "server/store/manifests.h"
 
-#define LAST_BATCHES_MAX 8 /* more would hold up a stop */
-
 bool saving_is_worthwhile(const struct index *index, const struct snapshot *snapshot)
 {
     FOR_EACH_LAYER(layer, snapshot)
@@ -58,7 +56,8 @@ static int flush(struct index *index, struct space *space)
 
 bool saving_flush(struct index *index, struct space *space)
 {
-    pthread_mutex_lock(&space->drafting);
+    if (!space_lock_drafting(index, space))
+        return false;
     int error = flush(index, space);
     pthread_mutex_unlock(&space->drafting);
     errno = error;
@@ -113,7 +112,8 @@ static void keep_files(const struct snapshot *snapshot, bool are_kept)
 
 bool saving_save(struct index *index, struct space *space)
 {
-    pthread_mutex_lock(&space->drafting);
+    if (!space_lock_drafting(index, space))
+        return false;
     int error = flush(index, space);
     struct snapshot *snapshot = snapshot_hold(space->snapshot);
     int64_t generation = exact_generation(index, space);
@@ -135,7 +135,7 @@ static bool is_nearly_indexed(struct index *index, const struct space *space)
 {
     pthread_mutex_lock(&index->lock);
     bool is_near = space->journal.is_kept &&
-                   space->journal.count <= LAST_BATCHES_MAX * index->workshop.settings.batch_notes &&
+                   space->journal.count <= BRIEF_BATCHES_MAX * index->workshop.settings.batch_notes &&
                    clock_monotonic_ms() >= space->disordered_until_ms;
     pthread_mutex_unlock(&index->lock);
     return is_near;

@@ -4,6 +4,7 @@
  * The journal tells which notes to look at. Where it can't, as at first, after a kill, a reset or damage, or when a
  * release without this index has had the store, a comparison does.
  */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -16,6 +17,8 @@
 #define PINNED_NOTES_MAX 256 /* so few are read with one reader, which the result then fits, */
 #define LOOSE_ROUNDS_MAX 2   /* and so are all after so many rounds that the writer has outrun */
 #define LONG_AGO_MS 1
+#define BUSY_MS 50  /* after which a keeper tries again for `drafting` */
+#define PATIENCE 10 /* in multiples of `quiet_ms`: how long upkeep waits for it */
 
 struct snapshot *space_snapshot_for(struct index *index, struct space *space, const struct reader *reader)
 {
@@ -201,4 +204,40 @@ int space_catch_up(struct index *index, struct space *space, struct visit *visit
     while (!status && (visit ? !visit->snapshot : snapshot_is_damaged(space->snapshot)));
     pthread_mutex_unlock(&space->drafting);
     return status;
+}
+
+static bool has_brief_journal(struct index *index, const struct space *space)
+{
+    pthread_mutex_lock(&index->lock);
+    bool is_brief =
+        space->journal.is_kept && space->journal.count <= BRIEF_BATCHES_MAX * index->workshop.settings.batch_notes;
+    pthread_mutex_unlock(&index->lock);
+    return is_brief;
+}
+
+int64_t space_catch_up_briefly(struct index *index, struct space *space)
+{
+    if (pthread_mutex_trylock(&space->drafting))
+        return clock_monotonic_ms() + BUSY_MS;
+    struct problem problem;
+    bool is_done = !prepare(index, space, &problem) && !follow_reset(index, space, &problem) &&
+                   has_brief_journal(index, space) && !run_round(index, space, false, NULL, &problem) &&
+                   !snapshot_is_damaged(space->snapshot);
+    pthread_mutex_unlock(&space->drafting);
+    if (!is_done) {
+        pthread_mutex_lock(&index->lock);
+        keepers_call(index, space, DUTY_BUILD, clock_monotonic_ms());
+        pthread_mutex_unlock(&index->lock);
+    }
+    return NEVER;
+}
+
+bool space_lock_drafting(const struct index *index, struct space *space)
+{
+    int64_t until_ms = clock_now_ms() + PATIENCE * index->workshop.settings.quiet_ms;
+    struct timespec deadline = { .tv_sec = until_ms / 1000, .tv_nsec = until_ms % 1000 * 1000000 };
+    if (!pthread_mutex_timedlock(&space->drafting, &deadline))
+        return true;
+    errno = EBUSY;
+    return false;
 }

@@ -20,6 +20,7 @@
 /* In multiples of `quiet_ms` */
 #define SAVE_INTERVAL 20 /* for a space that is never quiet */
 #define PURGE_DELAY 30   /* behind its time, from which a purge is late */
+#define SCRUB_INTERVAL 1200
 #define REST 10          /* after a failure */
 
 struct upkeep {
@@ -129,22 +130,29 @@ static bool rewrite(const struct upkeep *upkeep, const struct task *task)
     struct segment *segment = make_segment(upkeep, task);
     if (!segment)
         return false;
-    pthread_mutex_lock(&upkeep->space->drafting);
-    bool is_done = install(upkeep, task->span, segment, began_ms);
-    pthread_mutex_unlock(&upkeep->space->drafting);
+    int error = EBUSY;
+    if (space_lock_drafting(upkeep->index, upkeep->space)) {
+        error = install(upkeep, task->span, segment, began_ms) ? 0 : ENOMEM;
+        pthread_mutex_unlock(&upkeep->space->drafting);
+    }
     segment_release(segment);
-    return is_done;
+    errno = error;
+    return !error;
+}
+
+/* A full disk has left them on the heap. A flush would write them with `drafting`, for which searches wait. */
+static bool file_heavy_parts(const struct upkeep *upkeep)
+{
+    for (size_t i = 0; i < upkeep->snapshot->count; i++) {
+        const struct segment *segment = part_segment(&upkeep->snapshot->parts[i]);
+        if (!segment->mapping && segment->checks.length >= upkeep->index->workshop.settings.light_bytes &&
+            !rewrite(upkeep, &(struct task){ .kind = TASK_MERGE, .span = { i, 1 } }))
+            return false;
+    }
+    return true;
 }
 
 /* ---- Choosing ---- */
-
-static struct segment *find_unverified(const struct snapshot *snapshot)
-{
-    FOR_EACH_LAYER(layer, snapshot)
-        if (!layer->segment->checks.is_verified)
-            return layer->segment;
-    return NULL;
-}
 
 /* Of what only makes searches or the next start faster. */
 static struct task choose_tidying(const struct upkeep *upkeep, bool is_unsaved)
@@ -164,14 +172,14 @@ static struct task choose_tidying(const struct upkeep *upkeep, bool is_unsaved)
         return (struct task){ .kind = TASK_CLUSTER, .span = span };
     if (is_unsaved)
         return (struct task){ .kind = TASK_WAIT, .again_ms = upkeep->quiet_at_ms };
-    return (struct task){ .kind = TASK_NONE, .again_ms = NEVER };
+    return (struct task){ .kind = TASK_NONE, .again_ms = upkeep->space->scrub_at_ms };
 }
 
 static struct task choose(const struct upkeep *upkeep)
 {
     const struct index_settings *settings = &upkeep->index->workshop.settings;
     struct space *space = upkeep->space;
-    if (find_unverified(upkeep->snapshot))
+    if (upkeep->now_ms >= space->scrub_at_ms)
         return (struct task){ .kind = TASK_SCRUB };
     if (upkeep->now_ms < space->rest_until_ms)
         return (struct task){ .kind = TASK_WAIT, .again_ms = space->rest_until_ms };
@@ -198,13 +206,15 @@ static bool perform(const struct upkeep *upkeep, const struct task *task)
 {
     switch (task->kind) {
     case TASK_FLUSH:
-        return saving_flush(upkeep->index, upkeep->space);
+        return file_heavy_parts(upkeep) && saving_flush(upkeep->index, upkeep->space);
     case TASK_SAVE:
         upkeep->space->save_by_ms = 0;
+        file_heavy_parts(upkeep); /* the old files have to go even if that fails */
         return saving_save(upkeep->index, upkeep->space);
     case TASK_SCRUB:
         for (size_t i = 0; i < upkeep->snapshot->count && !upkeep->index->workshop.is_cancelled; i++)
             part_scrub(&upkeep->snapshot->parts[i]);
+        upkeep->space->scrub_at_ms = clock_monotonic_ms() + SCRUB_INTERVAL * upkeep->index->workshop.settings.quiet_ms;
         return true;
     case TASK_PURGE:
         upkeep->space->save_by_ms = upkeep->now_ms; /* only that removes the old file, whose room the next may need */
@@ -259,7 +269,10 @@ int64_t upkeep_step(struct index *index, struct space *space)
         settle(&upkeep);
     if (task.kind == TASK_NONE || task.kind == TASK_WAIT)
         return task.again_ms;
-    if (!perform(&upkeep, &task))
-        rest(&upkeep);
+    if (perform(&upkeep, &task))
+        return clock_monotonic_ms();
+    if (errno == EBUSY) /* it is being built, and other spaces get their turn */
+        return clock_monotonic_ms() + REST * index->workshop.settings.quiet_ms;
+    rest(&upkeep);
     return clock_monotonic_ms();
 }

@@ -130,6 +130,32 @@ START_TEST(notes_that_nobody_searches_end_in_few_files)
 }
 END_TEST
 
+/* By its bytes, and by the notes before and after a start. */
+START_TEST(a_space_that_grows_large_is_indexed_before_its_first_search)
+{
+    if (_i)
+        write_notes(100, 20);
+    else
+        world.settings.light_bytes = 512;
+    open_search();
+    write_notes(120, 20);
+    await_settling();
+    ck_assert(files_have_note(123));
+}
+END_TEST
+
+START_TEST(each_of_many_spaces_gets_its_turn)
+{
+    for (char name[] = "A"; *name <= 'J'; ++*name) {
+        if (*name == 'F')
+            open_search();
+        write_elsewhere(name, world.settings.batch_notes);
+    }
+    await_settling();
+    ck_assert_uint_eq(list_files()->gl_pathc, 10);
+}
+END_TEST
+
 /* While it runs, with a restart before its time has come, and behind its back. Nobody searches. */
 START_TEST(a_deleted_note_leaves_the_files)
 {
@@ -179,6 +205,8 @@ int main(void)
     tcase_add_test(tests, a_slow_search_holds_up_no_write_search_or_merge);
     tcase_add_test(tests, a_small_space_has_no_file);
     tcase_add_test(tests, notes_that_nobody_searches_end_in_few_files);
+    tcase_add_loop_test(tests, a_space_that_grows_large_is_indexed_before_its_first_search, 0, 2);
+    tcase_add_test(tests, each_of_many_spaces_gets_its_turn);
     tcase_add_loop_test(tests, a_deleted_note_leaves_the_files, 0, 3);
     tcase_add_test(tests, the_checksum_is_crc32c);
     return run_tests("index", tests);

@@ -21,7 +21,7 @@ WRAP(folder_remove);
 WRAP(folder_sync_file);
 WRAP(store_save_manifests);
 
-static atomic_int steps_to_live, files_created;
+static atomic_int steps_to_live, files_created, files_before_hold;
 static atomic_bool is_disk_full, holds_next_file, is_held;
 
 static void step(void)
@@ -40,8 +40,7 @@ int __wrap_write_all(int file, const void *bytes, size_t count)
 int __wrap_folder_create(int directory, uint64_t *name)
 {
     step();
-    files_created++;
-    if (atomic_exchange(&holds_next_file, false)) {
+    if (files_created++ >= files_before_hold && atomic_exchange(&holds_next_file, false)) {
         is_held = true;
         AWAIT(!is_held);
     }
@@ -172,6 +171,46 @@ START_TEST(what_changes_during_a_merge_is_carried_over)
 }
 END_TEST
 
+/* The first build of the other space, and a large load into it. */
+START_TEST(a_note_is_forgotten_while_another_space_is_built)
+{
+    world.settings.forget_us = 0;
+    save_index(200);
+    open_search();
+    write_elsewhere("t", _i ? 30 : 1);
+    await_settling();
+    holds_next_file = true;
+    write_elsewhere("t", 300);
+    AWAIT(is_held);
+    write_elsewhere("t", 1);
+    ck_assert(files_have_note(123));
+    delete_notes(123, 1);
+    AWAIT(!files_have_note(123));
+    is_held = false;
+}
+END_TEST
+
+/* The first file is the build's, which fails. */
+START_TEST(searches_go_on_while_a_large_segment_leaves_the_heap)
+{
+    world.settings.batch_notes = 150;
+    world.settings.quiet_ms = 20;
+    write_notes(0, 300);
+    is_disk_full = true;
+    files_before_hold = 1;
+    holds_next_file = true;
+    open_search();
+    AWAIT(is_held);
+    is_disk_full = false;
+    delete_notes(5, 1);
+    judge(0);
+    is_held = false;
+    await_settling();
+    ck_assert(files_have_note(123));
+    judge(1);
+}
+END_TEST
+
 enum harm { FLIPPED, FLIPPED_AT_END, CUT, REMOVED, EXCHANGED, HARMS };
 
 static void do_harm(enum harm harm)
@@ -215,6 +254,20 @@ START_TEST(a_harmed_file_is_built_again)
         judge(round);
         close_search();
     }
+}
+END_TEST
+
+START_TEST(damage_to_a_verified_file_is_found_without_a_start)
+{
+    world.settings.quiet_ms = 1;
+    write_notes(0, 40);
+    open_search();
+    await_settling();
+    AUTO_FREE char *path = strdup(list_files()->gl_pathv[0]);
+    AUTO_FD int file = open(path, O_WRONLY | O_CLOEXEC);
+    ck_assert_int_eq(write(file, "garbled", 7), 7);
+    AWAIT(access(path, F_OK));
+    judge(0);
 }
 END_TEST
 
@@ -285,6 +338,9 @@ int main(void)
     tcase_add_test(tests, a_kill_at_any_step_loses_nothing_and_leaves_nothing);
     tcase_add_loop_test(tests, a_start_after_a_stop_reads_no_note_and_writes_no_file, 0, 2);
     tcase_add_loop_test(tests, what_changes_during_a_merge_is_carried_over, 0, 2);
+    tcase_add_loop_test(tests, a_note_is_forgotten_while_another_space_is_built, 0, 2);
+    tcase_add_test(tests, searches_go_on_while_a_large_segment_leaves_the_heap);
+    tcase_add_test(tests, damage_to_a_verified_file_is_found_without_a_start);
     tcase_add_loop_test(tests, a_harmed_file_is_built_again, 0, HARMS);
     tcase_add_loop_test(tests, files_may_be_emptied_or_removed_while_they_are_mapped, 0, 2);
     tcase_add_test(tests, files_of_a_future_that_was_undone_are_not_used);

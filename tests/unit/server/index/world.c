@@ -191,6 +191,21 @@ void copy_notes(size_t first, size_t count)
     transact(first, count, copy_one);
 }
 
+void write_elsewhere(const char *space, size_t count)
+{
+    AUTO_FREE struct change *changes = calloc(count, sizeof *changes);
+    AUTO_FREE char(*ids)[12] = calloc(count, sizeof *ids);
+    revision++;
+    for (uint32_t i = 0; i < count; i++) {
+        snprintf(ids[i], sizeof ids[i], "%u", i);
+        changes[i].note =
+            (struct note){ .space = space, .id = ids[i], .text = "w0", .revision = revision, .position = i };
+    }
+    struct problem problem;
+    int status = store_apply(world.store, changes, count, &(struct checkpoint){ "test", revision }, &problem);
+    ck_assert_msg(!status, "%s", problem.message);
+}
+
 void reset_notes(void)
 {
     struct problem problem;

@@ -34,6 +34,8 @@ void embed_notes(size_t first, size_t count);
 /* Writes them again with the places in the log that they have, as a replica does that loads etcd's keys. */
 void copy_notes(size_t first, size_t count);
 void reset_notes(void);
+/* Into a space that no judge looks at. */
+void write_elsewhere(const char *space, size_t count);
 /* Writes, deletes or embeds some. */
 void change_notes(void);
 
