@@ -54,6 +54,22 @@ __attribute__((target(CRC_TARGET))) static uint32_t checksum_by_words(const uint
     }
     return ~add_bytes((uint32_t)sum, bytes, length);
 }
+
+/* The instruction takes several cycles, but one can begin in each; and the blocks come from memory side by side. */
+__attribute__((target(CRC_TARGET))) static void checksum_interleaved(const uint8_t *bytes, size_t length,
+                                                                     uint32_t *sums)
+{
+    uint64_t lanes[CHECKSUM_LANES] = { [0 ... CHECKSUM_LANES - 1] = UINT32_MAX }, word;
+    for (size_t at = 0; at < length; at += sizeof word) {
+#pragma GCC unroll 4
+        for (size_t i = 0; i < CHECKSUM_LANES; i++) {
+            memcpy(&word, bytes + i * length + at, sizeof word);
+            lanes[i] = CRC_ADD_WORD(lanes[i], word);
+        }
+    }
+    for (size_t i = 0; i < CHECKSUM_LANES; i++)
+        sums[i] = ~(uint32_t)lanes[i];
+}
 #endif
 
 uint32_t checksum(const void *bytes, size_t length)
@@ -63,4 +79,16 @@ uint32_t checksum(const void *bytes, size_t length)
         return checksum_by_words(bytes, length);
 #endif
     return checksum_plain(bytes, length);
+}
+
+void checksum_blocks(const uint8_t *bytes, size_t length, uint32_t sums[CHECKSUM_LANES])
+{
+#ifdef CRC_TARGET
+    if (CRC_IS_SUPPORTED) {
+        checksum_interleaved(bytes, length, sums);
+        return;
+    }
+#endif
+    for (size_t i = 0; i < CHECKSUM_LANES; i++)
+        sums[i] = checksum_plain(bytes + i * length, length);
 }

@@ -244,13 +244,25 @@ static void group_by_key(const struct postings_builder *builder, size_t *starts,
         postings[--starts[builder->occurrences[i].key]] = builder->occurrences[i].posting;
 }
 
-static void sort_keys(const struct dictionary *dictionary, struct sort_key *keys)
+/* A bucket sort, since fingerprints are spread evenly. False if memory runs out. */
+static bool sort_keys(const struct dictionary *dictionary, struct sort_key *keys)
 {
+    uint64_t buckets = 2 * dictionary->count;
+    AUTO_FREE uint32_t *starts = calloc(buckets + 1, sizeof *starts);
+    if (!starts)
+        return false;
+    for (uint32_t number = 0; number < dictionary->count; number++)
+        starts[key_fingerprint(dictionary_key(dictionary, number)) * buckets >> 32]++;
+    for (size_t i = 0; i < buckets; i++)
+        starts[i + 1] += starts[i];
     for (uint32_t number = 0; number < dictionary->count; number++) {
         struct key key = dictionary_key(dictionary, number);
-        keys[number] = (struct sort_key){ key, key_fingerprint(key), number };
+        uint32_t fingerprint = key_fingerprint(key);
+        keys[--starts[fingerprint * buckets >> 32]] = (struct sort_key){ key, fingerprint, number };
     }
-    qsort(keys, dictionary->count, sizeof *keys, compare_keys);
+    for (size_t i = 0; i < buckets; i++)
+        array_sort(keys + starts[i], starts[i + 1] - starts[i], sizeof *keys, compare_keys);
+    return true;
 }
 
 void postings_write(const struct postings_builder *builder, enum section_kind kind, struct grader *grader,
@@ -262,12 +274,11 @@ void postings_write(const struct postings_builder *builder, enum section_kind ki
     AUTO_FREE struct sort_key *keys = reallocarray(NULL, builder->keys.count, sizeof *keys);
     AUTO_FREE size_t *starts = calloc(builder->keys.count + 1, sizeof *starts);
     AUTO_FREE uint32_t *postings = reallocarray(NULL, builder->count, sizeof *postings);
-    if (!keys || !starts || !postings) {
+    if (!keys || !starts || !postings || !sort_keys(&builder->keys, keys)) {
         sink_fail(sink, ENOMEM);
         return;
     }
     group_by_key(builder, starts, postings);
-    sort_keys(&builder->keys, keys);
     struct output output = { .sink = sink, .grader = grader };
     for (size_t i = 0; i < builder->keys.count; i++) {
         const size_t *start = &starts[keys[i].number];

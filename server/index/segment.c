@@ -2,6 +2,7 @@
 #include "server/index/segment.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "server/index/bits.h"
@@ -102,24 +103,34 @@ void segment_release(struct segment *segment)
 
 /* ---- Checking ---- */
 
-static bool verify_block(struct checks *checks, size_t block)
+/* The first block, and the next few if they lie before `end`. Returns how many; 0 if one is damaged. */
+static size_t verify_some(struct checks *checks, size_t first, size_t end)
 {
-    if (checksum(checks->bytes + block * CHECKED_BLOCK_BYTES, CHECKED_BLOCK_BYTES) != checks->checksums[block]) {
-        checks->is_damaged = true;
-        return false;
+    const uint8_t *bytes = checks->bytes + first * CHECKED_BLOCK_BYTES;
+    uint32_t sums[CHECKSUM_LANES];
+    size_t count = end - first < CHECKSUM_LANES ? 1 : CHECKSUM_LANES;
+    if (count == 1)
+        sums[0] = checksum(bytes, CHECKED_BLOCK_BYTES);
+    else
+        checksum_blocks(bytes, CHECKED_BLOCK_BYTES, sums);
+    for (size_t block = first; block < first + count; block++) {
+        if (sums[block - first] != checks->checksums[block]) {
+            checks->is_damaged = true;
+            return 0;
+        }
+        atomic_fetch_or_explicit(&checks->verified[block / 64], (uint64_t)1 << block % 64, memory_order_relaxed);
     }
-    atomic_fetch_or_explicit(&checks->verified[block / 64], (uint64_t)1 << block % 64, memory_order_relaxed);
-    return true;
+    return count;
 }
 
 bool checks_verify(struct checks *checks, const uint8_t *bytes, size_t length)
 {
-    size_t offset = (size_t)(bytes - checks->bytes);
-    for (size_t block = offset / CHECKED_BLOCK_BYTES; block * CHECKED_BLOCK_BYTES < offset + length; block++) {
+    size_t offset = (size_t)(bytes - checks->bytes), end = howmany(offset + length, CHECKED_BLOCK_BYTES);
+    for (size_t block = offset / CHECKED_BLOCK_BYTES; block < end; block++) {
         uint64_t verified = atomic_load_explicit(&checks->verified[block / 64], memory_order_relaxed);
         if (verified == UINT64_MAX)
             block |= 63;
-        else if (!(verified >> block % 64 & 1) && (checks->is_damaged || !verify_block(checks, block)))
+        else if (!(verified >> block % 64 & 1) && (checks->is_damaged || !verify_some(checks, block, end)))
             return false;
     }
     return true;
@@ -128,8 +139,9 @@ bool checks_verify(struct checks *checks, const uint8_t *bytes, size_t length)
 bool segment_scrub(struct segment *segment)
 {
     struct checks *checks = &segment->checks;
-    for (size_t block = 0; segment->mapping && block < checks->length / CHECKED_BLOCK_BYTES; block++)
-        if (!verify_block(checks, block))
+    size_t end = segment->mapping ? checks->length / CHECKED_BLOCK_BYTES : 0;
+    for (size_t block = 0, count; block < end; block += count)
+        if (!(count = verify_some(checks, block, end)))
             return false;
     checks->is_verified = true;
     return !checks->is_damaged;

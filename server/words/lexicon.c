@@ -4,12 +4,16 @@
 #include <pthread.h>
 
 #define BUCKET_BITS 12 /* about five times as many as there are words */
+#define SIEVE_BITS 15
 
 static struct lexeme buckets[1 << BUCKET_BITS];
 
-static struct lexeme *bucket_of(struct key word)
+/* A bit for the fingerprint of each word. It stays in the processor's cache, and turns most other words away. */
+static uint8_t sieve[(1 << SIEVE_BITS) / 8];
+
+static struct lexeme *bucket_of(struct key word, uint32_t fingerprint)
 {
-    size_t at = key_fingerprint(word) >> (32 - BUCKET_BITS);
+    size_t at = fingerprint >> (32 - BUCKET_BITS);
     while (buckets[at].word.length && !key_equals(buckets[at].word, word))
         at = (at + 1) % (1 << BUCKET_BITS);
     return &buckets[at];
@@ -21,7 +25,9 @@ static struct lexeme *add_next(const char **list)
     *list += strspn(*list, " /");
     struct key word = { *list, strcspn(*list, " /") };
     *list += word.length;
-    struct lexeme *lexeme = bucket_of(word);
+    uint32_t fingerprint = key_fingerprint(word), bit = fingerprint >> (32 - SIEVE_BITS);
+    sieve[bit / 8] |= 1 << bit % 8;
+    struct lexeme *lexeme = bucket_of(word, fingerprint);
     lexeme->word = word;
     return lexeme;
 }
@@ -53,7 +59,9 @@ static void fill(void)
 
 const struct lexeme *lexicon_find(struct key word)
 {
+    static const struct lexeme unknown;
     static pthread_once_t once = PTHREAD_ONCE_INIT;
     pthread_once(&once, fill);
-    return bucket_of(word);
+    uint32_t fingerprint = key_fingerprint(word), bit = fingerprint >> (32 - SIEVE_BITS);
+    return sieve[bit / 8] >> bit % 8 & 1 ? bucket_of(word, fingerprint) : &unknown;
 }

@@ -192,6 +192,10 @@ START_TEST(the_checksum_is_crc32c)
         bytes[i] = (uint8_t)random_bits(&world.seed);
     for (size_t i = 0; i <= sizeof bytes; i++)
         ck_assert_uint_eq(checksum(bytes + i, sizeof bytes - i), checksum_plain(bytes + i, sizeof bytes - i));
+    uint32_t sums[CHECKSUM_LANES];
+    checksum_blocks(bytes + 1, 24, sums);
+    for (size_t i = 0; i < CHECKSUM_LANES; i++)
+        ck_assert_uint_eq(sums[i], checksum_plain(bytes + 1 + i * 24, 24));
 }
 END_TEST
 
