@@ -28,7 +28,9 @@ static struct space *space_of(struct index *index, int64_t number)
         index->spaces[index->count++] = NULL;
     struct space **space = &index->spaces[number];
     if (!*space && (*space = malloc(sizeof **space)))
-        **space = (struct space){ .number = number, .drafting = PTHREAD_MUTEX_INITIALIZER, .due_ms = { NEVER, NEVER, NEVER } };
+        **space = (struct space){ .number = number,
+                                  .drafting = PTHREAD_MUTEX_INITIALIZER,
+                                  .due_ms = { NEVER, NEVER, NEVER } };
     return *space;
 }
 

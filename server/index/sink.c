@@ -11,7 +11,8 @@
 #include "server/index/checksum.h"
 #include "server/index/folder.h"
 
-#define WRITE_BYTES (64 * CHECKED_BLOCK_BYTES)
+/* Where Linux caches a file in pieces as large as its writes, one page fault then maps a huge page of it. */
+#define WRITE_BYTES ((size_t)2 << 20)
 #define CACHE_LINE_BYTES 64
 
 struct sink {

@@ -21,7 +21,7 @@
 #define SAVE_INTERVAL 20 /* for a space that is never quiet */
 #define PURGE_DELAY 30   /* behind its time, from which a purge is late */
 #define SCRUB_INTERVAL 1200
-#define REST 10          /* after a failure */
+#define REST 10 /* after a failure */
 
 struct upkeep {
     struct index *index;

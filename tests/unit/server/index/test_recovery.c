@@ -1,6 +1,7 @@
 /* test_recovery.c - kills, damage and a full disk cost the index time, but no answer. The linker's --wrap brings the
  * index's steps on the disk here. */
 #include <errno.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -21,8 +22,9 @@ WRAP(folder_remove);
 WRAP(folder_sync_file);
 WRAP(store_save_manifests);
 
-static atomic_int steps_to_live, files_created, files_before_hold;
-static atomic_bool is_disk_full, holds_next_file, is_held;
+static atomic_int steps_to_live, files_created;
+static atomic_bool is_disk_full, is_held;
+static const char *_Atomic thread_to_hold; /* at its next file */
 
 static void step(void)
 {
@@ -40,7 +42,11 @@ int __wrap_write_all(int file, const void *bytes, size_t count)
 int __wrap_folder_create(int directory, uint64_t *name)
 {
     step();
-    if (files_created++ >= files_before_hold && atomic_exchange(&holds_next_file, false)) {
+    files_created++;
+    char thread[16];
+    const char *wanted = thread_to_hold;
+    if (wanted && !pthread_getname_np(pthread_self(), thread, sizeof thread) && !strcmp(thread, wanted)) {
+        thread_to_hold = NULL;
         is_held = true;
         AWAIT(!is_held);
     }
@@ -158,7 +164,7 @@ START_TEST(what_changes_during_a_merge_is_carried_over)
     save_index(200);
     open_search();
     await_settling();
-    holds_next_file = true;
+    thread_to_hold = "index-upkeep";
     delete_notes(0, 1);
     AWAIT(is_held);
     delete_notes(30, _i ? 170 : 5);
@@ -171,7 +177,7 @@ START_TEST(what_changes_during_a_merge_is_carried_over)
 }
 END_TEST
 
-/* The first build of the other space, and a large load into it. */
+/* The first build of the other space, and a large load into it while upkeep tries to save it. */
 START_TEST(a_note_is_forgotten_while_another_space_is_built)
 {
     world.settings.forget_us = 0;
@@ -179,26 +185,33 @@ START_TEST(a_note_is_forgotten_while_another_space_is_built)
     open_search();
     write_elsewhere("t", _i ? 30 : 1);
     await_settling();
-    holds_next_file = true;
+    if (_i) {
+        is_disk_full = true;
+        files_created = 0;
+        write_elsewhere("t", 1);
+        AWAIT(files_created > 2); /* the catching up is over by then */
+    }
+    thread_to_hold = "index-build";
     write_elsewhere("t", 300);
     AWAIT(is_held);
+    is_disk_full = false;
     write_elsewhere("t", 1);
-    ck_assert(files_have_note(123));
-    delete_notes(123, 1);
-    AWAIT(!files_have_note(123));
+    for (size_t id = 123; id < 128; id++) {
+        AWAIT(files_have_note(id));
+        delete_notes(id, 1);
+        AWAIT(!files_have_note(id));
+    }
     is_held = false;
 }
 END_TEST
 
-/* The first file is the build's, which fails. */
 START_TEST(searches_go_on_while_a_large_segment_leaves_the_heap)
 {
     world.settings.batch_notes = 150;
     world.settings.quiet_ms = 20;
     write_notes(0, 300);
     is_disk_full = true;
-    files_before_hold = 1;
-    holds_next_file = true;
+    thread_to_hold = "index-upkeep";
     open_search();
     AWAIT(is_held);
     is_disk_full = false;
