@@ -2,7 +2,7 @@
  * index.h - keeps a snapshot of each space in step with the store, which stays the truth
  *
  * The store's writer only notes the numbers of the notes that change. They are indexed by the first search that needs
- * them, or by a thread once they are many. Another thread merges and saves. A search waits only for its own space.
+ * them, or by a thread once they are many. Two others build, merge and save. A search waits only for its own space.
  */
 #ifndef SERVER_INDEX_INDEX_H
 #define SERVER_INDEX_INDEX_H
