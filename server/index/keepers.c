@@ -58,7 +58,7 @@ static struct space *find_next(const struct index *index, enum duty duty, const 
 static struct space *await_space(struct keeper *keeper, const struct space *last)
 {
     struct index *index = keeper->index;
-    while (!index->workshop.is_cancelled) {
+    while (!index->is_stopping) {
         struct space *first = find_next(index, keeper->duty, last);
         if (!first) {
             pthread_cond_wait(&keeper->called, &index->lock);
@@ -110,13 +110,16 @@ int keepers_start(struct index *index)
 void keepers_stop(struct index *index)
 {
     pthread_mutex_lock(&index->lock);
-    index->workshop.is_cancelled = true;
+    index->is_stopping = true;
     for (size_t duty = 0; duty < DUTIES; duty++)
         pthread_cond_signal(&index->keepers[duty].called);
     pthread_mutex_unlock(&index->lock);
-    for (size_t duty = 0; duty < DUTIES; duty++)
+    for (size_t duty = 0; duty < DUTIES; duty++) {
+        /* A round that is cancelled loses its journal, which costs the next start a comparison. A brief one may end. */
+        index->workshop.is_cancelled = duty > DUTY_CATCH_UP;
         if (index->keepers[duty].is_started)
             pthread_join(index->keepers[duty].thread, NULL);
+    }
     index->workshop.is_cancelled = false;
 }
 

@@ -62,6 +62,7 @@ struct index {
     struct space *first_tended;
     int64_t generation; /* the journals have all changes up to it */
     struct keeper keepers[DUTIES];
+    bool is_stopping; /* they begin nothing more */
 };
 
 /* ---- keepers.c ---- */

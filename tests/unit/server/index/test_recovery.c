@@ -137,13 +137,15 @@ static int trace_rows(sqlite3 *sqlite, char **error, const void *routines)
     return sqlite3_trace_v2(sqlite, SQLITE_TRACE_ROW, count_row, NULL);
 }
 
-/* After a change of its own just before the stop, and after one of another space only. */
+/* After a change of its own just before the stop, one of another space only, and one that is being indexed. */
 START_TEST(a_start_after_a_stop_reads_no_note_and_writes_no_file)
 {
     save_index(WORLD_NOTES);
     world.settings.quiet_ms = PATIENCE_S * 1000;
     open_search();
-    write_notes(0, _i ? 0 : 2);
+    files_created = 0;
+    write_notes(0, (size_t[]){ 2, 0, 90 }[_i]);
+    AWAIT(_i < 2 || files_created);
     close_all();
     sqlite3_auto_extension((void (*)(void))trace_rows);
     open_store();
@@ -349,7 +351,7 @@ int main(void)
     TCase *tests = tcase_create("recovery");
     tcase_add_checked_fixture(tests, world_begin, world_end);
     tcase_add_test(tests, a_kill_at_any_step_loses_nothing_and_leaves_nothing);
-    tcase_add_loop_test(tests, a_start_after_a_stop_reads_no_note_and_writes_no_file, 0, 2);
+    tcase_add_loop_test(tests, a_start_after_a_stop_reads_no_note_and_writes_no_file, 0, 3);
     tcase_add_loop_test(tests, what_changes_during_a_merge_is_carried_over, 0, 2);
     tcase_add_loop_test(tests, a_note_is_forgotten_while_another_space_is_built, 0, 2);
     tcase_add_test(tests, searches_go_on_while_a_large_segment_leaves_the_heap);
