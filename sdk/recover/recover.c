@@ -126,10 +126,18 @@ struct recovery {
     struct session *session;
     const memories_config *config;
     struct blueprint blueprint;
-    json_object *adopted; /* the resources that were found, in the form of store.h */
-    bool is_whole;        /* all resources exist */
+    json_object *adopted;      /* the resources that were found, in the form of store.h */
+    bool is_whole;             /* all resources exist */
+    size_t differences;        /* inputs that are not what the blueprint says */
+    const char *secrets_known; /* see recover_secrets */
     memories_error **error;
 };
+
+static void recovery_clear(struct recovery *recovery)
+{
+    blueprint_clear(&recovery->blueprint);
+    json_object_put(recovery->adopted);
+}
 
 static int note(struct recovery *recovery, const char *where, char *text)
 {
@@ -392,12 +400,12 @@ static int date_certificates(struct recovery *recovery, bool *dated)
 }
 
 /* What the provider sees of the adopted resources that differs, and the secrets on them. */
-static int compare(struct recovery *recovery, const char **secrets_known)
+static int compare(struct recovery *recovery)
 {
     bool dated = false;
     AUTO_JSON json_object *answer = ask_about_adopted(recovery);
-    int failed =
-        answer ? recover_secrets(recovery, json_get_object(answer, "secrets"), secrets_known) : MEMORIES_FAILED;
+    int failed = answer ? recover_secrets(recovery, json_get_object(answer, "secrets"), &recovery->secrets_known)
+                        : MEMORIES_FAILED;
     if (!failed)
         failed = date_certificates(recovery, &dated);
     if (!failed && dated) {
@@ -410,8 +418,45 @@ static int compare(struct recovery *recovery, const char **secrets_known)
         json_object *resource = json_object_array_get_idx(recovery->adopted, i);
         json_object *names = json_get_array(changed, json_get_string(resource, "key"));
         failed = names ? note_changed(recovery, resource, names) : 0;
+        recovery->differences += json_count(names);
     }
     return failed ? failed : note_missing_and_more(recovery);
+}
+
+/* ---- The defaults that it was created with ---- */
+
+static int examine(struct recovery *recovery)
+{
+    int failed = find(recovery);
+    return failed ? failed : compare(recovery);
+}
+
+/* Replaces *best if less differs with these defaults. */
+static int try_defaults(struct recovery *best, json_object *defaults)
+{
+    json_object *earlier = json_object_new_object();
+    struct recovery other = { .session = best->session,
+                              .config = best->config,
+                              .blueprint = { .reason = best->blueprint.reason, .earlier = earlier },
+                              .error = best->error };
+    int failed = json_set(earlier, "defaults", json_ref(defaults)) ||
+                 json_set_int(earlier, "revision", json_get_int(best->blueprint.spec, "revision", 0));
+    failed = failed ? error_no_memory(best->error) : examine(&other);
+    bool is_better = !failed && other.differences < best->differences;
+    recovery_clear(is_better ? best : &other);
+    if (is_better)
+        *best = other;
+    return failed;
+}
+
+/* Only the lost record has named them. With others, the next update would change the nodes. */
+static int find_defaults(struct recovery *recovery)
+{
+    AUTO_JSON json_object *former = json_ref(json_get_array(recovery->blueprint.spec, "former_defaults"));
+    int failed = 0;
+    for (size_t i = 0; !failed && recovery->differences && i < json_count(former); i++)
+        failed = try_defaults(recovery, json_at(former, i));
+    return failed;
 }
 
 /* ---- The record ---- */
@@ -436,7 +481,7 @@ static bool is_stopped(const struct recovery *recovery)
     return nodes && stopped == nodes;
 }
 
-static json_object *new_record(const struct recovery *recovery, const char *secrets_known)
+static json_object *new_record(const struct recovery *recovery)
 {
     const struct session *session = recovery->session;
     const char *goal = is_stopped(recovery) ? "stopped" : "running";
@@ -445,7 +490,7 @@ static json_object *new_record(const struct recovery *recovery, const char *secr
     json_object *recovered = json_object_new_object();
     if (record_set_recovered(record, recovered) || json_set_int(recovered, "at_ms", clock_now_ms()) ||
         json_set_int(recovered, "generation", session->engine.generation_floor) ||
-        json_set_string(recovered, "secrets", secrets_known) || record_set_goal(record, goal) ||
+        json_set_string(recovered, "secrets", recovery->secrets_known) || record_set_goal(record, goal) ||
         record_set_created_at_ms(record, created_at(session->id, recovery->config)) ||
         (!record_config(record) && record_set_config(record, json_object_new_object())))
         return NULL;
@@ -455,13 +500,12 @@ static json_object *new_record(const struct recovery *recovery, const char *secr
 static int recover(struct recovery *recovery)
 {
     struct session *session = recovery->session;
-    const char *secrets_known = "none";
-    int failed = find(recovery);
+    int failed = examine(recovery);
     if (!failed)
-        failed = compare(recovery, &secrets_known);
+        failed = find_defaults(recovery);
     if (failed)
         return failed;
-    session->record = new_record(recovery, secrets_known);
+    session->record = new_record(recovery);
     if (!session->record)
         return error_no_memory(recovery->error);
     failed = shared_place_new(session->context, session->record, &session->store, recovery->error);
@@ -498,8 +542,7 @@ memories_deployment *memories_recover(memories_context *context, const char *id,
         session_say_notes(recovery.session, recovery.blueprint.notes);
         deployment = outcome_of(recovery.session->record, error);
     }
-    blueprint_clear(&recovery.blueprint);
-    json_object_put(recovery.adopted);
+    recovery_clear(&recovery);
     session_free(recovery.session);
     return deployment;
 }

@@ -14,8 +14,6 @@
 #define USUAL_MEMORY_GB 4
 /* For the operating system, logs, and etcd's write-ahead log. */
 #define RESERVED_GB 4
-/* etcd maps its database. Only the index of the keys and the end of Raft's log have to be in memory. */
-#define QUOTA_PER_MEMORY 2
 #define QUOTA_STEP_MIB 256
 #define QUOTA_ADVISED_MIB 8192 /* by etcd, as the most */
 
@@ -49,7 +47,7 @@ static double disk_gb(const struct spec *spec, json_object *node_spec)
 static int64_t node_quota_mib(const struct spec *spec, json_object *node_spec)
 {
     json_object *memory = json_get(machine_key(spec, node_spec, "hardware"), "memory");
-    double by_memory = number_or(json_get(memory, "ram"), USUAL_MEMORY_GB) * QUOTA_PER_MEMORY;
+    double by_memory = number_or(json_get(memory, "ram"), USUAL_MEMORY_GB) * STORAGE_QUOTA_PER_MEMORY;
     double by_disk = (disk_gb(spec, node_spec) - RESERVED_GB) * 100 / ROOM_DISK_PERCENT;
     return (int64_t)((by_disk < by_memory ? by_disk : by_memory) * 1024) / QUOTA_STEP_MIB * QUOTA_STEP_MIB;
 }
@@ -123,10 +121,14 @@ void storage_add_to_spec(struct spec *spec)
     spec->failed |= json_set_int(recorded, "quota_mib", defaults.quota_mib);
     spec->failed |= json_set_int(recorded, "snapshot_count", defaults.snapshot_count);
     spec->failed |= json_set_int(recorded, "purge_after_s", defaults.purge_after_s);
+    json_object *former = json_add_new_object(json_set_new_array(spec->document, "former_defaults"));
+    spec->failed |= json_set_int(former, "compact_after_s", CONSENSUS_COMPACT_AFTER_S);
     if (json_get(spec->config, "server"))
         spec_warn(spec,
                   "the storage quota of %" PRId64 " MiB (consensus.quota_mib) holds about %" PRId64
-                  " notes with vectors of 384 numbers; for these, each node needs a disk of %" PRId64 " GB",
+                  " notes with vectors of 384 numbers; for these, each node needs a disk of %" PRId64 " GB and %" PRId64
+                  " GB of memory",
                   settings.quota_mib, room_notes_left(settings.quota_mib << 20, 0, ROOM_USUAL_NOTE_BYTES),
-                  RESERVED_GB + (settings.quota_mib * ROOM_DISK_PERCENT / 100 + 1023) / 1024);
+                  RESERVED_GB + (settings.quota_mib * ROOM_DISK_PERCENT / 100 + 1023) / 1024,
+                  (settings.quota_mib / STORAGE_QUOTA_PER_MEMORY + 1023) / 1024);
 }

@@ -4,6 +4,9 @@
 
 #include "sdk/kit/spec.h"
 
+/* etcd maps its database. Only the index of the keys and the end of Raft's log have to be in memory. */
+#define STORAGE_QUOTA_PER_MEMORY 2
+
 /* The keys of these names below config.consensus. */
 struct storage_settings {
     int64_t compact_after_s;

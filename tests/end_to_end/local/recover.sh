@@ -36,3 +36,19 @@ for isolation in process auto; do
     left=$(find "$MEMORIES_STATE_DIR/local" -name 'consensus-*' 2>/dev/null || true)
     equal "$left" ""
 done
+
+echo "a cluster keeps its defaults; one that got its server later has those of earlier releases"
+cd "$test_dir" || exit 1
+echo '{topology: consensus, provider: local, config: {isolation: process, server: {}, consensus: {min_nodes: 1},
+    update: {watch_s: 0}}}' >server.yaml
+sed 's/ server: {},//' server.yaml >plain.yaml
+for first in plain.yaml:2048 server.yaml:6400; do
+    expect 0 memories deploy "${first%:*}"
+    id=$(identity)
+    expect 0 memories update "$id" server.yaml
+    lose_records
+    expect 0 memories recover "$id" server.yaml
+    unchanged "$id" server.yaml
+    contains "$(memories status "$id" --json)" "\"quota_bytes\":$((${first#*:} << 20))"
+    expect 0 memories delete "$id"
+done
