@@ -49,7 +49,7 @@ static void tell_of_quota(struct visit *visit, const struct room *room)
     if (room->used_bytes * 100 >= room->limit_bytes * NEAR_PERCENT)
         incident_begin(
             visit_subject(visit), QUOTA_INCIDENT,
-            "keys and their old revisions take %.1f MiB, and writes end at %.1f MiB (`memories status %s` says "
+            "keys and their old revisions take %.1f MiB, and there is room for %.1f MiB (`memories status %s` says "
             "what helps)",
             mib(room->used_bytes), mib(room->limit_bytes), visit->id);
     else if (room->used_bytes * 100 < room->limit_bytes * CLEAR_PERCENT)

@@ -15,7 +15,7 @@
 /* A node's disk has the database, its copy during a defragmentation or a restore, and the server's store. */
 #define ROOM_DISK_PERCENT 250
 
-/* A header of /healthz: "NOTE_BYTES DISK_NOTES", as in struct log_room. */
+/* A header of /healthz: "NOTE_BYTES DISK_NOTES MEMORY_MIB": two of struct log_room, and the machine's memory. */
 #define ROOM_HEADER "Memories-Room"
 
 static inline int64_t room_limit_bytes(int64_t quota_bytes, int percent)

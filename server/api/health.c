@@ -65,7 +65,8 @@ static int answer_health(struct request *request)
     tell_of_notes(request, api);
     struct log_room room;
     if (api->log && log_room(api->log, api->data, &room))
-        request_add_header(request, ROOM_HEADER, "%" PRId64 " %" PRId64, room.note_bytes, room.disk_notes);
+        request_add_header(request, ROOM_HEADER, "%" PRId64 " %" PRId64 " %" PRId64, room.note_bytes, room.disk_notes,
+                           room_round((int64_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) >> 20));
     if (api->relay)
         tell_of_worker(request, api->relay);
     return 0;

@@ -8,9 +8,19 @@
 #include "common/product/room.h"
 #include "plugins/common/server.h"
 #include "plugins/topologies/consensus/data.h"
+#include "plugins/topologies/consensus/plan_storage.h"
 #include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/text.h"
+
+/* Of a node that is too small for the quota, status warns when it has this much of what it can hold. */
+#define SMALL_NODE_WARNING_PERCENT 80
+
+struct capacity {
+    int64_t notes_left, note_bytes;
+    const char *node; /* that sets this limit; NULL: the quota does */
+    const char *part; /* of the node: "disk" or "memory" */
+};
 
 /* The servers of the members that answer: the others are told of already. */
 struct servers {
@@ -19,17 +29,15 @@ struct servers {
     struct server_health *health;
     /* The least that any of them has room for, if one tells. */
     bool tells_room;
-    int64_t notes_left;
-    const char *short_of_disk; /* the node whose disk sets that limit; NULL: the quota does */
+    struct capacity least;
 };
 
-static void lower_room(struct servers *servers, int64_t notes_left, const char *short_of_disk)
+static void lower_room(struct servers *servers, struct capacity capacity)
 {
-    if (servers->tells_room && servers->notes_left <= notes_left)
+    if (servers->tells_room && servers->least.notes_left <= capacity.notes_left)
         return;
     servers->tells_room = true;
-    servers->notes_left = notes_left;
-    servers->short_of_disk = short_of_disk;
+    servers->least = capacity;
 }
 
 static void read_room(const struct cluster *cluster, struct servers *servers, const char *node, const char *header)
@@ -37,12 +45,17 @@ static void read_room(const struct cluster *cluster, struct servers *servers, co
     if (!header)
         return;
     char *rest;
-    int64_t note_bytes = strtoll(header, &rest, 10), disk_notes = strtoll(rest, NULL, 10);
-    int64_t used_bytes = (int64_t)space_used_bytes(cluster);
+    int64_t note_bytes = strtoll(header, &rest, 10), disk_notes = strtoll(rest, &rest, 10);
+    int64_t memory_mib = strtoll(rest, NULL, 10);
+    int64_t used_bytes = (int64_t)space_used_bytes(cluster), quota_bytes = (int64_t)cluster->quota_bytes;
     if (note_bytes <= 0 || disk_notes < 0 || used_bytes < 0)
         return;
-    lower_room(servers, room_notes_left((int64_t)cluster->quota_bytes, used_bytes, note_bytes), NULL);
-    lower_room(servers, disk_notes, node);
+    lower_room(servers, (struct capacity){ .notes_left = room_notes_left(quota_bytes, used_bytes, note_bytes) });
+    lower_room(servers, (struct capacity){ disk_notes, note_bytes, node, "disk" });
+    if (memory_mib <= 0 || memory_mib >= quota_bytes >> 20)
+        return;
+    int64_t memory_notes = room_notes_left((memory_mib << 20) * STORAGE_QUOTA_PER_MEMORY, used_bytes, note_bytes);
+    lower_room(servers, (struct capacity){ memory_notes, note_bytes, node, "memory" });
 }
 
 static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
@@ -138,10 +151,11 @@ int32_t servers_await(struct cluster *cluster, struct server_findings *findings,
 static const char *describe_room(struct cluster *cluster, const struct servers *servers)
 {
     struct memories_call *call = cluster->call;
-    const char *limit = servers->short_of_disk
-                            ? plugin_format(call, "the disk of %s", servers->short_of_disk)
+    const struct capacity *least = &servers->least;
+    const char *limit = least->node
+                            ? plugin_format(call, "the %s of %s", least->part, least->node)
                             : plugin_format(call, "the storage quota of %" PRIu64 " MiB", cluster->quota_bytes >> 20);
-    const char *number = servers->notes_left ? plugin_format(call, "about %" PRId64, servers->notes_left) : "no";
+    const char *number = least->notes_left ? plugin_format(call, "about %" PRId64, least->notes_left) : "no";
     return cluster_keep(cluster, plugin_format(call, "%s more notes fit %s", cluster_keep(cluster, number),
                                                cluster_keep(cluster, limit)));
 }
@@ -159,14 +173,22 @@ static int add_room(struct cluster *cluster, const struct servers *servers, json
     json_object *room = json_get_object(document, "room");
     if (!room || !servers->tells_room)
         return 0;
-    int failed = json_set_int(room, "notes_left", servers->notes_left) |
-                 json_set_string(room, "message", describe_room(cluster, servers));
-    if (servers->notes_left || !servers->short_of_disk)
+    const struct capacity *least = &servers->least;
+    const char *message = describe_room(cluster, servers);
+    int failed = json_set_int(room, "notes_left", least->notes_left) | json_set_string(room, "message", message);
+    if (!least->node)
         return failed;
-    const char *warning = plugin_format(cluster->call,
-                                        "the disk of %s has no space for the copy of the database that a "
-                                        "defragmentation or a restore needs; free some, or enlarge the disk",
-                                        servers->short_of_disk);
+    /* The plan has chosen the quota without seeing this node. The agent warns by this limit too. */
+    int64_t used_bytes = (int64_t)space_used_bytes(cluster);
+    int64_t limit_bytes = used_bytes + least->notes_left * least->note_bytes;
+    failed |= json_set_int(room, "limit_bytes", limit_bytes);
+    if (used_bytes < room_limit_bytes(limit_bytes, SMALL_NODE_WARNING_PERCENT))
+        return failed;
+    const char *warning =
+        plugin_format(cluster->call,
+                      "%s, but the storage quota allows more, with which etcd may fail there; enlarge "
+                      "the %s, or delete notes and run `memories defragment %s`",
+                      message, least->part, cluster->deployment);
     return failed | json_add_string(json_ensure_array(document, "warnings"), cluster_keep(cluster, warning));
 }
 
