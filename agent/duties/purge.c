@@ -20,10 +20,13 @@ static void purge(struct visit *visit, int64_t revision)
     snprintf(arguments, sizeof arguments, "{\"revision\":%" PRId64 "}", revision);
     memories_error *error = NULL;
     visit_expect(visit, HOUR_MS);
-    memories_free(memories_action(visit->context, visit->id, "purge", arguments, 0, &error));
+    char *text = memories_action(visit->context, visit->id, "purge", arguments, 0, &error);
+    AUTO_JSON json_object *answer = text ? json_tokener_parse(text) : NULL;
+    memories_free(text);
     if (act_end(visit, error) != ACT_DONE)
         return;
-    json_set_int(visit->state, "purged_revision", revision);
+    /* The purge may have written a revision itself, which is no reason for another. */
+    json_set_int(visit->state, "purged_revision", json_get_int(json_get(answer, "result"), "revision", revision));
     json_object_object_del(visit->state, "seen_ms");
     act_forget(visit);
 }

@@ -94,12 +94,17 @@ bool space_is_mostly_free(const struct cluster *cluster);
 const char *space_warning(struct cluster *cluster);
 /* What to do if the keys themselves fill it. */
 const char *space_growth_hint(struct cluster *cluster);
+/* Disarms NOSPACE if all members are within their storage quota again. *takes_writes: afterwards. */
+int32_t space_settle_alarm(struct cluster *cluster, bool *takes_writes);
+/* etcd ends if its disk fills. Sets *problem if less is free there; not if the node can't be entered. */
+int32_t space_check_disk(struct cluster *cluster, const struct member *member, uint64_t needed_bytes,
+                         const char **problem);
 
 /* What an alarm means and what to do; NULL: it is not raised. */
 const char *alarm_text(struct cluster *cluster, enum alarm alarm);
 
 /* defragment.c: takes the next step. All members have to be healthy, and to agree on the leader. may_compact:
- * a cluster that is full, or has a server, loses its old revisions. */
+ * a cluster that is full, or has a server and does not keep them for ever, loses its old revisions. */
 struct defragmentation {
     json_object *progress; /* for the answer; borrowed from the request */
     const char *message;   /* what this step has done; NULL: nothing was left to do, or it has failed */
@@ -110,5 +115,7 @@ bool defragment_has_begun(const struct cluster *cluster);
 int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defragmentation *state);
 /* In place of the first step: removes the revisions before this one, or with 0 before the latest. */
 int32_t defragment_begin_at(struct cluster *cluster, int64_t revision, struct defragmentation *state);
+/* Has etcd remove the old revisions that a backup has brought, which no client can read. It does not wait. */
+int32_t defragment_drop_restored_revisions(struct cluster *cluster);
 
 #endif

@@ -137,19 +137,6 @@ static int32_t settle_corruption(struct cluster *cluster)
     return code ? code : wait_on(cluster, "disarming the alarm CORRUPT of the former cluster", poll_after_ms(cluster));
 }
 
-/* Disarms NOSPACE if all members are within their storage quota again. *takes_writes: afterwards. */
-static int32_t settle_space(struct cluster *cluster, bool *takes_writes)
-{
-    *takes_writes = space_has_room(cluster);
-    if (!*takes_writes || !alarm_find(cluster, ALARM_NOSPACE, NULL))
-        return MEMORIES_OK;
-    int32_t code = alarm_disarm(cluster, ALARM_NOSPACE, takes_writes);
-    if (!code && *takes_writes)
-        plugin_log(cluster->call, MEMORIES_LOG_INFO,
-                   "the alarm NOSPACE is disarmed: all members are within their storage quota");
-    return code;
-}
-
 /* ---- The end ---- */
 
 /* A full cluster is no failure of the command: it runs, and only a running one can be given room. It gets room at
@@ -168,12 +155,11 @@ static int32_t finish(struct cluster *cluster, const struct server_findings *ser
     if (!code && state.message && !state.problem)
         return wait_on(cluster, state.message, state.pause_ms);
     if (!code)
-        code = settle_space(cluster, &takes_writes);
+        code = space_settle_alarm(cluster, &takes_writes);
     if (!code)
         code = look_for_loss(cluster);
-    /* The backup may have had old revisions. They count as compacted (revision.c), and go only with a later one. */
     if (!code && has_new_data(cluster) && purge_covers_backups(cluster) && !cluster->is_denied)
-        code = cluster_write_mark(cluster, NULL);
+        code = defragment_drop_restored_revisions(cluster);
     if (code)
         return code;
     if (state.problem)
@@ -248,7 +234,7 @@ static int32_t defragment(struct cluster *cluster)
                            "%s can't be defragmented: %s", cluster->deployment, state.problem);
     if (state.message)
         return wait_on(cluster, state.message, state.pause_ms);
-    code = settle_space(cluster, &takes_writes);
+    code = space_settle_alarm(cluster, &takes_writes);
     if (code)
         return code;
     const char *shortage = space_shortage(cluster);

@@ -23,6 +23,8 @@
 /* A server whose member pauses watches again from where it was two checks ago (server/log/etcd_follow.c). If that is
  * compacted, it loads all notes. Where this would take longer, the servers get the time to pass the compaction. */
 #define SERVERS_PASS_MS 5000
+/* The copy of a database may have more pages, and the log grows meanwhile. */
+#define COPY_MARGIN_PERCENT 10
 
 static int32_t work(struct cluster *cluster, const struct member *member, const char *path, const char *body,
                     const struct memories_http_response **response)
@@ -63,7 +65,7 @@ static int32_t compact(struct cluster *cluster, int64_t wanted, struct defragmen
     int64_t revision = wanted ? wanted : member_revision(cluster->leader);
     plugin_log(cluster->call, MEMORIES_LOG_INFO, "removing old revisions");
     int32_t code = compact_at(cluster, cluster->leader, revision, &response);
-    if (!code && !wanted && was_compacted(response)) {
+    if (!code && revision == member_revision(cluster->leader) && was_compacted(response)) {
         code = cluster_write_mark(cluster, &revision);
         if (!code)
             code = compact_at(cluster, cluster->leader, revision, &response);
@@ -77,6 +79,26 @@ static int32_t compact(struct cluster *cluster, int64_t wanted, struct defragmen
         state->pause_ms = SERVERS_PASS_MS;
     return json_set_int(state->progress, "compacted_revision", revision) ? plugin_no_memory(cluster->call)
                                                                          : MEMORIES_OK;
+}
+
+int32_t defragment_drop_restored_revisions(struct cluster *cluster)
+{
+    const struct memories_http_response *response;
+    int64_t revision = 0;
+    int32_t code = cluster_write_mark(cluster, &revision);
+    if (code || !revision)
+        return code;
+    return work(cluster, cluster->spokesman, "/v3/kv/compaction",
+                plugin_format(cluster->call, "{\"revision\":\"%" PRId64 "\"}", revision), &response);
+}
+
+/* A deleted note keeps its room as long as its old revision stays. A cluster that is to keep all revisions loses them
+ * only for lack of room. */
+static bool needs_compaction(struct cluster *cluster)
+{
+    bool keeps_all = !json_get_int(json_get(json_get(cluster->request, "spec"), "etcd"), "compact_after_s", 0);
+    return space_is_full(cluster) ||
+           (space_has_notes(cluster) && (!keeps_all || space_shortage(cluster) || space_warning(cluster)));
 }
 
 /* ---- The turns ---- */
@@ -107,14 +129,33 @@ static int32_t note_turn(struct cluster *cluster, struct defragmentation *state,
     return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
 }
 
+/* *used_bytes: of the member's database, once it has removed the old revisions. */
+static int32_t await_compaction(struct cluster *cluster, const struct member *member, int64_t revision,
+                                uint64_t *used_bytes)
+{
+    const struct memories_http_response *response;
+    int32_t code = compact_at(cluster, member, revision, &response);
+    if (!code)
+        code = work(cluster, member, "/v3/maintenance/status", "{}", &response);
+    if (code || response->status != 200)
+        return code;
+    AUTO_JSON json_object *status = json_tokener_parse(response->body);
+    *used_bytes = cluster_number(status, "dbSizeInUse");
+    return MEMORIES_OK;
+}
+
 static int32_t take_turn(struct cluster *cluster, struct defragmentation *state, const struct member *member)
 {
     const struct memories_http_response *response;
     int64_t revision = json_get_int(state->progress, "compacted_revision", 0);
     plugin_log(cluster->call, MEMORIES_LOG_INFO, "defragmenting %s", member->name);
-    int32_t code = revision ? compact_at(cluster, member, revision, &response) : MEMORIES_OK;
+    uint64_t used_bytes = member->db_used_bytes;
+    int32_t code = revision ? await_compaction(cluster, member, revision, &used_bytes) : MEMORIES_OK;
     if (!code)
-        code = work(cluster, member, "/v3/maintenance/defragment", "{}", &response);
+        code = space_check_disk(cluster, member, used_bytes + used_bytes / 100 * COPY_MARGIN_PERCENT, &state->problem);
+    if (code || state->problem)
+        return code;
+    code = work(cluster, member, "/v3/maintenance/defragment", "{}", &response);
     if (!code && response->status == 200)
         code = work(cluster, member, "/v3/maintenance/status", "{}", &response);
     if (code)
@@ -149,8 +190,7 @@ int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defrag
     *state = (struct defragmentation){ .progress = earlier };
     if (!earlier && !begin(cluster, state))
         return plugin_no_memory(cluster->call);
-    /* A deleted note keeps its room, and its text, as long as its old revision stays. */
-    if (!earlier && may_compact && (space_has_notes(cluster) || space_is_full(cluster)))
+    if (!earlier && may_compact && needs_compaction(cluster))
         return compact(cluster, 0, state);
     const struct member *next = find_next(cluster, state);
     return next ? take_turn(cluster, state, next) : MEMORIES_OK;

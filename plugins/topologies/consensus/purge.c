@@ -104,26 +104,6 @@ static int32_t ask_nodes(struct cluster *cluster, const char *script, const stru
     return plugin_run(cluster->call, commands, cluster->count, *results);
 }
 
-/* etcd ends if its disk fills during a defragmentation, or with a new file of the log. */
-static int32_t check_disks(struct purge *purge)
-{
-    struct cluster *cluster = purge->cluster;
-    const struct memories_command_result **results;
-    if (progress_of(purge))
-        return MEMORIES_OK;
-    int32_t code = ask_nodes(cluster, "echo $(($(stat -f -c '%a * %S' etcd)))", &results);
-    for (size_t i = 0; !code && i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
-        uint64_t free_bytes = strtoull(results[i]->output, NULL, 10);
-        uint64_t needed_bytes = member->db_used_bytes + 2 * LOG_FILE_BYTES;
-        if (!results[i]->exit_code && free_bytes < needed_bytes)
-            code = refuse(cluster, MEMORIES_CONFLICT, "free some disk space there, and try again",
-                          plugin_format(cluster->call, "the disk of %s has %s free, and %s are needed", member->name,
-                                        space_text(cluster, free_bytes), space_text(cluster, needed_bytes)));
-    }
-    return code;
-}
-
 /* ---- The stages. One that is over sets no message. ---- */
 
 static int32_t check_cluster(struct purge *purge)
@@ -178,6 +158,25 @@ static int32_t rewrite_databases(struct purge *purge)
     purge->message = state.message;
     purge->pause_ms = state.pause_ms;
     return !code && state.problem ? refuse(cluster, MEMORIES_FAILED, NULL, state.problem) : code;
+}
+
+static int32_t disarm_alarm(struct purge *purge)
+{
+    bool takes_writes;
+    return space_settle_alarm(purge->cluster, &takes_writes);
+}
+
+/* For the next file of the log, and the one that etcd then prepares. */
+static int32_t check_disks(struct purge *purge)
+{
+    struct cluster *cluster = purge->cluster;
+    const char *problem = NULL;
+    if (recall(purge, "paddings"))
+        return MEMORIES_OK;
+    int32_t code = MEMORIES_OK;
+    for (size_t i = 0; !code && !problem && i < cluster->count; i++)
+        code = space_check_disk(cluster, &cluster->members[i], 2 * LOG_FILE_BYTES, &problem);
+    return problem ? refuse(cluster, MEMORIES_CONFLICT, "free some disk space there, and try again", problem) : code;
 }
 
 /* Sends `count` times the same at once, and counts those that succeed under `counter`. Any other makes the purge pause.
@@ -238,11 +237,14 @@ static int32_t cause_snapshots(struct purge *purge)
 }
 
 /* A file of the log is named SEQUENCE-INDEX.wal after its first entry. When etcd repairs one after a crash, it leaves a
- * copy as *.broken, which it never reads or removes. */
+ * copy as *.broken, which it never reads or removes. The same goes for snap/tmpNUMBER, the part of a
+ * database that it was receiving; no member receives one now, as all are up to date. */
 static int32_t await_removal(struct purge *purge)
 {
-    static const char script[] = "log=$(pwd -P)/etcd/member/wal && cd -P \"$log\" && [ \"$(pwd -P)\" = \"$log\" ] && "
-                                 "rm -f ./*.wal.broken && LC_ALL=C ls -- *.wal";
+    static const char script[] =
+        "enter() { cd -P \"$1\" && [ \"$(pwd -P)\" = \"$1\" ]; } && member=$(pwd -P)/etcd/member && "
+        "enter \"$member/snap\" && rm -f ./tmp[0-9]* && "
+        "enter \"$member/wal\" && rm -f ./*.wal.broken && LC_ALL=C ls -- *.wal";
     struct cluster *cluster = purge->cluster;
     int64_t waited_ms = plugin_host->monotonic_ms(cluster->call) - recall(purge, "proposed_ms");
     const struct memories_command_result **results;
@@ -284,7 +286,8 @@ static int32_t answer(const struct purge *purge)
 int32_t purge_step(struct cluster *cluster)
 {
     static int32_t (*const stages[])(struct purge *) = {
-        check_cluster, await_members, check_disks, rewrite_databases, end_log_files, cause_snapshots, await_removal,
+        check_cluster, await_members, rewrite_databases, disarm_alarm,
+        check_disks,   end_log_files, cause_snapshots,   await_removal,
     };
     struct purge purge = { .cluster = cluster };
     int32_t code = MEMORIES_OK;

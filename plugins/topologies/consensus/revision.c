@@ -8,7 +8,8 @@
  * this number is raised in the database: to the present time in microseconds. No cluster reaches that by writing,
  * and it is higher than after each earlier restore.
  *
- * Only this one number is written, so that nothing moves. snapshot/bolt.h describes the file.
+ * Only this one number is written, so that nothing moves. snapshot/bolt.h describes the file; its walk would read
+ * all keys, where one path down each tree is enough.
  */
 #include <endian.h>
 #include <errno.h>
@@ -41,19 +42,19 @@ static bool read_at(const struct database *database, void *into, size_t bytes, u
     return at < INT64_MAX && pread(database->fd, into, bytes, (off_t)at) == (ssize_t)bytes;
 }
 
-/* The root of the last transaction. There are two, and the older one may be half written: its checksum does not count
- * here, since etcd itself has just closed the file. */
+static int read_for_bolt(void *database, void *into, size_t bytes, uint64_t at)
+{
+    return read_at(database, into, bytes, at) ? 0 : EIO;
+}
+
 static bool find_root(struct database *database, uint64_t *root)
 {
-    struct bolt_meta metas[2];
-    if (!read_at(database, &metas[0], sizeof metas[0], sizeof(struct bolt_head)) || metas[0].magic != BOLT_MAGIC ||
-        metas[0].page_bytes < BOLT_PAGE_BYTES_MIN || metas[0].page_bytes > BOLT_PAGE_BYTES_MAX)
+    off_t bytes = lseek(database->fd, 0, SEEK_END);
+    struct bolt_reader reader = { read_for_bolt, database, .bytes = (uint64_t)bytes };
+    if (bytes < 0 || bolt_open(&reader))
         return false;
-    database->page_bytes = metas[0].page_bytes;
-    if (!read_at(database, &metas[1], sizeof metas[1], database->page_bytes + sizeof(struct bolt_head)) ||
-        metas[1].magic != BOLT_MAGIC)
-        return false;
-    *root = metas[metas[1].transaction > metas[0].transaction].buckets.root;
+    database->page_bytes = reader.meta.page_bytes;
+    *root = reader.meta.buckets.root;
     return true;
 }
 

@@ -7,6 +7,8 @@
  * A cluster with a server is full before that: when the server refuses notes (common/product/room.h).
  */
 #include <inttypes.h>
+#include <memories/kit/run.h>
+#include <stdlib.h>
 
 #include "common/base/json.h"
 #include "common/product/room.h"
@@ -183,4 +185,37 @@ const char *alarm_text(struct cluster *cluster, enum alarm alarm)
                             cluster->deployment);
     return cluster_keep(cluster, plugin_format(cluster->call, "alarm %s of %s: %s", alarm_name(alarm),
                                                cluster_keep(cluster, name), cluster_keep(cluster, meaning)));
+}
+
+int32_t space_settle_alarm(struct cluster *cluster, bool *takes_writes)
+{
+    *takes_writes = space_has_room(cluster);
+    if (!*takes_writes || !alarm_find(cluster, ALARM_NOSPACE, NULL))
+        return MEMORIES_OK;
+    int32_t code = alarm_disarm(cluster, ALARM_NOSPACE, takes_writes);
+    if (!code && *takes_writes)
+        plugin_log(cluster->call, MEMORIES_LOG_INFO,
+                   "the alarm NOSPACE is disarmed: all members are within their storage quota");
+    return code;
+}
+
+/* ---- The disks ---- */
+
+int32_t space_check_disk(struct cluster *cluster, const struct member *member, uint64_t needed_bytes,
+                         const char **problem)
+{
+    const char *const words[] = { "sh", "-c", "free=$(stat -f -c '%a * %S' etcd) && echo $(($free))", NULL };
+    const struct memories_command command = plugin_command(member->name, words, NULL);
+    const struct memories_command_result *result;
+    if (!MEMORIES_HAS(plugin_host, memories_host, run))
+        return MEMORIES_OK;
+    int32_t code = plugin_run(cluster->call, &command, 1, &result);
+    if (code || result->exit_code)
+        return code;
+    uint64_t free_bytes = strtoull(result->output, NULL, 10);
+    if (free_bytes < needed_bytes)
+        *problem = cluster_keep(cluster, plugin_format(cluster->call, "the disk of %s has %s free, and %s are needed",
+                                                       member->name, space_text(cluster, free_bytes),
+                                                       space_text(cluster, needed_bytes)));
+    return MEMORIES_OK;
 }

@@ -41,3 +41,14 @@ agent_stop
 equal "$(files_with quinsy0815)" ""
 equal "$(ctl get young --rev "$young" --print-value-only)" ochre4711
 equal "$(revision)" $((young + 1))
+
+echo "the latest revision may only count as compacted; the one that the purge writes then is no reason for another"
+expect 0 ctl compact $((young + 1))
+agent_start
+wait_until 30 has_noted revision $((young + 1))
+agent_stop
+agent_clock_ahead 15000
+agent_start
+wait_until 200 has_noted purged_revision $((young + 3))
+agent_stop
+equal "$(revision)" $((young + 3))

@@ -38,6 +38,7 @@ for file in node1/data/etcd/member/wal node2/data/etcd/member/wal node3/data/etc
     contains "$(files_with quinsy0815)" "$file"
 done
 for log in "$MEMORIES_STATE_DIR"/local/*/nodes/node1/data/etcd/member/wal/*.wal; do head -c 1M "$log" >"$log.broken"; done
+for snap in "$MEMORIES_STATE_DIR"/local/*/nodes/node3/data/etcd/member/snap; do cp "$snap/db" "$snap/tmp4711"; done
 expect 2 memories action three purge revision=1000000
 expect 0 memories action three purge --json
 equal "$(printf %s "$out" | grep -o '"verified":true' | wc -l)" 3
@@ -54,6 +55,8 @@ expect 0 memories delete three
 echo "and so does a cluster from the backup"
 expect 0 memories deploy --from clean.backup --name copy --set consensus.min_nodes=1
 connect copy
+expect 1 ctl get none --rev $(($(revision) - 1)) # else the backup's old revisions would stay
+contains "$err" "has been compacted"
 recalls barn "changes stays"
 equal "$(call GET /v1/memories/goes)" 404
 contains "$(ctl lease timetolive --keys "$(ctl lease list | tail -n 1)")" leased

@@ -10,7 +10,7 @@ python3 -c 'import base64, json, struct
 vector = base64.b64encode(struct.pack("<384f", *range(384))).decode()
 print(json.dumps([{"text": "word " * 58, "vector": vector, "model": "m"}] * 250))' >notes.json
 
-number() { grep -o "\"$1\": *[0-9]*" | head -n 1 | tr -dc 0-9; }
+number() { grep -o "\"$1\": *[0-9]*" | sed -n 1p | tr -dc 0-9; }
 room() { memories status one --json | number "$1"; }
 stored() { call GET /metrics >/dev/null && sed -n 's/^memories_notes //p' answer; }
 # store SPACE - 250 notes
@@ -64,3 +64,11 @@ expect 0 memories update one --set consensus.quota_mib=32
 expect 0 store kept
 expect 1 memories update one --set consensus.quota_mib=16
 contains "$err" "nothing could be written"
+
+echo "a restored database does not grow by a defragmentation"
+expect 0 memories backup one one.backup
+expect 0 memories delete one
+expect 0 memories deploy --from one.backup --name one
+restored=$(room used_bytes)
+expect 0 memories defragment one
+is_near "$restored" "$(room used_bytes)" || fail "from $restored to $(room used_bytes) bytes"

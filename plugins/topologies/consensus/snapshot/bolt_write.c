@@ -6,8 +6,10 @@
 #include "common/base/fnv.h"
 #include "plugins/topologies/consensus/snapshot/bolt.h"
 
-/* A leaf wastes the rest of its last page, so it gets many. bbolt splits it when it changes it. */
-#define LEAF_BYTES (64u << 10)
+/* Leaves end as in etcd's defragmentation (bbolt's node.splitIndex). A tighter file would grow by that, maybe beyond
+ * the quota. */
+#define LEAF_FILL_PERCENT 90
+#define LEAF_ENTRIES_MIN 2
 #define CHILDREN_MAX 100
 /* bbolt then finds the free pages itself, as etcd always lets it. */
 #define NO_FREELIST UINT64_MAX
@@ -82,7 +84,9 @@ int bolt_tree_add(struct bolt_tree *tree, const struct bolt_entry *entry)
 {
     size_t bytes = sizeof(struct bolt_head) + tree->elements.length + tree->contents.length + ELEMENT_BYTES +
                    entry->key_bytes + entry->value_bytes;
-    int failed = tree->elements.length && bytes > LEAF_BYTES ? end_node(tree, BOLT_LEAF) : 0;
+    bool is_full = tree->elements.length >= LEAF_ENTRIES_MIN * ELEMENT_BYTES &&
+                   bytes > tree->writer->meta.page_bytes * LEAF_FILL_PERCENT / 100;
+    int failed = is_full ? end_node(tree, BOLT_LEAF) : 0;
     const struct bolt_leaf_element element = { entry->is_bucket, (uint32_t)tree->contents.length,
                                                (uint32_t)entry->key_bytes, (uint32_t)entry->value_bytes };
     buffer_add_bytes(&tree->elements, (const char *)&element, sizeof element);

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/fnv.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "sdk/kit/plugin.h"
 #include "tests/unit/support/fake_host.h"
@@ -30,9 +31,11 @@ static void put(size_t at, const void *bytes, size_t count)
 static void put_meta(unsigned page, uint64_t transaction, uint64_t root)
 {
     const uint32_t head[4] = { MAGIC, 2, PAGE, 0 };
-    const uint64_t rest[6] = { root, 0, 0, PAGES, transaction, 0 };
+    const uint64_t rest[5] = { root, 0, 0, PAGES, transaction };
     put((size_t)page * PAGE + 16, head, sizeof head);
     put((size_t)page * PAGE + 32, rest, sizeof rest);
+    const uint64_t checksum = fnv1a_64(FNV1A_64_START, file + (size_t)page * PAGE + 16, sizeof head + sizeof rest);
+    put((size_t)page * PAGE + 32 + sizeof rest, &checksum, sizeof checksum);
 }
 
 static void put_page(size_t at, uint16_t flags, uint16_t count)

@@ -104,6 +104,8 @@ static struct fake_response play(const struct memories_http_request *request, vo
 {
     unsigned node = 0;
     char path[64];
+    if (strstr(request->url, "/healthz"))
+        return (struct fake_response){ 200, "ok", 0, NULL };
     stage.asked++;
     /* Names are checked by TLS, so that the URL has the name and connect_to the address; no request may hang. */
     ck_assert_msg(sscanf(request->url, "https://node%u:2379%63s", &node, path) == 2, "%s", request->url);
@@ -641,6 +643,90 @@ START_TEST(a_full_cluster_loses_its_old_revisions_unless_they_are_to_be_kept)
 }
 END_TEST
 
+static struct memories_command_result tell_free_bytes(const struct memories_command *command, void *text)
+{
+    (void)command;
+    return (struct memories_command_result){ .output = text, .output_bytes = (uint32_t)strlen(text), .messages = "" };
+}
+
+START_TEST(a_member_is_defragmented_only_with_space_for_the_copy)
+{
+    static const struct script nodes[] = { WHOLE };
+    static char free_bytes[][8] = { "16000", "19000" };
+    stage.nodes = nodes;
+    fake_host_set_run(tell_free_bytes, free_bytes[_i]);
+    ck_assert_int_eq(ops->converge(call, request_for("ready ready ready", "defragment", 0)),
+                     _i ? MEMORIES_OK : MEMORIES_FAILED);
+    ck_assert_int_eq((int)stage.changes, _i);
+    ck_assert(_i || strstr(fake_call_error(call)->message, "the disk of node1"));
+}
+END_TEST
+
+static json_object *request_with_server(const char *reason, const char *etcd)
+{
+    json_object *request = json_tokener_parse(request_for("ready ready ready", reason, 0));
+    json_set_new_object(json_get(request, "spec"), "memories_server");
+    json_set(json_get(request, "spec"), "etcd", json_tokener_parse(etcd));
+    return request;
+}
+
+START_TEST(a_server_does_not_cost_the_revisions_that_are_kept_for_ever)
+{
+    static const struct script nodes[] = { WHOLE };
+    AUTO_JSON json_object *request =
+        request_with_server("defragment", _i ? "{\"compact_after_s\":0}" : "{\"compact_after_s\":3600}");
+    stage.nodes = nodes;
+    ck_assert_int_eq(ops->converge(call, json_object_to_json_string(request)), MEMORIES_OK);
+    ck_assert_ptr_nonnull(strstr(stage.changed, _i ? "/v3/maintenance/defragment" : "/v3/kv/compaction"));
+}
+END_TEST
+
+START_TEST(after_the_turns_a_purge_disarms_the_alarm_and_needs_space_for_the_log)
+{
+    static const struct script nodes[] = { GOOD(ALARMED(ID1, ID2, "2")), GOOD(ALARMED(ID2, ID2, "2")),
+                                           GOOD(ALARMED(ID3, ID2, "2")) };
+    AUTO_JSON json_object *request = request_with_server("action", "{\"purge_after_s\":0}");
+    json_set_string(request, "action", "purge");
+    json_set(request, "progress",
+             json_tokener_parse("{\"members\":[{\"name\":\"node1\"},{\"name\":\"node2\"},{\"name\":\"node3\"}]}"));
+    stage.nodes = nodes;
+    fake_host_set_run(tell_free_bytes, (char[]){ "100000000" });
+    ck_assert_int_eq(ops->act(call, json_object_to_json_string(request)), MEMORIES_CONFLICT);
+    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->message, "the disk of node1"));
+    ck_assert_ptr_nonnull(strstr(stage.changed, "/v3/maintenance/alarm"));
+}
+END_TEST
+
+#define USES_1500_MB(id)                                                                                 \
+    "{\"header\":{\"cluster_id\":\"10877577622748254384\",\"member_id\":\"" id "\",\"revision\":\"7\"}," \
+    "\"dbSize\":\"1500000000\",\"dbSizeInUse\":\"1500000000\",\"leader\":\"" ID2 "\",\"raftTerm\":\"2\"}"
+
+static const struct {
+    const char *header, *limit;
+    bool warns;
+} small_nodes[] = {
+    { "memories-room: 4000 9000000 3900", "the storage quota", false },
+    { "memories-room: 4000 200000 3900", "the disk of node1", false },
+    { "memories-room: 4000 50000 3900", "the disk of node1", true },
+    { "memories-room: 4000 9000000 1900", "the memory of node1", false },
+    { "memories-room: 4000 9000000 960", "the memory of node1", true },
+};
+
+START_TEST(a_node_that_is_too_small_for_the_quota_is_warned_of_in_time)
+{
+    static const struct script nodes[] = { GOOD(USES_1500_MB(ID1)), GOOD(USES_1500_MB(ID2)), GOOD(USES_1500_MB(ID3)) };
+    const char *const headers[] = { small_nodes[_i].header, NULL };
+    AUTO_JSON json_object *request = request_with_server("status", "{\"quota_mib\":6400}");
+    stage.nodes = nodes;
+    fake_host_set_headers(headers);
+    ck_assert_int_eq(ops->status(call, json_object_to_json_string(request)), MEMORIES_OK);
+    json_object *room = json_get(fake_call_result(call), "room");
+    ck_assert_ptr_nonnull(strstr(json_get_string(room, "message"), small_nodes[_i].limit));
+    ck_assert_int_eq(strstr(fake_call_result_text(call), "etcd may fail") != NULL, small_nodes[_i].warns);
+    ck_assert_int_eq(json_get_int(room, "limit_bytes", 0) / 5 * 4 <= 1500000000, small_nodes[_i].warns);
+}
+END_TEST
+
 START_TEST(no_member_is_defragmented_while_one_is_down)
 {
     static const struct script nodes[] = { GOOD(FOLLOWS(ID1, ID2, "2")), GOOD(FOLLOWS(ID2, ID2, "2")), DOWN };
@@ -1118,6 +1204,11 @@ int main(void)
     tcase_add_loop_test(test_case, corruption_fails_at_once_unless_it_came_with_a_snapshot, 0, 2);
     tcase_add_test(test_case, members_are_defragmented_in_turns_and_the_leader_last);
     tcase_add_loop_test(test_case, a_full_cluster_loses_its_old_revisions_unless_they_are_to_be_kept, 0, 2);
+    tcase_add_loop_test(test_case, a_member_is_defragmented_only_with_space_for_the_copy, 0, 2);
+    tcase_add_loop_test(test_case, a_server_does_not_cost_the_revisions_that_are_kept_for_ever, 0, 2);
+    tcase_add_loop_test(test_case, a_node_that_is_too_small_for_the_quota_is_warned_of_in_time, 0,
+                        ARRAY_COUNT(small_nodes));
+    tcase_add_test(test_case, after_the_turns_a_purge_disarms_the_alarm_and_needs_space_for_the_log);
     tcase_add_loop_test(test_case, no_member_is_defragmented_while_one_is_down, 0, 2);
     tcase_add_test(test_case, a_backup_without_a_majority_asks_the_member_with_the_highest_index);
     tcase_add_loop_test(test_case, status_tells_the_copies, 0, (int)ARRAY_COUNT(copies));
