@@ -54,6 +54,8 @@ memories deploy "$test_dir/swarm.yaml" --name $id --keep-on-failure \
     --set "services=[{name: db, image: slow, image_archive: $test_dir/slow.tar}]" || true
 is_up_and_degraded='d["status"] == "degraded" and [s for s in d["services"] if s["tasks"] and s["running"] == 0 and
     s.get("endings", 0) >= 2 and "no caf" in s.get("last_lines", "")] != []'
+show_last_status() { [ "$test_status" = 0 ] || printf 'the last status: %s\n' "${document:-}"; }
+at_exit show_last_status
 wait_until 40 holds "$is_up_and_degraded" status
 status | iconv -f UTF-8 -t UTF-8 >/dev/null
 has_count() { memories status $id | finds "^Last failure of db: .* (its containers have ended at least [2-9] times)"; }

@@ -17,8 +17,9 @@
 #define STEADY_MS 2000
 /* The scheduler may overlook that a node has come back for a task that waits for one. */
 #define OVERLOOKED_MS 10000
-/* A task that follows one which has failed within SHORT_RUN_MS counts as running only after RECOVERED_MS. */
-#define SHORT_RUN_MS 15000
+/* A task that follows one which has failed within SHORT_RUN_MS counts as running only after RECOVERED_MS. The swarm
+ * tells when a failed task was created, not when its program began: a busy node takes many seconds between the two. */
+#define SHORT_RUN_MS 30000
 #define RECOVERED_MS 10000
 
 struct tally {

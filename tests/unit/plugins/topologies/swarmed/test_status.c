@@ -388,10 +388,10 @@ START_TEST(a_task_that_keeps_ending_does_not_count_while_it_is_up)
     json_object *running = json_at(fake_swarm.tasks, 0), *status = json_get_object(running, "Status");
     ck_assert(!json_set_int(running, "Slot", 1));
     set_time(status, "Timestamp", 3);
-    add_ending(1, 15);
+    add_ending(1, 30);
     add_ending(2, 5);
     ck_assert_str_eq(status_of_web(), "running");
-    add_ending(1, 5);
+    add_ending(1, 25); /* most of which its container took to start */
     ck_assert_str_eq(status_of_web(), "degraded (4 of 5)");
     ck_assert_str_eq(json_get_string(swarmed_call(swarmed->status), "status"), "degraded");
     set_time(status, "Timestamp", 10);
