@@ -22,7 +22,7 @@ config:
     environment: {DB_HOST: "%d/.database/live"}
     release: psql "$DATABASE_URL" -c 'CREATE TABLE IF NOT EXISTS said (n int)'
     services:
-      worker: {command: sh worker, stop_signal: SIGUSR1}
+      worker: {command: sh worker, stop_signal: SIGUSR1, stop_timeout_ms: 60000}
       web: python3 -m http.server --bind %a $PORT
     backup: {before: [touch, held], after: [rm, held]}
 END
