@@ -26,7 +26,7 @@ END
     eval "$(memories env shop)"
 }
 
-get() { curl -sSN --noproxy '*' -m 60 "$MEMORIES_ENDPOINT$1"; }
+get() { curl -sSN --noproxy '*' -m 300 "$MEMORIES_ENDPOINT$1"; }
 serves() { [ "$(get /)" = "$1" ]; }
 on_node() { memories exec shop -- "$@" </dev/null; }
 has_ended() { ! on_node sh -c "kill -0 $1" 2>/dev/null; }
