@@ -314,6 +314,25 @@ static void each_child(int directory, child_fn *act)
     closedir(entries);
 }
 
+static void thaw_tree(int parent, const char *name, int directory)
+{
+    node_write_file(directory, "freezer.state", "THAWED");
+    each_child(directory, thaw_tree);
+}
+
+void cgroups_thaw(const struct cgroups *groups, const char *path)
+{
+    for (size_t i = 0; i < groups->count; i++) {
+        if (!has_word(groups->items[i].controllers, "freezer"))
+            continue;
+        char directory[PATH_MAX];
+        snprintf(directory, sizeof directory, "%s/%s", groups->items[i].mount, path);
+        AUTO_FD int opened = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        if (opened >= 0)
+            thaw_tree(-1, NULL, opened);
+    }
+}
+
 static void kill_tree(int parent, const char *name, int directory)
 {
     kill_members(directory);

@@ -50,6 +50,10 @@ struct cgroup_meters {
 void cgroup_meters_open(const struct cgroups *groups, const char *path, struct cgroup_meters *meters);
 void cgroup_meters_close(struct cgroup_meters *meters);
 
+/* Thaws the cgroup `path` and those below it. What the freezer of v1 holds, such as a paused container, does not end
+ * even by SIGKILL. */
+void cgroups_thaw(const struct cgroups *groups, const char *path);
+
 /* Kills all processes in the cgroup `path`, and deletes it with the cgroups below it and with parents that are then
  * empty. */
 int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct node_error *error);

@@ -372,6 +372,8 @@ static void begin_stop(struct node_job *job, struct process *supervisor)
     if (directory < 0)
         return;
     AUTO_FD int lock = lock_for_stop(directory, job);
+    if (lock >= 0)
+        sweep_thaw(lock);
     int64_t deadline_ms = clock_monotonic_ms() + KILL_TIMEOUT_MS;
     while (lock >= 0 && node_lock_held(lock, NODE_LOCK_ALIVE)) {
         if (tell_by_socket(directory, supervisor) || tell_by_signal(lock, supervisor)) {

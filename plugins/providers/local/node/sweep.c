@@ -164,8 +164,24 @@ int32_t sweep_processes(const char **directories, size_t count, int64_t deadline
     return MEMORIES_OK;
 }
 
+static bool read_with_cgroup(int lock, struct node_record *record)
+{
+    return node_record_read(lock, record) && cgroup_path_valid(record->cgroup) && strcmp(record->cgroup, "-");
+}
+
+void sweep_thaw(int lock)
+{
+    struct node_record record;
+    struct cgroups groups;
+    if (!read_with_cgroup(lock, &record) || cgroups_read(&groups))
+        return;
+    cgroups_thaw(&groups, record.cgroup);
+    cgroups_free(&groups);
+}
+
 int32_t sweep_supervisor(int lock, const char *directory, int64_t deadline_ms, struct node_error *error)
 {
+    sweep_thaw(lock);
     /* When a node's process 1 ends, its lock is released before the other processes of the namespace have ended. So
      * this waits for the end of process 1, which comes last. */
     struct node_record record;
@@ -182,7 +198,7 @@ int32_t sweep_supervisor(int lock, const char *directory, int64_t deadline_ms, s
 int32_t sweep_cgroup(int lock, int64_t deadline_ms, struct node_error *error)
 {
     struct node_record record;
-    if (node_record_read(lock, &record) && cgroup_path_valid(record.cgroup) && strcmp(record.cgroup, "-")) {
+    if (read_with_cgroup(lock, &record)) {
         struct cgroups groups;
         if (cgroups_read(&groups))
             return node_fail_errno(error, errno, "can't list the mounted cgroup hierarchies");

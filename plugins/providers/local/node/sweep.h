@@ -23,4 +23,7 @@ int32_t sweep_node(int lock, const char *directory, int64_t deadline_ms, struct 
 int32_t sweep_supervisor(int lock, const char *directory, int64_t deadline_ms, struct node_error *error);
 int32_t sweep_cgroup(int lock, int64_t deadline_ms, struct node_error *error);
 
+/* Lets the frozen processes of the node run again, so that they can end. */
+void sweep_thaw(int lock);
+
 #endif
