@@ -5,8 +5,8 @@
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/facets.h"
-#include "server/index/stamps.h"
+#include "server/index/segment/facets.h"
+#include "server/index/segment/stamps.h"
 #include "server/notes/duplicate.h"
 
 void builder_clear(struct builder *builder)

@@ -2,8 +2,8 @@
 #ifndef SERVER_INDEX_BUILDER_H
 #define SERVER_INDEX_BUILDER_H
 
-#include "server/index/inverted.h"
-#include "server/index/vectors.h"
+#include "server/index/text/inverted.h"
+#include "server/index/vectors/vectors.h"
 
 /* All zero is an empty one. For a patch, `summary.count` is set to the slots of its part, and no note is added. */
 struct builder {

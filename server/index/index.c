@@ -1,10 +1,10 @@
 /* index.c - opens and closes the index, notes the store's changes, and lets searches in; see index.h */
 #include "common/base/clock.h"
 #include "common/base/condition.h"
-#include "server/index/array.h"
-#include "server/index/folder.h"
 #include "server/index/manifest.h"
 #include "server/index/private.h"
+#include "server/index/segment/array.h"
+#include "server/index/segment/folder.h"
 #include "server/store/manifests.h"
 #include "server/store/rows.h"
 

@@ -3,7 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/index/array.h"
+#include "server/index/segment/array.h"
 
 #define TOUCHES_MAX ((size_t)1 << 18) /* beside indexing so many, a comparison costs little */
 

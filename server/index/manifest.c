@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "server/index/checksum.h"
-#include "server/index/folder.h"
+#include "server/index/segment/checksum.h"
+#include "server/index/segment/folder.h"
 #include "server/words/terms.h"
 
 /* The bitmaps: that of the live notes, unless all are; then one for each layer, if there are several. */

@@ -4,10 +4,10 @@
 #include <errno.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/clusters.h"
-#include "server/index/inverted.h"
-#include "server/index/stamps.h"
-#include "server/index/vectors.h"
+#include "server/index/segment/stamps.h"
+#include "server/index/text/inverted.h"
+#include "server/index/vectors/clusters.h"
+#include "server/index/vectors/vectors.h"
 
 struct merge {
     struct source notes[MERGED_PARTS_MAX], layers[MERGED_PARTS_MAX * LAYERS_MAX];

@@ -8,8 +8,8 @@
 
 #include <sys/param.h>
 
-#include "server/index/clusters.h"
 #include "server/index/merge.h"
+#include "server/index/vectors/clusters.h"
 
 #define GROWTH_AT_REST 1.25
 #define GROWTH_WHILE_LOADING 10.0

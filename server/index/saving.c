@@ -8,11 +8,11 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/index/array.h"
-#include "server/index/folder.h"
 #include "server/index/manifest.h"
 #include "server/index/merge.h"
 #include "server/index/private.h"
+#include "server/index/segment/array.h"
+#include "server/index/segment/folder.h"
 #include "server/store/manifests.h"
 
 bool saving_is_worthwhile(const struct index *index, const struct snapshot *snapshot)

@@ -2,9 +2,9 @@
 #include "server/index/snapshot.h"
 
 #include "common/base/cleanup.h"
-#include "server/index/array.h"
-#include "server/index/columns.h"
-#include "server/index/stamps.h"
+#include "server/index/segment/array.h"
+#include "server/index/segment/columns.h"
+#include "server/index/segment/stamps.h"
 
 /* ---- Subsets ---- */
 

@@ -6,8 +6,8 @@
 #ifndef SERVER_INDEX_SNAPSHOT_H
 #define SERVER_INDEX_SNAPSHOT_H
 
-#include "server/index/bits.h"
-#include "server/index/segment.h"
+#include "server/index/segment/bits.h"
+#include "server/index/segment/segment.h"
 
 #define LAYERS_MAX 8
 

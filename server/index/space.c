@@ -10,9 +10,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/index/folder.h"
 #include "server/index/manifest.h"
 #include "server/index/private.h"
+#include "server/index/segment/folder.h"
 
 #define PINNED_NOTES_MAX 256 /* so few are read with one reader, which the result then fits, */
 #define LOOSE_ROUNDS_MAX 2   /* and so are all after so many rounds that the writer has outrun */

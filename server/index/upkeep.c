@@ -11,11 +11,11 @@
 #include <sys/param.h>
 
 #include "common/base/clock.h"
-#include "server/index/clusters.h"
-#include "server/index/columns.h"
 #include "server/index/merge.h"
 #include "server/index/policy.h"
 #include "server/index/private.h"
+#include "server/index/segment/columns.h"
+#include "server/index/vectors/clusters.h"
 
 /* In multiples of `quiet_ms` */
 #define SAVE_INTERVAL 20 /* for a space that is never quiet */

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "server/index/folder.h"
+#include "server/index/segment/folder.h"
 
 static struct segment *make_in(const struct workshop *workshop, int directory, segment_writer *write, void *context)
 {

@@ -2,8 +2,8 @@
 #ifndef SERVER_INDEX_WORKSHOP_H
 #define SERVER_INDEX_WORKSHOP_H
 
+#include "server/index/segment/sink.h"
 #include "server/index/settings.h"
-#include "server/index/sink.h"
 
 struct workshop {
     struct index_settings settings;

@@ -2,7 +2,7 @@
 #ifndef SERVER_SEARCH_COMPARISON_H
 #define SERVER_SEARCH_COMPARISON_H
 
-#include "server/index/vectors.h"
+#include "server/index/vectors/vectors.h"
 #include "server/search/view.h"
 
 #define BATCH_ROWS 512

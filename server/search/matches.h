@@ -6,7 +6,7 @@
 #ifndef SERVER_SEARCH_MATCHES_H
 #define SERVER_SEARCH_MATCHES_H
 
-#include "server/index/postings.h"
+#include "server/index/text/postings.h"
 #include "server/search/view.h"
 #include "server/words/terms.h"
 

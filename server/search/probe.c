@@ -12,7 +12,7 @@
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/clusters.h"
+#include "server/index/vectors/clusters.h"
 
 #define PROBED_NOTES_MIN 1024  /* of a layer: fewer are scanned sooner than its centres are compared */
 #define PROBED_SHARE_MIN 0.025 /* of its slots: under a narrower filter, too many are tested in vain */

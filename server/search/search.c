@@ -2,8 +2,8 @@
 #include "server/search/search.h"
 
 #include "common/base/cleanup.h"
-#include "server/index/array.h"
 #include "server/index/index.h"
+#include "server/index/segment/array.h"
 #include "server/notes/duplicate.h"
 #include "server/search/by_both.h"
 #include "server/search/context.h"

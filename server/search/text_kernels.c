@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "server/index/bits.h"
+#include "server/index/segment/bits.h"
 
 #define INLINE __attribute__((always_inline)) static inline
 #define LANES 16

@@ -4,8 +4,8 @@
 #include <math.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/array.h"
-#include "server/index/inverted.h"
+#include "server/index/segment/array.h"
+#include "server/index/text/inverted.h"
 #include "server/search/context.h"
 #include "server/search/text_kernels.h"
 

@@ -9,9 +9,9 @@
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/facets.h"
-#include "server/index/inverted.h"
+#include "server/index/segment/facets.h"
 #include "server/index/snapshot.h"
+#include "server/index/text/inverted.h"
 #include "server/store/select.h"
 
 #define NOTES_PER_ROW 512 /* one row of the store's indexes is read for so many notes */

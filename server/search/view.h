@@ -7,8 +7,8 @@
 #ifndef SERVER_SEARCH_VIEW_H
 #define SERVER_SEARCH_VIEW_H
 
-#include "server/index/bits.h"
-#include "server/index/columns.h"
+#include "server/index/segment/bits.h"
+#include "server/index/segment/columns.h"
 #include "server/store/inside.h"
 
 struct snapshot;

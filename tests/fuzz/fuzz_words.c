@@ -5,7 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
-#include "server/index/inverted.h"
+#include "server/index/text/inverted.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

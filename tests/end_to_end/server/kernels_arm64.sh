@@ -5,7 +5,7 @@ compiler=$(command -v aarch64-linux-gnu-gcc) || skip "gcc-aarch64-linux-gnu is n
 emulator=$(command -v qemu-aarch64-static || command -v qemu-aarch64) || skip "qemu-user-static is not installed"
 
 "$compiler" -O2 -Wall -Wextra -Werror -static -I"$srcdir" -o "$test_dir/test_kernels" \
-    "$srcdir/tests/unit/server/index/test_kernels.c" "$srcdir/server/index/kernels.c"
+    "$srcdir/tests/unit/server/index/test_kernels.c" "$srcdir/server/index/vectors/kernels.c"
 
 expect 0 "$emulator" -cpu max "$test_dir/test_kernels"
 contains "$out" "NEON with SDOT: right"

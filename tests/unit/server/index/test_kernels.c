@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "server/index/kernels.h"
+#include "server/index/vectors/kernels.h"
 
 #define ROWS_MAX 25
 

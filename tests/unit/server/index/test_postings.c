@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/postings.h"
+#include "server/index/text/postings.h"
 #include "tests/unit/server/search/support.h"
 
 #define SOURCES 4

@@ -10,8 +10,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
-#include "server/index/folder.h"
-#include "server/index/section.h"
+#include "server/index/segment/folder.h"
+#include "server/index/segment/section.h"
 #include "server/store/manifests.h"
 #include "tests/unit/server/index/world.h"
 

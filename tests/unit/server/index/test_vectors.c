@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/bits.h"
-#include "server/index/vectors.h"
+#include "server/index/segment/bits.h"
+#include "server/index/vectors/vectors.h"
 #include "tests/unit/server/search/support.h"
 
 #define SLOTS 3000

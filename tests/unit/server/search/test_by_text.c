@@ -1,6 +1,6 @@
 /* test_by_text.c - ranking by text finds what scoring every note finds, whatever the segments and filters are */
 #include "common/base/cleanup.h"
-#include "server/index/inverted.h"
+#include "server/index/text/inverted.h"
 #include "server/search/by_text.h"
 #include "tests/unit/server/search/support.h"
 #include "tests/unit/server/search/text_judge.h"

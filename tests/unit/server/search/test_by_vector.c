@@ -4,8 +4,8 @@
 
 #include "common/base/cleanup.h"
 #include "server/index/builder.h"
-#include "server/index/clusters.h"
 #include "server/index/snapshot.h"
+#include "server/index/vectors/clusters.h"
 #include "server/search/baseline.h"
 #include "server/search/by_both.h"
 #include "server/search/context.h"

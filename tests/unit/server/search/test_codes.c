@@ -2,7 +2,7 @@
 #include <float.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/signs.h"
+#include "server/index/vectors/signs.h"
 #include "server/notes/note.h"
 #include "tests/unit/server/search/support.h"
 

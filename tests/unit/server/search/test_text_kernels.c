@@ -1,7 +1,7 @@
 /* test_text_kernels.c - each kernel that this processor has gives what a loop over single notes gives */
 #include <string.h>
 
-#include "server/index/bits.h"
+#include "server/index/segment/bits.h"
 #include "server/search/text_kernels.h"
 #include "tests/unit/server/search/support.h"
 

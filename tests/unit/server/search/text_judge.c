@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/array.h"
+#include "server/index/segment/array.h"
 #include "server/search/context.h"
 
 /* Check's assertions are too slow for each word. */

@@ -1,0 +1,43 @@
+/* facets.h - the columns that filters ask about: the times and places of a segment's notes */
+#ifndef SERVER_INDEX_FACETS_H
+#define SERVER_INDEX_FACETS_H
+
+#include "server/index/segment/sink.h"
+#include "server/notes/filter.h"
+
+struct interval {
+    int64_t begins_us, ends_us;
+};
+
+/* Of a period's begin and end. Unlike struct zones it has no padding, and no invalid values. */
+struct stored_zones {
+    int16_t offset_minutes[2];
+    uint8_t is_day[2];
+};
+
+/* They hold the whole place, and do not cross 180°. */
+struct bounds {
+    float west, south, east, north;
+};
+
+/* One note's item of each column. A period or bounds that it lacks begin behind their end. */
+struct facets {
+    struct interval period;
+    struct stored_zones zones;
+    struct interval writings; /* from the first to the last; 0: unknown */
+    struct bounds bounds;
+};
+
+struct facets facets_of(const struct note *note);
+
+/* The least and greatest values of each run of slots, by which a filter takes or leaves it as a whole. */
+void facets_write_extents(const struct source *sources, size_t count, struct sink *sink);
+
+/* Keeps those of these slots that pass the filter's times, and that may pass its box: only a place's bounds are here.
+ */
+void facets_keep(const struct segment *segment, const struct filter *filter, uint64_t *slots);
+
+/* Whether the bounds alone show that the place meets the box. */
+bool facets_is_within(const struct segment *segment, const struct box *box, uint32_t slot);
+
+#endif

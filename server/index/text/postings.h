@@ -1,0 +1,86 @@
+/*
+ * postings.h - a section that lists, for each key, where it occurs
+ *
+ * A posting is one occurrence: a slot, and below it a payload. All have one size, so that a list can be searched, and
+ * read without a branch that depends on its contents.
+ */
+#ifndef SERVER_INDEX_POSTINGS_H
+#define SERVER_INDEX_POSTINGS_H
+
+#include "server/index/text/dictionary.h"
+#include "server/index/text/grades.h"
+
+#define PAYLOAD_BITS 14
+#define PAYLOAD_MASK ((1u << PAYLOAD_BITS) - 1)
+_Static_assert(SEGMENT_NOTES_MAX - 1 <= UINT32_MAX >> PAYLOAD_BITS, "a posting has room for any slot");
+
+static inline uint32_t posting_of(uint32_t slot, uint32_t payload)
+{
+    return slot << PAYLOAD_BITS | payload;
+}
+
+static inline uint32_t posting_slot(uint32_t posting)
+{
+    return posting >> PAYLOAD_BITS;
+}
+
+/* ---- Reading ---- */
+
+/* By ascending slot. Who uses a slot as an index checks it first. */
+struct posting_list {
+    const uint32_t *items;
+    size_t count;
+    struct grades grades; /* only of a frequent key in a large segment */
+};
+
+static inline bool posting_list_is_graded(const struct posting_list *list, uint32_t slot_count)
+{
+    return list->grades.planes && list->grades.summary.slots == slot_count;
+}
+
+/* The index at which the search for a slot begins. */
+static inline size_t posting_list_start(const struct posting_list *list, uint32_t slot)
+{
+    return slot < list->grades.summary.slots ? list->grades.starts[slot / STRETCH_SLOTS] : 0;
+}
+
+/* Adds its slots to a bitmap of its segment's size. */
+void posting_list_mark(const struct posting_list *list, uint32_t slot_count, uint64_t *slots);
+/* The index of the slot's first posting, if it has one. */
+size_t posting_list_seek(const struct posting_list *list, uint32_t slot);
+
+/* It is empty if the section lacks the key. */
+struct posting_list postings_find(const struct section *section, struct key key);
+
+/* The keys have the numbers from 0 up to this, in no useful order. */
+size_t postings_key_count(const struct section *section);
+struct key postings_key(const struct section *section, size_t number);
+struct posting_list postings_list(const struct section *section, size_t number);
+
+/* ---- Writing ---- */
+
+struct occurrence {
+    uint32_t key, posting;
+};
+
+/* All zero is an empty one. */
+struct postings_builder {
+    struct dictionary keys;
+    struct occurrence *occurrences; /* as they were added */
+    size_t count, capacity;
+};
+
+void postings_clear(struct postings_builder *builder);
+/* Slots come in ascending order, and no key is empty. False if memory runs out. */
+bool postings_add(struct postings_builder *builder, struct key key, uint32_t posting);
+/* About how much of the heap it takes, up to the end of postings_write. */
+size_t postings_bytes(const struct postings_builder *builder);
+
+/* Each begins and writes a section, with a grader for the new segment. A merge needs 8 bytes of the heap for each key,
+ * and drops those that no note has any more. The new slots of a source are behind those of the one before. */
+void postings_write(const struct postings_builder *builder, enum section_kind kind, struct grader *grader,
+                    struct sink *sink);
+void postings_merge(const struct source *sources, size_t count, enum section_kind kind, struct grader *grader,
+                    struct sink *sink);
+
+#endif
