@@ -5,7 +5,6 @@
  * release without this index has had the store, a comparison does.
  */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 
 #include "common/base/cleanup.h"
@@ -56,12 +55,9 @@ static void give_up_journal(struct index *index, struct space *space)
     pthread_mutex_unlock(&index->lock);
 }
 
-static void report_loss(const struct space *space, const char *how)
+static void report_loss(const char *how)
 {
-    fprintf(stderr,
-            "memories-server: a part of the index of space number %" PRId64
-            " is %s; it is built again from the notes\n",
-            space->number, how);
+    fprintf(stderr, "memories-server: a part of the search index is %s; it is built again from the notes\n", how);
 }
 
 static void open_manifest(struct index *index, struct space *space, struct snapshot *draft)
@@ -72,14 +68,14 @@ static void open_manifest(struct index *index, struct space *space, struct snaps
     if (space->is_saved_whole)
         return;
     if (!faccessat(index->workshop.directory, INDEX_FOLDER, F_OK, 0)) /* a restored store comes without it */
-        report_loss(space, "missing or can't be used");
+        report_loss("missing or can't be used");
     give_up_journal(index, space);
 }
 
 /* Damage seldom comes alone, and a search should not have to find it part by part. */
 static void drop_damaged(struct index *index, struct space *space, struct snapshot *draft)
 {
-    report_loss(space, "damaged (check the disk)");
+    report_loss("damaged (check the disk)");
     give_up_journal(index, space);
     for (size_t i = draft->count; i--;)
         if (!part_scrub(&draft->parts[i]))

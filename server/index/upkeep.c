@@ -5,7 +5,6 @@
  * over when it takes the place of its inputs.
  */
 #include <errno.h>
-#include <inttypes.h>
 #include <malloc.h>
 #include <stdio.h>
 #include <sys/param.h>
@@ -230,10 +229,8 @@ static void rest(const struct upkeep *upkeep)
     if (errno == ECANCELED || errno == EBADMSG)
         return;
     if (!upkeep->space->rest_until_ms)
-        fprintf(stderr,
-                "memories-server: can't save the index of space number %" PRId64
-                ": %m; searches go on, but need more memory and time until that is mended\n",
-                upkeep->space->number);
+        fprintf(stderr, "memories-server: can't save the search index in notes/index: %m; searches go on, but need "
+                        "more memory and time until that is mended\n");
     upkeep->space->rest_until_ms = clock_monotonic_ms() + REST * upkeep->index->workshop.settings.quiet_ms;
 }
 
