@@ -38,7 +38,7 @@ sort "$test_dir/packaged" | diff "$test_dir/installed" - || fail "in no package 
 
 # ---- Versions and symbols ----
 
-equal "$(sed -n '1s/^memories (\(.*\)).*/\1/p' "$debian/changelog")" "$(variable VERSION)"
+equal "$(sed -n '1s/^memories (\([^+)]*\).*/\1/p' "$debian/changelog")" "$(variable VERSION)"
 grep -v '^#' "$srcdir/tests/abi/symbols.list" | sort >"$test_dir/exported"
 sed -n 's/^ \(memories_.*\)@.*/\1/p' "$debian/libmemories-core0.symbols" | sort | diff "$test_dir/exported" - ||
     fail "debian/libmemories-core0.symbols differs from tests/abi/symbols.list"
