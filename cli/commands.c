@@ -176,6 +176,7 @@ const struct command commands[] = {
         .arguments = "[DIR]",
         .summary = "Write a first configuration for the application in a directory",
         .details = "It knows a Procfile, Django, package.json, go.mod and Compose. It runs and overwrites nothing.",
+        .options = { OPTION(PROVIDER), OPTION(NAME), OPTION(SET) },
         .arguments_max = 1,
         .words = { WORDS_DIRECTORY },
         .reads_config = true,

@@ -150,14 +150,18 @@ int configuration_recorded(struct program *program, memories_config **config)
     return program_open(program) ? finish(program, memories_config_recorded(&error), error, config) : EXIT_FAILED;
 }
 
-int configuration_empty(struct program *program, memories_config **config)
+int configuration_parse(struct program *program, const char *text, memories_config **config)
 {
-    static const char nothing[] = "{}";
     memories_error *error = NULL;
     memories_context *context = program_open(program);
     *config = NULL;
     if (!context)
         return EXIT_FAILED;
-    memories_config *made = memories_config_parse(context, nothing, strlen(nothing), "the command line", &error);
+    memories_config *made = memories_config_parse(context, text, strlen(text), "the command line", &error);
     return finish(program, made, error, config);
+}
+
+int configuration_empty(struct program *program, memories_config **config)
+{
+    return configuration_parse(program, "{}", config);
 }

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cli/configuration.h"
 #include "cli/init/project.h"
 #include "cli/report.h"
 #include "common/base/cleanup.h"
@@ -92,16 +93,31 @@ static json_object *of_compose(struct project *project, memories_context *contex
     return json_get(answer, "configuration");
 }
 
-static void add_configuration(struct project *project, memories_context *context, json_object *file,
-                              memories_error **error)
+static int add_configuration(struct program *program, struct project *project, json_object *file)
 {
     project->no_memory |= !json_get(file, "name") && json_set_string(file, "name", guess_name(project));
     AUTO_FREE char *json = json_text(file);
-    memories_config *config = json ? memories_config_parse(context, json, strlen(json), "", error) : NULL;
+    memories_config *config = NULL;
+    int code = json ? configuration_parse(program, json, &config) : EXIT_OK;
     char *yaml = config ? memories_config_yaml(config) : NULL;
     project->no_memory |= !yaml || json_set_string(project->files, CONFIGURATION, yaml);
     memories_free(yaml);
     memories_config_free(config);
+    return code;
+}
+
+static int read_domain(struct program *program, struct project *project)
+{
+    memories_config *config;
+    int code = configuration_empty(program, &config);
+    if (code != EXIT_OK)
+        return code;
+    char *text = memories_config_json(config);
+    json_object *given = project_keep(project, text ? json_tokener_parse(text) : NULL);
+    project->domain = json_get_string(json_get(json_get(given, "config"), "network"), "domain");
+    memories_free(text);
+    memories_config_free(config);
+    return given ? EXIT_OK : report_no_memory(program);
 }
 
 static int guess(struct program *program, struct project *project)
@@ -120,10 +136,11 @@ static int guess(struct program *program, struct project *project)
         project_fail(project, "write a Procfile with a line like this one: web: python3 server.py --port $PORT",
                      "no Procfile, manage.py, package.json, go.mod or compose.yaml tells what to start");
     }
-    if (file && !project->problem)
-        add_configuration(project, program->context, file, &error);
     if (error)
         return report_error(program, error);
+    int code = file && !project->problem ? add_configuration(program, project, file) : EXIT_OK;
+    if (code != EXIT_OK)
+        return code;
     if (project->no_memory)
         return report_no_memory(program);
     return project->problem ? report_problem(program, EXIT_INVALID_CONFIG, project->hint, "%s", project->problem)
@@ -146,6 +163,16 @@ static int create_file(const char *name, const char *content)
     return problem;
 }
 
+/* Those before the key `end`; all if that is NULL. */
+static void remove_files(json_object *files, const char *end)
+{
+    json_each_member(files, name, content) {
+        if (name == end)
+            break;
+        unlink(name);
+    }
+}
+
 /* All or none. */
 static int create_files(const struct program *program, json_object *files)
 {
@@ -153,14 +180,28 @@ static int create_files(const struct program *program, json_object *files)
         int problem = create_file(name, json_object_get_string(content));
         if (!problem)
             continue;
-        json_each_member(files, written, its_content) {
-            if (written == name)
-                break;
-            unlink(written);
-        }
+        remove_files(files, name);
         return report_problem(program, EXIT_FAILED, NULL, "can't write %s: %s", name, strerror(problem));
     }
     return EXIT_OK;
+}
+
+/* A wrong option leaves no file, so that the command can be repeated. It shows only now: validation reads the files. */
+static int check_options(struct program *program, json_object *files)
+{
+    if (!program->settings.provider && !program->settings.name && !program_has(program, OPTION_SET))
+        return EXIT_OK;
+    const char *yaml = json_get_string(files, CONFIGURATION);
+    memories_error *error = NULL;
+    char *answer = NULL;
+    memories_config *config = memories_config_parse(program->context, yaml, strlen(yaml), "", &error);
+    bool is_valid = config && !memories_validate(program->context, config, &answer, &error);
+    memories_free(answer);
+    memories_config_free(config);
+    if (is_valid)
+        return EXIT_OK;
+    remove_files(files, NULL);
+    return report_error(program, error);
 }
 
 static int print_result(const struct program *program, struct project *project)
@@ -196,9 +237,13 @@ int run_init(struct program *program)
         return report_problem(program, EXIT_FAILED, "deploy it, or move it away to get a new one",
                               "%s/" CONFIGURATION " is there already", directory);
     struct project project = project_new();
-    int code = guess(program, &project);
+    int code = read_domain(program, &project);
+    if (code == EXIT_OK)
+        code = guess(program, &project);
     if (code == EXIT_OK)
         code = create_files(program, project.files);
+    if (code == EXIT_OK)
+        code = check_options(program, project.files);
     if (code == EXIT_OK)
         code = print_result(program, &project);
     project_clear(&project);

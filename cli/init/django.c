@@ -7,6 +7,7 @@
 #define SETTINGS "memories_settings"
 #define EXTRAS ".extras"
 #define STATIC_ROOT ".static"
+#define OWN_HOSTS "%a,%r,localhost"
 
 static const char settings_format[] =
     "\"\"\"The project's settings, with what a server needs. memories.yaml sets the variables.\"\"\"\n"
@@ -121,7 +122,8 @@ static void add_static_files(struct project *project, const char *package)
 static void add_settings(struct project *project, const char *module)
 {
     project_set_variable(project, "DJANGO_SETTINGS_MODULE", SETTINGS, SETTINGS);
-    project_set_variable(project, "ALLOWED_HOSTS", "%a,%r,localhost", UNUSED_VALUE);
+    const char *hosts = project->domain ? project_format(project, "%s,%s", project->domain, OWN_HOSTS) : OWN_HOSTS;
+    project_set_variable(project, "ALLOWED_HOSTS", hosts, UNUSED_VALUE);
     project_set_variable(project, "SECRET_KEY", "secret:SECRET_KEY", UNUSED_VALUE);
     project_set_variable(project, "DATA_DIR", "%d", UNUSED_VALUE);
     if (project_add_file(project, SETTINGS ".py", project_format(project, settings_format, module)))
@@ -131,7 +133,8 @@ static void add_settings(struct project *project, const char *module)
                     module);
     else
         project_say(project, SETTINGS ".py", "it is used as it is");
-    project_say(project, MANAGE, "when it gets a domain, add that to ALLOWED_HOSTS in `environment`");
+    if (!project->domain)
+        project_say(project, MANAGE, "when it gets a domain, add that to ALLOWED_HOSTS in `environment`");
 }
 
 void guess_django(struct project *project)

@@ -19,6 +19,7 @@ struct project {
     json_object *files;   /* {name: content} of those to be written */
     json_object *guesses; /* [{"file", "text"}] */
     json_object *kept;    /* owns texts and documents */
+    const char *domain;   /* of the command line, or NULL */
     const char *problem, *hint;
     bool build_loads_settings; /* and so fails without the application's variables */
     bool no_memory;

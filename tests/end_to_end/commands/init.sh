@@ -15,10 +15,12 @@ writes() {
     for part; do contains "$(tr -d '"' <memories.yaml)" "$part"; done
 }
 
+# refused PART [OPTION...]
 refused() {
-    before=$(ls -A)
-    expect 3 memories init
-    contains "$err" "$1"
+    before=$(ls -A) part=$1
+    shift
+    expect 3 memories init "$@"
+    contains "$err" "$part"
     equal "$(ls -A)" "$before"
 }
 
@@ -72,6 +74,15 @@ printf -- '-r base.txt\n# gunicorn\n' >requirements.txt
 printf 'Psycopg2-binary==2.9\n-r requirements.txt\n' >base.txt
 writes ".extras gunicorn whitenoise" "database: postgresql" "manage.py compress" "MAIL_TOKEN: unused" \
     "DATABASE_URL: postgresql:///unused"
+
+echo "options go into the file, and wrong ones leave none"
+rm memories.yaml memories_settings.py
+refused "domain" --set network.domian=shop.example
+refused "hosts" --provider ssh
+expect 0 memories init --name store --provider ssh --set 'hosts=[one]' --set network.domain=shop.example
+for part in "name: store" "provider: ssh" "domain: shop.example" "ALLOWED_HOSTS: shop.example,"; do
+    contains "$(tr -d '"' <memories.yaml)" "$part"
+done
 
 project node
 printf '\357\273\277{"scripts": {"start": "node a.js"}, "dependencies": {"postgres": "3"}}' >package.json
