@@ -29,8 +29,10 @@ differ "symbols.list against libmemories-core.so" "$work/list" "$work/library"
 readelf -d "$builddir/core/.libs/libmemories-core.so" | finds 'FLAGS_1.*NODELETE' ||
     { echo "dlclose would unmap libmemories-core under its plugins"; failed=1; }
 
-for plugin in $(find "$builddir/plugins" "$builddir/tests/plugins" -path '*/.libs/*' \
-    \( -name 'provider-*.so' -o -name 'topology-*.so' \)); do
+# debian/rules runs this without having built the tests' plugins.
+set -- "$builddir/plugins"
+[ ! -d "$builddir/tests/plugins" ] || set -- "$@" "$builddir/tests/plugins"
+for plugin in $(find "$@" -path '*/.libs/*' \( -name 'provider-*.so' -o -name 'topology-*.so' \)); do
     echo "$(basename "$plugin" .so | tr -c 'a-zA-Z0-9\n' '_')_LTX_memories_plugin_query" > "$work/expected"
     exports "$plugin" > "$work/found"
     differ "$plugin" "$work/expected" "$work/found"
