@@ -12,6 +12,16 @@
 
 /* ---- The login ---- */
 
+/* If no host lets this machine in, the fault is here, as on a colleague's new one, and an update could only wait.
+ * Otherwise it may be the update that adds a spare for a host that is now somebody else's. */
+static enum severity severity_of_refusal(const struct survey *survey)
+{
+    for (size_t i = 0; i < survey->hosts->count; i++)
+        if (survey->hosts->list[i].guests)
+            return FINDING_UNFIT;
+    return FINDING_CLASH;
+}
+
 static void judge_login(const struct survey *survey, struct host *host)
 {
     static const struct {
@@ -40,7 +50,7 @@ static void judge_login(const struct survey *survey, struct host *host)
             continue;
         const char *remedy = causes[i].rest ? plugin_format(call, "%s%s%s", causes[i].remedy, host->ssh, causes[i].rest)
                                             : causes[i].remedy;
-        survey_find(survey, host, FINDING_UNFIT, remedy, "%s", causes[i].text);
+        survey_find(survey, host, severity_of_refusal(survey), remedy, "%s", causes[i].text);
         return;
     }
     /* sudo's messages are translated, and some are mere warnings. */

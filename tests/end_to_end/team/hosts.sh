@@ -28,6 +28,11 @@ echo "a backup and an update let their machines in, and keep the others"
 at 2
 expect 0 memories backup one $url
 at 3
+mv "$hosts_dir/known_hosts" known_hosts
+expect 1 memories update one one.yaml --timeout 60
+contains "$err" "can't deploy to host1"
+contains "$err" "its host key is not known"
+mv known_hosts "$hosts_dir"
 expect 0 memories update one one.yaml
 equal "$(admitted)" "10.0.0.1 10.0.0.2 10.0.0.3"
 expect 0 memories delete one --yes
