@@ -55,11 +55,23 @@ static const char *misplaced_key(const struct schema_problem *problem)
     return NULL;
 }
 
+/* A hint that knows more than the schema's, or NULL. New string. */
+static char *better_hint(const memories_config *config, const struct schema_problem *problem)
+{
+    const char *name = misplaced_key(problem), *dot = strchr(problem->path, '.');
+    if (name)
+        return text_format("it stands beside `config` in a file; or give it with --%s", name);
+    if (!config->backup || !problem->is_unknown_key || !problem->hint || !dot)
+        return NULL;
+    return text_format("if it is a key of the backup's provider, leave it out with --set %s=null; %s", dot + 1,
+                       problem->hint);
+}
+
 static void add_problem(const struct schema_problem *problem, void *user_data)
 {
-    const char *name = misplaced_key(problem);
-    AUTO_FREE char *hint = name ? text_format("it stands beside `config` in a file; or give it with --%s", name) : NULL;
-    add_finding(user_data, problem->path, problem->message, hint ? hint : problem->hint);
+    struct findings *findings = user_data;
+    AUTO_FREE char *hint = better_hint(findings->config, problem);
+    add_finding(findings, problem->path, problem->message, hint ? hint : problem->hint);
 }
 
 /* ---- Networks ---------------------------------------------------------------------------------------------------- */

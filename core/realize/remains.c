@@ -1,9 +1,14 @@
 /* remains.c - tells what may be left of a resource that is given up, see remains.h */
 #include "core/realize/remains.h"
 
+#include <string.h>
+
 #include "common/base/buffer.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/base/secret.h"
+#include "core/config/care_keys.h"
 
 /* Without the provider's description, whatever belongs to a node may be its machine. */
 static bool is_machine(const struct session *session, json_object *resource)
@@ -21,6 +26,25 @@ static void add_identity(struct buffer *text, json_object *resource)
         if (json_object_is_type(value, json_type_string) && json_object_get_string_len(value))
             buffer_printf(text, ", %s %s", name, json_object_get_string(value));
     }
+}
+
+/* The names of all secrets but those that only the agent's keys refer to, which no node gets. New reference. */
+static json_object *secrets_of_nodes(const struct session *session)
+{
+    json_object *topology = session->topology->description, *provider = session->provider->description;
+    AUTO_JSON json_object *care = care_keys_of(record_config(session->record), topology, provider);
+    AUTO_JSON json_object *others = care_keys_without(record_config(session->record), topology, provider);
+    AUTO_FREE char *of_agent = care ? json_text(care) : NULL, *of_nodes = others ? json_text(others) : NULL;
+    AUTO_JSON json_object *names = json_object_new_array();
+    json_each_member(record_secrets(session->record), name, value) {
+        AUTO_FREE char *whole = text_format("\"secret:%s\"", name), *part = text_format("secret:%s", name);
+        if (!of_agent || !of_nodes || !whole || !part)
+            return NULL;
+        bool stays_here = strstr(of_agent, whole) && !strstr(of_nodes, part);
+        if (secret_is_name(name) && !stays_here && json_add_string(names, name))
+            return NULL;
+    }
+    return STEAL(names);
 }
 
 static void add_contents(struct buffer *text, const struct session *session, json_object *secrets)
@@ -52,7 +76,7 @@ json_object *remains_of(const struct session *session, json_object *resource, co
     static const char *const members[] = { "key", "type", "node", "outputs", NULL };
     static const char *const contents[] = { "programs", "data", "keys", "secrets" };
     bool has_contents = is_machine(session, resource);
-    AUTO_JSON json_object *secrets = has_contents ? json_keys(record_secrets(session->record)) : NULL;
+    AUTO_JSON json_object *secrets = has_contents ? secrets_of_nodes(session) : NULL;
     AUTO_FREE char *message = describe(session, resource, reason, secrets);
     AUTO_JSON json_object *entry = json_object_new_object();
     int failed = !message || (has_contents && !secrets) || json_take_members(entry, resource, members) ||

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/path.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -62,8 +63,11 @@ static int report_backup(const struct session *session, json_object *status)
     if (!json_get(record_config(session->record), "backup"))
         return 0;
     AUTO_JSON json_object *entries = store_audit_last_backup(session->store, session->id, NULL);
-    const char *at = json_count(entries) ? json_get_string(json_object_array_get_idx(entries, 0), "at") : NULL;
-    return at && json_set_string(status, "last_backup", at);
+    json_object *entry = json_at(entries, 0);
+    const char *at = json_get_string(entry, "at"), *file = json_get_string(json_get(entry, "detail"), "file");
+    /* A path may be another machine's, and the agent may have renamed the file since. */
+    return (at && json_set_string(status, "last_backup", at)) ||
+           (file && path_is_url(file) && json_set_string(status, "last_backup_file", file));
 }
 
 int unattended_report(const struct session *session, json_object *status, memories_error **error)
@@ -76,8 +80,22 @@ int unattended_report(const struct session *session, json_object *status, memori
     return failed || report_backup(session, status) ? error_no_memory(error) : 0;
 }
 
+/* A roll-back, or an update from an old checkout, takes these keys away in passing, and nothing fails for it. */
+static void say_turned_off(struct session *session, json_object *before)
+{
+    static const char *const keys[] = { "backup", "notify" };
+    AUTO_JSON json_object *former =
+        care_keys_of(record_config(before), session->topology->description, session->provider->description);
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
+        if (json_get(former, keys[i]) && !json_get(record_config(session->record), keys[i]))
+            session_printf(session, MEMORIES_EVENT_WARNING, "note",
+                           "this turns `%s` off, since the configuration lacks that key; an update with it turns it on",
+                           keys[i]);
+}
+
 void unattended_say(struct session *session, json_object *before)
 {
+    say_turned_off(session, before);
     AUTO_FREE char *keys = keys_in_need(session, session->record);
     AUTO_FREE char *former = before ? keys_in_need(session, before) : NULL;
     AUTO_JSON json_object *other = sharing_other_keeper(session);

@@ -93,12 +93,15 @@ done
 # A new deployment gets the secrets from the backup.
 expect 0 memories update web project/web.yaml
 expect 0 memories backup web web.backup
-expect 0 memories deploy --from web.backup --name second
+expect 3 memories deploy --from web.backup --name second --provider ssh --set 'hosts=[unused.invalid]'
+contains "$err" "leave it out with --set isolation=null"
+expect 0 memories deploy --from web.backup --name second --set workload.environment.TARGET=secret:target
 equal "$(memories show second --reveal seal)" hidden-passphrase
 expect 0 memories stop second
 expect 0 memories status second
 case $out in *"no agent"*) fail "a stopped deployment needs no agent" ;; esac
-expect 0 memories delete second
+expect 0 memories delete second --forget --fault local:destroy:1:failed
+contains "$err" "the secrets that it may know: target. "
 
 # ---- The command ----
 
@@ -112,6 +115,10 @@ contains "$err" "apt-get reinstall memories,"
 expect 0 memories update web --set backup=null --set notify=null --set healing.after=1h
 expect 0 memories status web
 contains "$out" 'Warning: no agent runs to act on `healing`;'
+memories rollback web 2>&1 | lacks 'this turns'
+expect 0 memories rollback web
+contains "$err" 'this turns `backup` off'
+contains "$err" 'this turns `notify` off'
 
 # Options reach the agent from both sides of the command, also abbreviated.
 touch "$agent_log"
