@@ -65,7 +65,7 @@ equal "$(cat .memoriesignore)" mine
 settings() { SECRET_KEY=k ALLOWED_HOSTS=a,b DATA_DIR=/d DATABASE_URL=$1 python3 -c "from memories_settings import *; print($2)"; }
 equal "$(settings "" 'DEBUG, *ALLOWED_HOSTS, DATABASES["default"]["NAME"]')" "False own a b /d/db.sqlite3"
 equal "$(settings postgresql://u:p%40@%2FRun/n '*map(DATABASES["default"].get, ("PASSWORD", "HOST", "NAME"))')" "p@ /Run n"
-equal "$(settings postgresql://u:p@a:1,b:2/n '*map(DATABASES["default"].get, ("HOST", "PORT"))')" "a,b 1,2"
+equal "$(settings postgresql://u:p@a:1,b:2/n '*map(DATABASES["default"].get, ("HOST", "PORT", "CONN_MAX_AGE"))')" "a,b 1,2 600"
 equal "$(settings "" '*SECURE_PROXY_SSL_HEADER')" "HTTP_X_FORWARDED_PROTO https"
 equal "$(settings "" STATIC_ROOT)" "$(pwd -P)/.static" # with its version, for a rollback
 finds 'command: .*collectstatic' <memories.yaml
