@@ -302,7 +302,7 @@ static enum outcome judge_run(const struct run *run, struct trouble *trouble)
     if (run->result.end == CHILD_LATE)
         trouble_set(trouble, CAUSE_AUTHORITY, "the certificate authority has not finished the order within %d s",
                     (int)(run->timeout_ms / 1000));
-    else if (*run->cancel)
+    else if (*run->cancel || !strcmp(run->result.how, "signal 15")) /* systemd sends it to all of a unit at once */
         trouble_set(trouble, CAUSE_CLIENT, "a gateway was stopped during the order, which will be repeated");
     else if (run->result.code != 1)
         trouble_set(trouble, CAUSE_CLIENT,

@@ -81,6 +81,12 @@ START_TEST(version_5_gets_an_account_with_our_key)
     ck_assert_int_eq(lego.major_version, 5);
     ck_assert_int_eq(lego_order(&lego, &settings, &wanted, &cancel, &chain, &trouble), OUTCOME_ISSUED);
     ck_assert_str_eq(chain, "chain\n");
+
+    static const char stopped[] = "#!/bin/sh\nkill $$\n";
+    AUTO_FREE char *none = NULL;
+    ck_assert_int_eq(fs_replace(program, stopped, strlen(stopped), 0700, 0, NULL), 0);
+    lego_order(&lego, &settings, &wanted, &cancel, &none, &trouble);
+    ck_assert_msg(strstr(trouble.text, "was stopped during the order"), "%s", trouble.text);
     scratch_remove(&scratch);
 }
 END_TEST
