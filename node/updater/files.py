@@ -98,6 +98,15 @@ def borrow(path: str) -> None:
         require(not result.returncode, result.stderr.decode(errors="replace").strip())
 
 
+def is_outdated(path: str, file: Any, written: Any) -> bool:
+    """For a file that has changed or whose node has other owners. These don't get what all may read in %c, and a
+    program from there must not lose its file while it runs.
+    """
+    digest, mode, _, service = file
+    stays_roots = path.startswith(CONFIGURATION + "/") and mode & 4 and not service
+    return not stays_roots or written.get(path, [])[:2] != [digest, mode]
+
+
 def put_files(files: dict[str, Any], is_start: bool = False) -> None:
     """Writes the files that have changed or get other owners, and at a start also those that a program has changed.
 
@@ -117,7 +126,8 @@ def put_files(files: dict[str, Any], is_start: bool = False) -> None:
                     if not is_own and path in changed:
                         borrow(path)
                     place = reach(path, stack)
-                    if path in changed or not is_intact(place, files[path][0], files[path][3]):
+                    is_due = path in changed and is_outdated(path, files[path], written)
+                    if is_due or not is_intact(place, files[path][0], files[path][3]):
                         write_file(path, place, *files[path])
                 elif is_own and os.path.isfile(path) and has_content(place := reach(path, stack), written[path][0]):
                     os.unlink(place)
