@@ -207,9 +207,14 @@ static int enter(struct catalog *catalog, const void *wish, memories_error **err
         return EDIT_NEEDLESS;
     struct log *same_id = catalog_find(catalog, log->id), *same_name = catalog_find(catalog, log->name);
     bool is_name_taken = same_name && same_name->end == LOG_LIVE;
-    if (is_name_taken || (same_id && same_id->end == LOG_LIVE))
-        return error_set(error, MEMORIES_CONFLICT, "the shared state at %s has a deployment \"%s\" already", address,
-                         is_name_taken ? log->name : log->id);
+    if (is_name_taken || (same_id && same_id->end == LOG_LIVE)) {
+        error_set(error, MEMORIES_CONFLICT, "the shared state at %s has a deployment \"%s\" already", address,
+                  is_name_taken ? log->name : log->id);
+        if (is_name_taken)
+            error_hint(error, "update that one, or give another --name; if its machines are gone for good, delete it "
+                              "with --forget");
+        return MEMORIES_CONFLICT;
+    }
     if (catalog->epoch != log->epoch) {
         error_set(error, MEMORIES_BUSY, "the shared state at %s got a new key or was cleaned up meanwhile", address);
         error_hint(error, "nothing was changed: run the command again");
