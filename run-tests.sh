@@ -89,7 +89,7 @@ beside() {
 }
 
 # Neither configure nor debootstrap uses all processors. Only root can boot machines; swarm/booted.sh wants needrestart,
-# and lib/hosts.sh sudo and nftables.
+# lib/hosts.sh sudo and nftables, and examples/production.sh Django.
 begin_side_work() {
     groups= linting= rooting=
     # shellcheck disable=SC2086 # a list of words on purpose
@@ -100,7 +100,8 @@ begin_side_work() {
     esac
     [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
     beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
-        --package sudo --package nftables --package postgresql --package patroni --package python3-etcd
+        --package sudo --package nftables --package postgresql --package patroni --package python3-etcd \
+        --package python3-venv --package python3-django --package python3-gunicorn --package python3-whitenoise
     rooting=$!
 }
 

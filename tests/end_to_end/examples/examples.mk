@@ -1,4 +1,5 @@
 # The examples, in examples/ and in the documentation, work as they stand.
 sanitized_tests += %D%/configurations.sh %D%/embedding.sh
 plain_tests += %D%/languages.sh %D%/plugins_doc.sh %D%/readme.sh
-EXTRA_DIST += %D%/embedding_dlopen.c
+system_tests += %D%/production.sh
+EXTRA_DIST += %D%/embedding_dlopen.c %D%/production_setup.sh

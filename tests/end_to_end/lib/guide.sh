@@ -8,7 +8,7 @@
 
 # shown LINE works|fails COMMAND EXPECTED: in this shell, as a person's "cd" and "export" last.
 shown() {
-    code=0
+    code=0 typed=$3
     eval "$3" >"$test_dir/out" 2>&1 </dev/null || code=$?
     out=$(cat "$test_dir/out")
     case $2-$code in
@@ -28,10 +28,9 @@ $out" ;;
     esac
 }
 
-# follow_guide PAGE COUNT: in $test_dir/work. The page must have at least so many commands.
-follow_guide() {
+# read_guide PAGE: writes it to $test_dir/script, as "cat >>FILE <<…" and "shown LINE works|fails COMMAND EXPECTED"
+read_guide() {
     guide=$1
-    # The page as shell: "cat >>FILE <<…" and "shown LINE works|fails COMMAND EXPECTED".
     awk '
 function quoted(text) { gsub(/\x27/, "\x27\\\x27\x27", text); return "\x27" text "\x27" }
 function flush() { if (command != "") print "shown " at " works " quoted(command) " " quoted(expected); command = expected = "" }
@@ -55,8 +54,39 @@ console && /^> / && expected == "" { command = command "\n" substr($0, 3); next 
 console { expected = expected $0 "\n"; next }
 name { print }
 ' "$srcdir/$guide" >"$test_dir/script"
+}
+
+# follow_guide PAGE COUNT: in $test_dir/work. The page must have at least so many commands.
+follow_guide() {
+    read_guide "$1"
     [ "$(grep -c '^shown ' "$test_dir/script")" -ge "$2" ] || fail "few commands were found in $guide"
     cd "$test_dir/work" || exit 1
     # shellcheck disable=SC1091 # it was just written
     . "$test_dir/script"
 }
+
+# ---- For a test that acts between the commands ----
+
+# open_guide PAGE
+open_guide() {
+    read_guide "$1"
+    mkdir "$test_dir/steps"
+    csplit --quiet --elide-empty-files --prefix "$test_dir/steps/" "$test_dir/script" '/^shown \|^cat >>/' '{*}'
+}
+
+# follow_to PART: goes on up to and including the next command that has PART. Prints each with its seconds and its output.
+follow_to() {
+    for step in "$test_dir"/steps/*; do
+        [ -e "$step" ] || break
+        typed='' began_ms=$(date +%s%3N)
+        # shellcheck disable=SC1090 # a part of the page
+        . "$step"
+        rm "$step"
+        [ -z "$typed" ] || printf '%6.1f s  $ %s\n' "$(($(date +%s%3N) - began_ms))e-3" "$typed"
+        [ -z "$typed" ] || sed 's/^/            /' "$test_dir/out"
+        case $typed in *"$1"*) return ;; esac
+    done
+    fail "$guide has no further command with: $1"
+}
+
+close_guide() { prints_nothing ls "$test_dir/steps" || fail "$guide has further commands"; }

@@ -1,14 +1,14 @@
 # shellcheck shell=sh disable=SC2154 # srcdir, test_dir: of tests/env.sh
 # seaweedfs.sh - a real server of S3; sourced after cloud.sh and bucket.sh. It skips the test where there is none.
 #
-#     start_seaweedfs     s3://bucket/PATH leads there. Its ports are fixed, so cloud_alone or cloud_machines comes first
+#     start_seaweedfs     s3://bucket/PATH leads there. Its ports are fixed, so a network of its own comes first
 
 . "$srcdir/tests/end_to_end/server/clients/find.sh"
 PATH=$MEMORIES_CLIENTS_DIR/seaweedfs/bin:$PATH
 command -v weed >/dev/null || skip "SeaweedFS is not installed: with micromamba, $how_to_install"
 
 start_seaweedfs() {
-    [ -n "${MEMORIES_TEST_ALONE:-}${MEMORIES_TEST_MACHINES:-}" ] || fail "SeaweedFS needs a network of its own"
+    [ -n "${MEMORIES_TEST_ALONE:-}${MEMORIES_TEST_MACHINES:-}${MEMORIES_TEST_HOSTS:-}" ] || fail "SeaweedFS needs a network of its own"
     use_s3 http://127.0.0.1:8333
     weed=$test_dir/weed
     mkdir "$weed"
