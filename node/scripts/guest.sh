@@ -18,7 +18,7 @@
 #     STEM/removal       the provider's commands for the node's removal
 #     STEM/docker        how the host was before the node's Docker first ran, and which of its paths were missing
 #     STEM/stopped       the node was stopped
-#     STEM/reason        what the bootstrap has last complained of
+#     STEM/reason        what the bootstrap waits for, or has last complained of
 set -eu
 umask 022
 trap '' HUP PIPE

@@ -2,8 +2,9 @@
 # guest_packages.sh - functions that install packages on a machine that is somebody else's
 #
 # The packages that the host has stay as they are, and so do their units. The units of new ones are disabled, since the
-# node's services run in their place. install_packages needs retry.sh and `fail TEXT`.
+# node's services run in their place. install_packages needs retry.sh, `say TEXT` and `fail TEXT`.
 policy=/usr/sbin/policy-rc.d policy_line='exit 101 # while memories installs packages'
+cluster_policy=/etc/postgresql-common/createcluster.d/memories.conf
 packages_lock=/run/memories.packages.lock
 due_packages=$guests/$stem/packages # they may be installed by now, but their units are not yet disabled
 
@@ -18,7 +19,15 @@ add_policy() {
         sync $policy.memories && mv $policy.memories $policy
 }
 
+# The unit of a new postgresql-common is disabled, so the cluster that Debian creates would only take time and space.
+add_cluster_policy() {
+    case "$new_packages " in *' postgresql-common '*)
+        echo 'create_main_cluster = false' | install -D -m 0644 /dev/stdin $cluster_policy ;;
+    esac
+}
+
 drop_policy() {
+    [ ! -e $cluster_policy ] || { rm $cluster_policy && rmdir -p --ignore-fail-on-non-empty "${cluster_policy%/*}"; }
     rm -f $policy.memories
     ! grep -qsxF "$policy_line" $policy || rm $policy
 }
@@ -45,15 +54,22 @@ want_package() {
     wanted_packages="$wanted_packages $1"
 }
 
+# Descriptions are two fifths of the lists. A host that has them keeps them: apt would delete what it does not fetch.
+update_lists() {
+    set -- /var/lib/apt/lists/*_Translation-*
+    if [ -e "$1" ]; then apt_get update; else apt_get -o Acquire::Languages=none update; fi
+}
+
+# Like apt_install of retry.sh. The bootstrap reloads systemd later.
 # shellcheck disable=SC2086 # a word for each
 try_packages() (
-    lock_packages && add_policy || exit
-    apt_install --no-remove -o Dpkg::Options::=--force-confold "$@"
+    lock_packages && { update_lists || [ $tries -ge 3 ]; } || exit
+    add_policy && add_cluster_policy && apt_get install --no-remove -o Dpkg::Options::=--force-confold "$@"
     code=$?
     drop_policy
     for unit in $(dpkg -L $new_packages 2>/dev/null |
         sed -En 's#^(/usr)?/lib/systemd/system/([^/@]*\.(service|socket))$#\2#p'); do
-        systemctl disable --now "$unit"
+        systemctl disable --no-reload --now "$unit"
     done
     exit $code
 )
@@ -61,9 +77,11 @@ try_packages() (
 # shellcheck disable=SC2086 # a word for each
 install_packages() {
     if [ -n "$wanted_packages" ]; then
+        say "installing$wanted_packages"
         { printf '%s\n' $new_packages >"$due_packages" && sync -f "$due_packages" &&
             retry 600 "install$wanted_packages" try_packages $wanted_packages; } ||
             fail "these packages can't be installed:$wanted_packages"
+        rm -f "$guests/$stem/reason"
         sync -f /etc
     fi
     rm -f "$due_packages"

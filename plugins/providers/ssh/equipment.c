@@ -20,9 +20,11 @@ static const char join_at_boot[] =
     "said=$(exec 2>&1\n" EQUIPMENT_LOCK "[ ! -e $own/sites ] || sh $own/router join $name <$own/sites) ||\n"
     "    { echo \"$said\" | tee /var/lib/memories.guests/$name/reason; kill $$; exit 1; }\n";
 
-/* Without its firewall the bootstrap must not go on. The sampler ends when the node is stopped. */
+/* Without its firewall the bootstrap must not go on. The sampler ends when the node is stopped. The timer of a new
+ * logrotate would wait for the next boot. */
 static const char at_boot[] =
     "flock $own nft -f $own/firewall.nft || { echo \"the firewall's rules can't be loaded\"; kill $$; exit 1; }\n"
+    "! systemctl --quiet is-enabled logrotate.timer || systemctl start --no-block logrotate.timer\n"
     "keep() {\n"
     "    unit=$name.$1.service\n"
     "    shift\n"
@@ -86,9 +88,30 @@ static int add_package(json_object *bootstrap, const char *name, const char *com
     return json_set_string(package, "name", name) || json_add_string(json_set_new_array(package, "commands"), command);
 }
 
-int32_t equipment_add(struct memories_call *call, struct linux_node *node, const char *rules, const char *sites)
+/* Topologies count on the first four, which a cloud's image has. The shipment would install lego, but by a second run
+ * of apt. */
+static int add_packages(json_object *bootstrap, json_object *inputs)
+{
+    static const struct {
+        const char *name, *command;
+        const char *input; /* the node needs it only with this */
+    } packages[] = {
+        { "python3", "python3", NULL },     { "iproute2", "ss", NULL },
+        { "logrotate", "logrotate", NULL }, { "ca-certificates", "update-ca-certificates", NULL },
+        { "nftables", "nft", NULL },        { "haproxy", "haproxy", "sites" },
+        { "lego", "lego", "acme" },
+    };
+    int failed = 0;
+    for (size_t i = 0; !failed && i < sizeof packages / sizeof *packages; i++)
+        if (!packages[i].input || json_get(inputs, packages[i].input))
+            failed = add_package(bootstrap, packages[i].name, packages[i].command);
+    return failed;
+}
+
+int32_t equipment_add(struct memories_call *call, struct linux_node *node, json_object *inputs)
 {
     const char *layout = node->layout;
+    const char *rules = json_get_string(inputs, "firewall"), *sites = json_get_string(inputs, "sites");
     if (!rules)
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the node's inputs have no firewall rules");
     node->at_boot = plugin_format(call, EQUIPMENT_PLACES "samples=" EQUIPMENT_SAMPLES "\n%s%s%s", layout, layout,
@@ -96,7 +119,6 @@ int32_t equipment_add(struct memories_call *call, struct linux_node *node, const
     node->at_removal = plugin_format(call, "(:\n%s\n) || exit\n" EQUIPMENT_PLACES "%s",
                                      node->at_removal ? node->at_removal : "", layout, at_removal);
     bool is_whole = node->at_boot && node->at_removal && add_files(call, node, rules, sites) &&
-                    !add_package(node->bootstrap, "nftables", "nft") &&
-                    !(sites && add_package(node->bootstrap, "haproxy", "haproxy"));
+                    !add_packages(node->bootstrap, inputs);
     return is_whole ? MEMORIES_OK : plugin_no_memory(call);
 }

@@ -17,7 +17,7 @@
 
 extern const char script_ssh_router[];
 
-/* Adds to the node's files and commands, and to its bootstrap's packages. sites: its claim (sites.h), or NULL. */
-int32_t equipment_add(struct memories_call *call, struct linux_node *node, const char *rules, const char *sites);
+/* Adds to the node's files and commands, and to its bootstrap's packages. inputs: those of its resource. */
+int32_t equipment_add(struct memories_call *call, struct linux_node *node, json_object *inputs);
 
 #endif

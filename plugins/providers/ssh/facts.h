@@ -3,7 +3,7 @@
  * Those of ssh_survey.sh:
  *
  *     clock SECONDS; system ID VERSION; cpu NAME; userland DPKG_ARCHITECTURE; python VERSION; machine ID; boot ID
- *     systemd, memory_cgroup, iproute, ufw     it has this
+ *     systemd, memory_cgroup, ufw              it has this
  *     nftables                                 nft is installed, and fails
  *     sudo_log                                 the login uses sudo, which may record its input
  *     version PROGRAM VERSION                  of an installed etcd or haproxy

@@ -112,11 +112,8 @@ static void judge_equipment(const struct survey *survey, struct host *host)
                     "sudoers has log_input, so sudo may record the nodes' secrets");
     if (!host_fact(call, host, "systemd"))
         survey_find(survey, host, FINDING_UNFIT, "use a machine that boots with it", "systemd does not run");
-    if (!python || is_older(python, 3, 9))
-        survey_find(survey, host, FINDING_UNFIT, "run there: apt-get install python3",
-                    "Python 3.9 or later is missing");
-    if (!host_fact(call, host, "iproute"))
-        survey_find(survey, host, FINDING_UNFIT, "run there: apt-get install iproute2", "ip or ss is missing");
+    if (python && is_older(python, 3, 9))
+        survey_find(survey, host, FINDING_UNFIT, "let python3 be Python 3.9 or later", "Python %s is too old", python);
     if (host_fact(call, host, "nftables"))
         survey_find(survey, host, FINDING_UNFIT,
                     "reboot it if its kernel was upgraded; otherwise it needs one with nftables",
@@ -153,7 +150,7 @@ static void judge_address(const struct survey *survey, struct host *host)
             : "give it an IPv4 address";
     if (!host->address)
         survey_find(survey, host, FINDING_UNFIT, remedy, "no IPv4 address of it is known");
-    else if (host_fact(call, host, "iproute"))
+    else
         survey_find(survey, host, FINDING_CLASH, remedy, "%s is not an address of its own, as behind NAT",
                     host->address);
 }

@@ -3,6 +3,8 @@
 #include "ports.h"
 #include "router.h"
 
+#define GATEWAY_SERVICE "memories-gateway"
+
 /* A swarm knows its nodes by their host names. The host keeps its own, and only the engine sees the node's. */
 static int name_engine(json_object *node)
 {
@@ -19,10 +21,14 @@ static int name_engine(json_object *node)
 }
 
 static int add_node(struct memories_call *call, json_object *resources, json_object *reserved, json_object *node,
-                    json_object *choices)
+                    json_object *request)
 {
     static const char *const of_place[] = { "host", "ssh", "address", "access_address", "architecture", NULL };
     static const char *const of_choices[] = { "layout", "origin", "port_offset", NULL };
+    json_object *choices = json_get(request, "choices");
+    json_object *acme = json_get(json_get(json_get(request, "spec"), "load_balancer"), "acme");
+    bool orders = json_count(json_get(acme, "certificates")) &&
+                  json_find(json_get_array(json_get(node, "bootstrap"), "services"), "name", GATEWAY_SERVICE);
     const char *name = json_get_string(node, "name");
     json_object *resource = json_add_new_object(resources);
     int failed = json_set_string(resource, "key", plugin_format(call, "node/%s", name)) ||
@@ -30,7 +36,8 @@ static int add_node(struct memories_call *call, json_object *resources, json_obj
     json_object *inputs = json_set_new_object(resource, "inputs");
     return failed || json_take_members(inputs, json_get(json_get(choices, "nodes"), name), of_place) ||
            json_take_members(inputs, choices, of_choices) || json_set(inputs, "reserved", json_ref(reserved)) ||
-           name_engine(node) || json_set(inputs, "bootstrap", json_ref(json_get(node, "bootstrap")));
+           (orders && json_set_bool(inputs, "acme", true)) || name_engine(node) ||
+           json_set(inputs, "bootstrap", json_ref(json_get(node, "bootstrap")));
 }
 
 int32_t provider_lower(void *instance, struct memories_call *call, const char *text)
@@ -44,7 +51,7 @@ int32_t provider_lower(void *instance, struct memories_call *call, const char *t
     int failed = json_set_int(result, "version", 1) || ports_reserve(json_get(request, "spec"), reserved);
     json_object *resources = json_set_new_array(result, "resources");
     for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = add_node(call, resources, reserved, json_at(nodes, i), json_get(request, "choices"));
+        failed = add_node(call, resources, reserved, json_at(nodes, i), request);
     if (failed)
         return plugin_no_memory(call);
     int32_t code = firewall_lower(call, json_get(request, "spec"), json_get(request, "choices"), resources);

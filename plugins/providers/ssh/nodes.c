@@ -111,8 +111,7 @@ static int32_t write_script(struct batch *batch, const struct task *task, struct
         node.is_stopped = !task->operation->power_on;
         if (!(node.label = claim_label(call, task->inputs)))
             return plugin_no_memory(call);
-        int32_t code = equipment_add(call, &node, json_get_string(task->inputs, "firewall"),
-                                     json_get_string(task->inputs, "sites"));
+        int32_t code = equipment_add(call, &node, task->inputs);
         if (code)
             return code;
     }

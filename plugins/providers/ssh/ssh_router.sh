@@ -150,10 +150,10 @@ reload() {
     fail "the router keeps its former configuration: see journalctl -u $name"
 }
 
-# A node that has no HAProxy yet joins again from its bootstrap. A rival may be the node's own gateway, which gives the
+# A node that lacks its packages joins again from its bootstrap. A rival may be the node's own gateway, which gives the
 # port up later in this update: systemd keeps trying.
 settle() {
-    command -v haproxy >/dev/null || return 0
+    command -v haproxy >/dev/null && command -v python3 >/dev/null || return 0
     configure
     running=
     ! systemctl --quiet is-active $name.service || running=$(ask '')

@@ -1,7 +1,8 @@
 # shellcheck shell=sh disable=SC2154
 # ssh_survey.sh - prints what a host is and what runs on it, as root, and changes nothing. facts.h lists the lines.
 #
-# Before it stand $peers, addresses of other hosts, and $ports, at which it tries them.
+# Before it stand $peers, addresses of other hosts, and $ports, at which it tries them. It needs only Debian's essential
+# packages, which have Perl: Python and iproute2 may come with the first node.
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 
 fact() { printf '\nmemories-fact %s\n' "$*"; }
@@ -37,6 +38,7 @@ system() {
         /^[^#]*(!log_(input|stdin)|NOLOG_INPUT)/ { logs = 0; next }
         /^[^#]*(log_(input|stdin)|LOG_INPUT)/ { logs = 1 }
         END { if (logs) print "yes" }' | facts sudo_log
+    ! has python3 || python3 -V | sed -n 's/^Python //p' | facts python
     ! has etcd || etcd --version | sed -n 's/^etcd Version:/etcd/p' | facts version
     ! has haproxy || haproxy -v | sed -En 's/^HA-?Proxy version ([0-9.]+).*/haproxy \1/p' | facts version
 }
@@ -50,14 +52,42 @@ forwarding() {
     fi
 }
 
+# Prints "PROTOCOL PORT [PID]". Of the processes that share a socket the last one counts, so not systemd.
+listeners() {
+    perl <<'END'
+for (</proc/[0-9]*/fd/*>) {
+    my ($inode) = readlink =~ /^socket:\[(\d+)/ or next;
+    my ($pid) = /(\d+)/;
+    $owner{$inode} = $pid if $pid > $owner{$inode};
+}
+my %listening = (tcp => "0A", udp => "07");
+for my $protocol ("tcp", "udp") {
+    @ARGV = ("/proc/net/$protocol", "/proc/net/${protocol}6");
+    while (<>) {
+        my ($local, $state, $inode) = (split)[1, 3, 9];
+        next if $state ne $listening{$protocol};
+        my $line = sprintf "%s %d %s\n", $protocol, hex($local =~ s/.*://r), $owner{$inode};
+        print $line unless $seen{$line}++;
+    }
+}
+END
+}
+
+# hostname leaves out those of the loopback interface.
+addresses() {
+    if has ip; then
+        ip -o -4 address | awk '{ sub("/.*", "", $4); print $4 }'
+    else
+        hostname -I | tr ' ' '\n' | grep -F .
+    fi
+}
+
 network() {
     connection | facts connection
     ! has nft || nft list tables >/dev/null || fact nftables refused
     ! grep -qx ENABLED=yes /etc/ufw/ufw.conf || fact ufw yes
-    if has ip && has ss; then fact iproute yes; fi
-    ip -o -4 address | awk '{ sub("/.*", "", $4); print $4 }' | facts address
-    ss -Hlntup | awk '{ sub(".*:", "", $5); pid = match($0, /",pid=[0-9]+/) ? substr($0, RSTART + 6, RLENGTH - 6) : "" }
-                      !seen[$1, $5, pid]++ { print $1, $5, pid }' | while read -r protocol port pid; do
+    addresses | facts address
+    listeners | while read -r protocol port pid; do
         if [ -n "$pid" ]; then
             fact port "$protocol $port $(unit_of "$pid") $(tr -d '\n' <"/proc/$pid/comm")"
         else
@@ -87,25 +117,31 @@ engine() {
 
 # A port is reached if it accepts or refuses. The time allows for one lost packet.
 peers() {
-    python3 -ISB - "$peers" "$ports" <<'END'
-import errno, select, socket, sys, time
+    [ -z "$peers" ] || perl - "$peers" "$ports" <<'END'
+use Errno qw(ECONNREFUSED EINPROGRESS);
+use Socket qw(:DEFAULT SOCK_NONBLOCK);
 
-print("\nmemories-fact python %d.%d" % sys.version_info[:2])
-tries = []
-for peer in sys.argv[1].split():
-    for port in sys.argv[2].split():
-        probe = socket.socket()
-        probe.setblocking(False)
-        tries.append((peer, port, probe, probe.connect_ex((peer, int(port)))))
-    with socket.socket(type=socket.SOCK_DGRAM) as route:
-        if not route.connect_ex((peer, 9)):
-            print("memories-fact source", peer, route.getsockname()[0])
-end = time.monotonic() + 2.5
-for peer, port, probe, code in tries:
-    if code == errno.EINPROGRESS and select.select([], [probe], [], max(0, end - time.monotonic()))[1]:
-        code = probe.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
-    if code not in (0, errno.ECONNREFUSED):
-        print("memories-fact blocked", peer, port)
+my @tries;
+for my $peer (split " ", $ARGV[0]) {
+    for my $port (split " ", $ARGV[1]) {
+        socket(my $probe, AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0) or die;
+        my $code = connect($probe, pack_sockaddr_in($port, inet_aton($peer))) ? 0 : $! + 0;
+        push @tries, [$peer, $port, $probe, $code];
+    }
+    socket(my $route, AF_INET, SOCK_DGRAM, 0) or die;
+    connect($route, pack_sockaddr_in(9, inet_aton($peer))) or next;
+    print "memories-fact source $peer ", inet_ntoa((unpack_sockaddr_in(getsockname $route))[1]), "\n";
+}
+my $left_s = 2.5;
+for (@tries) {
+    my ($peer, $port, $probe, $code) = @$_;
+    if ($code == EINPROGRESS) {
+        vec(my $writable = "", fileno $probe, 1) = 1;
+        (my $count, $left_s) = select(undef, $writable, undef, $left_s);
+        $code = unpack "i", getsockopt($probe, SOL_SOCKET, SO_ERROR) if $count > 0;
+    }
+    print "memories-fact blocked $peer $port\n" if $code && $code != ECONNREFUSED;
+}
 END
 }
 
