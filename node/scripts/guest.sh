@@ -504,7 +504,11 @@ await_bootstrap() {
     [ -z "$is_locked" ] || rm -rf "$coming"
     exec 9<&-
     is_locked='' looks=$(($1 * 10))
-    while [ $((looks -= 1)) -ge 0 ] && [ -n "$(property Job)" ]; do sleep 0.1; done
+    while [ $((looks -= 1)) -ge 0 ] && [ -n "$(property Job)" ]; do
+        sleep 0.1
+        # Packages take long, and dpkg may need the host's only CPU.
+        [ ! -e "$due_packages" ] || { sleep 0.4 && looks=$((looks - 4)); }
+    done
 }
 
 # Without the lock, what looks like a failure may be a change of this node that is under way.
