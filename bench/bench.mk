@@ -11,6 +11,8 @@ bench_plan_LDADD = core/libcore.la $(core_libs)
 bench_scripts += bench/clouds.sh bench/formation.sh bench/nodes.sh bench/plan.sh bench/shipping.sh bench/startup.sh
 bench_scripts += bench/agent.sh bench/gateway.sh bench/maps.sh bench/server.sh bench/window.sh
 bench_scripts += bench/overlap.sh bench/postgres.sh bench/search.sh bench/ssh.sh bench/team.sh
+bench_scripts += bench/first_site.sh
+EXTRA_DIST += bench/bare_debian.sh bench/wheels.py
 EXTRA_DIST += bench/delay.py bench/gateway.py bench/maps.py bench/window.py
 EXTRA_DIST += $(bench_scripts) bench/server/compare.py bench/server/contender.py bench/server/memories_server.py \
 	bench/server/libraries.py bench/server/postgres.py bench/server/search.py bench/server/trials.py \

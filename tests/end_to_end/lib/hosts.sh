@@ -29,6 +29,12 @@ hosts_network() {
         grep -qx "Package: $package" "$MEMORIES_MACHINE_ROOT/srv/packages/Packages" ||
             skip "machines can't install $package: $maker --package sudo --package nftables $MEMORIES_MACHINE_ROOT"
     done
+    hosts_bridge "$@"
+}
+
+# The same for a script that has its own MEMORIES_MACHINE_ROOT.
+hosts_bridge() {
+    [ -z "$hosts_dir" ] || return 0
     export MEMORIES_TEST_HOSTS="$test_dir/hosts" MEMORIES_ADDRESS_URL=
     mkdir "$MEMORIES_TEST_HOSTS"
     # A bridge without a hardware address of its own changes it as ports come and go.
@@ -128,7 +134,7 @@ host_create() {
 
 host_add_accounts() {
     on_host "$1" sh -e <<'END'
-dpkg --install /srv/packages/sudo_*.deb >/dev/null </dev/null
+[ -x /usr/bin/sudo ] || dpkg --install /srv/packages/sudo_*.deb >/dev/null </dev/null
 for account in admin guest; do
     useradd --create-home --shell /bin/bash $account
     cp -r /root/.ssh /home/$account
