@@ -14,5 +14,11 @@ contains "$out" '"id":"hail"'
 expect 0 memories delete notes
 
 for provider in aws gcp azure; do expect 0 memories validate notes.yaml --provider $provider; done
-echo gunicorn >requirements.txt
+
+# The other commands for a rented server need one: bench/first_site.sh runs them.
+echo "os.environ.setdefault('DJANGO_SETTINGS_MODULE', 'shop.settings')" >manage.py
+cp "$srcdir/examples/django/requirements.txt" .
+expect 0 sh -c "$(grep '^    memories init ' "$srcdir/README.md")"
 expect 0 memories validate memories.yaml
+contains "$out" "standalone on ssh"
+finds 'database: postgresql' <memories.yaml
