@@ -133,8 +133,9 @@ static void search(struct snapshot *snapshot, const struct filter *filter)
     AUTO_COMPARISON struct comparison comparison = { 0 };
     const struct query query = { .vector = (const float[]){ 1, 2 }, .dimensions = 2, .model = "m" };
     require(!comparison_init(&comparison, NULL, &view, &query, &problem));
+    struct collector collector = { .floor = -1, .aim = -1, .take = take_samples };
     for (size_t i = 0; i < comparison.layer_count; i++)
-        comparison_scan(&comparison, &comparison.layers[i], &(struct collector){ -1, take_samples });
+        comparison_scan(&comparison, &comparison.layers[i], &collector);
 }
 
 static void use(struct snapshot *snapshot)
