@@ -1,11 +1,31 @@
 #!/bin/sh
-# applications.sh - does what docs/postgres/applications.md says, and the application goes on with another primary
+# applications.sh - an application's database moves to a cluster on local, and it goes on with another primary
 . "${srcdir:-.}/tests/env.sh"
-. "$srcdir/tests/end_to_end/lib/guide.sh"
 . "$srcdir/tests/end_to_end/lib/uses.sh"
 
 mkdir "$test_dir/work"
-follow_guide docs/postgres/applications.md 10
+cd "$test_dir/work" || exit 1
+cat >shop.yaml <<'END'
+name: shop
+topology: standalone
+config:
+  workload:
+    database: postgresql
+    release: psql "$DATABASE_URL" -c 'CREATE TABLE IF NOT EXISTS orders (id serial, item text)'
+    services: {web: python3 -m http.server --bind %a $PORT}
+END
+echo '{name: db, topology: postgres}' >db.yaml
+expect 0 memories deploy shop.yaml
+expect 0 memories run shop -- psql -qc "INSERT INTO orders (item) VALUES ('tea')"
+expect 0 memories deploy db.yaml
+
+expect 0 memories run shop -- psql -qc 'ALTER DATABASE app SET default_transaction_read_only = on'
+expect 0 memories restart shop
+memories run shop -- pg_dump --no-owner --no-acl >shop.sql </dev/null
+eval "$(memories env db)"
+expect 0 psql --quiet --single-transaction --set ON_ERROR_STOP=1 --file shop.sql
+expect 0 memories update shop --set workload.database=null --set 'uses=[db]'
+equal "$(sql_of shop 'TABLE orders')" '1|tea'
 
 expect 0 memories action db switchover
 equal "$(sql_of shop "INSERT INTO orders (item) VALUES ('milk') RETURNING id")" 2
