@@ -89,7 +89,7 @@ become() {
     MEMORIES_STATE_DIR=$HOME/.local/state/memories
     mkdir -p ~/shop
     cd ~/shop || exit 1
-    ln -sfn ~/shop "$test_dir/work"
+    ln -sfn ~ "$test_dir/work" # where the files of the page go
     ip address add "10.0.0.$2/32" dev hosts
     ip route replace 10.0.0.0/24 dev hosts src "10.0.0.$2"
 }
