@@ -34,7 +34,7 @@ start_acme 10.0.0.1
 set_records a $domain "$(host_address 1)"
 
 PYTHONPATH=$cache/python/usr/lib/python3/dist-packages python3 -B -m django startproject shop
-printf '%s\n' Django gunicorn psycopg2 whitenoise >shop/requirements.txt
+printf '%s\n' Django gunicorn psycopg2-binary whitenoise >shop/requirements.txt
 cd shop
 
 # ---- The measurement ----

@@ -8,10 +8,11 @@ import zipfile
 
 
 def pack(package: importlib.metadata.Distribution, source: pathlib.Path, target: pathlib.Path) -> None:
-    stem = f"{package.name}-{package.version}"
-    metadata = ["Metadata-Version: 2.1", f"Name: {package.name}", f"Version: {package.version}"]
+    name = "psycopg2_binary" if package.name == "psycopg2" else package.name  # the edition that is published as wheels
+    stem = f"{name}-{package.version}"
+    metadata = ["Metadata-Version: 2.1", f"Name: {name}", f"Version: {package.version}"]
     if package.name == "Django":  # Debian takes the requirements out
-        metadata += [f"Requires-Dist: {name}" for name in ("asgiref", "pytz", "sqlparse")]
+        metadata += [f"Requires-Dist: {other}" for other in ("asgiref", "pytz", "sqlparse")]
     texts = {"METADATA": "\n".join(metadata) + "\n", "RECORD": "",
              "WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
              "entry_points.txt": package.read_text("entry_points.txt") or ""}
@@ -19,8 +20,8 @@ def pack(package: importlib.metadata.Distribution, source: pathlib.Path, target:
         for path in (source / package.name.lower()).rglob("*"):
             if path.is_file():
                 wheel.write(path, path.relative_to(source))
-        for name, text in texts.items():
-            wheel.writestr(f"{stem}.dist-info/{name}", text)
+        for file, text in texts.items():
+            wheel.writestr(f"{stem}.dist-info/{file}", text)
 
 
 def main() -> None:

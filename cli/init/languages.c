@@ -16,6 +16,13 @@ static void add_database(struct project *project, const char *file)
     project_say(project, file, "it has a client for PostgreSQL, so it gets a database, and DATABASE_URL");
 }
 
+static void add_package(struct project *project, const char *name, const char *command)
+{
+    json_object *package = json_add_new_object(json_ensure_array(project->workload, "packages"));
+    project->no_memory |= json_set_string(package, "name", name) ||
+                          (command && json_add_string(json_set_new_array(package, "commands"), command));
+}
+
 /* ---- Python ---- */
 
 static bool lists(struct project *project, const char *file, const char *package, int *includes_left)
@@ -45,12 +52,30 @@ bool python_requires(struct project *project, const char *package)
     return lists(project, python_list(), package, &(int){ INCLUDES_MAX });
 }
 
+/* Only the binary editions of psycopg bring their own libpq. */
+static void add_libpq(struct project *project)
+{
+    static const char *const binaries[] = { "psycopg2-binary", "psycopg2_binary", "psycopg-binary", "psycopg[binary" };
+    for (size_t i = 0; i < sizeof binaries / sizeof *binaries; i++)
+        if (python_requires(project, binaries[i]))
+            return;
+    if (python_requires(project, "psycopg2") || python_requires(project, "psycopg[c")) {
+        add_package(project, "build-essential", NULL);
+        add_package(project, "python3-dev", NULL);
+        add_package(project, "libpq-dev", NULL);
+        project_say(project, python_list(), "pip compiles psycopg; its binary edition would need no `packages`");
+    } else if (python_requires(project, "psycopg")) {
+        add_package(project, "libpq5", NULL);
+    }
+}
+
 static void guess_python(struct project *project)
 {
     project_set(project, NULL, "build", "python");
     project_say(project, python_list(), "the node installs these packages with pip");
     if (python_requires(project, "psycopg") || python_requires(project, "asyncpg"))
         add_database(project, python_list());
+    add_libpq(project);
     if (project_has(MANIFEST))
         project_say(project, MANIFEST, "it is not built; if that is needed, give `build` a command");
 }
@@ -148,9 +173,7 @@ static void guess_go(struct project *project)
     const char *program = json_get(project->workload, "services") ? NULL : find_go_program(project);
     const char *command =
         program ? project_format(project, "go build -o bin/web %s", program) : "go build -o bin/ ./...";
-    json_object *package = json_add_new_object(json_ensure_array(project->workload, "packages"));
-    project->no_memory |=
-        json_set_string(package, "name", "golang-go") || json_add_string(json_set_new_array(package, "commands"), "go");
+    add_package(project, "golang-go", "go");
     project_set(project, "build", "command", command);
     project_set(project, "build", "output", "bin");
     project_say(project, "go.mod", "the node runs `%s`, with the Go of its distribution", command);

@@ -55,7 +55,9 @@ echo "open('ran', 'w'); os.environ.setdefault('DJANGO_SETTINGS_MODULE', 'shop.se
 cat >shop/settings.py <<'END'
 """Generated using Django 4.2.7."""
 DEBUG, ALLOWED_HOSTS, INSTALLED_APPS, MIDDLEWARE = True, ["own"], [], []
-DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite3"}}
+DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": "db.sqlite3", "CONN_MAX_AGE": 0}}
+import os, urllib.parse
+urllib.parse.urlsplit(os.environ["DATABASE_URL"]).port  # as dj-database-url does
 END
 echo mine >.memoriesignore
 writes "language: python" "shop.wsgi" "migrate"
@@ -76,6 +78,12 @@ printf -- '-r base.txt\n# gunicorn\n' >requirements.txt
 printf 'Psycopg2-binary==2.9\n-r requirements.txt\n' >base.txt
 writes ".extras gunicorn whitenoise" "database: postgresql" "manage.py compress" "MAIL_TOKEN: unused" \
     "DATABASE_URL: postgresql:///unused"
+lacks libpq <memories.yaml
+for case in psycopg2:libpq-dev psycopg:libpq5; do
+    rm memories.yaml
+    echo "${case%:*}" >base.txt
+    writes "name: ${case#*:}"
+done
 
 echo "options go into the file, and wrong ones leave none"
 rm memories.yaml memories_settings.py

@@ -39,6 +39,7 @@ cd /srv/wheels
 printf '%s\n' '[global]' 'no-index = true' 'find-links = /srv/wheels' >/etc/pip.conf
 for parts in 'django asgiref sqlparse tz' gunicorn whitenoise psycopg2; do
     name=${parts%% *} files=unpacked/usr/lib/python3/dist-packages
+    [ $name != psycopg2 ] || name=psycopg2_binary
     info=$files/$name-1.dist-info
     for part in $parts; do dpkg-deb --extract /srv/packages/python3-${part}_*.deb unpacked; done
     rm -rf $files/*-info $files/django/contrib/*/locale
@@ -99,7 +100,7 @@ become() {
 # As Django begins it, with a table of orders.
 start_project() {
     /usr/bin/python3 -m django startproject shop .
-    printf '%s\n' Django gunicorn psycopg2 >requirements.txt
+    printf '%s\n' Django gunicorn psycopg2-binary >requirements.txt
     printf '%s\n' 'INSTALLED_APPS.append("shop")' 'SECURE_SSL_REDIRECT = True' >>shop/settings.py
     cat >shop/models.py <<'END'
 from django.db import models
