@@ -22,7 +22,7 @@ add_policy() {
 # The unit of a new postgresql-common is disabled, so the cluster that Debian creates would only take time and space.
 add_cluster_policy() {
     case "$new_packages " in *' postgresql-common '*)
-        echo 'create_main_cluster = false' | install -D -m 0644 /dev/stdin $cluster_policy ;;
+        install -d "${cluster_policy%/*}" && echo 'create_main_cluster = false' >$cluster_policy ;;
     esac
 }
 

@@ -104,7 +104,8 @@ def is_outdated(path: str, file: Any, written: Any) -> bool:
     """
     digest, mode, _, service = file
     stays_roots = path.startswith(CONFIGURATION + "/") and mode & 4 and not service
-    return not stays_roots or written.get(path, [])[:2] != [digest, mode]
+    before = written.get(path, [])
+    return not stays_roots or before[:2] != [digest, mode] or isinstance(before[-1], int)  # a service's uid
 
 
 def put_files(files: dict[str, Any], is_start: bool = False) -> None:
