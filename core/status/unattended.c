@@ -63,11 +63,14 @@ static int report_backup(const struct session *session, json_object *status)
     if (!json_get(record_config(session->record), "backup"))
         return 0;
     AUTO_JSON json_object *entries = store_audit_last_backup(session->store, session->id, NULL);
-    json_object *entry = json_at(entries, 0);
-    const char *at = json_get_string(entry, "at"), *file = json_get_string(json_get(entry, "detail"), "file");
-    /* A path may be another machine's, and the agent may have renamed the file since. */
-    return (at && json_set_string(status, "last_backup", at)) ||
-           (file && path_is_url(file) && json_set_string(status, "last_backup_file", file));
+    const char *at = json_get_string(json_at(entries, 0), "at");
+    int failed = at && json_set_string(status, "last_backup", at);
+    for (size_t i = 0; i < json_count(entries); i++) {
+        /* A path may be another machine's, and the agent may have renamed the file since. */
+        const char *file = json_get_string(json_get(json_at(entries, i), "detail"), "file");
+        failed |= file && path_is_url(file) && json_set_string(status, "last_backup_url", file);
+    }
+    return failed;
 }
 
 int unattended_report(const struct session *session, json_object *status, memories_error **error)

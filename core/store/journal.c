@@ -173,8 +173,8 @@ json_object *store_audit_list(struct store *store, const char *deployment, int64
 json_object *store_audit_last_backup(struct store *store, const char *deployment, memories_error **error)
 {
     return list_rows(store,
-                     "SELECT at_ms, event, actor, detail FROM audit WHERE deployment = ?1 AND event = 'backup'"
-                     " ORDER BY sequence DESC LIMIT 1",
+                     "SELECT at_ms, event, actor, detail, max(sequence) AS last FROM audit"
+                     " WHERE deployment = ?1 AND event = 'backup' GROUP BY detail LIKE '%://%' ORDER BY last DESC",
                      deployment, audit_row, error);
 }
 

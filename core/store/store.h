@@ -237,7 +237,7 @@ int store_audit_add(struct store *store, const char *deployment, const char *eve
 /* The last entries, the oldest first: array of {"at","event","actor","detail"}. Also for a deployment that was deleted,
  * by its full id. */
 json_object *store_audit_list(struct store *store, const char *deployment, int64_t last, memories_error **error);
-/* The same with only the last entry "backup", or none. */
+/* The same with only the last entry "backup" that has a URL and the last that has none; the later comes first. */
 json_object *store_audit_last_backup(struct store *store, const char *deployment, memories_error **error);
 /* The id of the deployment with this name that was deleted last, according to the "name" in the detail of its entry
  * "deleted". If there is none, or the store can't be read, a copy of `name`. New string; NULL: no memory. */

@@ -32,7 +32,7 @@ equal "$(numbers) $(state .backup.attempts)" "1 null"
 bucket_faults
 await_backup 2
 wait_until 30 state_is .backup.copied_number 2 # the next one pushes it out, copied or not
-equal "$(memories status "$id" --json | jq -r .last_backup_file)" "$(url_of 2)"
+equal "$(memories status "$id" --json | jq -r .last_backup_url)" "$(url_of 2)"
 
 echo "the newest and the tested one are kept, and so is what is not the agent's"
 mkdir "$vault/kept"

@@ -68,6 +68,7 @@ agent_start
 wait_until 30 has_backed_up 2
 agent_kill
 visit /orders -o /dev/null -d 'too late'
+expect 0 memories backup shop "$test_dir/ann/lost.backup" # does not hide the last one in the bucket
 rm -r "$test_dir/ann"
 host_cut_power 1
 follow_to --forget
@@ -84,6 +85,9 @@ begin_orders milk
 follow_to 'rm ~/shop.sql'
 end_load "the move, in which writes fail"
 memories status shop | lacks 'restart is due'
+workers=$(on_host 2 'pgrep gunicorn')
+expect 0 memories backup shop ~/moved.backup
+equal "$(on_host 2 'pgrep gunicorn')" "$workers"
 
 echo "the primary loses its power, under load"
 primary=$(memories status db --json | jq -r .leader)
