@@ -5,11 +5,12 @@
 # one system with nothing but Debian's minimum, and life.sh in another one, which boots and has no network.
 #
 # The packages are left in build/packages/SUITE/debs, or below MEMORIES_PACKAGES_DIR. With MEMORIES_PACKAGES_KEEP=1 the
-# systems are kept there too, for the next run. CCACHE_DIR: a cache for the compiler. MEMORIES_PACKAGES_STEPS: build or life.
+# systems and the last release's packages are kept there too, for the next run. CCACHE_DIR: a cache for the compiler.
+# MEMORIES_PACKAGES_STEPS: some of build, release and life. DEB_BUILD_OPTIONS is passed on.
 # DEB_BUILD_PROFILES=pkg.memories.cross adds the server for the other processor.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
-last_release=8ce10b1
+last_release=8544bb90
 fail() { echo "check.sh: $*" >&2; exit 1; }
 [ "$(id -u)" -eq 0 ] || fail "only root can make a system to try this in"
 for program in git:git mmdebstrap:mmdebstrap systemd-nspawn:systemd-container; do
@@ -39,7 +40,8 @@ become_container() {
         --machine="memories-packages-$$" --link-journal=no --timezone=off --console=pipe --setenv=LANG=C.UTF-8 \
         --setenv=DEBIAN_FRONTEND=noninteractive --setenv=http_proxy="${http_proxy:-}" \
         --bind-ro="$root/scripts/packages:/scripts" --bind="$work/debs:/debs" --bind="$work/release:/release" \
-        --bind="$work/archives:/var/cache/apt/archives" "$@" </dev/null
+        --bind="$work/archives:/var/cache/apt/archives" --bind-ro="$root/tests/end_to_end/lib/load.py:/load.py" \
+        "$@" </dev/null
 }
 
 # systemd-nspawn leaves its empty directory behind where /run is on a disk.
@@ -80,15 +82,24 @@ make_base() {
     mv "$work/base.new" "$work/base"
 }
 
-step_build() {
+# build new|release - from the tar of the sources on stdin
+build() {
     [ -d "$work/builder" ] || cp -a "$work/base" "$work/builder"
-    rm -rf "$work/builder/build" "$work/debs"/*
-    mkdir -p "$work/builder/build/memories" "$work/builder/build/release"
-    git -C "$root" ls-files -z --cached --others --exclude-standard | tar -C "$root" --null -T - -cf - |
-        tar -C "$work/builder/build/memories" -xf -
-    git -C "$root" archive $last_release | tar -C "$work/builder/build/release" -xf -
-    run_in "$work/builder" ${CCACHE_DIR:+"--bind=$CCACHE_DIR:/ccache"} --setenv=DEB_BUILD_PROFILES="${DEB_BUILD_PROFILES:-}" \
-        /scripts/build.sh
+    rm -rf "$work/builder/build/$1"
+    mkdir -p "$work/builder/build/$1/memories"
+    tar -C "$work/builder/build/$1/memories" -xf -
+    run_in "$work/builder" ${CCACHE_DIR:+"--bind=$CCACHE_DIR:/ccache"} --setenv=DEB_BUILD_OPTIONS="${DEB_BUILD_OPTIONS:-}" \
+        --setenv=DEB_BUILD_PROFILES="${DEB_BUILD_PROFILES:-}" /scripts/build.sh "$1"
+}
+
+step_build() {
+    git -C "$root" ls-files -z --cached --others --exclude-standard | tar -C "$root" --null -T - -cf - | build new
+}
+
+step_release() {
+    [ ! -e "$work/release/$last_release" ] || return 0
+    git -C "$root" archive $last_release | build release
+    : >"$work/release/$last_release"
 }
 
 step_life() {
@@ -117,7 +128,7 @@ try() {
     trap 'exit 130' INT
     trap 'exit 143' TERM HUP
     make_base
-    for step in ${MEMORIES_PACKAGES_STEPS:-build life}; do
+    for step in ${MEMORIES_PACKAGES_STEPS:-build release life}; do
         echo "==== $suite: $step"
         "step_$step"
     done

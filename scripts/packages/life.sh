@@ -1,5 +1,6 @@
 #!/bin/sh
-# life.sh [download] - within a bare system of check.sh: installs the packages of /debs, uses, upgrades and purges them
+# life.sh [download] - within a bare system of check.sh: installs, uses and purges the packages of /debs,
+# and upgrades those of /release to them
 #
 # `download` comes first, with a network. All else runs in the booted machine, which has none.
 set -eu
@@ -10,6 +11,7 @@ run() { echo "\$ $*"; "$@"; }
 fail() { echo "FAILED: $*"; exit 1; }
 packages=$(sed -n '/^Package: .*-dbgsym$/d; s/^Package: //p' /debs/Packages)
 images=/var/lib/memories/images
+deployments='single cluster shop' # those that live through the upgrade
 
 # get ARGUMENT… - apt-get, of whose output only the sums and our own words are shown
 get() {
@@ -37,17 +39,64 @@ api() (
 store_note() { api "$1" /v1/memories/hail -X PUT --json '{"text": "Hail; a third of the maize is down"}'; }
 find_note() { api "$1" /v1/search --json '{"query": "maize"}' | grep '"hail"' || fail "$1 does not find its note"; }
 nodes() { pgrep -x 'memories-node|memories-server|etcd' | paste -sd ' '; }
+programs() { for pid in $(nodes); do readlink "/proc/$pid/exe" || :; done; }
 as_ann() { runuser -u ann -- env -C /home/ann XDG_RUNTIME_DIR="/run/user/$(id -u ann)" "$@"; }
 agents() {
     systemctl show --value --property=MainPID memories-agent
     as_ann systemctl --user show --value --property=MainPID memories-agent
 }
 
+# Waits until root's agent has checked the three deployments, and found them running.
+agent_finds_all_well() {
+    for _ in $(seq 120); do
+        curl -sS --oauth2-bearer "$(cat .local/state/memories/agent/metrics.token)" http://127.0.0.1:9470/metrics >metrics || :
+        [ "$(grep -c '^memories_deployment_up{.* 1$' metrics)" != 3 ] || return 0
+        sleep 1
+    done
+    fail "the agent says: $(cat metrics)"
+}
+
+# begin_load ID - clients that never try again: they read and write notes, or visit the application
+begin_load() {
+    (
+        eval "$(memories env "$1")"
+        set -- --ready "$1.ready" --written "$1.written" --pause 0.25
+        [ -n "${MEMORIES_SERVER_URL:-}" ] || exec python3 /load.py "$@" --body '' "$MEMORIES_ENDPOINT"
+        LOAD_TOKEN=$MEMORIES_SERVER_TOKEN exec python3 /load.py "$@" --body '{"memories": [{"text": "SERIAL"}]}' \
+            --authority "$MEMORIES_CA_CERTIFICATE" "$MEMORIES_SERVER_URL/v1/memories?space=load"
+    ) >"$1.load" &
+    echo $! >"$1.pid"
+    until [ -e "$1.ready" ]; do
+        kill -0 $! || fail "the load on $1 has ended"
+        sleep 0.1
+    done
+}
+
+# no_request_lost ID - ends its load
+no_request_lost() {
+    kill "$(cat "$1.pid")"
+    wait "$(cat "$1.pid")"
+    echo "load on $1: $(cat "$1.load")"
+    grep -q '"failed": 0,' "$1.load" || fail "$1 has lost requests"
+}
+
+no_note_lost() {
+    find_note "$1"
+    api "$1" '/v1/memories?space=load&f=jsonl' | sed 's/.*"text":"\([0-9]*\)".*/\1/' | sort >stored
+    sort "$1.written" | diff - stored || fail "$1 has not the notes that it has acknowledged"
+}
+
+visitors() (
+    eval "$(memories env shop)"
+    curl -fsS "$MEMORIES_ENDPOINT" | sed 's/.*visitor //'
+)
+
 download() {
     echo 'deb [trusted=yes] file:/debs ./' >/etc/apt/sources.list.d/memories.list
     get update
+    get install --download-only /release/*.deb
     # shellcheck disable=SC2086 # a list of words
-    get install --download-only --reinstall $packages curl libgomp1 libpcre2-8-0
+    get install --download-only --reinstall $packages curl libgomp1 libpcre2-8-0 redis-server
 }
 
 smallest_installation() {
@@ -60,46 +109,24 @@ smallest_installation() {
     get purge --autoremove memories
 }
 
-from_the_last_release() {
-    say "A deployment of the last release, which is in /usr/local"
-    get install --no-install-recommends curl etcd-server iproute2 libjson-c5 libltdl7 libmicrohttpd12 libsqlite3-0 libxml2 \
-        libyaml-0-2 netbase nftables
-    cp -R /release/usr/local /usr
-    ldconfig
-    echo '{topology: consensus, provider: local, config: {}}' >three.yaml
-    run /usr/local/bin/memories deploy one.yaml --name old
-    run /usr/local/bin/memories deploy three.yaml --name cluster
-    before=$(nodes)
-
-    say "The packages take over, as install.md says"
-    get install memories
-    grep -q 'another installation in /usr/local' apt.log || fail "no warning of /usr/local"
-    sed -n '/^    cd \/usr\/local$/,/^$/p' /usr/share/doc/memories/install.md | sed 's/sudo //' | sh -e
-    left=$(cd /release && find usr/local ! -type d | while read -r file; do [ ! -e "/$file" ] || echo "$file"; done)
-    [ -z "$left" ] || fail "left of the last release: $left"
-    run memories list
-    [ "$(nodes)" = "$before" ] || fail "the nodes were $before, and are $(nodes)"
-    run memories update old
-    run memories update cluster --set 'server={}'
-    run memories restart old
-    for id in old cluster; do
-        store_note $id
-        find_note $id
+usual_installation() {
+    say "The package memories brings what a site on a rented server needs"
+    get install memories curl
+    for package in ca-certificates memories-provider-ssh memories-server memories-topology-postgres openssh-client; do
+        dpkg-query --show $package | grep '[0-9]' || fail "$package is not installed"
     done
-    for pid in $(nodes); do
-        case $(readlink "/proc/$pid/exe") in /usr/local/*) fail "the last release still runs: $(readlink "/proc/$pid/exe")" ;; esac
-    done
-}
+    tar -xOf $images/memories-server.tar --wildcards '*/layer.tar' | tar -t ./haproxy ./usr/share/doc/haproxy/copyright
+    tar -xOf $images/memories-gateway.tar --wildcards '*/layer.tar' | tar -t ./lego
 
-first_use() {
     say "A new deployment, by root and by a user"
     useradd --create-home ann
     loginctl enable-linger ann
     systemctl start "user@$(id -u ann)"
     run /debs/tests/notes
     run as_ann /debs/tests/notes
-    tar -xOf $images/memories-server.tar --wildcards '*/layer.tar' | tar -t ./haproxy ./usr/share/doc/haproxy/copyright
+}
 
+optional_packages() {
     say "Maps need the worker"
     cp -R /usr/share/doc/memories/examples/fields .
     echo '{topology: standalone, provider: local,
@@ -116,39 +143,117 @@ first_use() {
     run /debs/tests/library
 }
 
-upgrade() {
-    say "The server and the library are upgraded together or not at all"
-    refused 'would break libmemories-core0' dpkg --unpack /debs/next/memories-server_*.deb
-    refused 'would break memories-' dpkg --unpack /debs/next/libmemories-core0_*.deb
-
-    say "Nodes and agents outlive an upgrade"
-    run memories agent --install
-    run as_ann memories agent --install
-    before=$(nodes) former_agents=$(agents)
-    get install /debs/next/*.deb
-    [ "$(nodes)" = "$before" ] || fail "the nodes were $before, and are $(nodes)"
-    for pid in $(agents); do
-        [ "$(readlink "/proc/$pid/exe")" = /usr/libexec/memories/memories-agent ] ||
-            fail "the agents were $former_agents; $pid is not a new one"
-    done
-    find_note old
-    find_note cluster
-
+triggers() {
     say "What nodes get follows the libraries of this machine"
     get install --reinstall libpcre2-8-0
-    [ "$(grep -cE '^Assembling .*-(server|worker)' apt.log)" = 2 ] || fail "not both were assembled"
+    [ "$(grep -cE '^Assembling .*-(server|gateway|worker)' apt.log)" = 3 ] || fail "not all three were assembled"
     get install --reinstall libltdl7
     ! grep -q "^Assembling $images/memories-server.tar" apt.log || fail "the image has no libltdl, and was assembled"
     get install --reinstall libgomp1
     grep -q "^Assembling $images/memories-worker" apt.log || fail "the worker's folder has the former libgomp"
 }
 
+# The last release was built for /usr: its files get the places of the default prefix, and variables lead to them.
+from_usr_local() {
+    say "The packages take over from /usr/local, as install.md says"
+    tar -C /release/installed -c . |
+        tar -C /usr/local -x --transform 's,^\./lib/[^/]*-linux-[^/]*,./lib,;s,zsh/vendor-completions,zsh/site-functions,'
+    ldconfig
+    hash -r
+    rm -rf .local/state/memories
+    run env MEMORIES_LIBEXEC_DIR=/usr/local/libexec/memories MEMORIES_PLUGIN_PATH=/usr/local/lib/memories/plugins-1 \
+        /usr/local/bin/memories deploy one.yaml --name built
+    store_note built
+    programs | grep ^/usr/local/ || fail "nothing runs from /usr/local"
+
+    get install --reinstall memories
+    grep -q 'another installation in /usr/local' apt.log || fail "no warning of /usr/local"
+    sed -n '/^    cd \/usr\/local$/,/^$/p' /usr/share/doc/memories/install.md | sed 's/sudo //' | sh -e
+    left=$(find /usr/local -ipath '*memories*')
+    [ -z "$left" ] || fail "left of the last release: $left"
+    hash -r
+    run memories update built
+    run memories restart built
+    find_note built
+    ! programs | grep ^/usr/local/ || fail "the last release still runs"
+    run memories delete built
+}
+
+last_release() {
+    say "Deployments and agents of the last release's packages"
+    # shellcheck disable=SC2086 # a list of words
+    get purge --autoremove $packages
+    rm -rf .local/state/memories
+    get install /release/*.deb redis-server
+    echo '{topology: consensus, provider: local, config: {server: {}, network: {load_balancer: true}}}' >three.yaml
+    cp -R /usr/share/doc/memories/examples/application shop
+    sed -i 's/^ThreadingHTTPServer/Handler.do_POST = Handler.do_GET\n&/' shop/app/server.py
+    run memories deploy one.yaml --name single
+    run memories deploy three.yaml --name cluster
+    run memories deploy shop/memories.yaml
+    store_note single
+    store_note cluster
+    for id in $deployments; do run memories backup "$id" "$id.old"; done
+    run memories agent --install --listen 9470
+    run as_ann memories agent --install
+}
+
+upgrade() {
+    say "The server and the library are upgraded together or not at all"
+    refused 'would break libmemories-core0' dpkg --unpack /debs/memories-server_*.deb
+    refused 'would break memories-' dpkg --unpack /debs/libmemories-core0_*.deb
+
+    say "An upgrade loses no request, and restarts only the agents"
+    before=$(nodes)
+    for id in $deployments; do begin_load "$id"; done
+    get upgrade --with-new-pkgs
+    for package in $packages; do
+        [ "$package" != memories-server-cross ] || continue
+        [ "$(dpkg-query --show --showformat '${Version}' "$package")" = "$(dpkg-deb --field /debs/memories_*.deb Version)" ] ||
+            fail "the upgrade has not brought $package"
+    done
+    for pid in $(agents); do
+        [ "$(readlink "/proc/$pid/exe")" = /usr/libexec/memories/memories-agent ] || fail "the agent $pid is not a new one"
+    done
+    agent_finds_all_well
+    for id in $deployments; do run memories status "$id"; done
+    [ "$(nodes)" = "$before" ] || fail "the nodes were $before, and are $(nodes)"
+    no_request_lost single
+    no_request_lost shop
+}
+
+after_the_upgrade() {
+    say "The nodes get the new programs; behind a balancer, that loses no request either"
+    for id in $deployments; do
+        run memories update "$id"
+        run memories restart "$id"
+    done
+    no_request_lost cluster
+    # The balancer's supervisor outlives a rolling restart.
+    [ "$(programs | grep '(deleted)$')" = '/usr/libexec/memories/memories-node (deleted)' ] || fail "these run: $(programs)"
+    run memories stop cluster
+    run memories start cluster
+    ! programs | grep '(deleted)$' || fail "the last release still runs"
+
+    say "Backups of both releases can be restored"
+    for id in $deployments; do
+        run memories backup "$id" "$id.new"
+        run memories restore "$id" "$id.old"
+    done
+    find_note single
+    find_note cluster
+    [ "$(visitors)" = 1 ] || fail "the shop has not the data of its old backup"
+    for id in $deployments; do run memories restore "$id" "$id.new"; done
+    no_note_lost single
+    no_note_lost cluster
+    [ "$(visitors)" -gt "$(wc -l <shop.written)" ] || fail "the shop has lost visitors"
+}
+
 removal() {
     say "Nothing is left"
-    run memories delete old
-    run memories delete cluster
+    for id in $deployments; do run memories delete "$id"; done
     # As after an upgrade that was interrupted.
-    run dpkg --unpack /debs/next/memories-worker_*.deb
+    run dpkg --unpack /debs/memories-worker_*.deb
     run dpkg --remove memories-worker
     # shellcheck disable=SC2086 # a list of words
     get remove $packages
@@ -167,8 +272,12 @@ fi
 systemctl is-system-running --wait >/dev/null || :
 grep PRETTY_NAME /etc/os-release
 smallest_installation
-from_the_last_release
-first_use
+usual_installation
+optional_packages
+triggers
+from_usr_local
+last_release
 upgrade
+after_the_upgrade
 removal
 : >passed
