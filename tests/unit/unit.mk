@@ -1,5 +1,7 @@
 # Programs on the library Check. They lie as the product's files do: tests/unit/FOLDER has the tests of FOLDER.
 # A program test_NAME needs its place in check_PROGRAMS and an LDADD; automake takes test_NAME.c for its source.
+# Other files go into this list: EXTRA_DIST would leave them out of a tarball that is made without Check.
+dist_noinst_DATA =
 if HAVE_CHECK
 
 include %D%/support/support.mk

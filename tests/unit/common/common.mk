@@ -16,7 +16,7 @@ check_PROGRAMS += %D%/base/test_utf8
 %C%_base_test_utf8_LDADD = $(base_test_libs)
 
 # common/service
-EXTRA_DIST += %D%/service/fixture.h
+dist_noinst_DATA += %D%/service/fixture.h
 check_PROGRAMS += %D%/service/json/test_decimal %D%/service/json/test_json_reader
 %C%_service_json_test_decimal_LDADD = $(service_libs) $(CHECK_LIBS)
 %C%_service_json_test_json_reader_LDADD = $(service_libs) $(CHECK_LIBS)

@@ -45,7 +45,7 @@ check_PROGRAMS += %D%/config/test_assignment %D%/config/test_check %D%/config/te
 %C%_config_test_parse_LDADD = $(unit_libs)
 %C%_config_test_schema_LDADD = $(unit_libs)
 %C%_config_test_write_LDADD = $(unit_libs)
-EXTRA_DIST += %D%/config/cases.h
+dist_noinst_DATA += %D%/config/cases.h
 # It replaces malloc, as AddressSanitizer does.
 plain_tests += %D%/config/test_memory$(EXEEXT)
 EXTRA_PROGRAMS += %D%/config/test_memory

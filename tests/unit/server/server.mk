@@ -22,7 +22,7 @@ check_PROGRAMS += %D%/store/test_files %D%/store/test_model %D%/store/test_power
 %C%_store_test_model_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_store_test_power_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_store_test_store_LDADD = $(server_libs) $(CHECK_LIBS)
-EXTRA_DIST += %D%/store/fixture.h tests/data/notes-format-1.sql
+dist_noinst_DATA += %D%/store/fixture.h tests/data/notes-format-1.sql
 
 check_PROGRAMS += %D%/store/test_embeddings
 %C%_store_test_embeddings_LDADD = $(server_libs) $(CHECK_LIBS)
@@ -36,7 +36,7 @@ check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_w
 %C%_search_test_codes_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_search_test_search_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_search_test_words_LDADD = $(server_libs) $(CHECK_LIBS)
-EXTRA_DIST += %D%/search/support.h
+dist_noinst_DATA += %D%/search/support.h
 check_PROGRAMS += %D%/search/test_by_text %D%/search/test_text_kernels
 %C%_search_test_by_text_SOURCES = %D%/search/test_by_text.c %D%/search/text_judge.c %D%/search/text_judge.h
 %C%_search_test_by_text_LDADD = $(server_libs) $(CHECK_LIBS)

@@ -17,4 +17,4 @@ cloud_test_libs = %D%/libcloudfixture.la $(cloud_libs) $(fake_host_libs)
 
 check_PROGRAMS += %D%/test_provider_fake
 %C%_test_provider_fake_LDADD = $(unit_libs)
-EXTRA_DIST += %D%/tar_archive.h
+dist_noinst_DATA += %D%/tar_archive.h

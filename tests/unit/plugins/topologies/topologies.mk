@@ -10,7 +10,7 @@ check_PROGRAMS += %D%/postgres/test_balancer
 %C%_postgres_test_balancer_LDADD = $(topology_test_libs) $(unit_libs)
 check_PROGRAMS += %D%/test_sites
 %C%_test_sites_LDADD = $(topology_test_libs) $(unit_libs)
-EXTRA_DIST += %D%/wrong_topology_configs.h
+dist_noinst_DATA += %D%/wrong_topology_configs.h
 
 consensus_parts_libs = plugins/topologies/consensus/libconsensus.la $(common_test_libs) $(OPENSSL_LIBS)
 check_PROGRAMS += %D%/consensus/test_etcd %D%/consensus/test_protobuf %D%/consensus/test_revision \

@@ -1,3 +1,3 @@
 check_PROGRAMS += %D%/test_place
 %C%_test_place_LDADD = $(unit_libs)
-EXTRA_DIST += %D%/ssh
+dist_noinst_DATA += %D%/ssh

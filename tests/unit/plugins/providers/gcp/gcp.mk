@@ -16,4 +16,4 @@ check_PROGRAMS += %D%/test_batch %D%/test_client %D%/test_credentials %D%/test_d
 %C%_test_properties_LDADD = $(gcp_test_libs) $(CURL_LIBS)
 %C%_test_settings_LDADD = $(gcp_test_libs)
 %C%_test_telemetry_LDADD = $(gcp_test_libs)
-EXTRA_DIST += %D%/google_auth.py
+dist_noinst_DATA += %D%/google_auth.py
