@@ -44,15 +44,23 @@ static bool counts(json_object *program, bool is_early, bool is_awaited)
     return !is_early || (is_awaited && !program_is_in_trouble(program));
 }
 
+/* Lowers "up_ms" to what is certain. While systemd cleans up after a program, it has ended and does not wait yet: that
+ * must not pass for one that has been running long enough. */
+static int lower_uptime(json_object *program)
+{
+    int64_t up_ms = json_get_int(program, "up_ms", -1);
+    if (up_ms < 0 && json_says(program, "state", "running") && json_get(program, "exit"))
+        return json_set_int(program, "up_ms", 0);
+    return up_ms >= ROUNDING_MS ? json_set_int(program, "up_ms", up_ms - ROUNDING_MS) : 0;
+}
+
 /* Adds those of one node's programs that count. */
 static int add_counting(json_object *programs, json_object *seen, bool is_awaited)
 {
     bool is_early = is_being_set_up(seen);
     for (size_t i = 0; i < json_count(seen); i++) {
         json_object *program = json_object_array_get_idx(seen, i);
-        int64_t up_ms = json_get_int(program, "up_ms", 0);
-        if ((up_ms >= ROUNDING_MS && json_set_int(program, "up_ms", up_ms - ROUNDING_MS)) ||
-            (counts(program, is_early, is_awaited) && json_add(programs, json_ref(program))))
+        if (lower_uptime(program) || (counts(program, is_early, is_awaited) && json_add(programs, json_ref(program))))
             return MEMORIES_NO_MEMORY;
     }
     return 0;

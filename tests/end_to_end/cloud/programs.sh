@@ -31,6 +31,7 @@ list-units/upgrading) printf '%s\n' memories-workload.service memories-bootstrap
 list-units/*) echo memories-workload.service ;;
 show/stuck) printf '%s\n' MainPID=0 NRestarts=0 ExecMainCode=1 ExecMainStatus=1 ActiveState=failed "$started" ;;
 show/failed) printf '%s\n' MainPID=0 NRestarts=0 ExecMainCode=1 ExecMainStatus=5 ActiveState=failed "$started" ;;
+show/cleaning) printf '%s\n' MainPID=0 NRestarts=0 ExecMainCode=1 ExecMainStatus=3 SubState=stop-post "$started" ;;
 show/ending) printf '%s\n' MainPID=0 NRestarts=6 ExecMainCode=1 ExecMainStatus=3 SubState=auto-restart "$started" ;;
 show/*) printf '%s\n' MainPID=1 NRestarts=0 ActiveState=active SubState=running "$started" ;;
 esac
@@ -47,7 +48,7 @@ start_aws
 cloud_config shop 'key_name: operator'
 
 echo "a program that keeps ending fails the deployment, and so does a node that can't be set up"
-node_is booting installing ending
+node_is booting installing cleaning ending
 expect 1 memories deploy "$test_dir/shop.yaml" --name shop
 contains "$err" "memories: workload on node1 keeps ending (exit 3, started 7 times)"
 contains "$err" "no such table"
