@@ -200,6 +200,7 @@ static void take_positions(struct hybrid *hybrid, const uint32_t *positions, siz
     size_t with_vector = 0, without = count;
     for (size_t i = 0; i < count; i++) {
         struct sample sample = { .spot = view_spot(hybrid->view, positions[i]), .position = positions[i] };
+        __builtin_prefetch(spot_entry(sample.spot));
         bool is_found = comparison_find(hybrid->comparison, sample.spot, &vectors[with_vector]);
         samples[is_found ? with_vector++ : --without] = sample;
     }
@@ -224,10 +225,11 @@ static void take_best_hits(struct hybrid *hybrid, const struct best *by_text)
 /* Takes the unseen hits whose score may be `least` or more, while the budget lasts. Returns whether it has. */
 static bool take_hits(struct hybrid *hybrid, float least, size_t *budget)
 {
+    struct text_walk walk = text_walk_above(hybrid->text, least);
     uint32_t position = 0, end = hybrid->view->count;
     while (position < end && *budget >= GROUP_NOTES) {
         uint32_t positions[GROUP_NOTES], count = 0;
-        for (; count < GROUP_NOTES && (position = text_next_above(hybrid->text, position, least)) < end; position++)
+        while (count < GROUP_NOTES && (position = text_walk_next(&walk)) < end)
             if (!bits_has(hybrid->seen, position))
                 positions[count++] = position;
         take_positions(hybrid, positions, count);

@@ -15,6 +15,7 @@
 
 #define BAND_RATIO 0.85 /* of its lowest level to its highest */
 #define STOP_WORDS_GRANTED 6
+#define BLOCK_WORDS (BLOCK_NOTES / 64)
 
 struct text_ranking {
     struct text_query query;
@@ -41,36 +42,55 @@ static int level_for(const struct text_bounds *bounds, double score)
     return level > INT16_MAX ? INT16_MAX + 1 : level > 0 ? (int)level : 0;
 }
 
-/* The first index from `at` on with at least this level, or else `end`. Four are tested by one addition. */
-static inline size_t first_at_least(const int16_t *levels, size_t at, size_t end, int level)
+static struct text_walk walk_from_level(const struct text_bounds *bounds, int level)
 {
-    const uint64_t ones = 0x0001000100010001, signs = ones << 15, lift = signs - ones * (uint64_t)level;
-    for (uint64_t fours[2]; at + 8 <= end; at += 8) {
-        memcpy(fours, levels + at, sizeof fours);
-        if (((fours[0] + lift) | (fours[1] + lift)) & signs)
-            break;
-    }
-    while (at < end && levels[at] < level)
-        at++;
-    return at;
+    return (struct text_walk){ .bounds = bounds, .kernel = text_kernel_best(), .level = level };
 }
 
-/* The first hit from `position` on that has at least this level, or else the count. */
-static uint32_t next_hit(const struct text_bounds *bounds, uint32_t position, int level)
+struct text_walk text_walk_above(const struct text_ranking *ranking, float floor)
 {
-    size_t blocks = howmany(bounds->count, BLOCK_NOTES);
-    for (size_t at = position; at < bounds->count;) {
-        size_t block = first_at_least(bounds->peaks, at / BLOCK_NOTES, blocks, level), end = (block + 1) * BLOCK_NOTES;
-        if (block == blocks)
-            break;
-        at = first_at_least(bounds->levels, MAX(at, block * BLOCK_NOTES), end, level);
-        if (at == end)
-            continue;
-        if (bits_has(bounds->hits, at))
-            return (uint32_t)at;
-        at = bits_next(bounds->hits, (uint32_t)at, bounds->count);
+    return walk_from_level(&ranking->bounds, level_for(&ranking->bounds, floor * ranking->highest));
+}
+
+/* Takes the lowest of 64 numbers that end before `end` out of their bitmap. */
+static uint32_t take_lowest(uint64_t *bits, uint32_t end)
+{
+    uint32_t number = end - 64 + (uint32_t)__builtin_ctzll(*bits);
+    *bits &= *bits - 1;
+    return number;
+}
+
+/* Moves to the next block whose peak is high enough; false if there is none. Their levels are fetched ahead. */
+static bool enter_block(struct text_walk *walk)
+{
+    const struct text_bounds *bounds = walk->bounds;
+    while (!walk->blocks) {
+        if (walk->next_block >= howmany(bounds->count, BLOCK_NOTES))
+            return false;
+        walk->blocks = walk->kernel->find_above(bounds->peaks + walk->next_block, (int16_t)(walk->level - 1));
+        uint32_t left = howmany(bounds->count, BLOCK_NOTES) - walk->next_block;
+        if (left < 64)
+            walk->blocks &= ((uint64_t)1 << left) - 1;
+        walk->next_block += 64;
+        for (uint64_t blocks = walk->blocks; blocks;)
+            prefetch_bytes(bounds->levels + take_lowest(&blocks, walk->next_block) * BLOCK_NOTES,
+                           BLOCK_NOTES * sizeof *bounds->levels);
     }
-    return bounds->count;
+    walk->next_word = take_lowest(&walk->blocks, walk->next_block) * BLOCK_WORDS;
+    return true;
+}
+
+uint32_t text_walk_next(struct text_walk *walk)
+{
+    const struct text_bounds *bounds = walk->bounds;
+    while (!walk->hits) {
+        if (walk->next_word % BLOCK_WORDS == 0 && !enter_block(walk))
+            return bounds->count;
+        size_t word = walk->next_word++;
+        walk->hits =
+            bounds->hits[word] & walk->kernel->find_above(bounds->levels + 64 * word, (int16_t)(walk->level - 1));
+    }
+    return take_lowest(&walk->hits, 64 * walk->next_word);
 }
 
 static float bound_at(const struct text_bounds *bounds, uint32_t position)
@@ -100,11 +120,11 @@ static int level_to_beat(const struct text_ranking *ranking, const struct best *
 static void offer_band(struct text_ranking *ranking, int low, int high, struct best *best)
 {
     const struct text_bounds *bounds = &ranking->bounds;
-    for (uint32_t next = 0; next < bounds->count;) {
-        int level = MAX(low, level_to_beat(ranking, best));
+    for (struct text_walk walk = walk_from_level(bounds, low);;) {
+        walk.level = MAX(low, level_to_beat(ranking, best));
         uint32_t positions[SCORED_AT_ONCE];
         size_t count = 0;
-        for (; count < SCORED_AT_ONCE && (next = next_hit(bounds, next, level)) < bounds->count; next++)
+        for (uint32_t next; count < SCORED_AT_ONCE && (next = text_walk_next(&walk)) < bounds->count;)
             if (bounds->levels[next] < high && tight_bound_at(ranking, next) >= best_threshold(best))
                 positions[count++] = next;
         if (!count)
@@ -160,11 +180,6 @@ float text_bound(const struct text_ranking *ranking, uint32_t position)
 {
     float bound = text_is_hit(ranking, position) ? tight_bound_at(ranking, position) / ranking->highest : 0;
     return bound < 1 ? bound : 1;
-}
-
-uint32_t text_next_above(const struct text_ranking *ranking, uint32_t position, float floor)
-{
-    return next_hit(&ranking->bounds, position, level_for(&ranking->bounds, floor * ranking->highest));
 }
 
 void text_scores(struct text_ranking *ranking, const uint32_t *positions, size_t count, float *scores)

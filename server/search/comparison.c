@@ -102,9 +102,7 @@ void comparison_offer(const struct comparison *comparison, const struct vector_l
 {
     struct coded_vector vectors[BATCH_ROWS];
     struct estimate estimates[BATCH_ROWS];
-    vectors[0] = no_vector; /* or gcc warns of an empty batch */
-    for (size_t i = 0; i < count; i++)
-        vectors[i] = vector_at(&layer->set, rows[i]);
+    vectors_at(&layer->set, rows, count, vectors);
     comparison_estimate(comparison, vectors, count, estimates);
 
     struct sample samples[BATCH_ROWS];

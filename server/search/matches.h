@@ -40,8 +40,8 @@ static inline uint32_t match_occurrences(struct match match)
     return match.facts / ONE_OCCURRENCE;
 }
 
-#define DENSE_ONE_IN 33 /* matches are dense only if more than one note in so many has the word, with its capitals */
-#define WINDOW_WORDS 64 /* of a bitmap are worked on at once */
+#define DENSE_ONE_IN 33  /* matches are dense only if more than one note in so many has the word, with its capitals */
+#define WINDOW_WORDS 128 /* of a bitmap are worked on at once */
 
 /* Of a bitmap by position: whole windows, and what a kernel touches beyond. */
 static inline size_t padded_words(const struct view *view)

@@ -43,7 +43,6 @@ struct window {
     uint32_t first, count; /* of its positions, in whole blocks */
     int most;              /* no sum is higher */
     _Alignas(64) int16_t sums[MARGIN + WINDOW_NOTES + MARGIN];
-    _Alignas(64) int16_t before[MARGIN + WINDOW_NOTES + MARGIN]; /* the sums without the present word */
     uint64_t hits[WINDOW_WORDS], complete[WINDOW_WORDS], tagged[WINDOW_WORDS];
 };
 
@@ -157,14 +156,15 @@ static inline uint16_t match_level(const struct bounding *bounding, const struct
     return (uint16_t)(state->weights[match_likeness(match)] * worth + 1);
 }
 
-/* A note keeps the most that it is offered for a word. */
-static inline void offer_span(int16_t *restrict sums, const int16_t *restrict before, const uint16_t *restrict shares,
-                              uint16_t level)
+/* A note keeps the most that it is offered for a word: `earlier` is in its sum already. */
+static inline void offer_span(int16_t *restrict sums, const int16_t *restrict earlier, int16_t *restrict kept,
+                              const uint16_t *restrict shares, uint16_t level)
 {
 #pragma GCC unroll 4
     for (size_t i = 0; i < SPAN; i++) {
-        int16_t sum = (int16_t)(before[i] + (uint16_t)((uint32_t)level * shares[i] >> SHARE_BITS) + (shares[i] != 0));
-        sums[i] = sum > sums[i] ? sum : sums[i];
+        int16_t offer = (int16_t)((uint16_t)((uint32_t)level * shares[i] >> SHARE_BITS) + (shares[i] != 0));
+        kept[i] = offer > earlier[i] ? offer : earlier[i];
+        sums[i] += kept[i] - earlier[i];
     }
 }
 
@@ -174,13 +174,15 @@ static void lend_listed(struct bounding *bounding, const struct word_state *stat
     struct window *window = &bounding->window;
     const struct match *items = state->word->in_texts.items;
     const struct pattern *patterns = bounding->patterns[word_reach(state->word) > CONTEXT_NOTES];
-    if (at < end)
-        memcpy(window->before, window->sums, (window->count + 2 * MARGIN) * sizeof *window->sums);
-    for (; at < end; at++) {
+    /* Matches ascend, so only the last span's offers matter. Two rows take turns, each with zeros behind its span. */
+    _Alignas(64) int16_t offers[2][2 * SPAN] = { 0 };
+    for (size_t last_begin = 0; at < end; at++) {
         size_t passage = items[at].position + MARGIN - PASSAGE_NOTES - window->first;
         size_t lane = passage % LANES, begin = passage - lane;
         const uint16_t *shares = patterns[match_shape(items[at]) % SHAPE_KINDS].shares + LANES - lane;
-        offer_span(window->sums + begin, window->before + begin, shares, match_level(bounding, state, items[at]));
+        offer_span(window->sums + begin, offers[at % 2] + MIN(begin - last_begin, SPAN), offers[!(at % 2)], shares,
+                   match_level(bounding, state, items[at]));
+        last_begin = begin;
     }
 }
 
@@ -230,22 +232,37 @@ static inline uint64_t context_of(uint64_t before, uint64_t bits, uint64_t behin
 }
 
 /* What is lent has three steps too: by a note of grade 1, by a better one, and by a question to its answer. */
+struct borrowers {
+    uint64_t near[WINDOW_WORDS], near_high[WINDOW_WORDS], answers[WINDOW_WORDS];
+};
+
+static inline void find_borrowers(struct borrowers *restrict found, const uint64_t *restrict low,
+                                  const uint64_t *restrict high, const uint64_t *restrict asks)
+{
+    for (ptrdiff_t i = 0; i < WINDOW_WORDS; i++) {
+        uint64_t lacking = ~(low[i] | high[i]);
+        found->answers[i] = (asks[i] << 1 | asks[i - 1] >> 63) & lacking;
+        found->near_high[i] = (context_of(high[i - 1], high[i], high[i + 1]) & lacking) | found->answers[i];
+        found->near[i] = (context_of(low[i - 1], low[i], low[i + 1]) & lacking) | found->near_high[i];
+    }
+}
+
 static void lend_dense(struct bounding *bounding, const struct word_state *state)
 {
     const struct dense_matches *dense = state->word->in_texts.dense;
     size_t first = bounding->window.first / 64;
     const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
-    const uint64_t *asks = dense->planes[PLANE_ASKS] + first;
-    uint64_t near[WINDOW_WORDS], near_high[WINDOW_WORDS], answers[WINDOW_WORDS];
-    for (ptrdiff_t i = 0; i < WINDOW_WORDS; i++) {
-        uint64_t lacking = ~(low[i] | high[i]);
-        answers[i] = (asks[i] << 1 | asks[i - 1] >> 63) & lacking;
-        near_high[i] = (context_of(high[i - 1], high[i], high[i + 1]) & lacking) | answers[i];
-        near[i] = (context_of(low[i - 1], low[i], low[i + 1]) & lacking) | near_high[i];
-    }
+    struct borrowers borrowers;
+    find_borrowers(&borrowers, low, high, dense->planes[PLANE_ASKS] + first);
     float rarity = greatest_rarity(state->word), least = rarity * dense->worths[1], most = rarity * dense->worths[3];
     const float scores[] = { state->share * least, state->share * most, state->answer_share * most };
-    add_steps(bounding, near, near_high, answers, scores);
+    add_steps(bounding, borrowers.near, borrowers.near_high, borrowers.answers, scores);
+}
+
+static inline void intersect(uint64_t *restrict both, const uint64_t *restrict some, const uint64_t *restrict others)
+{
+    for (size_t i = 0; i < WINDOW_WORDS; i++)
+        both[i] = some[i] & others[i];
 }
 
 static void add_dense(struct bounding *bounding, const struct word_state *state, const uint64_t *in_texts)
@@ -254,8 +271,7 @@ static void add_dense(struct bounding *bounding, const struct word_state *state,
     size_t first = bounding->window.first / 64;
     const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
     uint64_t highest[WINDOW_WORDS];
-    for (size_t i = 0; i < WINDOW_WORDS; i++)
-        highest[i] = low[i] & high[i];
+    intersect(highest, low, high);
     float rarity = greatest_rarity(state->word);
     const float scores[] = { rarity * dense->worths[1], rarity * dense->worths[2], rarity * dense->worths[3] };
     add_steps(bounding, in_texts, high, highest, scores);
@@ -422,7 +438,7 @@ bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query
     uint32_t count = roundup(query->view->count, BLOCK_NOTES);
     *bounds = (struct text_bounds){
         .levels = reallocarray(NULL, count, sizeof *bounds->levels),
-        .peaks = reallocarray(NULL, count / BLOCK_NOTES, sizeof *bounds->peaks),
+        .peaks = calloc(roundup(count / BLOCK_NOTES, 64), sizeof *bounds->peaks),
         .hits = reallocarray(NULL, count / 64, sizeof *bounds->hits),
         .complete = reallocarray(NULL, count / 64, sizeof *bounds->complete),
         .count = query->view->count,

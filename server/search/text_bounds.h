@@ -7,7 +7,7 @@
 /* A hit's score is at most `slack` plus its level times `unit`. */
 struct text_bounds {
     int16_t *levels;           /* by position */
-    int16_t *peaks;            /* the highest level of each block of positions */
+    int16_t *peaks;            /* the highest level of each block of positions; zeros up to a multiple of 64 */
     uint64_t *hits, *complete; /* bitmaps by position; the second of the hits that have all terms */
     uint32_t count;            /* of positions */
     int peak;                  /* of all */

@@ -14,11 +14,6 @@
 
 _Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "parts of a bitmap's words are read on their own");
 
-static bool always(void)
-{
-    return true;
-}
-
 /* The bits that the mask has, moved together: by a step for each of them, or for each gap if these are fewer. */
 static inline uint64_t extract_plain(uint64_t bits, uint64_t mask)
 {
@@ -135,6 +130,18 @@ INLINE void find_peaks_plain(const int16_t *levels, size_t blocks, int16_t *peak
     }
 }
 
+/* Four are tested by one addition, and their signs gathered by one multiplication. */
+static uint64_t find_above_plain(const int16_t *levels, int16_t level)
+{
+    const uint64_t ones = 0x0001000100010001, gather = 0x1000200040008000, lift = ones * (uint64_t)(INT16_MAX - level);
+    uint64_t bits = 0, four;
+    for (size_t note = 0; note < 64; note += 4) {
+        memcpy(&four, levels + note, sizeof four);
+        bits |= ((four + lift) >> 15 & ones) * gather >> 60 << note;
+    }
+    return bits;
+}
+
 #ifdef __x86_64__
 #include <immintrin.h>
 
@@ -185,6 +192,20 @@ WITH_AVX2 static void find_peaks_avx2(const int16_t *levels, size_t blocks, int1
     find_peaks_plain(levels, blocks, peaks);
 }
 
+WITH_AVX2 static inline uint64_t find_above_32(const int16_t *levels, __m256i level)
+{
+    __m256i front = _mm256_cmpgt_epi16(_mm256_loadu_si256((const void *)levels), level);
+    __m256i back = _mm256_cmpgt_epi16(_mm256_loadu_si256((const void *)(levels + LANES)), level);
+    __m256i bytes = _mm256_permute4x64_epi64(_mm256_packs_epi16(front, back), _MM_SHUFFLE(3, 1, 2, 0));
+    return (uint32_t)_mm256_movemask_epi8(bytes);
+}
+
+WITH_AVX2 static uint64_t find_above_avx2(const int16_t *levels, int16_t level)
+{
+    __m256i lanes = _mm256_set1_epi16(level);
+    return find_above_32(levels, lanes) | find_above_32(levels + 32, lanes) << 32;
+}
+
 static bool has_avx512(void)
 {
     return has_avx2() && __builtin_cpu_supports("avx512bw");
@@ -210,10 +231,10 @@ WITH_AVX512 static void add_avx512(int16_t *levels, size_t words, const struct a
 
 const struct text_kernel text_kernels[] = {
 #ifdef __x86_64__
-    { "avx512", has_avx512, pack_avx2, count_avx2, add_avx512, raise_avx2, find_peaks_avx2 },
-    { "avx2", has_avx2, pack_avx2, count_avx2, add_avx2, raise_avx2, find_peaks_avx2 },
+    { "avx512", has_avx512, pack_avx2, count_avx2, add_avx512, raise_avx2, find_peaks_avx2, find_above_avx2 },
+    { "avx2", has_avx2, pack_avx2, count_avx2, add_avx2, raise_avx2, find_peaks_avx2, find_above_avx2 },
 #endif
-    { "plain", always, pack_plain, count_plain, add_plain, raise_plain, find_peaks_plain },
+    { "plain", always, pack_plain, count_plain, add_plain, raise_plain, find_peaks_plain, find_above_plain },
 };
 const size_t text_kernel_count = sizeof text_kernels / sizeof *text_kernels;
 

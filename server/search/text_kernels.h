@@ -2,25 +2,13 @@
 #ifndef SERVER_SEARCH_TEXT_KERNELS_H
 #define SERVER_SEARCH_TEXT_KERNELS_H
 
-#include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
+
+#include "server/index/processor.h"
 
 #define ADDENDS 3
 #define BLOCK_NOTES 128
 #define SHARE_BITS 16 /* of a fraction below 1 */
-
-/* Compiles a function, and all that it calls in its file, for processors of which has_avx2 is true. */
-#ifdef __x86_64__
-#define WITH_AVX2 __attribute__((target("avx2,bmi,bmi2,popcnt"), flatten))
-static inline bool has_avx2(void)
-{
-    return __builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi") && __builtin_cpu_supports("bmi2");
-}
-#else
-#define WITH_AVX2
-#define has_avx2() false
-#endif
 
 /* For each of the bitmaps that a note is in, it gets the level. */
 struct addends {
@@ -43,6 +31,8 @@ struct text_kernel {
     void (*raise)(int16_t *levels, size_t words, const uint64_t *bits, uint16_t share);
     /* The highest level of each block. */
     void (*find_peaks)(const int16_t *levels, size_t blocks, int16_t *peaks);
+    /* A bit for each of 64 levels that is above this one, which may be -1. */
+    uint64_t (*find_above)(const int16_t *levels, int16_t level);
 };
 
 /* The fastest comes first. The last one runs everywhere. */

@@ -52,14 +52,17 @@ static inline struct section section_slice(const struct section *section, size_t
     return (struct section){ .checks = section->checks };
 }
 
+/* Whether any read within its bounds succeeds, without looking at a byte. */
+static inline bool section_is_verified(const struct section *section)
+{
+    return !section->checks || atomic_load_explicit(&section->checks->is_verified, memory_order_relaxed);
+}
+
 /* These bytes, for as long as the segment lives; NULL if they are damaged or out of bounds. */
 static inline const void *section_read(const struct section *section, size_t offset, size_t length)
 {
     const uint8_t *bytes = section_slice(section, offset, length).bytes;
-    struct checks *checks = section->checks;
-    if (!bytes || !checks || atomic_load_explicit(&checks->is_verified, memory_order_relaxed))
-        return bytes;
-    return checks_verify(checks, bytes, length) ? bytes : NULL;
+    return !bytes || section_is_verified(section) || checks_verify(section->checks, bytes, length) ? bytes : NULL;
 }
 
 /* Its last bytes, where a writer that streams puts its table of contents. */

@@ -7,13 +7,13 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
+#include "server/index/processor.h"
 #include "server/index/segment/array.h"
 #include "server/index/segment/checksum.h"
 #include "server/index/segment/folder.h"
 
 /* Where Linux caches a file in pieces as large as its writes, one page fault then maps a huge page of it. */
 #define WRITE_BYTES ((size_t)2 << 20)
-#define CACHE_LINE_BYTES 64
 
 struct sink {
     int directory, file;

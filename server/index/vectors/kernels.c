@@ -49,28 +49,23 @@ multiply_avx512_vnni(const int8_t *query, const int8_t *const *rows, size_t coun
     }
 }
 
-static bool has_avx2(void)
-{
-    return __builtin_cpu_supports("avx2");
-}
-
 /* VPMADDUBSW takes one side without sign too, and saturates at 16 bits. With the query's signs moved to the row, two
  * products are at most 2 * 127 * 127, which fits. */
-__attribute__((target("avx2"))) static __m256i multiply_32(const int8_t *query, const int8_t *row)
+WITH_AVX2 static __m256i multiply_32(const int8_t *query, const int8_t *row)
 {
     __m256i asked = _mm256_loadu_si256((const void *)query), codes = _mm256_loadu_si256((const void *)row);
     __m256i pairs = _mm256_maddubs_epi16(_mm256_abs_epi8(asked), _mm256_sign_epi8(codes, asked));
     return _mm256_madd_epi16(pairs, _mm256_set1_epi16(1));
 }
 
-__attribute__((target("avx2"))) static __m256i add_64(__m256i sums, const int8_t *query, const int8_t *row)
+WITH_AVX2 static __m256i add_64(__m256i sums, const int8_t *query, const int8_t *row)
 {
     return _mm256_add_epi32(sums, _mm256_add_epi32(multiply_32(query, row), multiply_32(query + 32, row + 32)));
 }
 
 /* Two rows at a time share the work on the query, and the adding up of their lanes. */
-__attribute__((target("avx2"))) static void multiply_avx2(const int8_t *query, const int8_t *const *rows, size_t count,
-                                                          size_t row_bytes, int32_t *products)
+WITH_AVX2 static void multiply_avx2(const int8_t *query, const int8_t *const *rows, size_t count, size_t row_bytes,
+                                    int32_t *products)
 {
     size_t ahead = rows_ahead(row_bytes) + 1;
     for (size_t row = 0; row < count; row += 2) {
@@ -92,15 +87,15 @@ __attribute__((target("avx2"))) static void multiply_avx2(const int8_t *query, c
     }
 }
 
-__attribute__((target("avx2"))) static __m256i look_up_32(const uint8_t *table, __m256i bytes)
+WITH_AVX2 static __m256i look_up_32(const uint8_t *table, __m256i bytes)
 {
     __m256i twice = _mm256_broadcastsi128_si256(_mm_loadu_si128((const void *)table));
     return _mm256_shuffle_epi8(twice, _mm256_and_si256(bytes, _mm256_set1_epi8(0x0F)));
 }
 
 /* Two lanes are added as one number of 16 bits. What the odd one has put into it is taken out in the end. */
-__attribute__((target("avx2"))) static void look_up_avx2(const struct nibble_table *tables, size_t count,
-                                                         const uint8_t *bytes, const uint8_t *later, uint16_t *sums)
+WITH_AVX2 static void look_up_avx2(const struct nibble_table *tables, size_t count, const uint8_t *bytes,
+                                   const uint8_t *later, uint16_t *sums)
 {
     __m256i pairs = _mm256_setzero_si256(), odd = pairs;
     for (size_t i = 0; i < count; i++, bytes += LOOKUP_LANES) {
@@ -196,11 +191,6 @@ static void look_up_neon(const struct nibble_table *tables, size_t count, const 
     vst1q_u16_x4(sums, ((uint16x8x4_t){ { first, second, third, fourth } }));
 }
 #endif
-
-static bool always(void)
-{
-    return true;
-}
 
 /* Compilers turn the inner loop, whose length is fixed, into vector instructions. */
 static void multiply_plain(const int8_t *query, const int8_t *const *rows, size_t count, size_t row_bytes,

@@ -2,20 +2,14 @@
 #ifndef SERVER_INDEX_KERNELS_H
 #define SERVER_INDEX_KERNELS_H
 
-#include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
+
+#include "server/index/processor.h"
 
 #define CODE_MAX 127        /* codes lie between its negative and it */
 #define CODE_STEP_BYTES 64u /* a row of codes is filled up with zeros to a multiple of this */
 #define LOOKUP_LANES 32
 #define PREFETCH_BYTES 4096 /* `multiply` asks for the rows so far ahead */
-
-static inline void prefetch_bytes(const void *bytes, size_t count)
-{
-    for (size_t at = 0; at < count; at += 64)
-        __builtin_prefetch((const char *)bytes + at);
-}
 
 /* What each half of a byte stands for: at most 127. */
 struct nibble_table {

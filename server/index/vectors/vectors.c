@@ -110,9 +110,39 @@ uint32_t vector_row(const struct vector_set *set, uint32_t slot)
     return vector_slot(set, row) == slot ? row : NO_ROW;
 }
 
+void vectors_at(const struct vector_set *set, const uint32_t *rows, size_t count, struct coded_vector *vectors)
+{
+    const int8_t *codes = (const void *)set->codes.bytes;
+    const struct coding *codings = (const void *)set->codings.bytes;
+    size_t row_bytes = codes_bytes(set->dimensions);
+    uint32_t sound_rows = codes && codings && section_is_verified(&set->codes) ? set->count : 0;
+    for (size_t i = 0; i < count; i++)
+        vectors[i] = rows[i] < sound_rows ? (struct coded_vector){ codes + rows[i] * row_bytes, codings + rows[i] }
+                                          : vector_at(set, rows[i]);
+}
+
+/* As vector_rows_within, where rows are slots. */
+static size_t list_slots(const uint64_t *slots, uint32_t end, uint32_t *next, uint32_t *rows, size_t capacity)
+{
+    size_t count = 0;
+    uint32_t slot = *next;
+    while (!slots && count < capacity && slot < end)
+        rows[count++] = slot++;
+    while (count < capacity && slot < end) {
+        uint64_t rest = slots[slot / 64] >> slot % 64;
+        for (; rest && count < capacity; rest &= rest - 1)
+            rows[count++] = slot + (uint32_t)__builtin_ctzll(rest);
+        slot = rest ? rows[count - 1] + 1 : (slot | 63) + 1;
+    }
+    *next = slot;
+    return count;
+}
+
 size_t vector_rows_within(const struct vector_set *set, const uint64_t *slots, uint32_t *next, uint32_t *rows,
                           size_t capacity)
 {
+    if (vector_set_is_full(set))
+        return list_slots(slots, set->count, next, rows, capacity);
     size_t count = 0;
     uint32_t row = *next;
     for (uint32_t slot; count < capacity && (slot = vector_slot(set, row)) != NO_SLOT;) {
@@ -120,7 +150,7 @@ size_t vector_rows_within(const struct vector_set *set, const uint64_t *slots, u
         if (wanted == slot)
             rows[count++] = row++;
         else
-            row = vector_set_is_full(set) ? wanted : seek(set, row + 1, row + (wanted - slot), wanted);
+            row = seek(set, row + 1, row + (wanted - slot), wanted);
     }
     *next = row;
     return count;

@@ -85,4 +85,7 @@ static inline struct coded_vector vector_at(const struct vector_set *set, uint32
     return vector.codes && vector.coding ? vector : no_vector;
 }
 
+/* The same for many rows, in any order. */
+void vectors_at(const struct vector_set *set, const uint32_t *rows, size_t count, struct coded_vector *vectors);
+
 #endif

@@ -5,7 +5,7 @@
 #include "tests/unit/server/search/support.h"
 #include "tests/unit/server/search/text_judge.h"
 
-#define NOTES_MAX 9000 /* more than two windows of the bounds */
+#define NOTES_MAX 17000 /* more than two windows of the bounds */
 #define SEGMENTS_MAX 8
 #define MINUTE_US ((int64_t)60 * 1000 * 1000)
 #define DAY_US (24 * 60 * MINUTE_US)
@@ -165,12 +165,13 @@ static const char *invent_query(void)
 static void check_bounds(const struct text_ranking *ranking, const float *scores, const char *text)
 {
     float floor = scores[random_below(&seed, view.count)];
-    for (uint32_t position = 0, next = text_next_above(ranking, 0, floor); position < view.count; position++) {
+    struct text_walk walk = text_walk_above(ranking, floor);
+    for (uint32_t position = 0, next = text_walk_next(&walk); position < view.count; position++) {
         float score = scores[position], bound = text_bound(ranking, position);
         if (bound < score || (bound > 0) != (score > 0) || text_is_hit(ranking, position) != (score > 0))
             ck_abort_msg("\"%.99s\": note %u has the score %g and the bound %g", text, position, score, bound);
         if (position == next)
-            next = text_next_above(ranking, position + 1, floor);
+            next = text_walk_next(&walk);
         else if (score > 0 && score >= floor)
             ck_abort_msg("\"%.99s\": note %u with %g is skipped for %g", text, position, score, floor);
     }
@@ -214,7 +215,7 @@ static void check_query(const char *text, size_t limit)
     text_ranking_free(ranking);
 }
 
-static const size_t sizes[] = { 1, 2, 5, 20, 64, 128, 129, 300, 1000, 4096, NOTES_MAX };
+static const size_t sizes[] = { 1, 2, 5, 20, 64, 128, 129, 300, 1000, 8192, NOTES_MAX };
 
 START_TEST(scores_bounds_and_best_hits_agree_with_the_judge)
 {

@@ -69,11 +69,25 @@ static void check_levels(const struct text_kernel *kernel, uint64_t seed)
     ck_assert_mem_eq(&got, &expected, sizeof got);
 }
 
+static void check_finding(const struct text_kernel *kernel, uint64_t seed)
+{
+    static const int16_t edges[] = { -1, 0, 1, 255, 256, INT16_MAX - 1, INT16_MAX };
+    const size_t count = sizeof edges / sizeof *edges;
+    int16_t levels[64], level = edges[random_below(&seed, count)];
+    uint64_t expected = 0;
+    for (size_t note = 0; note < 64; note++) {
+        levels[note] = edges[1 + random_below(&seed, count - 1)];
+        expected |= (uint64_t)(levels[note] > level) << note;
+    }
+    ck_assert_uint_eq(kernel->find_above(levels, level), expected);
+}
+
 START_TEST(a_kernel_agrees_with_loops_over_single_notes)
 {
     for (uint64_t seed = 0; seed < ROUNDS && text_kernels[_i].is_supported(); seed++) {
         check_bitmaps(&text_kernels[_i], seed);
         check_levels(&text_kernels[_i], seed);
+        check_finding(&text_kernels[_i], seed);
     }
 }
 END_TEST
