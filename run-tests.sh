@@ -1,14 +1,15 @@
 #!/bin/sh
 # run-tests.sh - installs what is missing, lints, builds memories, and runs one of three tiers of tests (tests/tiers.txt)
 #
-#     (nothing)           for each commit: one build without optimization, unit tests, a life of each topology and provider
+#     (nothing)           for each commit: unit tests, a life of each topology and provider; in the build of quickstart.sh
+#                         if that is there, or else in one without optimization
 #     --ci                a test for each promise of README.md, and most others; in two builds: the optimized one of
 #                         quickstart.sh, and one with AddressSanitizer and UBSan
 #     --all               every test, in these builds
 #     --all --part N/M    the Nth of M parts of them; the first has the linters
 #
-# Each test runs once, in the build that its list names (tests/tests.mk). What failed is run once more in the end, alone. What
-# passes then counts as passed and is named as unsteady: whether the test or the product is at fault has to be found out.
+# Each test runs once, in the build that build_for chooses by its list (tests/tests.mk). What failed is run once more, alone.
+# What passes then counts as passed and is named as unsteady: whether the test or the product is at fault has to be found out.
 #
 # For Debian 12, as root (everything) or as a user with sudo (what needs root is skipped, and says so).
 . "$(dirname "$0")/scripts/common.sh"
@@ -42,7 +43,10 @@ export MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$build/machine-root}"
 
 results=$build/results.txt # as scripts/pool.py writes it
 plain=$build/tree sanitized=$build/asan
-[ $tier != quick ] || plain=$build/quick sanitized=$build/quick
+if [ $tier = quick ]; then
+    [ -f "$plain/options" ] || plain=$build/quick
+    sanitized=$plain
+fi
 # The plain build is optimized as a user's is, which some warnings need. Without optimization a build takes half the time, and no
 # access is removed before a sanitizer sees it. Line numbers are all that tests need of debugging information.
 with_plain_options() { "$@" --enable-werror CFLAGS='-O2 -g1' ${cross_root:+"--with-cross-server=$cross_root"}; }
@@ -74,10 +78,6 @@ install_all() {
     install_packages $packages
     [ -z "$cross_root" ] || [ -f "$cross_root/usr/include/libstemmer.h" ] || rm -rf "$cross_root" # of an older release
     [ -z "$cross_root" ] || [ -d "$cross_root" ] || logged cross-root "$root/scripts/cross-root.sh" "$cross_root"
-    case $tier in
-    ci) "$root/scripts/install-clients.sh" "$build/clients" ;;
-    all) "$root/scripts/install-clients.sh" --clouds "$build/clients" && PATH=$PATH:$build/clients/bin ;;
-    esac
 }
 
 # beside NAME COMMAND… - runs it in the background, in a process group of its own, with its output in $build/NAME.log
@@ -88,15 +88,19 @@ beside() {
     groups="$groups -$!"
 }
 
-# Neither configure nor debootstrap uses all processors. Only root can boot machines; swarm/booted.sh wants needrestart,
+# Downloads, configure and debootstrap leave processors idle. Only root can boot machines; swarm/booted.sh wants needrestart,
 # lib/hosts.sh sudo and nftables, and examples/production.sh Django.
 begin_side_work() {
-    groups= linting= rooting=
+    groups= linting= fetching= rooting=
     # shellcheck disable=SC2086 # a list of words on purpose
     trap '[ -z "$groups" ] || kill -TERM $groups 2>/dev/null || :' EXIT
     case $tier:$part in
     quick:*) beside lint "$root/scripts/lint.sh" --changed && linting=$! ;;
     *:1/*) beside lint "$root/scripts/lint.sh" && linting=$! ;;
+    esac
+    case $tier in
+    ci) beside clients "$root/scripts/install-clients.sh" "$build/clients" && fetching=$! ;;
+    all) beside clients "$root/scripts/install-clients.sh" --clouds "$build/clients" && fetching=$! ;;
     esac
     [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
     beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
@@ -108,6 +112,9 @@ begin_side_work() {
 finish_side_work() {
     lint_failed=
     [ -z "$linting" ] || { wait "$linting" || lint_failed=yes; cat "$build/lint.log"; }
+    [ -z "$fetching" ] || wait "$fetching" || { tail -n 40 "$build/clients.log"; fail "can't install the clients"; }
+    [ -z "$fetching" ] || cat "$build/clients.log"
+    [ $tier != all ] || PATH=$PATH:$build/clients/bin
     [ -z "$rooting" ] || wait "$rooting" || { tail -n 40 "$build/machine-root.log"; fail "no root file system for machines"; }
     groups=
 }
@@ -115,11 +122,21 @@ finish_side_work() {
 configure_builds() {
     copy_sources
     if [ $tier = quick ]; then
-        configure_in "$plain" --enable-werror --prefix="$plain/install" CFLAGS=-O0
+        [ "$plain" = "$build/tree" ] || configure_in "$plain" --enable-werror --prefix="$plain/install" CFLAGS=-O0
     else
         with_plain_options configure_in "$plain" --prefix="$build/install"
         configure_in "$sanitized" --enable-werror --enable-sanitizers=trap --prefix="$sanitized/install" CFLAGS='-O0 -g1'
     fi
+}
+
+# build_for TIER LIST TEST - sanitizers double the cost of a script that starts many short commands. So --ci keeps them for the
+# unit tests, the quick tier, each subject's life, and the programs that read requests.
+build_for() {
+    case $tier:$1:$2:$3 in
+    *:sanitized:*/life.sh | *:sanitized:*/server/* | *:sanitized:*/worker/* | *:sanitized:*/balancer/*) echo "$sanitized" ;;
+    ci:ci:*.sh | *:plain:* | *:system:*) echo "$plain" ;;
+    *) echo "$sanitized" ;;
+    esac
 }
 
 # choose_tests - writes lines of TIER LIST TEST BUILD, the longest first: those to run, and those left out
@@ -131,8 +148,7 @@ choose_tests() {
     : >"$build/left-out.txt"
     while read -r its_tier list name; do
         case $tier:$its_tier in all:* | ci:ci | *:quick) file=chosen ;; *) file=left-out ;; esac
-        case $list in sanitized) directory=$sanitized ;; *) directory=$plain ;; esac
-        echo "$its_tier $list $name $directory" >>"$build/$file.txt"
+        echo "$its_tier $list $name $(build_for "$its_tier" "$list" "$name")" >>"$build/$file.txt"
     done <"$build/tiers.txt"
 }
 
@@ -141,8 +157,13 @@ build_in() {
     programs=$(while read -r _ _ name directory; do
         case $name in *.sh | tests/installcheck) ;; *) [ "$directory" != "$1" ] || printf '%s ' "$name" ;; esac
     done <"$build/chosen.txt")
-    make -s -C "$1" -j "$jobs" V=1 LIBTOOLFLAGS=--silent for-tests programs="$programs"
     find "$1/tests" -name '*.trs' -delete
+    set -- -s -C "$1" -j "$jobs" V=1 LIBTOOLFLAGS=--silent
+    if [ $tier = quick ]; then # even in the build of quickstart.sh, the tests themselves need no optimizing
+        make "$@"
+        set -- "$@" CFLAGS=-O0
+    fi
+    make "$@" for-tests programs="$programs"
 }
 
 # The README's first command installs the plain build, which `make installcheck` needs.
@@ -226,7 +247,7 @@ show_costliest() {
 }
 
 show_left_out() {
-    [ $tier != quick ] || echo "Left out: the sanitizers, the optimized build, and linting what was not changed lately."
+    [ $tier != quick ] || echo "Left out: the sanitizers, and linting what was not changed lately."
     for later in ci all; do
         count=$(grep -c "^$later " "$build/left-out.txt") || continue
         echo "Left out, and run by ./run-tests.sh --$later: $count tests. By folder; their names are in $build/left-out.txt"

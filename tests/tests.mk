@@ -6,7 +6,7 @@ crash_points = core/store/database.c
 crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 
 # Each test is in exactly one of three lists, in its folder's .mk; tests/lists.sh sees to that.
-#   sanitized_tests  run in the build with sanitizers. The place of a new test, and of all check_PROGRAMS.
+#   sanitized_tests  run with sanitizers, at least by --all. The place of a new test, and of all check_PROGRAMS.
 #   plain_tests      can't run there, run no C of ours, or repeat thousands of times what a sanitized test does once.
 #   system_tests     have dozens of processes: Docker Engines, booted machines, the vendors' clients, the walks of the clouds.
 #                    They run in the plain build, and few of them at a time.
