@@ -34,24 +34,13 @@ END
 # stand_in_for_pypi N - pip finds wheels there that are made of Debian's packages
 stand_in_for_pypi() {
     on_host "$1" sh -e <<'END'
-mkdir /srv/wheels
-cd /srv/wheels
 printf '%s\n' '[global]' 'no-index = true' 'find-links = /srv/wheels' >/etc/pip.conf
-for parts in 'django asgiref sqlparse tz' gunicorn whitenoise psycopg2; do
-    name=${parts%% *} files=unpacked/usr/lib/python3/dist-packages
-    [ $name != psycopg2 ] || name=psycopg2_binary
-    info=$files/$name-1.dist-info
-    for part in $parts; do dpkg-deb --extract /srv/packages/python3-${part}_*.deb unpacked; done
-    rm -rf $files/*-info $files/django/contrib/*/locale
-    mkdir $info
-    printf '%s\n' 'Metadata-Version: 2.1' "Name: $name" 'Version: 1' >$info/METADATA
-    printf '%s\n' 'Wheel-Version: 1.0' 'Root-Is-Purelib: true' >$info/WHEEL
-    : >$info/RECORD
-    [ $name != gunicorn ] || printf '%s\n' '[console_scripts]' 'gunicorn = gunicorn.app.wsgiapp:run' >$info/entry_points.txt
-    python3 -m zipfile --create $name-1-py3-none-any.whl $files/*
-    rm -r unpacked
+for name in django asgiref sqlparse tz gunicorn whitenoise psycopg2; do
+    dpkg-deb --extract /srv/packages/python3-${name}_*.deb /srv/unpacked
 done
+rm -r /srv/unpacked/usr/lib/python3/dist-packages/django/contrib/*/locale
 END
+    on_host "$1" 'python3 - /srv/unpacked/usr/lib/python3/dist-packages /srv/wheels && rm -r /srv/unpacked' <"$srcdir/bench/wheels.py"
 }
 
 # describe_host N

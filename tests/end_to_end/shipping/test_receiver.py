@@ -702,6 +702,13 @@ class Accounts(Case):
         node.boot()
         self.assertEqual(readers(), ["db"])
 
+    def test_public_file_that_loses_its_service(self):
+        node = self.start(web="daemon", db="bin")
+        file = {"path": "%c/public", "content": "x", "mode": "0644"}
+        for keys, owner in ({"service": "db"}, "bin"), ({}, "root"):
+            node.settle({"services": [shell("web"), shell("db")], "files": [{**file, **keys}]})
+            self.assertEqual((node.config / "public").owner(), owner)
+
     def test_bootstrap_of_a_later_boot(self):
         """The account of the service is there only when a stand-in for systemctl has been asked twice."""
         tools = Path(tempfile.mkdtemp(dir=os.environ["TEST_DIR"]))
