@@ -14,7 +14,7 @@
 #include "core/record/warnings.h"
 #include "core/session/sharing.h"
 
-#define WARNING "no agent runs to act on %s; start one with: memories agent"
+#define WARNING "no agent runs to act on %s; start one with: memories agent --install"
 
 /* "backup, notify": the keys that need an agent; "" if there are none. New string; NULL without memory. */
 static char *keys_in_need(const struct session *session, json_object *record)

@@ -96,7 +96,8 @@ int backup_object_download(const struct backup_object *object, const char *file,
     int outcome = failed ? failed : backup_object_send(object, PLACE_DOWNLOAD, file, error);
     if (outcome != PLACE_ABSENT)
         return outcome < 0 ? outcome : 0;
-    error_set(error, MEMORIES_NOT_FOUND, "there is no %s in %s", object->name, place_address(object->folder));
-    error_hint(error, "a deployment's backups are named by: memories events ID");
+    error_set(error, MEMORIES_NOT_FOUND, "there is no backup \"%s\" in %s", object->name,
+              place_address(object->folder));
+    error_hint(error, "give the address of one backup, not of its folder; they are named by: memories events ID");
     return MEMORIES_NOT_FOUND;
 }

@@ -66,7 +66,7 @@ equal "$(memories list --json)" '[]'
 
 # ---- Without an agent ----
 
-unattended='no agent runs to act on `backup`, `notify`; start one with: memories agent'
+unattended='no agent runs to act on `backup`, `notify`; start one with: memories agent --install'
 shows_no_secret memories deploy project/web.yaml "$@" --trace-plugin local --trace-plugin standalone
 contains "$err" "note: $unattended"
 expect 0 memories status web --exit-code

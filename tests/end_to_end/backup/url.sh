@@ -57,7 +57,7 @@ equal "$(colour one)" evergreen
 
 echo "what is missing, changed or in clear is not restored"
 expect 4 memories restore one s3://bucket/backups/none.backup
-contains "$err" "there is no none.backup in s3://bucket/backups"
+contains "$err" 'there is no backup "none.backup" in s3://bucket/backups'
 truncate -s -1 "$objects/one.backup"
 expect 2 memories restore one $url --passphrase-file own
 contains "$err" "$url is damaged or cut off"
