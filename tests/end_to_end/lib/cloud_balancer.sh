@@ -129,8 +129,8 @@ has_no_agent_route() { routes=$(in_machine "$1" ip route show table local proto 
 balanced_system_update() {
     for node in manager-1 worker-1; do
         in_machine "$node" systemctl restart systemd-sysctl systemd-networkd
-        in_machine "$node" systemctl restart systemd-networkd-wait-online ||
-            fail "$node does not come online: $(in_machine "$node" networkctl --no-pager)"
+        # The simulator of AWS has no DHCP, so there networkd has no link to wait for.
+        [ "$cloud_name" = aws ] || in_machine "$node" systemctl restart systemd-networkd-wait-online
         wait_until 60 has_no_agent_route "$node"
         equal "$(in_machine "$node" cat /proc/sys/net/ipv4/ip_forward)" 1
         contains "$(in_machine "$node" iptables -S FORWARD)" "-P FORWARD DROP"
